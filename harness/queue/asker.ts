@@ -188,7 +188,7 @@ export class Asker implements SeedRunner {
     while (!signal.aborted) {
       try {
         const jobs = await this.#queue.getJobs(['completed', 'failed'], 0, MANY - 1, true);
-        for (const job of jobs) await this.#fetched(job as Job<Work, Result>);
+        for (const job of jobs) await this.#fetched(job as Job<Work, Result | null>);
         if (jobs.length > 0) continue;
         await this.#askWhere();
       } catch (error) {
@@ -198,11 +198,12 @@ export class Asker implements SeedRunner {
     }
   }
 
-  async #fetched(job: Job<Work, Result>): Promise<void> {
+  async #fetched(job: Job<Work, Result | null>): Promise<void> {
     const id = job.id!;
     const out = this.#out.get(id);
     this.#out.delete(id);
-    out?.settle(job.failedReason ? new Error(`a worker failed: ${job.failedReason}`) : job.returnvalue);
+    // BullMQ keeps the reason of a failed attempt even when a later one succeeds.
+    out?.settle(job.returnvalue ?? new Error(`a worker failed: ${job.failedReason}`));
     // Only once it is in the campaign's own file, where a new start finds it.
     await new Promise((resolve) => setImmediate(resolve));
     await job.remove();

@@ -1,6 +1,7 @@
 /** A campaign on a real server, with workers as they are started anywhere. */
 import { execa, type Result } from 'execa';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { once } from 'node:events';
+import { existsSync, mkdtempSync, readFileSync, rmSync, watch, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -80,6 +81,28 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
       254,
       expect.stringMatching(/of another campaign: the plan’s text is \w+, and \w+ when it began/),
     ]);
+  });
+
+  test('a worker is stopped during a run on processes: the result of the next worker counts', async () => {
+    const scratch = mkdtempSync(join(folder, 'tmp-'));
+    const watcher = watch(scratch);
+    const running = once(watcher, 'change');
+    const first = execa(process.execPath, [program, 'worker', '--queue', server.url], {
+      reject: false,
+      env: { TMPDIR: scratch },
+    });
+    const correct = ['--set', 'system.bugs=[]', '--out', 'handed-over'];
+    const asked = start('explore', 'small.yaml', '--host', 'process', '--seeds', '1', '--json', ...correct);
+    await running;
+    watcher.close();
+    first.kill('SIGTERM');
+    expect((await first).stdout).toMatch(/0 seeds run/);
+    const second = start('worker');
+    const report = reportIn(await asked);
+    second.kill('SIGTERM');
+    expect((await second).stdout).toMatch(/1 seed run/);
+    expect(report.failures).toEqual([]);
+    expect(report.tally).toMatchObject({ seeds: 1, crashed: 0 });
   });
 
   test('a full server is said to be full', async () => {
