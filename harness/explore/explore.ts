@@ -109,6 +109,9 @@ export async function explore(space: Space, options: ExploreOptions): Promise<Ex
     for (const go of woken) go();
   };
   signal.addEventListener('abort', wake, { once: true });
+  // Not `AbortSignal.any` for each seed: in Node 20 a signal keeps an entry for each one derived from it, 2^24 at most.
+  const abortRunning = (): void => running.forEach((own) => own.abort());
+  options.signal.addEventListener('abort', abortRunning, { once: true });
 
   const lane = async (): Promise<void> => {
     for (;;) {
@@ -125,7 +128,7 @@ export async function explore(space: Space, options: ExploreOptions): Promise<Ex
       const plan = planOf(space, variation, seed);
       const own = new AbortController();
       running.set(place, own);
-      const outcome = await runner.run(plan, AbortSignal.any([options.signal, own.signal]));
+      const outcome = await runner.run(plan, own.signal);
       running.delete(place);
       entry.outcome = outcome;
       if (outcome.kind !== 'aborted') take(place, plan, outcome);
@@ -134,6 +137,7 @@ export async function explore(space: Space, options: ExploreOptions): Promise<Ex
   };
   await Promise.all(Array.from({ length: Math.min(AHEAD, Math.max(1, jobs)) }, lane));
   signal.removeEventListener('abort', wake);
+  options.signal.removeEventListener('abort', abortRunning);
   const [ending] = endings.sort((a, b) => a.place - b.place);
   if (ending !== undefined) {
     count(ending.plan, ending.outcome);

@@ -1,5 +1,7 @@
 /** Simulated runs, whole: what is fixed by the seed, what is found, and what stands still. */
+import { queryObjects } from 'node:v8';
 import { expect, test } from 'vitest';
+import { SimHost } from '../hosts/sim/index.ts';
 import { loadCatalogue, type Plan } from '../plan/index.ts';
 import { resolvePlan } from '../plan/resolve.ts';
 import { simulate } from './run-in-memory.ts';
@@ -37,6 +39,15 @@ test('the same plan and seed give the same run; another seed another', async () 
   expect(again.schedule).toEqual(first.schedule);
   expect(again.marks).toEqual(first.marks);
   expect(textOf(other.history)).not.toBe(textOf(first.history));
+});
+
+test('runs that never reach a required mark do not stay in memory', { tags: ['deep'] }, async () => {
+  const runs = 12;
+  const before = queryObjects(SimHost, { format: 'count' });
+  for (let seed = 1; seed <= runs; seed++)
+    expect((await simulate(planOf(`seed=${seed}`, 'require.marks=[lease-read]'))).verdict).toBe('unknown');
+  // The compiler may hold the last few.
+  expect(queryObjects(SimHost, { format: 'count' }) - before).toBeLessThan(runs);
 });
 
 test('a correct system under all of it is valid', async () => {

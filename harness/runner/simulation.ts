@@ -129,11 +129,17 @@ export async function virtually(
   drive: <T>(limit: number, work: Promise<T>) => Promise<T>,
 ): Promise<Pick<SimulationEnding, 'schedule' | 'virtual' | 'seen'>> {
   const { host, timeline, history } = stage;
-  watchRequired(plan.require.marks ?? [], host, history, signal);
+  const over = new AbortController();
+  watchRequired(plan.require.marks ?? [], host, history, AbortSignal.any([signal, over.signal]));
   onEvent?.({ kind: 'up', ms: timeline.now() });
   const limit = plan.time + SETTLE_MS + plan.workload.opTimeout + MARGIN_MS;
-  const happened = await drive(limit, experiment(plan, stage, { signal, onEvent, schedule }));
-  return { schedule: happened, virtual: timeline.now(), seen: seen() };
+  try {
+    const happened = await drive(limit, experiment(plan, stage, { signal, onEvent, schedule }));
+    return { schedule: happened, virtual: timeline.now(), seen: seen() };
+  } finally {
+    // Node keeps a derived signal while it has a listener: the wait for a mark that never came would keep the whole run.
+    over.abort('over');
+  }
 }
 
 /** Looks at each op as it is recorded, until one shows a violation. */
