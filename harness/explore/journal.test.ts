@@ -1,6 +1,7 @@
 import { appendFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { Plan } from '../plan/index.ts';
 import { planFrom, SMALL } from './fixtures/plans.ts';
@@ -40,6 +41,22 @@ test('what is known is answered again, and only the rest is run', async () => {
     expect(await rest.run(plan(seed), signal)).toEqual({ kind: 'hung', limit: seed });
   expect(ran).toEqual([1, 2, 3]);
   expect(Journal.unfinished(parent)!.size).toBe(3);
+});
+
+test('a journal of several chunks, out of order and with a gap, answers each seed with its own outcome', async () => {
+  const outcomeOf = (seed: number): SeedOutcome => ({
+    kind: 'crashed',
+    error: `${seed}${'…'.repeat(200_000)}`,
+  });
+  const first = Journal.begin(run, head).recording({ run: ({ seed }) => Promise.resolve(outcomeOf(seed)) });
+  for (const seed of [3, 1, 2, 7, 4, 6]) await first.run(plan(seed), signal);
+  const ran: number[] = [];
+  const rest = Journal.unfinished(parent)!.recording(answering(ran));
+  const seeds = [1, 2, 3, 4, 5, 6, 7];
+  const outcomes = await Promise.all(seeds.map((seed) => rest.run(plan(seed), signal)));
+  expect(seeds.filter((seed, at) => !isDeepStrictEqual(outcomes[at], outcomeOf(seed)))).toEqual([5]);
+  expect(ran).toEqual([5]);
+  expect(Journal.unfinished(parent)!.size).toBe(7);
 });
 
 test('one that came to its end is not gone on with; one that was interrupted is', () => {

@@ -1,10 +1,22 @@
 /**
  * What became of every seed, a line each, as it is known: `campaign.jsonl` of the exploration's folder. An exploration
  * draws the same whenever it gets the same answers, so one that was killed goes on from its journal as if nothing had been.
+ * A night's campaign writes gigabytes, so the journal is read a chunk at a time, as its seeds are asked for.
  */
-import { appendFileSync, existsSync, readFileSync, readdirSync, truncateSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  existsSync,
+  readFileSync,
+  readdirSync,
+  statSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
+import { StringDecoder } from 'node:string_decoder';
+import { setImmediate } from 'node:timers/promises';
 import { z } from 'zod';
+import { plainChunks } from '../../history/chunks.ts';
 import type { SeedRunner } from './explore.ts';
 import type { SeedOutcome } from './outcome.ts';
 
@@ -22,20 +34,27 @@ const headSchema = z.object({
 
 export type JournalHead = z.infer<typeof headSchema>;
 
+type Entry = readonly [seed: number, outcome: SeedOutcome];
+
 export class Journal {
   readonly folder: string;
   readonly head: JournalHead;
-  readonly #known: Map<number, SeedOutcome>;
+  /** How many seeds were known when it was opened. */
+  readonly size: number;
+  readonly #unread: Iterator<Entry>;
+  /** Read and not yet asked for: lines are in the order in which seeds ended. */
+  readonly #ahead = new Map<number, SeedOutcome>();
 
-  private constructor(folder: string, head: JournalHead, known: Map<number, SeedOutcome>) {
+  private constructor(folder: string, head: JournalHead, size: number) {
     this.folder = folder;
     this.head = head;
-    this.#known = known;
+    this.size = size;
+    this.#unread = entriesOf(join(folder, FILE), size);
   }
 
   static begin(folder: string, head: JournalHead): Journal {
     writeFileSync(join(folder, FILE), `${JSON.stringify(head)}\n`);
-    return new Journal(folder, head, new Map());
+    return new Journal(folder, head, 0);
   }
 
   /** The newest of a plan that did not come to its end; undefined where there is none. */
@@ -50,17 +69,13 @@ export class Journal {
     return folder === undefined ? undefined : Journal.#read(folder);
   }
 
-  /** Seeds that are known already. */
-  get size(): number {
-    return this.#known.size;
-  }
-
-  /** Answers what is known, and writes down what is not as soon as it is. */
+  /** Answers each known seed once, and writes down what is not as soon as it is. */
   recording(runner: SeedRunner): SeedRunner {
     return {
       run: async (plan, signal) => {
-        const known = this.#known.get(plan.seed);
-        if (known !== undefined) return known;
+        const known = this.#take(plan.seed);
+        // Through the event loop, so that Ctrl-C and Redis are heard while a long journal is replayed.
+        if (known !== undefined) return setImmediate(known);
         const outcome = await runner.run(plan, signal);
         if (outcome.kind !== 'aborted')
           appendFileSync(join(this.folder, FILE), `${JSON.stringify([plan.seed, outcome])}\n`);
@@ -69,20 +84,50 @@ export class Journal {
     };
   }
 
+  #take(seed: number): SeedOutcome | undefined {
+    while (!this.#ahead.has(seed)) {
+      const next = this.#unread.next();
+      if (next.done) return undefined;
+      this.#ahead.set(...next.value);
+    }
+    const outcome = this.#ahead.get(seed);
+    this.#ahead.delete(seed);
+    return outcome;
+  }
+
   static #read(folder: string): Journal | undefined {
     const file = join(folder, FILE);
-    const bytes = readFileSync(file);
+    let first: string | undefined;
+    let lines = 0;
+    let bytes = 0;
+    for (const line of wholeLines(file)) {
+      first ??= line;
+      lines++;
+      bytes += Buffer.byteLength(line) + 1;
+    }
     // A line that was being written when it was killed is of a seed that is run again.
-    const whole = bytes.lastIndexOf('\n') + 1;
-    if (whole < bytes.length) truncateSync(file, whole);
-    const [first = '', ...lines] = bytes.subarray(0, whole).toString().split('\n').slice(0, -1);
-    const head = headSchema.safeParse(first === '' ? undefined : JSON.parse(first));
-    if (!head.success) return undefined;
-    return new Journal(
-      folder,
-      head.data,
-      new Map(lines.map((line) => JSON.parse(line) as [number, SeedOutcome])),
-    );
+    if (bytes < statSync(file).size) truncateSync(file, bytes);
+    const head = headSchema.safeParse(first ? JSON.parse(first) : undefined);
+    return head.success ? new Journal(folder, head.data, lines - 1) : undefined;
+  }
+}
+
+/** The first `count` entries after the head; later ones are being appended. */
+function* entriesOf(file: string, count: number): Generator<Entry> {
+  let index = 0;
+  for (const line of wholeLines(file)) {
+    if (index > 0) yield JSON.parse(line) as Entry;
+    if (index++ === count) return;
+  }
+}
+
+function* wholeLines(file: string): Generator<string> {
+  const decoder = new StringDecoder();
+  let rest = '';
+  for (const chunk of plainChunks(file)) {
+    const lines = (rest + decoder.write(chunk)).split('\n');
+    rest = lines.pop()!;
+    yield* lines;
   }
 }
 
