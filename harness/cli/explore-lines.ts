@@ -11,6 +11,8 @@ import { count, elided, milliseconds, plural } from '../words/text.ts';
 const MAX_SEEDS = 10;
 const MAX_GROUPS = 20;
 const MAX_REASONS = 5;
+/** Characters: room for a reason and the advice at its end. */
+const REASON_LENGTH = 400;
 
 export function explorationLines(report: ExplorationReport, folder: string | undefined): readonly string[] {
   const { failures } = report;
@@ -64,9 +66,9 @@ function unknownLines({ unknowns }: ExplorationReport): readonly string[] {
   const shown = unknowns.slice(0, MAX_REASONS);
   const rest = unknowns.slice(MAX_REASONS).reduce((sum, group) => sum + group.count, 0);
   return [
-    ...shown.map(({ count: seeds, kind, failures }) =>
+    ...shown.map(({ count: seeds, summary, failures }) =>
       chalk.yellow(
-        `? ${plural(seeds, 'seed')} unknown: ${printableLine(elided(kind))} (e.g. seed ${failures[0]?.seed})`,
+        `? ${plural(seeds, 'seed')} unknown: ${printableLine(elided(summary, REASON_LENGTH))} (e.g. seed ${failures[0]?.seed})`,
       ),
     ),
     ...(rest > 0

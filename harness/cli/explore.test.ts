@@ -142,6 +142,13 @@ test('only unknown: exit 2, and why', async () => {
   );
 });
 
+test('the reason for unknown seeds has the numbers of its example', { tags: ['deep'] }, async () => {
+  const run = await faultline('explore', plan(), '--seeds', '1', '--set', 'require.okOps=1000000');
+  expect(run.stdout).toMatch(
+    /\? 1 seed unknown: .* [\d,]+ required.* set require\.okOps=\d+.*\(e\.g\. seed \d+\)/,
+  );
+});
+
 test('Ctrl-C ends it at once, with what is known', async () => {
   const running = start('explore', plan(PLAN.replace('2s', '60s')), '--seeds', '100000', '--json');
   await new Promise((resolve) => running.stderr!.once('data', resolve));

@@ -51,7 +51,9 @@ function mergedGroups(groups: readonly FailureGroup[]): readonly FailureGroup[] 
   for (const group of groups) {
     const name = JSON.stringify([group.checker, group.kind]);
     const known = merged.get(name);
-    const failures = [...(known?.failures ?? []), ...group.failures].sort((a, b) => a.seed - b.seed);
+    // The summary describes the first seed, so that one stays in front.
+    const all = [...(known?.failures ?? []), ...group.failures];
+    const failures = [...all.slice(0, 1), ...all.slice(1).sort((a, b) => a.seed - b.seed)];
     merged.set(name, { ...(known ?? group), count: group.count + (known?.count ?? 0), failures });
   }
   return [...merged.values()].sort((a, b) => b.count - a.count);

@@ -23,8 +23,8 @@ export function plural(n: number, noun: string): string {
 const LONGEST = 160;
 
 /** The middle of a long text left out, and how much that is. */
-export function elided(text: string): string {
-  if (text.length <= LONGEST) return text;
-  const [head, tail] = [text.slice(0, LONGEST / 2), text.slice(-LONGEST / 2)];
-  return `${head} … ${count(text.length - LONGEST)} characters … ${tail}`;
+export function elided(text: string, longest: number = LONGEST): string {
+  if (text.length <= longest) return text;
+  const [head, tail] = [text.slice(0, longest / 2), text.slice(-longest / 2)];
+  return `${head} … ${count(text.length - longest)} characters … ${tail}`;
 }
