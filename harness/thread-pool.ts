@@ -12,6 +12,12 @@ export interface ThreadPool {
   destroy(): Promise<void>;
 }
 
+/**
+ * Of what is new, so much waits for the garbage collector, MB: most of a seed's objects are gone before it comes, and
+ * each run of it looks at those that are not.
+ */
+const YOUNG = 192;
+
 /** `memory` is the heap that one thread may have, bytes. */
 export function threadPool(module: URL, threads: number, memory: number): ThreadPool {
   const pool = new Piscina({
@@ -21,7 +27,10 @@ export function threadPool(module: URL, threads: number, memory: number): Thread
     maxThreads: threads,
     execArgv: [],
     recordTiming: false,
-    resourceLimits: { maxOldGenerationSizeMb: Math.ceil(memory / 2 ** 20) },
+    resourceLimits: {
+      maxOldGenerationSizeMb: Math.ceil(memory / 2 ** 20),
+      maxYoungGenerationSizeMb: YOUNG,
+    },
   });
   // A thread that dies with no task on it; the next task says so if it goes on.
   pool.on('error', () => {});

@@ -307,11 +307,14 @@ export class Load {
 
   #allIdle(): Promise<void> {
     return new Promise((resolve) => {
-      this.#onIdle = () => {
+      // Named first: V8 makes a function that is assigned straight to a property in its old generation, from where
+      // it would keep the whole run alive until the next full collection.
+      const onIdle = (): void => {
         this.#options.timeline.settled();
         resolve();
       };
-      if (this.#isQuiet()) this.#onIdle();
+      this.#onIdle = onIdle;
+      if (this.#isQuiet()) onIdle();
     });
   }
 }

@@ -17,6 +17,7 @@ import { isCount, isList, isObject } from '../../history/json.ts';
 import { CorruptFile, decodeText, encodeJson, parseAll, parseJson } from './json-records.ts';
 import { encodeRecord, scanRecords } from './records.ts';
 import { recordOf } from './run-record.ts';
+import { allocateBytes } from './slab.ts';
 
 const FILE = 'log';
 /** Entries in one record of a rewritten file; bounds the text in memory at once. */
@@ -232,7 +233,7 @@ export class Log<Entry extends LogEntry> {
 const SEAL = encodeRecord(new Uint8Array(0));
 
 function concatenate(pieces: readonly Uint8Array[]): Uint8Array {
-  const whole = new Uint8Array(pieces.reduce((length, piece) => length + piece.length, 0));
+  const whole = allocateBytes(pieces.reduce((length, piece) => length + piece.length, 0));
   let at = 0;
   for (const piece of pieces) {
     whole.set(piece, at);

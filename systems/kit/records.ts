@@ -13,6 +13,7 @@
  * Consensus-Based Storage", FAST 2018): a node that promises what is in it must sync another one behind it.
  */
 import { crc32 } from './crc32.ts';
+import { allocateBytes } from './slab.ts';
 
 export const HEADER_BYTES = 12;
 const encoder = new TextEncoder();
@@ -54,7 +55,7 @@ export function encodeRecord(payload: Uint8Array): Uint8Array {
 
 /** The record of a text in UTF-8. One that is all ASCII, as most are, is encoded where it is to stand. */
 export function encodeTextRecord(text: string): Uint8Array {
-  const record = new Uint8Array(HEADER_BYTES + text.length);
+  const record = allocateBytes(HEADER_BYTES + text.length);
   if (text.length <= SHORT && putAscii(record, text)) return sealed(record);
   const { read } = encoder.encodeInto(text, record.subarray(HEADER_BYTES));
   return read === text.length ? sealed(record) : encodeRecord(encoder.encode(text));

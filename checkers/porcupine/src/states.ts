@@ -37,7 +37,9 @@ export class StateTable<S> {
   ) {
     let slots = FIRST_SLOTS;
     while (slots < 2 * expected) slots *= 2;
-    this.#makeSlots = (length) => scratch?.int32(length) ?? new Int32Array(length);
+    // Named first: assigned straight to a property, it would keep the scratch memory until the next full collection.
+    const makeSlots = (length: number): Int32Array => scratch?.int32(length) ?? new Int32Array(length);
+    this.#makeSlots = makeSlots;
     this.#slots = this.#makeSlots(SLOT * slots);
     this.#mask = slots - 1;
     this.#equal = model.equal?.bind(model) ?? Object.is;

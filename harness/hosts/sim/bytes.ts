@@ -1,5 +1,7 @@
 /** A file's bytes, which grow at the end: an append costs what it adds, not what is there. */
-const FIRST = 256;
+import { allocateBytes } from '../../../systems/kit/slab.ts';
+
+const FIRST = 1024;
 
 export class Bytes {
   #buffer: Uint8Array;
@@ -19,7 +21,7 @@ export class Bytes {
   append(bytes: Uint8Array): void {
     const length = this.#length + bytes.length;
     if (length > this.#buffer.length || !this.#isOwn) {
-      const larger = new Uint8Array(Math.max(FIRST, 2 * this.#buffer.length, length));
+      const larger = allocateBytes(Math.max(FIRST, 2 * this.#buffer.length, length));
       larger.set(this.#buffer.subarray(0, this.#length));
       this.#buffer = larger;
       this.#isOwn = true;
