@@ -31,12 +31,12 @@ if (values.serve) {
   process.exit();
 }
 
-// One core: the same program again, where it can be tied to one, with the memory for what is new that the threads of
-// `explore` have.
-const young = '--max-semi-space-size=64';
+// One core: the same program again, where it can be tied to one, with the garbage collector set as in the threads of
+// `explore`.
+const collector = ['--max-semi-space-size=64', '--no-allocation-site-pretenuring'];
 const file = fileURLToPath(import.meta.url);
 if (!values.pinned) {
-  const program = [...process.execArgv, young, file, ...process.argv.slice(2), '--pinned'];
+  const program = [...process.execArgv, ...collector, file, ...process.argv.slice(2), '--pinned'];
   const tied = await execa('taskset', ['-c', '0', process.execPath, ...program], {
     reject: false,
     stdio: 'inherit',
@@ -51,7 +51,7 @@ if (values.beside !== undefined) {
     console.error(`${values.beside} has no build of Faultline: run \`npm ci && npm run build\` in it`);
     process.exit(2);
   }
-  const { ours, theirs, ratios } = await measureBeside(values.beside, file, [young]);
+  const { ours, theirs, ratios } = await measureBeside(values.beside, file, collector);
   line('virtual s a second', `${ours.toFixed(0)}, beside ${theirs.toFixed(0)}`);
   line('  times as fast, in each pair of processes', ratios.map((ratio) => ratio.toFixed(2)).join(', '));
   process.exit();

@@ -60,6 +60,21 @@ test('a thread in an endless loop is ended when the time of a seed is over', asy
   expect(await run(3)).toEqual({ kind: 'hung', limit: 1000 });
 });
 
+test('the time limit of a seed does not run while it waits for a thread', { tags: ['deep'] }, async () => {
+  start({ threads: 1, limit: 5000 });
+  const outcomes = await Promise.all([run(3), run(6), run(7)]);
+  expect(outcomes.map(({ kind }) => kind)).toEqual(['hung', 'judged', 'judged']);
+});
+
+test('closing aborts the seed that runs and those that wait', async () => {
+  start({ threads: 1 });
+  const first = run(6);
+  const others = [run(3), run(7)];
+  await first;
+  await threads.close();
+  expect(await Promise.all(others)).toEqual([{ kind: 'aborted' }, { kind: 'aborted' }]);
+});
+
 test('ended from outside, threads in an endless loop end', { tags: ['deep'] }, async () => {
   start();
   const end = new AbortController();

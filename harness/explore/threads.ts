@@ -4,6 +4,7 @@
  */
 import { availableParallelism } from 'node:os';
 import { setFlagsFromString } from 'node:v8';
+import pLimit from 'p-limit';
 import type { Plan } from '../plan/index.ts';
 import { builtModule } from '../built.ts';
 import { threadPool } from '../thread-pool.ts';
@@ -20,7 +21,7 @@ export const THREAD_MEMORY = 2 ** 31;
 
 export interface ThreadsOptions {
   readonly threads: number;
-  /** Wall time that one seed may take, ms. */
+  /** Wall time that one seed may take once it has a thread, ms. */
   readonly limit: number;
   /** How much a thread may hold, bytes. */
   readonly memory: number;
@@ -34,20 +35,28 @@ export interface Threads extends SeedRunner {
 }
 
 export function seedThreads({ threads, limit, memory, worker = WORKER }: ThreadsOptions): Threads {
-  // Others that help a thread to look through its new objects are a gain where a core is free. Where all cores simulate,
-  // they cost a twentieth.
-  if (threads >= availableParallelism()) setFlagsFromString('--no-parallel-scavenge');
+  tuneCollector(threads);
   const pool = threadPool(worker, threads, memory);
-  return { run, close: () => pool.destroy() };
+  // Seeds wait here and not in the pool, so that waiting does not count against their limit.
+  const whenFree = pLimit(threads);
+  let isClosed = false;
+  return {
+    run: (plan, signal) => whenFree(run, plan, signal),
+    close() {
+      isClosed = true;
+      return pool.destroy();
+    },
+  };
 
   async function run(plan: Plan, signal: AbortSignal): Promise<SeedOutcome> {
-    if (signal.aborted) return { kind: 'aborted' };
+    const isAborted = (): boolean => signal.aborted || isClosed;
+    if (isAborted()) return { kind: 'aborted' };
     const late = new AbortController();
     const timer = setTimeout(() => late.abort(), limit);
     try {
       return (await pool.run(plan, { signal: AbortSignal.any([signal, late.signal]) })) as SeedOutcome;
     } catch (error) {
-      if (signal.aborted) return { kind: 'aborted' };
+      if (isAborted()) return { kind: 'aborted' };
       if (late.signal.aborted) return { kind: 'hung', limit };
       return {
         kind: 'crashed',
@@ -57,4 +66,14 @@ export function seedThreads({ threads, limit, memory, worker = WORKER }: Threads
       clearTimeout(timer);
     }
   }
+}
+
+/** V8 has these settings only for the whole process; a thread can't be started with its own. */
+function tuneCollector(threads: number): void {
+  // A history looks long-lived to V8, which then allocates it among the old objects; but it dies with its seed.
+  setFlagsFromString('--no-allocation-site-pretenuring');
+  if (threads < availableParallelism()) return;
+  // The collector's helper threads are a gain only where a core is free.
+  setFlagsFromString('--no-parallel-scavenge');
+  setFlagsFromString('--no-concurrent-array-buffer-sweeping');
 }
