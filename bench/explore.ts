@@ -4,8 +4,9 @@
  * Both commands run the same `--seeds N` (10,000 by default), one with `--jobs 1` and one with `--jobs N` (2 by
  * default). They take turns of a few seconds while the other is stopped, so a machine whose speed drifts slows both
  * alike. Starting and compiling count, and the single thread may use the other cores for its compiler and collector.
+ * With `--pinned` (Linux) each command has only as many cores as threads.
  */
-import { execaNode } from 'execa';
+import { execa } from 'execa';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -25,7 +26,11 @@ interface Measured {
 }
 
 const { values } = parseArgs({
-  options: { seeds: { type: 'string', default: '10000' }, jobs: { type: 'string', default: '2' } },
+  options: {
+    seeds: { type: 'string', default: '10000' },
+    jobs: { type: 'string', default: '2' },
+    pinned: { type: 'boolean', default: false },
+  },
 });
 const out = mkdtempSync(join(tmpdir(), 'faultline-bench-'));
 try {
@@ -52,9 +57,12 @@ try {
 /** Runs the command for one turn at each step. */
 async function* turnsOf(jobs: number): AsyncGenerator<undefined, Measured> {
   const options = ['--seed', '1', '--seeds', values.seeds, '--jobs', String(jobs), '--out', out, '--json'];
+  const cores = values.pinned ? ['taskset', '-c', `0-${jobs - 1}`] : [];
   let begin = performance.now();
   // A stopped process handles no signal but SIGKILL.
-  const command = execaNode(PROGRAM, ['explore', PLAN, ...options], { killSignal: 'SIGKILL' });
+  const command = execa({
+    killSignal: 'SIGKILL',
+  })`${cores} ${process.execPath} ${PROGRAM} explore ${PLAN} ${options}`;
   for (let seconds = 0; ;) {
     const result = await Promise.race([command, setTimeout(TURN_MS / jobs, undefined, { ref: false })]);
     seconds += (performance.now() - begin) / 1000;
