@@ -43,7 +43,7 @@ try {
     many ??= (await several.next()).value;
   }
   if (!isDeepStrictEqual(one.report.marks, many.report.marks))
-    throw new Error('the two did not make the same runs');
+    throw new Error('the two commands reached different marks, so their times are not comparable');
   for (const { seconds, report } of [one, many]) {
     const rate = (report.tally.seeds / seconds).toFixed(1);
     const memory = (report.peakMemory / 2 ** 20).toFixed(0);

@@ -13,8 +13,8 @@ export interface ThreadPool {
 }
 
 /**
- * Of what is new, so much waits for the garbage collector, MB: most of a seed's objects are gone before it comes, and
- * each run of it looks at those that are not.
+ * Size of the young generation, MB: large enough that most objects of a seed are dead at the next collection, which
+ * copies the live ones.
  */
 const YOUNG = 192;
 
