@@ -44,9 +44,10 @@ test('what is known is answered again, and only the rest is run', async () => {
 });
 
 test('a journal of several chunks, out of order and with a gap, answers each seed with its own outcome', async () => {
+  // Each line spans two chunk boundaries, so at least one splits a three-byte character.
   const outcomeOf = (seed: number): SeedOutcome => ({
     kind: 'crashed',
-    error: `${seed}${'…'.repeat(200_000)}`,
+    error: `${seed}${'…'.repeat(800_000)}`,
   });
   const first = Journal.begin(run, head).recording({ run: ({ seed }) => Promise.resolve(outcomeOf(seed)) });
   for (const seed of [3, 1, 2, 7, 4, 6]) await first.run(plan(seed), signal);
