@@ -13,10 +13,7 @@ import type { SeedOutcome } from './outcome.ts';
 
 const WORKER = builtModule(import.meta.url, 'seed-worker');
 
-/**
- * What a thread that simulates may hold, bytes: far more than any run in memory needs. From 2 GiB on, V8 lets a heap
- * grow to four times what is alive before it looks at all of it; below, that takes a tenth of a campaign's time.
- */
+/** What a thread that simulates may hold, bytes: far more than any run in memory needs. */
 export const THREAD_MEMORY = 2 ** 31;
 
 export interface ThreadsOptions {
@@ -72,6 +69,11 @@ export function seedThreads({ threads, limit, memory, worker = WORKER }: Threads
 function tuneCollector(threads: number): void {
   // A history looks long-lived to V8, which then allocates it among the old objects; but it dies with its seed.
   setFlagsFromString('--no-allocation-site-pretenuring');
+  // A full collection drops the compiled code of a seed's closures, which V8 leaves out of the cost: left to itself, it
+  // starts one every few seconds.
+  setFlagsFromString('--heap-growing-percent=300');
+  // The code of a rare fault is needed again in a later seed.
+  setFlagsFromString('--no-flush-bytecode');
   if (threads < availableParallelism()) return;
   // The collector's helper threads are a gain only where a core is free.
   setFlagsFromString('--no-parallel-scavenge');
