@@ -83,24 +83,26 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
     ]);
   });
 
-  test('a worker is stopped during a run on processes: the result of the next worker counts', async () => {
-    const scratch = mkdtempSync(join(folder, 'tmp-'));
-    const watcher = watch(scratch);
-    const running = once(watcher, 'change');
-    const first = execa(process.execPath, [program, 'worker', '--queue', server.url], {
-      reject: false,
-      env: { TMPDIR: scratch },
-    });
+  test('workers are stopped during a run on processes, three times: the next result counts', async () => {
     const correct = ['--set', 'system.bugs=[]', '--out', 'handed-over'];
     const asked = start('explore', 'small.yaml', '--host', 'process', '--seeds', '1', '--json', ...correct);
-    await running;
-    watcher.close();
-    first.kill('SIGTERM');
-    expect((await first).stdout).toMatch(/0 seeds run/);
-    const second = start('worker');
+    // As many as a job has attempts.
+    for (let stops = 0; stops < 3; stops++) {
+      const scratch = mkdtempSync(join(folder, 'tmp-'));
+      const watcher = watch(scratch);
+      const stopped = execa(process.execPath, [program, 'worker', '--queue', server.url], {
+        reject: false,
+        env: { TMPDIR: scratch },
+      });
+      await once(watcher, 'change');
+      watcher.close();
+      stopped.kill('SIGTERM');
+      expect((await stopped).stdout).toMatch(/0 seeds run/);
+    }
+    const last = start('worker');
     const report = reportIn(await asked);
-    second.kill('SIGTERM');
-    expect((await second).stdout).toMatch(/1 seed run/);
+    last.kill('SIGTERM');
+    expect((await last).stdout).toMatch(/1 seed run/);
     expect(report.failures).toEqual([]);
     expect(report.tally).toMatchObject({ seeds: 1, crashed: 0 });
   });

@@ -107,10 +107,15 @@ export async function work(options: WorkerOptions): Promise<void> {
     });
     const worker = new server.bull.Worker<Work, Result>(
       queueOf(campaign.id),
-      async (job) => {
+      async (job, token) => {
         busy++;
         try {
           return await answer(job, campaign, pool);
+        } catch (error) {
+          if (!options.signal.aborted) throw error;
+          // Being stopped says nothing about the batch, so it uses none of its attempts.
+          await job.moveToWait(token);
+          throw new server.bull.WaitingError();
         } finally {
           busy--;
           last = performance.now();
