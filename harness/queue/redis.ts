@@ -60,6 +60,8 @@ export async function openServer(url: string, patience = PATIENCE_MS): Promise<S
   });
   try {
     await client.connect();
+    // Where the server refuses the database, the client would go on in database 0.
+    if (client.options.db) await client.select(client.options.db);
     const info = await client.info();
     isOpen = true;
     return {
@@ -106,6 +108,7 @@ const REASONS: readonly (readonly [pattern: RegExp, said: string])[] = [
     'it wants a password: redis://:PASSWORD@HOST:PORT, in FAULTLINE_QUEUE so that no list of processes shows it',
   ],
   [/WRONGPASS|invalid password|without any password/i, 'it refuses this user or password'],
+  [/DB index/, 'it has no database of that number'],
   [/NOPERM/, 'this user may not do what BullMQ needs: all commands on keys bull:* and faultline:*'],
   [/wrong version number|EPROTO|packet length/i, 'it speaks no TLS there; say redis:// instead of rediss://'],
   [

@@ -1,7 +1,9 @@
 /** `faultline worker --queue URL` */
-import { Command, InvalidArgumentError, Option } from 'commander';
+import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
 import { availableParallelism } from 'node:os';
 import { parseDuration } from '../../plan/units.ts';
+import { EXIT } from '../exit-codes.ts';
+import { complain } from '../output.ts';
 import type { WorkerCliOptions } from '../worker.ts';
 
 const MAX_JOBS = 1024;
@@ -53,8 +55,23 @@ Exit codes: 0 ended or idle, 254 bad arguments, 255 the server can't be used.`,
 }
 
 function toServer(text: string): string {
-  if (/^rediss?:\/\/[^/]/.test(text) && URL.canParse(text)) return text;
-  throw new InvalidArgumentError('expected redis://HOST:PORT, or rediss://HOST:PORT for TLS');
+  if (isServer(text)) return text;
+  const expected = 'expected redis://HOST:PORT[/DATABASE], or rediss://… for TLS';
+  const advice = text.includes('@') ? '; in a password write / ? # % as %2F %3F %23 %25' : '';
+  // An InvalidArgumentError would make Commander print the address, with its password.
+  complain(`--queue or ${QUEUE}: ${expected}${advice}`);
+  throw new CommanderError(EXIT.usage, 'faultline.queue', expected);
+}
+
+function isServer(text: string): boolean {
+  if (!/^rediss?:\/\/[^/]/.test(text)) return false;
+  try {
+    const { username, password, pathname } = new URL(text);
+    decodeURIComponent(`${username}:${password}`); // as the client will; throws on a bare %
+    return /^(\/\d*)?\/?$/.test(pathname);
+  } catch {
+    return false;
+  }
 }
 
 function toJobs(text: string): number {
