@@ -70,11 +70,12 @@ echo "the campaign: $(sums asked.json)"
 
 # The same seeds until the same one fails, by one worker and by two.
 find_bug() {
-  node "$main" explore "$plans/explore/raft-kv.yaml" --set 'system.bugs=[snapshot-loses-dedup]' --set expect=invalid \
-    --seed 61 --seeds 5000 --no-shrink --json --out "found-$1" >"found-$1.json" 2>>asked.log || bad=1
+  node "$main" explore "$plans/explore/raft-kv.yaml" --set 'system.bugs=[vote-not-persisted]' --set 'checks=[linearizable]' \
+    --set expect=invalid --seed 1 --seeds 5000 --no-shrink --json --out "found-$1" >"found-$1.json" 2>>asked.log || bad=1
   node -e 'const { elapsed, failures: [{ failures: [{ seed, plan }] }], recorded: [{ folder }] } = JSON.parse(require("fs").readFileSync(process.argv[1], "utf8"));
     console.log(Math.round(elapsed), seed, plan, folder)' "found-$1.json"
 }
+# Each worker compiles for some ten seconds, so a shorter search would time only that.
 read -r two again plan folder < <(find_bug two)
 kill "${workers[2]}" && wait "${workers[2]}"
 read -r one seed _ _ < <(find_bug one)

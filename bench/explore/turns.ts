@@ -2,12 +2,14 @@
 import { execa, type ResultPromise } from 'execa';
 import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { interruption } from '../../harness/cli/interruption.ts';
 import type { ExplorationReport } from '../../harness/explore/report.ts';
 
 const PROGRAM = fileURLToPath(new URL('../../harness/cli/main.js', import.meta.url));
 export const PLAN = fileURLToPath(new URL('../../../plans/explore/raft-kv.yaml', import.meta.url));
 /** A turn of one thread, ms: long beside the refilling of caches, short beside a worker's lock on its batch. */
 const TURN_MS = 2000;
+const { signal: cancelSignal } = interruption(console.error);
 
 export interface Campaign {
   readonly threads: number;
@@ -24,7 +26,7 @@ export interface Measured {
 export function faultline(args: readonly string[], cores?: string): ResultPromise {
   const pinned = cores === undefined ? [] : ['taskset', '-c', cores];
   // A stopped process handles no signal but SIGKILL.
-  const run = execa({ killSignal: 'SIGKILL', env: { FAULTLINE_QUEUE: '' } });
+  const run = execa({ cancelSignal, killSignal: 'SIGKILL', env: { FAULTLINE_QUEUE: '' } });
   return run`${pinned} ${process.execPath} ${PROGRAM} ${args}`;
 }
 
