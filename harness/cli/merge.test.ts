@@ -3,6 +3,7 @@ import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { mergedReport } from '../explore/merged-report.ts';
 import type { ExplorationReport } from '../explore/report.ts';
 import type { ReportedRun } from '../report/outcome.ts';
 import { faultlineIn, type Answer } from './testing/in-process.ts';
@@ -89,6 +90,18 @@ describe('an exploration', () => {
     for (const { plan } of exploration!.failures.flatMap((group) => group.failures))
       expect(plan).toMatch(/^merged/);
     expect(readFileSync(join(folder, 'j.xml'), 'utf8')).toContain('failures="1"');
+  });
+
+  test('the seed that a summary describes stays first, though another shard has a lower one', async () => {
+    const report = answer(await faultline('merge', 'e1', 'e2', '--json')).exploration!;
+    const failingAt = (...seeds: number[]): ExplorationReport => {
+      const group = { checker: 'linearizable', kind: 'stale read', summary: `of seed ${seeds[0]}` };
+      const failures = seeds.map((seed) => ({ seed }));
+      return { ...report, failures: [{ ...group, count: seeds.length, failures }] };
+    };
+    expect(mergedReport([failingAt(7, 9), failingAt(6, 8)]).failures).toMatchObject([
+      { summary: 'of seed 7', count: 4, failures: [7, 6, 8, 9].map((seed) => ({ seed })) },
+    ]);
   });
 });
 
