@@ -26,6 +26,8 @@ export interface Crew {
   readonly shrink: ShrinkRun | undefined;
   /** Of threads that are there now, for the line of progress. */
   readonly told: () => string | undefined;
+  /** The time is over: seeds that still wait for a worker end as aborted. */
+  readonly withdraw?: () => void;
   /** Aborted, with the reason, when it can't go on. */
   readonly broken: AbortSignal;
   /** `isOver`: it will not be resumed. */

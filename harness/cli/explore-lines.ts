@@ -15,7 +15,8 @@ const MAX_REASONS = 5;
 const REASON_LENGTH = 400;
 
 export function explorationLines(report: ExplorationReport, folder: string | undefined): readonly string[] {
-  const { failures } = report;
+  const { failures, tally } = report;
+  if (tally.seeds === 0) return [headline(report), chalk.yellow('no seed ran, so nothing was tested')];
   return [
     headline(report),
     speed(report),

@@ -1,12 +1,13 @@
 /** How far an exploration is: on a terminal a line that is written over, elsewhere a line every few seconds. */
 import type { Explored } from '../explore/explore.ts';
 import { speedOf } from '../explore/report.ts';
+import { typeable } from '../words/own-name.ts';
 import { count } from '../words/text.ts';
 import type { Output } from './output.ts';
 
 export interface ExploreProgress {
-  /** `more`: who works on it, where that changes. */
-  tell(explored: Explored, more?: string): void;
+  /** `explored` is undefined before the first seed ends. `more`: who works on it, where that changes. */
+  tell(explored: Explored | undefined, more?: string): void;
   /** Before anything else is written. */
   clear(): void;
 }
@@ -26,11 +27,11 @@ export function exploreProgress(
     tell(explored, more) {
       if (now() - last < (live ? ON_TERMINAL_MS : ELSEWHERE_MS)) return;
       last = now();
-      const known = progressText(explored, last - start);
+      const known = explored === undefined ? '0 seeds' : progressText(explored, last - start);
       const text = more === undefined ? known : `${known} · ${more}`;
       if (!live) return output.line(text);
       shown = true;
-      output.status(text);
+      output.status(typeable(text));
     },
     clear() {
       if (shown) output.status('');

@@ -50,6 +50,8 @@ export interface ExploreCliOptions extends OverrideOptions {
 }
 
 const DEFAULT_SEEDS = 1000;
+/** How often progress is shown and `--for` is checked even if no seed ends, ms. */
+const TICK_MS = 1000;
 
 export async function exploreFile(
   asked: string | undefined,
@@ -126,6 +128,7 @@ export async function exploreFile(
       signal,
       tell: (known) => {
         progress.tell(known, told());
+        if (known === undefined) return;
         if (options.keepGoing && known.failures.count > failures) tellKinds(known.failures.groups);
         failures = known.failures.count;
       },
@@ -171,7 +174,7 @@ export async function exploreFile(
     for (const { seed, confirmed } of recorded) if (!confirmed) write(chalk.red(unconfirmed(seed)));
     folder.saveReport(report);
     for (const line of explorationLines(report, relative(process.cwd(), folder.path!))) write(line);
-    if (options.trend !== undefined && !report.interrupted)
+    if (options.trend !== undefined && !report.interrupted && report.tally.seeds > 0)
       for (const line of trendLines(addToTrend(options.trend, report, started), options.trend)) write(line);
     if (options.json) stdout.json(report);
     if (shard !== undefined) {
@@ -251,33 +254,41 @@ function varied(file: string, plan: Plan, catalogue: Catalogue, host: ExploredHo
 
 interface Ears {
   readonly signal: AbortSignal;
-  readonly tell: (known: Explored) => void;
+  readonly tell: (known: Explored | undefined) => void;
   readonly save: (plan: Plan) => string;
 }
 
 async function exploreWith(
-  { runner, jobs }: Crew,
+  { runner, jobs, withdraw }: Crew,
   space: Space,
   options: ExploreCliOptions,
   catalogue: Catalogue,
   { signal, tell, save }: Ears,
 ): Promise<{ explored: Explored; elapsed: number; peakMemory: number }> {
-  const { steer, keepGoing = false } = options;
+  const { steer, keepGoing = false, for: duration = Infinity } = options;
   const begin = performance.now();
+  let latest: Explored | undefined;
+  const ticks = setInterval(() => {
+    tell(latest);
+    if (performance.now() - begin >= duration) withdraw?.();
+  }, TICK_MS);
   const explored = await explore(space, {
     runner,
     first: space.base.seed,
     seeds: seedsOf(options),
     ...(options.shard && { shard: options.shard }),
-    duration: options.for ?? Infinity,
+    duration,
     jobs,
     steer,
     keepGoing,
     signal,
     marks: catalogue.systems[space.base.system.name]!.marks ?? {},
-    onSeed: tell,
+    onSeed: (known) => {
+      latest = known;
+      tell(known);
+    },
     save,
-  });
+  }).finally(() => clearInterval(ticks));
   // In KiB, of the process with all its threads.
   return {
     explored,

@@ -173,14 +173,22 @@ export async function workersOn(plan: Plan, options: QueueCrewOptions): Promise<
     shrink: host === 'sim' && options.isShrunk ? shrink : undefined,
     told: () =>
       asker.workers.count === 0
-        ? `no worker yet: faultline worker --queue ${server.shown}`
+        ? `no worker: ${howToJoin(queue)}`
         : `${plural(asker.workers.count, 'worker')} (${plural(asker.workers.cores, 'core')})`,
+    withdraw: () => asker.withdraw(),
     broken: asker.broken,
     close: async (isOver) => {
       await asker.close(isOver);
       server.close();
     },
   };
+}
+
+/** Progress ends up in logs, so an address that may hold a password is not repeated. */
+export function howToJoin(queue: string): string {
+  return /[@?]/.test(queue)
+    ? 'start faultline worker with the same address in FAULTLINE_QUEUE'
+    : `faultline worker --queue ${shellWord(queue)}`;
 }
 
 function replay(folder: string): string {

@@ -43,11 +43,14 @@ const FULL_MS = 15_000;
 /** Answers that are fetched at once. */
 const MANY = 64;
 
+type Answer = Result | Error | { readonly kind: 'aborted' };
+
 interface Out {
   readonly work: Work;
   readonly first: boolean;
   asked: number;
-  readonly settle: (result: Result | Error) => void;
+  isWithdrawn?: boolean;
+  readonly settle: (result: Answer) => void;
 }
 
 interface Waiting {
@@ -130,6 +133,11 @@ export class Asker implements SeedRunner {
     return result?.kind === 'run' ? result.run : undefined;
   }
 
+  /** Gives up the seeds asked for so far, except those that a worker is running or has finished. */
+  withdraw(): void {
+    for (const out of this.#out.values()) out.isWithdrawn = out.work.kind === 'seeds';
+  }
+
   /** `isOver`: takes away what is left in Redis; else it stays for who goes on. */
   async close(isOver: boolean): Promise<void> {
     this.#end.abort();
@@ -153,15 +161,16 @@ export class Asker implements SeedRunner {
     for (const [at, { plan, done }] of batch.entries()) done(this.#taken(plan, result, at));
   }
 
-  #taken(plan: Plan, result: Result | Error, at: number): SeedOutcome {
+  #taken(plan: Plan, result: Answer, at: number): SeedOutcome {
     if (result instanceof Error) return { kind: 'crashed', error: result.message };
+    if (result.kind === 'aborted') return result;
     const one: SeedResult | undefined = result.kind === 'seeds' ? result.results[at] : undefined;
     if (one === undefined) return { kind: 'crashed', error: 'a worker gave no answer for this seed' };
     if (one.run !== undefined) this.#options.onRun(plan, one.run);
     return one.outcome;
   }
 
-  #ask(id: string, work: Work, first = false): Promise<Result | Error> {
+  #ask(id: string, work: Work, first = false): Promise<Answer> {
     return new Promise((settle) => {
       this.#out.set(id, { work, first, settle, asked: performance.now() });
       void this.#add(id, work, first);
@@ -190,6 +199,7 @@ export class Asker implements SeedRunner {
         const jobs = await this.#queue.getJobs(['completed', 'failed'], 0, MANY - 1, true);
         for (const job of jobs) await this.#fetched(job as Job<Work, Result | null>);
         if (jobs.length > 0) continue;
+        await this.#removeWithdrawn();
         await this.#askWhere();
       } catch (error) {
         if (!signal.aborted && !/LOADING|BUSY|Connection is closed/.test(String(error))) this.#break(error);
@@ -207,6 +217,20 @@ export class Asker implements SeedRunner {
     // Only once it is in the campaign's own file, where a new start finds it.
     await new Promise((resolve) => setImmediate(resolve));
     await job.remove();
+  }
+
+  /** Newest first, so that the seeds that do run are consecutive. */
+  async #removeWithdrawn(): Promise<void> {
+    for (const [id, out] of [...this.#out].reverse()) {
+      if (!out.isWithdrawn) continue;
+      const state = await this.#queue.getJobState(id);
+      // Only another worker would notice that the worker of an active job is gone.
+      const isUnattended = state === 'waiting' || (state === 'active' && this.#workers === 0);
+      // BullMQ keeps a job that a worker has locked meanwhile.
+      if (!isUnattended || (await this.#queue.remove(id)) === 0) continue;
+      this.#out.delete(id);
+      out.settle({ kind: 'aborted' });
+    }
   }
 
   /** Puts in again what the server does not know any more. */

@@ -107,6 +107,45 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
     expect(report.tally).toMatchObject({ seeds: 1, crashed: 0 });
   });
 
+  test('without a worker it says how to start one, and ends with --for: not as a pass', async () => {
+    const files = ['--out', 'unattended', '--trend', 'trend.jsonl'];
+    const asked = await start('explore', 'small.yaml', '--for', '6s', '--json', ...files);
+    expect(asked.stderr).toMatch(/0 seeds · no worker: .* worker --queue redis:/);
+    expect(asked.stderr).toContain('no seed ran');
+    expect(existsSync(join(folder, 'trend.jsonl'))).toBe(false);
+    expect([asked.exitCode, reportIn(asked).tally.seeds]).toEqual([2, 0]);
+  });
+
+  test('after --for a run on processes is finished, and the queued ones are not begun', async () => {
+    const worker = start('worker');
+    await once(worker.stdout, 'data');
+    const correct = ['--set', 'system.bugs=[]', '--time', '8s', '--out', 'timed'];
+    const asked = await start(
+      'explore',
+      'small.yaml',
+      '--host',
+      'process',
+      '--for',
+      '5s',
+      '--json',
+      ...correct,
+    );
+    worker.kill('SIGTERM');
+    expect((await worker).stdout).toMatch(/^1 seed run/m);
+    expect(reportIn(asked).tally).toMatchObject({ seeds: 1, crashed: 0 });
+  });
+
+  test('a database that the server lacks is refused', async () => {
+    const run = await start('worker', '--idle', '1s', '--queue', `${server.url}/99`);
+    expect([run.exitCode, run.stderr]).toEqual([255, expect.stringMatching(/no database of that number/)]);
+  });
+
+  test.each(['/', '?', '#', '%'])('a password with a bare %s is refused and not shown', async (sign) => {
+    const run = await start('worker', '--queue', server.url.replace('//', `//:top${sign}secret@`));
+    expect([run.exitCode, run.stderr]).toEqual([254, expect.stringContaining(encodeURIComponent(sign))]);
+    expect(run.stderr).not.toContain('secret');
+  });
+
   test('a full server is said to be full', async () => {
     const full = await startRedis(folder, '--maxmemory', '1mb');
     const run = await start('explore', 'small.yaml', '--seeds', '1', '--queue', full.url);
