@@ -4,6 +4,9 @@
  * Both commands run the same `--seeds N` (10,000 by default), one with `--jobs 1` and one with `--jobs N` (2 by
  * default), in turns. Starting and compiling count, and the single thread may use the other cores for its compiler
  * and collector. With `--pinned` (Linux) each command has only as many cores as threads.
+ *
+ * `--turn SECONDS` is the single thread's turn; N threads get an Nth of it. A core that was idle can be slow for a few
+ * seconds, so short turns count against the command that uses more cores.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -15,6 +18,7 @@ const { values } = parseArgs({
   options: {
     seeds: { type: 'string', default: '10000' },
     jobs: { type: 'string', default: '2' },
+    turn: { type: 'string', default: '40' },
     pinned: { type: 'boolean', default: false },
   },
 });
@@ -37,5 +41,6 @@ try {
 function onThreads(threads: number): Campaign {
   const options = ['--seed', '1', '--seeds', values.seeds, '--jobs', String(threads), '--out', out, '--json'];
   const cores = values.pinned ? `0-${threads - 1}` : undefined;
-  return { threads, start: () => [faultline(['explore', PLAN, ...options], cores)] };
+  const turn = (Number(values.turn) * 1000) / threads;
+  return { turn, start: () => [faultline(['explore', PLAN, ...options], cores)] };
 }

@@ -13,6 +13,8 @@ import { hasRedis, startRedis } from '../harness/queue/testing/redis-server.ts';
 import { faultline, inTurns, PLAN, type Measured } from './explore/turns.ts';
 
 const SETTINGS = ['system.bugs=[vote-not-persisted]', 'checks=[linearizable]', 'expect=invalid'];
+/** Short, as a stopped worker must not lose the lock on its batch. */
+const TURN_MS = 2000;
 
 const { values } = parseArgs({
   options: { seed: { type: 'string', default: '2000' }, workers: { type: 'string', default: '2' } },
@@ -25,9 +27,9 @@ try {
   console.log(`from seed ${values.seed} on 1 thread and on ${workers} workers, in turns`);
   const queue = ['--queue', redis.url];
   const [one, many] = await inTurns(
-    { threads: 1, start: () => [faultline([...search('thread'), '--jobs', '1'])] },
+    { turn: TURN_MS, start: () => [faultline([...search('thread'), '--jobs', '1'])] },
     {
-      threads: workers,
+      turn: TURN_MS / workers,
       start: () => [
         faultline([...search('workers'), ...queue]),
         ...Array.from({ length: workers }, () => faultline(['worker', '--jobs', '1', ...queue])),

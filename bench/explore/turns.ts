@@ -7,12 +7,11 @@ import type { ExplorationReport } from '../../harness/explore/report.ts';
 
 const PROGRAM = fileURLToPath(new URL('../../harness/cli/main.js', import.meta.url));
 export const PLAN = fileURLToPath(new URL('../../../plans/explore/raft-kv.yaml', import.meta.url));
-/** A turn of one thread, ms: long beside the refilling of caches, short beside a worker's lock on its batch. */
-const TURN_MS = 2000;
 const { signal: cancelSignal } = interruption(console.error);
 
 export interface Campaign {
-  readonly threads: number;
+  /** How long it runs at a time, ms. */
+  readonly turn: number;
   /** Starts `explore --json` and its workers, if any. */
   start(): readonly [explore: ResultPromise, ...workers: ResultPromise[]];
 }
@@ -50,7 +49,7 @@ async function* turnsOf(campaign: Campaign): AsyncGenerator<undefined, Measured>
   const ended = Promise.race(processes);
   try {
     for (let seconds = 0; ;) {
-      const turn = setTimeout(TURN_MS / campaign.threads, undefined, { ref: false });
+      const turn = setTimeout(campaign.turn, undefined, { ref: false });
       const result = await Promise.race([ended, turn]);
       seconds += (performance.now() - begin) / 1000;
       if (result !== undefined)
