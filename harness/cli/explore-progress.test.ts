@@ -19,11 +19,11 @@ const explored: Explored = {
   unknowns: new Failures(),
 };
 
-function shown(live: boolean, columns: number): { at(ms: number): string; clear(): string } {
+function shown(live: boolean, columns: number, earlier = 0): { at(ms: number): string; clear(): string } {
   let now = 0;
   let text = '';
   const stream = { isTTY: live, columns, write: (more: string) => ((text += more), true) };
-  const progress = exploreProgress(outputTo(stream), live, () => now);
+  const progress = exploreProgress(outputTo(stream), { live, earlier, now: () => now });
   return {
     at(ms) {
       now = ms;
@@ -52,7 +52,11 @@ test('on a terminal one line that is written over, never longer than it is wide'
 test('elsewhere a line every five seconds', () => {
   const { at, clear } = shown(false, 0);
   expect(at(4999)).toBe('');
-  expect(at(10_000)).toBe('1,234 seeds · 123/s · 150 virtual s/s · 1 violations · 3 unknown · marks 1/2\n');
+  expect(at(10_000)).toBe('1,234 seeds · 123/s · 150 virtual s/s · 1 violation · 3 unknown · marks 1/2\n');
   expect(at(14_000)).toBe('');
   expect(clear()).toBe('');
+});
+
+test('the rates of a resumed campaign include the time before', () => {
+  expect(shown(false, 0, 90_000).at(10_000)).toMatch(/^1,234 seeds · 12\/s · 15 virtual s\/s/);
 });

@@ -2,7 +2,7 @@
 import type { Explored } from '../explore/explore.ts';
 import { speedOf } from '../explore/report.ts';
 import { typeable } from '../words/own-name.ts';
-import { count } from '../words/text.ts';
+import { count, plural } from '../words/text.ts';
 import type { Output } from './output.ts';
 
 export interface ExploreProgress {
@@ -15,10 +15,21 @@ export interface ExploreProgress {
 const ON_TERMINAL_MS = 100;
 const ELSEWHERE_MS = 5000;
 
+export interface ProgressOptions {
+  /** One line that is written over. */
+  readonly live?: boolean;
+  /** Wall ms that the campaign ran before it was resumed. */
+  readonly earlier?: number;
+  readonly now?: () => number;
+}
+
 export function exploreProgress(
   output: Pick<Output, 'isTerminal' | 'line' | 'status'>,
-  live: boolean = output.isTerminal && !process.env['CI'],
-  now: () => number = () => performance.now(),
+  {
+    live = output.isTerminal && !process.env['CI'],
+    earlier = 0,
+    now = () => performance.now(),
+  }: ProgressOptions = {},
 ): ExploreProgress {
   const start = now();
   let last = start;
@@ -27,7 +38,7 @@ export function exploreProgress(
     tell(explored, more) {
       if (now() - last < (live ? ON_TERMINAL_MS : ELSEWHERE_MS)) return;
       last = now();
-      const known = explored === undefined ? '0 seeds' : progressText(explored, last - start);
+      const known = explored === undefined ? '0 seeds' : progressText(explored, earlier + last - start);
       const text = more === undefined ? known : `${known} · ${more}`;
       if (!live) return output.line(text);
       shown = true;
@@ -45,14 +56,15 @@ function progressText({ tally, coverage }: Explored, elapsed: number): string {
   const { seedsPerSecond, virtualPerWall } = speedOf(tally, elapsed);
   const { seeds, invalid, unknown, crashed, hung } = tally;
   const parts = [
-    `${count(seeds)} seeds`,
+    plural(seeds, 'seed'),
     `${seedsPerSecond.toFixed(seedsPerSecond < 10 ? 1 : 0)}/s`,
     `${count(Math.round(virtualPerWall))} virtual s/s`,
-    `${count(invalid)} violations`,
+    plural(invalid, 'violation'),
     `${count(unknown)} unknown`,
     ...(crashed > 0 ? [`${count(crashed)} crashed`] : []),
     ...(hung > 0 ? [`${count(hung)} hung`] : []),
-    ...(coverage.size > 0 ? [`marks ${coverage.reached}/${coverage.size}`] : []),
+    // Nodes on real processes report no marks.
+    ...(coverage.reached > 0 ? [`marks ${coverage.reached}/${coverage.size}`] : []),
   ];
   return parts.join(' · ');
 }

@@ -9,7 +9,6 @@ import { Journal } from '../explore/journal.ts';
 import { recordFailures } from '../explore/record.ts';
 import { reportOf, type ExplorationReport } from '../explore/report.ts';
 import { whatReaches } from '../explore/reach.ts';
-import { addToTrend, readTrend } from '../explore/trend.ts';
 import { spaceOf, Unexplorable, type ExploredHost, type Space } from '../explore/space.ts';
 import { shownSystem } from '../hosts/system.ts';
 import { formatProblems, loadPlan, type Catalogue, type Plan } from '../plan/index.ts';
@@ -19,12 +18,12 @@ import { exploreExit } from './explore-exit.ts';
 import { explorationLines } from './explore-lines.ts';
 import { exploreProgress } from './explore-progress.ts';
 import { interruption } from './interruption.ts';
-import { trendLines } from './never-met.ts';
 import { overridesOf, type OverrideOptions } from './overrides.ts';
 import { besideJson, complain, stderr, stdout } from './output.ts';
 import { fileOfPlan, loadPlans, type LoadedPlan } from './plans.ts';
 import { haveSeeds } from './shard-option.ts';
 import { recordExploration } from './shard-records.ts';
+import { recordTrend, whyNoTrend } from './trend.ts';
 import { printableLine } from '../words/printable.ts';
 import { shellWord } from '../words/shell-words.ts';
 import { elided, plural } from '../words/text.ts';
@@ -70,7 +69,7 @@ export async function exploreFile(
   if (!file || !loaded) return EXIT.usage;
   const { catalogue } = loaded;
   const { shard } = options;
-  const unread = options.trend === undefined ? undefined : whyNoTrend(options.trend);
+  const unread = whyNoTrend(options.trend);
   if (unread !== undefined) {
     complain(unread);
     return EXIT.usage;
@@ -86,7 +85,9 @@ export async function exploreFile(
   const space = varied(file, plan, catalogue, host);
   if (space === undefined) return EXIT.usage;
   const out = besideJson(options.json);
-  const progress = exploreProgress(stderr);
+  // Seeds from before --resume count, so their time does too.
+  const earlier = resumed?.journal.elapsed ?? 0;
+  const progress = exploreProgress(stderr, { earlier });
   const write = (line: string): void => {
     progress.clear();
     out.line(line);
@@ -166,7 +167,7 @@ export async function exploreFile(
       steered: steer,
       interrupted: interrupt.signal.aborted,
       jobs,
-      elapsed,
+      elapsed: earlier + elapsed,
       peakMemory,
       reach,
       recorded: recorded.map((run) => ({ ...run, folder: relative(process.cwd(), run.folder) })),
@@ -174,8 +175,8 @@ export async function exploreFile(
     for (const { seed, confirmed } of recorded) if (!confirmed) write(chalk.red(unconfirmed(seed)));
     folder.saveReport(report);
     for (const line of explorationLines(report, relative(process.cwd(), folder.path!))) write(line);
-    if (options.trend !== undefined && !report.interrupted && report.tally.seeds > 0)
-      for (const line of trendLines(addToTrend(options.trend, report, started), options.trend)) write(line);
+    const scope = { started, isWhole: !report.interrupted, ...(shard && { shard: shardName(shard) }) };
+    for (const line of recordTrend(options.trend, report, scope)) write(line);
     if (options.json) stdout.json(report);
     if (shard !== undefined) {
       const over = { started, interrupted: interrupt.signal.aborted };
@@ -206,16 +207,6 @@ export async function exploreFile(
   }
 }
 
-/** Found before hours of work, and not after. */
-function whyNoTrend(file: string): string | undefined {
-  try {
-    readTrend(file);
-    return undefined;
-  } catch (error) {
-    return `--trend: ${error instanceof Error ? error.message : String(error)}`;
-  }
-}
-
 function wrongHost({ host, queue, resume }: ExploreCliOptions): string | undefined {
   if (queue === undefined && resume) return '--resume goes on with a campaign of --queue; name that too';
   if (host === undefined || host === 'sim' || (host === 'process' && queue !== undefined)) return undefined;
@@ -236,7 +227,7 @@ async function unfinished(
   // Where no seed was given, it was drawn for the campaign.
   const plan = loaded.isSeedDrawn ? { ...loaded.plan, seed: journal.head.seed } : loaded.plan;
   const { whyOther } = await import('./queue-crew.ts');
-  const other = whyOther(journal, plan, { host, steer: options.steer });
+  const other = whyOther(journal, plan, { host, steer: options.steer, shard: options.shard });
   if (other === undefined) return { plan: { ...loaded, plan }, journal };
   return { problem: `${journal.folder} is of another campaign: ${other}. Without --resume a new one begins` };
 }

@@ -4,7 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { mergedReport } from '../explore/merged-report.ts';
+import type { Reach } from '../explore/reach.ts';
 import type { ExplorationReport } from '../explore/report.ts';
+import { readTrend } from '../explore/trend.ts';
 import type { ReportedRun } from '../report/outcome.ts';
 import { faultlineIn, type Answer } from './testing/in-process.ts';
 
@@ -90,6 +92,35 @@ describe('an exploration', () => {
     for (const { plan } of exploration!.failures.flatMap((group) => group.failures))
       expect(plan).toMatch(/^merged/);
     expect(readFileSync(join(folder, 'j.xml'), 'utf8')).toContain('failures="1"');
+  });
+
+  test('--trend adds one line for all shards, and none while one is missing', async () => {
+    const lacking = await faultline('merge', 'e1', '--trend', 'kept/trend.jsonl');
+    expect(lacking.stdout).toMatch(/no line in kept\/trend.jsonl/);
+    await faultline('merge', 'e1', 'e2', '--trend', 'kept/trend.jsonl');
+    expect(readTrend(join(folder, 'kept/trend.jsonl'))).toMatchObject([{ plan: 'small', seeds: 4 }]);
+  });
+
+  test('--trend is refused at once for a file that can’t be written, and for shards of runs', async () => {
+    const blocked = await faultline(...EXPLORE, '--trend', 'small.yaml/trend.jsonl');
+    expect([blocked.exitCode, blocked.stdout]).toEqual([254, '']);
+    const runs = await faultline('merge', 'r1', 'r2', '--trend', 'runs.jsonl');
+    expect([runs.exitCode, runs.stderr]).toEqual([254, expect.stringMatching(/shards are of runs/)]);
+  });
+
+  test('advice on reaching a mark is the best of all shards, and only for marks that all of them missed', async () => {
+    const report = answer(await faultline('merge', 'e1', 'e2', '--json')).exploration!;
+    const shard = (reached: number, reach: readonly Reach[]): ExplorationReport => ({
+      ...report,
+      marks: [
+        { mark: 'rare', hits: reached, seeds: reached },
+        { mark: 'never', hits: 0, seeds: 0 },
+      ],
+      reach,
+    });
+    const way = { mark: 'never', by: '--set x=1', seeds: 2, tried: 6 };
+    const noWay = ['rare', 'never'].map((mark) => ({ mark, seeds: 0, tried: 0 }));
+    expect(mergedReport([shard(0, noWay), shard(1, [way])]).reach).toEqual([way]);
   });
 
   test('the seed that a summary describes stays first, though another shard has a lower one', async () => {

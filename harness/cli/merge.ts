@@ -20,11 +20,14 @@ import { explorationLines } from './explore-lines.ts';
 import { besideJson, complain, stdout } from './output.ts';
 import { report, whyUnwritable, type Reporter } from './reporters.ts';
 import { outcomeLines, summaryLines } from './summary.ts';
+import { recordTrend, whyNoTrend } from './trend.ts';
 
 export interface MergeCliOptions {
   readonly out: string;
   readonly reporter: readonly Reporter[];
   readonly json?: boolean;
+  /** The file that keeps a line for each exploration. */
+  readonly trend?: string;
 }
 
 /** A campaign whose shards were put together. */
@@ -36,7 +39,10 @@ interface Whole {
 
 export function merge(folders: readonly string[], options: MergeCliOptions): ExitCode {
   const absent = folders.find((folder) => !existsSync(folder));
-  const problem = absent === undefined ? whyUnwritable(options.reporter) : `there is no folder ${absent}`;
+  const problem =
+    absent === undefined
+      ? (whyUnwritable(options.reporter) ?? whyNoTrend(options.trend))
+      : `there is no folder ${absent}`;
   if (problem !== undefined) {
     complain(problem);
     return EXIT.usage;
@@ -60,6 +66,10 @@ export function merge(folders: readonly string[], options: MergeCliOptions): Exi
   const merging = mergeShards([...records.values()]);
   if ('problem' in merging) {
     complain(merging.problem);
+    return EXIT.usage;
+  }
+  if (options.trend !== undefined && merging.campaigns.every(({ campaign }) => campaign.command === 'run')) {
+    complain('--trend: these shards are of runs; only an exploration has coverage. Leave --trend out');
     return EXIT.usage;
   }
   const out = besideJson(options.json);
@@ -169,7 +179,7 @@ function broughtTo(out: string, path: string, { out: from }: FoundRecord): strin
   return relative(process.cwd(), target);
 }
 
-function explored(merged: Merged, { out }: MergeCliOptions): Told {
+function explored(merged: Merged, { out, trend }: MergeCliOptions): Told {
   const reports = merged.records.flatMap((found) => {
     const { exploration } = found.record;
     return exploration === undefined ? [] : [placed(exploration, (path) => broughtTo(out, path, found))];
@@ -178,19 +188,26 @@ function explored(merged: Merged, { out }: MergeCliOptions): Told {
   const { plan, first } = exploration;
   const folder = new ExplorationFolder(out, plan, first, new Date());
   folder.saveReport(exploration);
-  const lines = explorationLines(exploration, relative(process.cwd(), folder.path!));
-  const run = explorationVerdict(exploration, merged.records[0]!.record.started);
+  const { started } = merged.records[0]!.record;
+  const lines = [
+    ...explorationLines(exploration, relative(process.cwd(), folder.path!)),
+    ...recordTrend(trend, exploration, { started: new Date(started), isWhole: isWhole(merged) }),
+  ];
+  const run = explorationVerdict(exploration, started);
   const exit = unlessLacking(exploreExit({ ...exploration, interrupted: false }), merged);
   return { runs: [{ ...run, folder: relative(process.cwd(), folder.path!) }], exploration, lines, exit };
 }
 
 /** Nothing is green of which a part is not known; a violation stays one. */
-function unlessLacking(exit: ExitCode, { missing, records }: Merged): ExitCode {
-  const isWhole = missing.length === 0 && records.every(({ record }) => !record.interrupted);
-  if (isWhole || exit === EXIT.harness) return exit;
-  const expectsViolation = records.some(({ record }) => record.exploration?.expect === 'invalid');
+function unlessLacking(exit: ExitCode, merged: Merged): ExitCode {
+  if (isWhole(merged) || exit === EXIT.harness) return exit;
+  const expectsViolation = merged.records.some(({ record }) => record.exploration?.expect === 'invalid');
   // That no shard found what was expected says nothing while one of them is missing.
   return exit === EXIT.violated && !expectsViolation ? exit : EXIT.unknown;
+}
+
+function isWhole({ missing, records }: Merged): boolean {
+  return missing.length === 0 && records.every(({ record }) => !record.interrupted);
 }
 
 function missingRun(shard: number, { campaign }: Merged): ReportedRun {

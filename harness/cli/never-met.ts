@@ -1,9 +1,7 @@
 /** What a campaign never met, with the options that would make it happen. */
 import chalk from 'chalk';
 import type { ExplorationReport } from '../explore/report.ts';
-import type { Trend } from '../explore/trend.ts';
 import { printableLine } from '../words/printable.ts';
-import { plural } from '../words/text.ts';
 
 /** All are in `report.json`. */
 const MAX_TOLD = 8;
@@ -37,18 +35,4 @@ function reachLines(reach: NonNullable<ExplorationReport['reach']>): readonly st
       ? `  ${chalk.yellow(name)}  ${chalk.dim('by no single option or fault that was tried')}`
       : `  ${name}  ${printableLine(by)}  ${chalk.dim(`(${seeds} of ${tried} seeds)`)}`;
   });
-}
-
-/** What is new since the last campaign of the plan, and what is not met any more. */
-export function trendLines({ line, before }: Trend, file: string): readonly string[] {
-  if (before === undefined) return [chalk.dim(`trend:         the first line for ${line.plan} in ${file}`)];
-  const gained = before.never.filter((name) => !line.never.includes(name));
-  const lost = line.never.filter((name) => !before.never.includes(name));
-  const listed = (names: readonly string[]): string =>
-    `${names.slice(0, MAX_TOLD).map(printableLine).join(', ')}${names.length > MAX_TOLD ? ', …' : ''}`;
-  return [
-    `since ${printableLine(before.date)}, with ${plural(before.seeds, 'seed')}: ${line.marks} marks, before ${before.marks}`,
-    ...(gained.length > 0 ? [chalk.green(`  met now:      ${listed(gained)}`)] : []),
-    ...(lost.length > 0 ? [chalk.yellow(`  not any more: ${listed(lost)}`)] : []),
-  ];
 }

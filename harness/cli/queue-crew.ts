@@ -2,6 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
+import { shardName, type Shard } from '../campaigns/shard.ts';
 import { AHEAD } from '../explore/ahead.ts';
 import type { ExplorationFolder } from '../explore/exploration-folder.ts';
 import { Journal, type JournalHead } from '../explore/journal.ts';
@@ -10,11 +11,20 @@ import { isSystemPath, shownSystem } from '../hosts/system.ts';
 import type { Plan } from '../plan/index.ts';
 import { Asker } from '../queue/asker.ts';
 import { digestOf, digestOfPlan, programVersion } from '../queue/identity.ts';
-import { explanationOf, fetchedRun, verdictIn } from '../queue/fetched-run.ts';
+import {
+  explanationOf,
+  fetchedRun,
+  packedVerdict,
+  verdictIn,
+  type FetchedOptions,
+  type FetchedRun,
+} from '../queue/fetched-run.ts';
+import { leftOut } from '../queue/packed-folder.ts';
 import { openServer, QueueUnusable } from '../queue/redis.ts';
 import type { PackedRun } from '../queue/wire.ts';
 import type { ShrinkReport } from '../shrink/report.ts';
 import { RunFolder } from '../store/run-folder.ts';
+import type { RunVerdict } from '../store/verdict.ts';
 import { shellWord } from '../words/shell-words.ts';
 import { plural } from '../words/text.ts';
 import { verdictLines } from '../report/terminal/verdict.ts';
@@ -24,6 +34,7 @@ import { shrinkLines } from './shrink-report.ts';
 export interface QueueCrewOptions {
   readonly out: string;
   readonly steer: boolean;
+  readonly shard?: Shard | undefined;
   readonly limit: number;
   readonly queue: string;
   readonly host: ExploredHost;
@@ -34,31 +45,37 @@ export interface QueueCrewOptions {
   readonly isShrunk: boolean;
 }
 
+/** The options that decide what a seed runs. */
+type Deciding = Pick<QueueCrewOptions, 'host' | 'steer' | 'shard'>;
+
 /** What a journal says of the campaign that it is of. */
-export function headOf(
-  plan: Plan,
-  { host, steer }: Pick<QueueCrewOptions, 'host' | 'steer'>,
-): Omit<JournalHead, 'id'> {
-  const { seed } = plan;
-  return { faultline: programVersion(), plan: digestOfPlan({ ...plan, seed: 0 }), seed, steer, host };
+export function headOf(plan: Plan, { host, steer, shard }: Deciding): Omit<JournalHead, 'id'> {
+  const { seed, system } = plan;
+  return {
+    faultline: programVersion(),
+    plan: digestOfPlan({ ...plan, seed: 0 }),
+    module: isSystemPath(system.name) ? digestOf(system.name) : undefined,
+    seed,
+    shard: shard && shardName(shard),
+    steer,
+    host,
+  };
 }
 
 /** Why a journal is not of this campaign, both sides named; undefined where it is. */
-export function whyOther(
-  journal: Journal,
-  plan: Plan,
-  options: Pick<QueueCrewOptions, 'host' | 'steer'>,
-): string | undefined {
+export function whyOther(journal: Journal, plan: Plan, options: Deciding): string | undefined {
   const now = headOf(plan, options);
   const was = journal.head;
   const differs = (what: string, field: keyof typeof now): readonly string[] =>
     now[field] === was[field]
       ? []
-      : [`${what} ${String(now[field])}, and ${String(was[field])} when it began`];
+      : [`${what} ${String(now[field] ?? 'none')}, and ${String(was[field] ?? 'none')} when it began`];
   const differences = [
     ...differs('Faultline is', 'faultline'),
     ...differs('the plan’s text is', 'plan'),
+    ...differs('the code of your system is', 'module'),
     ...differs('the seed is', 'seed'),
+    ...differs('the shard is', 'shard'),
     ...differs('steering is', 'steer'),
     ...differs('the host is', 'host'),
   ];
@@ -83,8 +100,12 @@ export async function workersOn(plan: Plan, options: QueueCrewOptions): Promise<
     throw new QueueUnusable(
       `${name} is outside the folder that you are in; start from the project’s own folder, so that workers find it in theirs`,
     );
-  /** Failing runs on real processes, which came back with their seed. */
-  const realRuns = new Map<number, string>();
+  const save = (run: PackedRun, reproduce: FetchedOptions['reproduce']): FetchedRun => {
+    const saved = fetchedRun(run, { out, system: name, reproduce });
+    const lacking = leftOut(run.folder);
+    if (lacking !== undefined) write(`${relative(process.cwd(), saved.folder)}: ${lacking}`);
+    return saved;
+  };
   const plans = new Map<string, Plan>();
   const asker = new Asker({
     server,
@@ -102,12 +123,7 @@ export async function workersOn(plan: Plan, options: QueueCrewOptions): Promise<
     onRefusal: (worker, why) => write(`worker ${worker} can’t take part: ${why}`),
     onRun: (failed, run) => {
       const saved = shellWord(relative(process.cwd(), join(folder.make(), `${failed.seed}.yaml`)));
-      const { folder: at } = fetchedRun(run, {
-        out,
-        system: name,
-        reproduce: (path) => [replay(path), `faultline run ${saved}`],
-      });
-      realRuns.set(failed.seed, at);
+      journal.keepRun(failed.seed, save(run, (path) => [replay(path), `faultline run ${saved}`]).folder);
     },
   });
   /** Each failing run comes back once: for its explanation, or when it is recorded. */
@@ -117,25 +133,25 @@ export async function workersOn(plan: Plan, options: QueueCrewOptions): Promise<
     fetching.set(failing.seed, run);
     return run;
   };
+  const tell = (seed: number, verdict: RunVerdict | undefined): void => {
+    for (const line of verdict === undefined ? [] : explanationOf(verdict)) write(`seed ${seed}: ${line}`);
+  };
   const explain = (failing: Plan): void => {
     const { seed } = failing;
-    if (realRuns.has(seed)) return;
+    const kept = journal.keptRun(seed);
+    if (kept !== undefined) return tell(seed, verdictIn(new RunFolder(kept)));
     void fetched(failing, asker.broken).then(
-      (run) => {
-        for (const line of run === undefined ? [] : explanationOf(run)) write(`seed ${seed}: ${line}`);
-      },
+      (run) => tell(seed, run && packedVerdict(run)),
       () => undefined, // it is tried again when the run is recorded, which says why
     );
   };
   const record: Crew['record'] = async (failing, { signal, onEvent, reproduce }) => {
-    const at = realRuns.get(failing.seed);
+    const at = journal.keptRun(failing.seed);
     const run = at === undefined ? await fetched(failing, signal) : undefined;
     if (at === undefined && run === undefined)
       throw new QueueUnusable('no worker recorded the failing run again');
     const outcome =
-      run === undefined
-        ? { folder: at!, verdict: verdictIn(new RunFolder(at!)) }
-        : fetchedRun(run, { out, system: name, reproduce });
+      run === undefined ? { folder: at!, verdict: verdictIn(new RunFolder(at!)) } : save(run, reproduce);
     plans.set(outcome.folder, failing);
     onEvent({ kind: 'judged', folder: outcome.folder, verdict: outcome.verdict });
     return outcome;
@@ -149,20 +165,15 @@ export async function workersOn(plan: Plan, options: QueueCrewOptions): Promise<
       folder: at,
       verdict,
       plan: smallest,
-    } = fetchedRun(run, {
-      ...{ out, system: name },
-      reproduce: (path) => [
-        `faultline run ${shellWord(relative(process.cwd(), join(path, 'plan.yaml')))}`,
-        replay(path),
-      ],
-    });
+    } = save(run, (path) => [
+      `faultline run ${shellWord(relative(process.cwd(), join(path, 'plan.yaml')))}`,
+      replay(path),
+    ]);
     const report = JSON.parse(readFileSync(new RunFolder(at).shrink, 'utf8')) as ShrinkReport;
     for (const line of [...shrinkLines(report, smallest), '', ...verdictLines(verdict, at)]) write(line);
   };
   if (journal.size > 0)
-    write(
-      `going on with ${relative(process.cwd(), journal.folder)}: ${plural(journal.size, 'seed')} are known`,
-    );
+    write(`going on with ${relative(process.cwd(), journal.folder)}: ${plural(journal.size, 'seed')} known`);
   return {
     runner: journal.recording(asker),
     trial: asker,

@@ -1,10 +1,11 @@
 /** Where reports of a command's runs go, beside the terminal: `--reporter junit=FILE`, `--reporter github`. */
-import { appendFileSync, closeSync, existsSync, openSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { annotations, stepSummary } from '../report/github.ts';
 import { junitXml } from '../report/junit.ts';
 import type { ReportedRun } from '../report/outcome.ts';
 import { makeFolder } from '../store/make-folder.ts';
+import { tryWriting } from '../store/try-writing.ts';
 import type { Output } from './output.ts';
 
 export type Reporter = { readonly kind: 'junit'; readonly file: string } | { readonly kind: 'github' };
@@ -14,10 +15,7 @@ export function whyUnwritable(reporters: readonly Reporter[]): string | undefine
   for (const reporter of reporters) {
     if (reporter.kind !== 'junit') continue;
     try {
-      makeFolder(dirname(reporter.file));
-      const isNew = !existsSync(reporter.file);
-      closeSync(openSync(reporter.file, 'a'));
-      if (isNew) rmSync(reporter.file);
+      tryWriting(reporter.file);
     } catch (error) {
       const why = error instanceof Error ? error.message : String(error);
       return `--reporter junit=${reporter.file} can't be written: ${why}; choose another file. Nothing was started`;

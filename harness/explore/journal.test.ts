@@ -68,3 +68,26 @@ test('one that came to its end is not gone on with; one that was interrupted is'
   expect(Journal.unfinished(parent)).toBeUndefined();
   expect(Journal.unfinished(join(parent, 'none'))).toBeUndefined();
 });
+
+test('the time that seeds took adds up over all starts', async () => {
+  let now = 0;
+  const takingASecond = { run: (one: Plan) => ((now += 1000), answering([]).run(one)) };
+  await Journal.begin(run, head)
+    .recording(takingASecond, () => now)
+    .run(plan(1), signal);
+  now += 60_000; // while it was down
+  await Journal.unfinished(parent)!
+    .recording(takingASecond, () => now)
+    .run(plan(2), signal);
+  expect(Journal.unfinished(parent)!.elapsed).toBe(2000);
+});
+
+test('a run on real processes is found again after a new start, as long as its folder is there', () => {
+  const saved = join(parent, '2026-01-01T000001Z-7');
+  mkdirSync(saved);
+  Journal.begin(run, head).keepRun(7, saved);
+  const again = Journal.unfinished(parent)!;
+  expect([again.keptRun(7), again.keptRun(8)]).toEqual([saved, undefined]);
+  rmSync(saved, { recursive: true });
+  expect(again.keptRun(7)).toBeUndefined();
+});

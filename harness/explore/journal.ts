@@ -12,7 +12,7 @@ import {
   truncateSync,
   writeFileSync,
 } from 'node:fs';
-import { join } from 'node:path';
+import { join, relative, resolve } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
 import { setImmediate } from 'node:timers/promises';
 import { z } from 'zod';
@@ -27,34 +27,41 @@ const headSchema = z.object({
   faultline: z.string(),
   /** A digest of the plan's text, without its seed. */
   plan: z.string(),
+  /** A digest of the files of the user's own system. */
+  module: z.string().optional(),
   seed: z.number(),
+  shard: z.string().optional(),
   steer: z.boolean(),
   host: z.enum(['sim', 'process']),
 });
 
 export type JournalHead = z.infer<typeof headSchema>;
 
-type Entry = readonly [seed: number, outcome: SeedOutcome];
+/** `elapsed`: wall ms that the campaign had run by then, over all its starts. */
+type Entry = readonly [seed: number, outcome: SeedOutcome, elapsed?: number];
 
 export class Journal {
   readonly folder: string;
   readonly head: JournalHead;
   /** How many seeds were known when it was opened. */
   readonly size: number;
+  /** Wall ms that those seeds took. */
+  readonly elapsed: number;
   readonly #unread: Iterator<Entry>;
   /** Read and not yet asked for: lines are in the order in which seeds ended. */
   readonly #ahead = new Map<number, SeedOutcome>();
 
-  private constructor(folder: string, head: JournalHead, size: number) {
+  private constructor(folder: string, head: JournalHead, size: number, elapsed: number) {
     this.folder = folder;
     this.head = head;
     this.size = size;
+    this.elapsed = elapsed;
     this.#unread = entriesOf(join(folder, FILE), size);
   }
 
   static begin(folder: string, head: JournalHead): Journal {
     writeFileSync(join(folder, FILE), `${JSON.stringify(head)}\n`);
-    return new Journal(folder, head, 0);
+    return new Journal(folder, head, 0, 0);
   }
 
   /** The newest of a plan that did not come to its end; undefined where there is none. */
@@ -70,25 +77,38 @@ export class Journal {
   }
 
   /** Answers each known seed once, and writes down what is not as soon as it is. */
-  recording(runner: SeedRunner): SeedRunner {
+  recording(runner: SeedRunner, now: () => number = () => performance.now()): SeedRunner {
+    const begin = now() - this.elapsed;
     return {
       run: async (plan, signal) => {
         const known = this.#take(plan.seed);
         // Through the event loop, so that Ctrl-C and Redis are heard while a long journal is replayed.
         if (known !== undefined) return setImmediate(known);
         const outcome = await runner.run(plan, signal);
-        if (outcome.kind !== 'aborted')
-          appendFileSync(join(this.folder, FILE), `${JSON.stringify([plan.seed, outcome])}\n`);
+        const entry: Entry = [plan.seed, outcome, Math.round(now() - begin)];
+        if (outcome.kind !== 'aborted') appendFileSync(join(this.folder, FILE), `${JSON.stringify(entry)}\n`);
         return outcome;
       },
     };
+  }
+
+  /** Notes where a seed's run on real processes is saved: unlike a simulation, it can't be made again. */
+  keepRun(seed: number, run: string): void {
+    writeFileSync(join(this.folder, `${seed}.run`), relative(this.folder, run));
+  }
+
+  /** The folder that `keepRun` noted, in this start or an earlier one, if it is still there. */
+  keptRun(seed: number): string | undefined {
+    const note = join(this.folder, `${seed}.run`);
+    const run = existsSync(note) ? resolve(this.folder, readFileSync(note, 'utf8')) : undefined;
+    return run !== undefined && existsSync(run) ? run : undefined;
   }
 
   #take(seed: number): SeedOutcome | undefined {
     while (!this.#ahead.has(seed)) {
       const next = this.#unread.next();
       if (next.done) return undefined;
-      this.#ahead.set(...next.value);
+      this.#ahead.set(next.value[0], next.value[1]);
     }
     const outcome = this.#ahead.get(seed);
     this.#ahead.delete(seed);
@@ -98,17 +118,21 @@ export class Journal {
   static #read(folder: string): Journal | undefined {
     const file = join(folder, FILE);
     let first: string | undefined;
+    let last = '';
     let lines = 0;
     let bytes = 0;
     for (const line of wholeLines(file)) {
       first ??= line;
+      last = line;
       lines++;
       bytes += Buffer.byteLength(line) + 1;
     }
     // A line that was being written when it was killed is of a seed that is run again.
     if (bytes < statSync(file).size) truncateSync(file, bytes);
     const head = headSchema.safeParse(first ? JSON.parse(first) : undefined);
-    return head.success ? new Journal(folder, head.data, lines - 1) : undefined;
+    if (!head.success) return undefined;
+    const elapsed = lines > 1 ? (JSON.parse(last) as Entry)[2] : undefined;
+    return new Journal(folder, head.data, lines - 1, elapsed ?? 0);
   }
 }
 

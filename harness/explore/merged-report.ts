@@ -2,6 +2,7 @@
 import { rarestFirst, type MarkCoverage } from './coverage.ts';
 import type { FailureGroup } from './failures.ts';
 import type { Met } from './met.ts';
+import type { Reach } from './reach.ts';
 import { speedOf, type ExplorationReport } from './report.ts';
 import type { Tally } from './tally.ts';
 
@@ -9,6 +10,7 @@ import type { Tally } from './tally.ts';
 export function mergedReport(reports: readonly ExplorationReport[]): ExplorationReport {
   const tally = reports.map((report) => report.tally).reduce(sumOf);
   const elapsed = Math.max(...reports.map((report) => report.elapsed));
+  const marks = mergedMarks(reports.flatMap((report) => report.marks));
   return {
     ...reports[0]!,
     interrupted: reports.some(({ interrupted }) => interrupted),
@@ -17,7 +19,8 @@ export function mergedReport(reports: readonly ExplorationReport[]): Exploration
     elapsed,
     ...speedOf(tally, elapsed),
     peakMemory: Math.max(...reports.map((report) => report.peakMemory)),
-    marks: mergedMarks(reports.flatMap(({ marks }) => marks)),
+    marks,
+    reach: mergedReach(reports, marks),
     met: mergedMet(reports.flatMap(({ met }) => met)),
     unknowns: mergedGroups(reports.flatMap(({ unknowns }) => unknowns)),
     failures: mergedGroups(reports.flatMap(({ failures }) => failures)),
@@ -38,6 +41,18 @@ function mergedMarks(marks: readonly MarkCoverage[]): readonly MarkCoverage[] {
     sums.set(mark.mark, { ...mark, hits, seeds });
   }
   return [...sums.values()].sort(rarestFirst);
+}
+
+/** For each mark that no shard reached, the best way to it that any of them found. */
+function mergedReach(
+  reports: readonly ExplorationReport[],
+  marks: readonly MarkCoverage[],
+): readonly Reach[] | undefined {
+  const bestFirst = reports.flatMap(({ reach }) => reach ?? []).sort((a, b) => b.seeds - a.seeds);
+  const reach = marks
+    .filter(({ seeds }) => seeds === 0)
+    .flatMap(({ mark }) => bestFirst.find((one) => one.mark === mark) ?? []);
+  return reach.length > 0 ? reach : undefined;
 }
 
 function mergedMet(all: readonly Met[]): readonly Met[] {

@@ -1,16 +1,11 @@
 /** What a campaign never met, and that the options which are told of do make it happen. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { RecordedFault } from '../../nemesis/index.ts';
 import { resolvePlan, type Plan } from '../plan/index.ts';
 import { catalogue, planFrom, SMALL } from './fixtures/plans.ts';
 import { faultsIn, Meetings } from './met.ts';
 import { whatReaches } from './reach.ts';
-import type { ExplorationReport } from './report.ts';
 import { spaceOf } from './space.ts';
-import { addToTrend, NoTrend } from './trend.ts';
 import { drawVariation, planOf } from './variation.ts';
 
 const EXPLORED = `${SMALL}
@@ -86,26 +81,4 @@ test('what reaches a mark is found by trying, an option and then a fault with it
   expect(lease).toMatchObject({ by: '--set explore.options.leaseReads=true', seeds: 6, tried: 6 });
   expect(both!.by).toMatch(/^--set explore.options.leaseReads=true --set explore.faults=all/);
   expect(never).toMatchObject({ by: undefined, seeds: 0 });
-});
-
-test('a trend has a line for each campaign, and leaves a file alone that is none', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'faultline-trend-'));
-  const file = join(folder, 'coverage.jsonl');
-  const report = (seeds: number): ExplorationReport =>
-    ({
-      plan: 'small',
-      host: 'sim',
-      tally: { seeds, invalid: 0 },
-      marks: [{ mark: 'leader', hits: 1, seeds: 1 }],
-      met: [{ kind: 'fault', name: 'crash', seeds: seeds > 10 ? 1 : 0, reach: '' }],
-    }) as unknown as ExplorationReport;
-  expect(addToTrend(file, report(10), new Date(0)).before).toBeUndefined();
-  const { line, before } = addToTrend(file, report(20), new Date(0));
-  expect([before!.never, line.never]).toEqual([['crash'], []]);
-  expect(readFileSync(file, 'utf8').split('\n')).toHaveLength(3);
-  const other = join(folder, 'plan.yaml');
-  writeFileSync(other, 'name: x\n');
-  expect(() => addToTrend(other, report(1), new Date(0))).toThrow(NoTrend);
-  expect(readFileSync(other, 'utf8')).toBe('name: x\n');
-  rmSync(folder, { recursive: true });
 });

@@ -7,6 +7,10 @@ import type { ExplorationReport } from './report.ts';
 const lineSchema = z.object({
   date: z.string(),
   plan: z.string(),
+  /** Only for real processes, whose nodes report no marks. */
+  host: z.string().optional(),
+  /** Only where the line covers one shard and not the whole campaign: `3/8`. */
+  shard: z.string().optional(),
   faultline: z.string(),
   seeds: z.number(),
   violations: z.number(),
@@ -17,8 +21,12 @@ export type TrendLine = z.infer<typeof lineSchema>;
 
 export interface Trend {
   readonly line: TrendLine;
-  /** Of the same plan, the campaign before; undefined for the first. */
+  /** The last line of the same plan, host and shard; undefined for the first. */
   readonly before: TrendLine | undefined;
+  /** Met in this campaign and not in the one before. */
+  readonly gained: readonly string[];
+  /** Not met in this campaign, though the one before did not miss it. */
+  readonly lost: readonly string[];
 }
 
 export class NoTrend extends Error {
@@ -26,47 +34,70 @@ export class NoTrend extends Error {
 }
 
 /** Adds a line. Throws `NoTrend` for a file that holds anything else, and leaves it as it was. */
-export function addToTrend(
-  file: string,
-  { plan, host, tally, marks, met }: ExplorationReport,
-  now: Date,
-): Trend {
-  const before = readTrend(file)
-    .filter((line) => line.plan === plan)
+export function addToTrend(file: string, report: ExplorationReport, now: Date, shard?: string): Trend {
+  const { plan, tally, marks } = report;
+  const host = report.host === 'sim' ? undefined : report.host;
+  const text = textOf(file);
+  const before = linesIn(text, file)
+    .filter((line) => line.plan === plan && line.host === host && line.shard === shard)
     .at(-1);
+  const seedsBy = seedsByName(report);
   const line: TrendLine = {
     date: now.toISOString().slice(0, 10),
     plan,
+    host,
+    shard,
     faultline: version(),
     seeds: tally.seeds,
     violations: tally.invalid,
     marks: marks.filter(({ seeds }) => seeds > 0).length,
-    // In an order of its own, so that a diff shows what changed.
-    never: [
-      // Nodes tell of their marks in simulation only.
-      ...marks.filter(({ seeds }) => seeds === 0 && host === 'sim').map(({ mark }) => `mark ${mark}`),
-      ...met.filter(({ seeds }) => seeds === 0).map(({ name }) => name),
-    ].sort(),
+    // Sorted, so that a diff shows what changed.
+    never: [...seedsBy.keys()].filter((name) => seedsBy.get(name) === 0).sort(),
   };
-  appendFileSync(file, `${JSON.stringify(line)}\n`);
-  return { line, before };
+  const end = text.includes('\r\n') ? '\r\n' : '\n';
+  const isOpen = text !== '' && !text.endsWith('\n');
+  appendFileSync(file, `${isOpen ? end : ''}${JSON.stringify(line)}${end}`);
+  return {
+    line,
+    before,
+    // A value that the plan no longer has is in neither list.
+    gained: before?.never.filter((name) => (seedsBy.get(name) ?? 0) > 0) ?? [],
+    lost: before === undefined ? [] : line.never.filter((name) => !before.never.includes(name)),
+  };
 }
 
 /** Throws `NoTrend`. */
 export function readTrend(file: string): readonly TrendLine[] {
-  if (!existsSync(file)) return [];
-  const text = readFileSync(file, 'utf8');
-  if (text !== '' && !text.endsWith('\n')) throw new NoTrend(`${file}: its last line has no end`);
-  return text
-    .split('\n')
-    .slice(0, -1)
-    .map((line, at) => {
-      try {
-        return lineSchema.parse(JSON.parse(line));
-      } catch {
-        throw new NoTrend(
-          `${file}:${at + 1} is no line of a trend; name a file that --trend made, or a new one`,
-        );
-      }
-    });
+  return linesIn(textOf(file), file);
+}
+
+function seedsByName({ host, marks, met }: ExplorationReport): ReadonlyMap<string, number> {
+  return new Map([
+    // Nodes report their marks in simulation only.
+    ...(host === 'sim' ? marks : []).map(({ mark, seeds }) => [`mark ${mark}`, seeds] as const),
+    ...met.map(({ name, seeds }) => [name, seeds] as const),
+  ]);
+}
+
+function textOf(file: string): string {
+  if (!existsSync(file)) return '';
+  const bytes = readFileSync(file);
+  if (bytes.includes(0) || /^(fffe|feff)/.test(bytes.toString('hex', 0, 2)))
+    throw new NoTrend(`${file} is not UTF-8 text; save it as UTF-8, or name a new file`);
+  return new TextDecoder().decode(bytes); // without a byte order mark
+}
+
+function linesIn(text: string, file: string): readonly TrendLine[] {
+  return text.split('\n').flatMap((line, at) => {
+    if (line.trim() === '') return [];
+    if (line.startsWith('<<<<<<<'))
+      throw new NoTrend(`${file}:${at + 1} has a merge conflict; remove its markers and keep both sides`);
+    try {
+      return [lineSchema.parse(JSON.parse(line))];
+    } catch {
+      throw new NoTrend(
+        `${file}:${at + 1} is no line of a trend; name a file that --trend made, or a new one`,
+      );
+    }
+  });
 }

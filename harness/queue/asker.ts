@@ -40,8 +40,6 @@ const LOOK_MS = 50;
 const ASK_MS = 5000;
 /** How long a full server is given to have room again, ms. */
 const FULL_MS = 15_000;
-/** Answers that are fetched at once. */
-const MANY = 64;
 
 type Answer = Result | Error | { readonly kind: 'aborted' };
 
@@ -196,9 +194,10 @@ export class Asker implements SeedRunner {
     const { signal } = this.#end;
     while (!signal.aborted) {
       try {
-        const jobs = await this.#queue.getJobs(['completed', 'failed'], 0, MANY - 1, true);
-        for (const job of jobs) await this.#fetched(job as Job<Work, Result | null>);
-        if (jobs.length > 0) continue;
+        const done = await this.#queue.getRanges(['completed', 'failed'], 0, -1, true);
+        // Any other answer stays: after --resume its seed may not have been asked for again yet.
+        const awaited = done.filter((id) => this.#out.has(id));
+        if ((await Promise.all(awaited.map((id) => this.#fetch(id)))).includes(true)) continue;
         await this.#removeWithdrawn();
         await this.#askWhere();
       } catch (error) {
@@ -208,8 +207,10 @@ export class Asker implements SeedRunner {
     }
   }
 
-  async #fetched(job: Job<Work, Result | null>): Promise<void> {
-    const id = job.id!;
+  /** False where the server has no answer after all: it was restarted meanwhile, and lost its last second. */
+  async #fetch(id: string): Promise<boolean> {
+    const job = (await this.#queue.getJob(id)) as Job<Work, Result | null> | undefined;
+    if (job?.finishedOn === undefined) return false;
     const out = this.#out.get(id);
     this.#out.delete(id);
     // BullMQ keeps the reason of a failed attempt even when a later one succeeds.
@@ -217,6 +218,7 @@ export class Asker implements SeedRunner {
     // Only once it is in the campaign's own file, where a new start finds it.
     await new Promise((resolve) => setImmediate(resolve));
     await job.remove();
+    return true;
   }
 
   /** Newest first, so that the seeds that do run are consecutive. */

@@ -45,12 +45,15 @@ export function verdictIn(folder: RunFolder): RunOutcome['verdict'] {
   return runVerdictSchema.parse(JSON.parse(readFileSync(folder.verdict, 'utf8')));
 }
 
-/** Why a run that came back failed, in words; without saving it. */
-export function explanationOf({ folder: { files } }: PackedRun): readonly string[] {
+/** The verdict of a run that came back, without saving it. */
+export function packedVerdict({ folder: { files } }: PackedRun): RunOutcome['verdict'] | undefined {
   const packed = files['verdict.json'];
-  if (packed === undefined) return [];
-  const text = gunzipSync(Buffer.from(packed, 'base64')).toString();
-  const { explanation, checks } = runVerdictSchema.parse(JSON.parse(text));
+  if (packed === undefined) return undefined;
+  return runVerdictSchema.parse(JSON.parse(gunzipSync(Buffer.from(packed, 'base64')).toString()));
+}
+
+/** Why a run failed, in words. */
+export function explanationOf({ explanation, checks }: RunOutcome['verdict']): readonly string[] {
   const [first] = checks.filter(({ verdict }) => verdict === 'invalid');
   if (explanation === null) return first === undefined ? [] : [`${first.checker}: ${first.summary}`];
   return [`${explanation.pattern}: ${explanation.sentences.join(' ')}`];

@@ -27,7 +27,7 @@ export function whyUnfit({ faultline, module }: CampaignNotice, able: Able): str
   const digest = digestOf(path);
   return digest === module.digest
     ? undefined
-    : `${module.path} is ${module.digest} where the campaign was started and ${digest} on the worker; copy the project again`;
+    : `${module.path} is ${module.digest} where the campaign was started and ${digest} on the worker; copy the project again and restart the worker`;
 }
 
 /** A module that the plan names, below the folder that is allowed; links that lead out of it are none. */

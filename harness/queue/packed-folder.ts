@@ -1,8 +1,10 @@
 /** A run's folder as a value that fits into Redis, and back. */
 import { readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
-import { dirname, join, resolve, sep } from 'node:path';
+import { dirname, join, relative, resolve, sep } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { makeFolder } from '../store/make-folder.ts';
+import { printableLine } from '../words/printable.ts';
+import { plural } from '../words/text.ts';
 
 export interface PackedFolder {
   /** In gzip and base64, by the path in the folder. */
@@ -16,13 +18,16 @@ const MAX_PACKED = 16 * 2 ** 20;
 /** What takes minutes to pack would keep the worker from telling that it lives. */
 const MAX_FILE = 256 * 2 ** 20;
 
-/** The smallest files first: a plan and a verdict always have room. */
+/** Of the files that were left out so many are named. */
+const MAX_NAMED = 5;
+
+/** The run's own files before those of its nodes, the smallest first: logs never displace the history. */
 export function packFolder(folder: string, room = MAX_PACKED): PackedFolder {
   const paths = readdirSync(folder, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
     .map((entry) => join(entry.parentPath, entry.name))
-    .map((path) => ({ path, size: statSync(path).size }))
-    .sort((a, b) => a.size - b.size);
+    .map((path) => ({ path, size: statSync(path).size, isNested: relative(folder, dirname(path)) !== '' }))
+    .sort((a, b) => Number(a.isNested) - Number(b.isNested) || a.size - b.size);
   const files: Record<string, string> = {};
   const left: Record<string, number> = {};
   let free = room;
@@ -36,6 +41,15 @@ export function packFolder(folder: string, room = MAX_PACKED): PackedFolder {
     }
   }
   return { files, left };
+}
+
+/** Which files the folder lacks and why; undefined where it is whole. */
+export function leftOut({ left }: PackedFolder): string | undefined {
+  const names = Object.keys(left);
+  if (names.length === 0) return undefined;
+  const more = names.length > MAX_NAMED ? ` and ${plural(names.length - MAX_NAMED, 'more file')}` : '';
+  const named = names.slice(0, MAX_NAMED).map(printableLine).join(', ');
+  return `came back without ${named}${more}, as a worker sends at most ${MAX_PACKED / 2 ** 20} MB of a run, compressed`;
 }
 
 /** Throws for a path that leads out of the folder, and what the file system throws. */

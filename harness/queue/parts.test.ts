@@ -9,7 +9,7 @@ import { drawVariation, planOf } from '../explore/variation.ts';
 import type { Plan } from '../plan/index.ts';
 import { fittedPlan, whyUnfit } from './fitness.ts';
 import { digestOf } from './identity.ts';
-import { packFolder, unpackFolder } from './packed-folder.ts';
+import { leftOut, packFolder, unpackFolder } from './packed-folder.ts';
 import { reasonOf } from './redis.ts';
 import { packedPlan, unpackedPlan, type CampaignNotice } from './wire.ts';
 
@@ -41,7 +41,7 @@ describe('a run’s folder', () => {
     write('nodes/log', 'é\n'.repeat(1000));
     const packed = packFolder(join(folder, 'run'));
     unpackFolder(packed, join(folder, 'back'));
-    expect(packed.left).toEqual({});
+    expect(leftOut(packed)).toBeUndefined();
     expect(readFileSync(join(folder, 'back/nodes/log'), 'utf8')).toBe('é\n'.repeat(1000));
   });
 
@@ -50,7 +50,15 @@ describe('a run’s folder', () => {
     write('history.jsonl', Array.from({ length: 5000 }, (_, at) => (at * 7919) % 10007).join());
     const packed = packFolder(join(folder, 'run'), 1000);
     expect(Object.keys(packed.files)).toEqual(['verdict.json']);
-    expect(Object.keys(packed.left)).toEqual(['history.jsonl']);
+    expect(leftOut(packed)).toMatch(/^came back without history.jsonl, as/);
+  });
+
+  test('smaller logs of the nodes do not displace the history', () => {
+    const noise = (length: number): string => Array.from({ length }, (_, at) => (at * 7919) % 10007).join();
+    write('history.jsonl', noise(5000));
+    const room = packFolder(join(folder, 'run')).files['history.jsonl']!.length;
+    write('nodes/log', noise(1000));
+    expect(Object.keys(packFolder(join(folder, 'run'), room).files)).toEqual(['history.jsonl']);
   });
 
   test('writes nowhere else', () => {

@@ -34,6 +34,8 @@ export interface WorkerOptions {
   readonly name: string;
   readonly able: Able;
   readonly threads: number;
+  /** Starts the threads for one campaign; `seedThreads` unless told. */
+  readonly startThreads?: typeof seedThreads;
   /** What one thread may hold, bytes. */
   readonly memory: number;
   /** Ends when nothing came for so long, ms. */
@@ -61,7 +63,7 @@ interface Served {
 
 /** Over when it is idle for too long or ended; rejects with `QueueUnusable` where the server is gone. */
 export async function work(options: WorkerOptions): Promise<void> {
-  const { server, name, able, threads, idle, onEvent } = options;
+  const { server, name, able, threads, idle, onEvent, startThreads = seedThreads } = options;
   const signal = AbortSignal.any([options.signal, server.lost]);
   const campaigns = new Board<CampaignNotice>(server.client, 'campaigns');
   const notices = new Board<WorkerNotice>(server.client, 'workers');
@@ -100,7 +102,7 @@ export async function work(options: WorkerOptions): Promise<void> {
   await posted;
 
   function serve(campaign: CampaignNotice): Served {
-    const pool = seedThreads({
+    const pool = startThreads({
       threads: campaign.host === 'sim' ? threads : 1,
       limit: campaign.limit,
       memory: options.memory,

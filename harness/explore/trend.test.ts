@@ -1,0 +1,76 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import type { ExplorationReport } from './report.ts';
+import { addToTrend, readTrend, type Trend } from './trend.ts';
+
+let folder: string;
+let file: string;
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'faultline-trend-'));
+  file = join(folder, 'coverage.jsonl');
+});
+afterEach(() => rmSync(folder, { recursive: true }));
+
+/** `met`: in how many seeds each was. */
+function add(
+  met: Record<string, number>,
+  { host = 'sim', shard }: { host?: string; shard?: string } = {},
+): Trend {
+  const report = {
+    plan: 'small',
+    host,
+    tally: { seeds: 10, invalid: 0 },
+    marks: [{ mark: 'leader', hits: 0, seeds: 0 }],
+    met: Object.entries(met).map(([name, seeds]) => ({ name, seeds })),
+  };
+  return addToTrend(file, report as unknown as ExplorationReport, new Date(0), shard);
+}
+
+test('each campaign adds a line, and is compared with the one before', () => {
+  expect(add({ crash: 0, disk: 1 })).toMatchObject({ before: undefined, gained: [], lost: [] });
+  expect(add({ crash: 1, disk: 0 })).toMatchObject({ gained: ['crash'], lost: ['disk'] });
+  expect(readTrend(file).map(({ never }) => never)).toEqual([
+    ['crash', 'mark leader'],
+    ['disk', 'mark leader'],
+  ]);
+});
+
+test('a value that was taken out of the plan is not said to be met', () => {
+  add({ 'nodes 7': 0 });
+  expect(add({}).gained).toEqual([]);
+});
+
+test.each([{ host: 'process' }, { shard: '1/2' }])(
+  'a campaign with %o is compared only with its like',
+  (other) => {
+    add({ crash: 1 });
+    expect(add({ crash: 0 }, other).before).toBeUndefined();
+    expect(add({ crash: 1 }).gained).toEqual([]);
+    expect(add({ crash: 1 }, other).gained).toEqual(['crash']);
+  },
+);
+
+test.each<[string, (text: string) => string]>([
+  ['a byte order mark', (text) => `\ufeff${text}`],
+  ['CRLF', (text) => text.replaceAll('\n', '\r\n')],
+  ['no last line end', (text) => text.trimEnd()],
+  ['blank lines', (text) => `\n${text} \n`],
+])('a file saved with %s goes on', (_, saved) => {
+  add({ crash: 0 });
+  writeFileSync(file, saved(readFileSync(file, 'utf8')));
+  expect(add({ crash: 1 }).gained).toEqual(['crash']);
+  expect(readTrend(file)).toHaveLength(2);
+});
+
+test.each([
+  [Buffer.from('name: x\n'), /:1 is no line of a trend/],
+  [Buffer.from('\n{"date":"20'), /:2 is no line of a trend/],
+  [Buffer.from('<<<<<<< HEAD\n'), /:1 has a merge conflict/],
+  [Buffer.from('\ufeff{}\n', 'utf16le'), /is not UTF-8/],
+])('any other file is refused with the cause, and left as it was (%#)', (bytes, cause) => {
+  writeFileSync(file, bytes);
+  expect(() => add({})).toThrow(cause);
+  expect(readFileSync(file)).toEqual(bytes);
+});

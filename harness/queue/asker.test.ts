@@ -1,0 +1,62 @@
+/** The asker and a worker on a real server; the worker's threads are stand-ins that note what they are given. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { planFrom, SMALL } from '../explore/fixtures/plans.ts';
+import type { Plan } from '../plan/index.ts';
+import { Asker } from './asker.ts';
+import { openServer, type Server } from './redis.ts';
+import { hasRedis, needsRedis, startRedis, type TestServer } from './testing/redis-server.ts';
+import type { CampaignNotice } from './wire.ts';
+import { work } from './worker.ts';
+
+const campaign: CampaignNotice = {
+  ...{ id: 'x', plan: 'small', seed: 1, faultline: '1', host: 'sim', limit: 1000, module: undefined },
+};
+const plan = (seed: number): Plan => ({ ...planFrom(SMALL), host: 'sim', seed });
+const { signal } = new AbortController();
+
+describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
+  let folder: string;
+  let redis: TestServer;
+  let server: Server;
+  beforeAll(async () => {
+    folder = mkdtempSync(join(tmpdir(), 'faultline-asker-'));
+    redis = await startRedis(folder);
+    server = await openServer(redis.url);
+  });
+  afterAll(async () => {
+    server.close();
+    await redis.end();
+    rmSync(folder, { recursive: true });
+  });
+  const asker = (): Asker =>
+    new Asker({ server, campaign, onRefusal: () => undefined, onRun: () => undefined });
+
+  test('an answer that came while the asker was down is kept until its seed is asked for again', async () => {
+    const ran: number[] = [];
+    const first = asker();
+    void first.run(plan(1), signal);
+    await expect.poll(() => server.client.llen('bull:faultline-x:wait')).toBe(1);
+    await first.close(false);
+
+    const resumed = asker();
+    const end = new AbortController();
+    const worker = work({
+      ...{ server, name: 'w', threads: 1, memory: 0, idle: Infinity, signal: end.signal },
+      able: { faultline: '1', modules: undefined },
+      onEvent: () => undefined,
+      startThreads: () => ({
+        run: ({ seed }) => Promise.resolve({ kind: 'hung', limit: ran.push(seed) }),
+        close: () => Promise.resolve(),
+      }),
+    });
+    // By the second answer the asker has seen the one for seed 1.
+    for (const seed of [2, 3]) await resumed.run(plan(seed), signal);
+    const outcome = await resumed.run(plan(1), signal);
+    end.abort();
+    await Promise.all([worker, resumed.close(true)]);
+    expect([ran, outcome]).toEqual([[1, 2, 3], { kind: 'hung', limit: 1 }]);
+  });
+});
