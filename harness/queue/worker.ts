@@ -127,8 +127,8 @@ export async function work(options: WorkerOptions): Promise<void> {
         connection: server.client,
         skipVersionCheck: true,
         name,
-        // One more than there are threads for, so that none of them waits for the way to the server.
-        concurrency: campaign.host === 'sim' ? Math.ceil(threads / BATCH) + 1 : 1,
+        // A batch is held until its slowest seed ends: twice as many seeds as threads, and a batch for the way to the server.
+        concurrency: campaign.host === 'sim' ? Math.ceil((2 * threads) / BATCH) + 1 : 1,
         lockDuration: LOCK_MS,
         stalledInterval: STALLED_MS,
         maxStalledCount: MAX_STALLED,

@@ -1,0 +1,117 @@
+/**
+ * `npm run bench:queue`: how many cores one `faultline explore --queue` keeps busy.
+ *
+ * Real Redis, real `explore` and the workers' real queue code, but stand-ins for their cores: each waits as long as a real
+ * seed took here and answers with that seed's outcome. So two cores can stand for a hundred. `--cores 8,32,128` are
+ * spread over workers of 8; each count runs for `--for 30s`, asked by `--shards 1` commands side by side.
+ */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
+import { parseArgs } from 'node:util';
+import pLimit from 'p-limit';
+import { loadPlans } from '../harness/cli/plans.ts';
+import { mergedReport } from '../harness/explore/merged-report.ts';
+import type { SeedOutcome } from '../harness/explore/outcome.ts';
+import type { ExplorationReport } from '../harness/explore/report.ts';
+import { spaceOf } from '../harness/explore/space.ts';
+import { seedThreads, THREAD_MEMORY, type Threads } from '../harness/explore/threads.ts';
+import { drawVariation, planOf } from '../harness/explore/variation.ts';
+import { programVersion } from '../harness/queue/identity.ts';
+import { openServer } from '../harness/queue/redis.ts';
+import { hasRedis, startRedis } from '../harness/queue/testing/redis-server.ts';
+import { work } from '../harness/queue/worker.ts';
+import { faultline, PLAN } from './explore/turns.ts';
+
+const SAMPLES = 300;
+const CORES_A_WORKER = 8;
+
+interface Sample {
+  readonly ms: number;
+  readonly outcome: SeedOutcome;
+}
+
+const { values } = parseArgs({
+  options: {
+    cores: { type: 'string', default: '8,32,128' },
+    for: { type: 'string', default: '30s' },
+    shards: { type: 'string', default: '1' },
+  },
+});
+if (!hasRedis) throw new Error('this benchmark needs redis-server: apt-get install redis-server');
+const samples = await realSeeds();
+const mean = samples.reduce((sum, { ms }) => sum + ms, 0) / SAMPLES;
+console.log(`a seed takes ${mean.toFixed(0)} ms of one core`);
+const out = mkdtempSync(join(tmpdir(), 'faultline-bench-'));
+const redis = await startRedis(out);
+try {
+  for (const cores of values.cores.split(',').map(Number)) {
+    const rate = await seedsPerSecond(cores);
+    console.log(
+      `${cores} cores: ${rate.toFixed(0)} seeds/s, ${((rate * mean) / 1000).toFixed(1)} of them busy`,
+    );
+  }
+} finally {
+  await redis.end();
+  rmSync(out, { recursive: true, force: true });
+}
+
+/** Timed after as many for warming up. */
+async function realSeeds(): Promise<readonly Sample[]> {
+  const { plans, catalogue } = (await loadPlans([PLAN], {}))!;
+  const space = spaceOf(plans[0]!.plan, catalogue);
+  const thread = seedThreads({ threads: 1, limit: 60_000, memory: THREAD_MEMORY });
+  const { signal } = new AbortController();
+  const timed: Sample[] = [];
+  for (let seed = 0; seed < 2 * SAMPLES; seed++) {
+    const begin = performance.now();
+    const outcome = await thread.run(planOf(space, drawVariation(space, seed), seed), signal);
+    timed.push({ ms: performance.now() - begin, outcome });
+  }
+  await thread.close();
+  return timed.slice(SAMPLES);
+}
+
+/** One worker's cores, which all its campaigns share. */
+function standIns(cores: number): Threads {
+  const whenFree = pLimit(cores);
+  return {
+    run: ({ seed }) =>
+      whenFree(({ ms, outcome }: Sample) => setTimeout(ms, outcome), samples[seed % SAMPLES]!),
+    close: () => Promise.resolve(),
+  };
+}
+
+async function seedsPerSecond(cores: number): Promise<number> {
+  const end = new AbortController();
+  const workers = Array.from({ length: Math.ceil(cores / CORES_A_WORKER) }, async (_, index) => {
+    const server = await openServer(redis.url);
+    const threads = Math.min(CORES_A_WORKER, cores - index * CORES_A_WORKER);
+    const shared = standIns(threads);
+    await work({
+      server,
+      name: `stand-in-${cores}-${index}`,
+      able: { faultline: programVersion(), modules: undefined },
+      threads,
+      startThreads: () => shared,
+      memory: THREAD_MEMORY,
+      idle: Infinity,
+      signal: end.signal,
+      onEvent: () => undefined,
+    });
+    server.close();
+  });
+  try {
+    const options = ['--seed', '1', '--for', values.for, '--queue', redis.url, '--out', out, '--json'];
+    const shards = Array.from({ length: Number(values.shards) }, async (_, index) => {
+      const shard = `${index + 1}/${values.shards}`;
+      const { stdout } = await faultline(['explore', PLAN, ...options, '--shard', shard]);
+      return JSON.parse(String(stdout)) as ExplorationReport;
+    });
+    return mergedReport(await Promise.all(shards)).seedsPerSecond;
+  } finally {
+    end.abort();
+    await Promise.all(workers);
+  }
+}
