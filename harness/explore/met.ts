@@ -57,7 +57,7 @@ export class Meetings {
       for (const other of families.slice(at + 1))
         this.#faults.set(`${one}+${other}`, {
           ...{ kind: 'faults', name: `${one} with ${other}`, seeds: 0 },
-          reach: `--set explore.faults=[${one},${other}] --set explore.lanes=6`,
+          reach: `--set 'explore.faults=[${one},${other}]' --set explore.lanes=6`,
         });
   }
 

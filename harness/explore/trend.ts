@@ -29,7 +29,7 @@ export interface Trend {
   readonly lost: readonly string[];
 }
 
-export class NoTrend extends Error {
+class NoTrend extends Error {
   override readonly name = 'NoTrend';
 }
 

@@ -140,6 +140,11 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
     expect([run.exitCode, run.stderr]).toEqual([255, expect.stringMatching(/no database of that number/)]);
   });
 
+  test('TLS to a server without it: the message names the scheme', async () => {
+    const run = await start('worker', '--queue', server.url.replace('redis:', 'rediss:'));
+    expect([run.exitCode, run.stderr]).toEqual([255, expect.stringContaining('say redis:// instead')]);
+  });
+
   test.each(['/', '?', '#', '%'])('a password with a bare %s is refused and not shown', async (sign) => {
     const run = await start('worker', '--queue', server.url.replace('//', `//:top${sign}secret@`));
     expect([run.exitCode, run.stderr]).toEqual([254, expect.stringContaining(encodeURIComponent(sign))]);

@@ -77,6 +77,11 @@ export async function openServer(url: string, patience = PATIENCE_MS): Promise<S
     };
   } catch (error) {
     client.disconnect();
+    // A server without TLS takes a handshake for the start of a command, and waits for the rest.
+    if (client.options.tls && String(last).includes('ETIMEDOUT'))
+      throw new QueueUnusable(
+        `Redis at ${shown}: no TLS handshake in ${CONNECT_MS / 1000} s; if it speaks no TLS there, say redis:// instead of rediss://; else a firewall may be between`,
+      );
     throw new QueueUnusable(reasonOf(last ?? error, shown));
   }
 }
