@@ -2,7 +2,7 @@
  * `npm run bench:queue`: how many cores one `faultline explore --queue` keeps busy.
  *
  * Real Redis, real `explore` and the workers' real queue code, but stand-ins for their cores: each waits as long as a real
- * seed took here and answers with that seed's outcome. So two cores can stand for a hundred. `--cores 8,32,128` are
+ * seed took here and answers with that seed's outcome. So two cores can stand for a hundred. `--cores 8,16,32,128` are
  * spread over workers of 8; each count runs for `--for 30s`, asked by `--shards 1` commands side by side.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -22,7 +22,7 @@ import { programVersion } from '../harness/queue/identity.ts';
 import { openServer } from '../harness/queue/redis.ts';
 import { hasRedis, startRedis } from '../harness/queue/testing/redis-server.ts';
 import { work } from '../harness/queue/worker.ts';
-import { faultline, PLAN } from './explore/turns.ts';
+import { faultline, PLAN } from './explore/campaigns.ts';
 
 const SAMPLES = 300;
 const CORES_A_WORKER = 8;
@@ -34,7 +34,7 @@ interface Sample {
 
 const { values } = parseArgs({
   options: {
-    cores: { type: 'string', default: '8,32,128' },
+    cores: { type: 'string', default: '8,16,32,128' },
     for: { type: 'string', default: '30s' },
     shards: { type: 'string', default: '1' },
   },

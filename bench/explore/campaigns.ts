@@ -1,0 +1,58 @@
+/** Times two campaigns against each other, as whole commands. */
+import { execa, type ResultPromise } from 'execa';
+import { fileURLToPath } from 'node:url';
+import { interruption } from '../../harness/cli/interruption.ts';
+import type { ExplorationReport } from '../../harness/explore/report.ts';
+
+const PROGRAM = fileURLToPath(new URL('../../harness/cli/main.js', import.meta.url));
+export const PLAN = fileURLToPath(new URL('../../../plans/explore/raft-kv.yaml', import.meta.url));
+const { signal: cancelSignal } = interruption(console.error);
+
+export interface Campaign {
+  readonly name: string;
+  /** Starts `explore --json` and its workers, if any. */
+  start(): readonly [explore: ResultPromise, ...workers: ResultPromise[]];
+}
+
+/** `cores`: a list as `taskset` takes it. */
+export function faultline(args: readonly string[], cores?: string): ResultPromise {
+  const pinned = cores === undefined ? [] : ['taskset', '-c', cores];
+  const run = execa({ cancelSignal, env: { FAULTLINE_QUEUE: '' } });
+  return run`${pinned} ${process.execPath} ${PROGRAM} ${args}`;
+}
+
+/**
+ * Runs fast, slow, slow, fast, so that a steady drift of the machine's speed cancels out; prints the times and their ratio,
+ * and gives the four reports. Pausing one campaign for the other would distort both: V8 shrinks the heap of a paused
+ * process, and a core that was idle is slow at first.
+ */
+export async function compare(slow: Campaign, fast: Campaign): Promise<readonly ExplorationReport[]> {
+  const runs: { campaign: Campaign; seconds: number; report: ExplorationReport }[] = [];
+  for (const campaign of [fast, slow, slow, fast]) {
+    const { seconds, report } = await timed(campaign);
+    const memory = (report.peakMemory / 2 ** 20).toFixed(0);
+    console.log(`${campaign.name}: ${report.tally.seeds} seeds in ${seconds.toFixed(1)} s, ${memory} MiB`);
+    runs.push({ campaign, seconds, report });
+  }
+  const timesOf = (campaign: Campaign): number[] =>
+    runs.filter((run) => run.campaign === campaign).map(({ seconds }) => seconds);
+  const sum = (times: readonly number[]): number => times.reduce((a, b) => a + b);
+  const ratio = sum(timesOf(slow)) / sum(timesOf(fast));
+  const least = Math.min(...timesOf(slow)) / Math.max(...timesOf(fast));
+  console.log(`${ratio.toFixed(2)} times as fast; ${least.toFixed(2)} by the least favourable pair`);
+  return runs.map(({ report }) => report);
+}
+
+async function timed(campaign: Campaign): Promise<{ seconds: number; report: ExplorationReport }> {
+  const begin = performance.now();
+  const processes = campaign.start();
+  try {
+    // A worker ends before `explore` only if it fails.
+    const { stdout } = await Promise.race(processes);
+    const seconds = (performance.now() - begin) / 1000;
+    return { seconds, report: JSON.parse(String(stdout)) as ExplorationReport };
+  } finally {
+    for (const one of processes) one.kill();
+    await Promise.allSettled(processes);
+  }
+}
