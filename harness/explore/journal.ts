@@ -2,6 +2,7 @@
  * What became of every seed, a line each, as it is known: `campaign.jsonl` of the exploration's folder. An exploration
  * draws the same whenever it gets the same answers, so one that was killed goes on from its journal as if nothing had been.
  * A night's campaign writes gigabytes, so the journal is read a chunk at a time, as its seeds are asked for.
+ * Where a seed failed on real processes, `SEED.run` beside the journal names its run folder.
  */
 import {
   appendFileSync,

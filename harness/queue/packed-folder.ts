@@ -21,7 +21,7 @@ const MAX_FILE = 256 * 2 ** 20;
 /** Of the files that were left out so many are named. */
 const MAX_NAMED = 5;
 
-/** The run's own files before those of its nodes, the smallest first: logs never displace the history. */
+/** The run's own files before those of its nodes, the smallest first: a node's log never displaces the history. */
 export function packFolder(folder: string, room = MAX_PACKED): PackedFolder {
   const paths = readdirSync(folder, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())

@@ -127,7 +127,8 @@ export async function work(options: WorkerOptions): Promise<void> {
         connection: server.client,
         skipVersionCheck: true,
         name,
-        // A batch is held until its slowest seed ends: twice as many seeds as threads, and a batch for the way to the server.
+        // A batch is held until its slowest seed ends, so a worker takes twice as many seeds as it has threads, and one
+        // more batch to cover the round trip to Redis.
         concurrency: campaign.host === 'sim' ? Math.ceil((2 * threads) / BATCH) + 1 : 1,
         lockDuration: LOCK_MS,
         stalledInterval: STALLED_MS,
