@@ -12,6 +12,8 @@ const CHUNK = 64 * 1024;
 const MAX_LINE = 2000;
 /** So many of the latest lines tell why a program ended. */
 const LAST_LINES = 5;
+/** Enough lines to reach back over a dump of all threads to the panic before it. */
+const RECENT_LINES = 5000;
 
 interface LogPlace {
   readonly from: number;
@@ -46,7 +48,12 @@ export class OutputLog {
 
   /** The latest lines that it said, in one text. */
   get lastWords(): string {
-    return this.#last.join('\n');
+    return this.#last.slice(-LAST_LINES).join('\n');
+  }
+
+  /** The most recent lines, oldest first, for `describeFailure`. */
+  get recentLines(): readonly string[] {
+    return this.#last.slice(-RECENT_LINES);
   }
 
   /** All that is there by now. */
@@ -78,7 +85,7 @@ export class OutputLog {
       if (line === '') continue;
       this.#log.write(line);
       this.#last.push(line);
-      if (this.#last.length > LAST_LINES) this.#last.shift();
+      if (this.#last.length === 2 * RECENT_LINES) this.#last.splice(0, RECENT_LINES);
       this.#onLine(line);
     }
   }

@@ -1,0 +1,95 @@
+/** Finds the line of a failed program's output that most likely says why the program failed. */
+import { elided } from './text.ts';
+
+/** Lines that a runtime prints only when it aborts. A dump of any length may follow them. */
+const ABORT = anyOf(
+  /^(panic|fatal error): /, // Go
+  /^SIG[A-Z]+: /, // Go, on a signal
+  /^Exception in thread "main"/, // Java
+  /^# +(SIG[A-Z]+|Internal Error) \(/, // the JVM itself
+  /^thread 'main'.* (panicked at|has overflowed its stack)/, // Rust
+  /^(FATAL ERROR|Fatal Python error): /, // Node.js, Python
+  /: Assertion .* failed|^terminate called |^\*\*\* .* \*\*\*: terminated|ERROR: \w+Sanitizer/, // C, C++
+  /crashed by signal|=== ASSERTION FAILED ===/, // Redis
+);
+
+/** Lines that count only near the end, because programs also survive them. The strongest evidence comes first. */
+const ERRORS = [
+  /\bPANIC\b|"level":"panic"/,
+  anyOf(
+    /^(Uncaught |Caused by: |Exception in thread ".*" )?[\w.$]*(Error|Exception)( \[\w+\])?(:|$)/,
+    /^thread '.*'.* panicked at/,
+    /\b(FATAL|Fatal|CRITICAL)\b|\bfatal:|level"?[:=]"?fatal|^F\d{4} | [CF] \| /,
+  ),
+  /\berror\b|\b(cannot|can't|could not|couldn't|unable to|failed|invalid|unknown|unrecognized|illegal|denied|corrupt\w*)\b|not (found|defined)|no such|no space|already in use/i,
+];
+
+/** PostgreSQL logs refused connections as FATAL. */
+const HARMLESS = /FATAL: +(the database system is|terminating connection)/;
+/** Stack frames are indented in most languages; Go indents only every other line. */
+const STACK_FRAME = /^\s|^goroutine \d+|^created by |^[\w./*()[\]{}-]+\(.*\)$/;
+const USAGE = /^\s*usage( of \S+)?:/i;
+/** Lines whose message is on the next line. */
+const CONTINUED =
+  /panicked at \S+:$|^terminate called after|=== ASSERTION FAILED ===|FATAL CONFIG FILE ERROR/;
+
+/** How many lines from the end are searched for errors, not counting stack frames. */
+const RECENT_LINES = 10;
+const TAIL_LINES = 3;
+const MAX_LENGTH = 400;
+
+/** Returns the line that looks like the cause, or undefined if none does. `output` is oldest first. */
+export function failureCause(output: readonly string[]): string | undefined {
+  const lines = output.filter((line) => line.trim() !== '');
+  const index = lastIndex(lines, ABORT) ?? usageError(lines) ?? recentError(lines);
+  if (index === undefined) return undefined;
+  const cause = lines.slice(index, index + (CONTINUED.test(lines[index]!) ? 2 : 1));
+  return elided(cause.map((line) => line.trim()).join(' '), MAX_LENGTH);
+}
+
+/** Returns one line: `how` the program ended, then the likely cause or else the end of its output. */
+export function describeFailure(how: string, output: readonly string[]): string {
+  const cause = failureCause(output);
+  if (cause !== undefined) return `${how}: ${cause}`;
+  const tail = outputTail(output);
+  return tail === '' ? how : `${how}; last output: ${tail}`;
+}
+
+/** Returns the last few lines of `output`, joined into one. */
+export function outputTail(output: readonly string[]): string {
+  const lines = output.map((line) => line.trim()).filter((line) => line !== '');
+  return lines
+    .slice(-TAIL_LINES)
+    .map((line) => elided(line, MAX_LENGTH))
+    .join(' | ');
+}
+
+/** Most argument parsers print the error before the usage text; Python's prints it last. */
+function usageError(lines: readonly string[]): number | undefined {
+  const usage = lines.findIndex((line) => USAGE.test(line));
+  if (usage === -1) return undefined;
+  if (/^\S+: error: /.test(lines.at(-1)!)) return lines.length - 1;
+  const first = Math.max(0, usage - TAIL_LINES);
+  const error = lines.slice(first, usage).findIndex((line) => ERRORS.some((pattern) => pattern.test(line)));
+  return error === -1 ? Math.max(0, usage - 1) : first + error;
+}
+
+function recentError(lines: readonly string[]): number | undefined {
+  const recent = [...lines.keys()]
+    .filter((index) => !STACK_FRAME.test(lines[index]!) && !HARMLESS.test(lines[index]!))
+    .slice(-RECENT_LINES);
+  for (const pattern of ERRORS) {
+    const index = recent.findLast((candidate) => pattern.test(lines[candidate]!));
+    if (index !== undefined) return index;
+  }
+  return undefined;
+}
+
+function lastIndex(lines: readonly string[], pattern: RegExp): number | undefined {
+  const index = lines.findLastIndex((line) => pattern.test(line));
+  return index === -1 ? undefined : index;
+}
+
+function anyOf(...patterns: readonly RegExp[]): RegExp {
+  return new RegExp(patterns.map(({ source }) => source).join('|'));
+}
