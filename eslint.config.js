@@ -14,6 +14,11 @@ export default tseslint.config(
             ':matches(PropertyDefinition, MethodDefinition[kind!="constructor"])[accessibility="private"]',
           message: 'Private members are #name.',
         },
+        {
+          // The bundled CLI and the exported package each load their own copy of a module.
+          selector: 'ExportNamedDeclaration VariableDeclarator > CallExpression[callee.name="Symbol"]',
+          message: 'An exported symbol must be the same in every copy of its module: use Symbol.for().',
+        },
       ],
     },
   },

@@ -23,6 +23,7 @@ import { QUEUE_FUNCTIONS, totalQueue, type TotalQueueOptions } from './objects/t
 import type { Level } from './transactions/levels.ts';
 import { Transactions } from './transactions/transactions.ts';
 import type { Checker } from './types.ts';
+import { audited } from './user-model/audit.ts';
 import { WellFormed } from './well-formed.ts';
 import { UNIQUE_IDS_FUNCTIONS, uniqueIds } from './objects/unique-ids.ts';
 
@@ -63,14 +64,18 @@ const catalogue = {
     name: 'linearizable',
     summary: 'each key has an order of its operations that real time and the model allow',
     functions: undefined,
-    make: ({ model, ...options }) => new Linearizable(needed(model), options),
+    make: ({ model, ...options }) => audited('linearizable', model, new Linearizable(needed(model), options)),
   },
   sequential: {
     name: 'sequential',
     summary: 'all keys have one order that each process and the model allow; small histories',
     functions: undefined,
     make: ({ model, timeout, modelOptions }) =>
-      new Sequential(needed(model), { timeout, nullReads: modelOptions?.nullReads }),
+      audited(
+        'sequential',
+        model,
+        new Sequential(needed(model), { timeout, nullReads: modelOptions?.nullReads }),
+      ),
   },
   set: {
     name: 'set',

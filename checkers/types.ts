@@ -12,6 +12,8 @@ export interface CheckResult {
   readonly verdict: Verdict;
   /** One line for people: what was found, or why it is unknown. */
   readonly summary: string;
+  /** Limits of what the verdict covers. Printed even if the verdict is valid. */
+  readonly warnings?: readonly string[];
   /** Everything else, JSON; each checker documents its own. */
   readonly details: Json;
 }

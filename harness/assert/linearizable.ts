@@ -9,6 +9,7 @@ import { stripVTControlCharacters } from 'node:util';
 import { models, type Model } from 'porcupine-ts';
 import { modelNamed } from '../../checkers/linearizable/models.ts';
 import type { CheckResult, Verdict } from '../../checkers/types.ts';
+import { userModel } from '../../checkers/user-model/user-model.ts';
 import { isClientOp, type Json, type Op } from '../../history/op.ts';
 import { HistoryFormatError } from '../../history/reader.ts';
 import { workloads } from '../../workloads/index.ts';
@@ -181,10 +182,7 @@ function wishesOf(model: GivenModel | undefined, options: LinearizableOptions): 
     memory,
     ...(map && { map: new Map(Object.entries(map).map(([ours, theirs]) => [theirs, ours])) }),
     ...(typeof model === 'string' && { model }),
-    // Threads make models by name, and would take one of ours for it.
-    ...(typeof model === 'object' && {
-      ownModel: Object.create(model, { name: { value: `${model.name}, your own` } }) as Model,
-    }),
+    ...(typeof model === 'object' && { ownModel: userModel(model) }),
   };
 }
 

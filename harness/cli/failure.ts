@@ -36,7 +36,7 @@ export function rememberingFolder(onEvent: (event: RunEvent) => void): (event: R
 
 /** `Unprepared`: the user's plan names what can't be used. Everything else is the harness's. */
 export function failureOf(error: unknown): Failure {
-  if (error instanceof Error && error.name === 'Unprepared') {
+  if (error instanceof Error && (error.name === 'Unprepared' || error.name === 'ModelError')) {
     return { line: `faultline: ${inOneLine(error.message)}`, exit: EXIT.usage };
   }
   const kept = folder === undefined ? '' : `; what was recorded stays: faultline check ${shellWord(folder)}`;

@@ -2,6 +2,7 @@
 import { models, type Model } from 'porcupine-ts';
 import { z } from 'zod';
 import type { Input, Output } from '../../checkers/linearizable/recorded-operations.ts';
+import { userModel } from '../../checkers/user-model/user-model.ts';
 import type { Generator, Random, Workload, WorkloadOptions } from '../../workloads/types.ts';
 import { Weights } from '../../workloads/weights.ts';
 
@@ -55,7 +56,7 @@ export function usableWorkload(name: string, exported: unknown): Workload | { re
 
 function filledIn(name: string, given: UserWorkload): Workload {
   const { model, generator: _, ...rest } = given;
-  const known = typeof model === 'string' ? models[model]!.make() : model && usable(model);
+  const known = typeof model === 'string' ? models[model]!.make() : model && userModel(model);
   return {
     about: 'operations of your own',
     defaultKeys: 3,
@@ -71,19 +72,4 @@ function filledIn(name: string, given: UserWorkload): Workload {
       return given.generator({ ...options, drawFunction: () => weights.draw(random) }, random);
     },
   };
-}
-
-function usable(model: Model<unknown, Input, Output>): Model {
-  return Object.create(model, {
-    // Threads make models by name, and would take one of ours for it.
-    name: { value: `${model.name}, your own` },
-    describeOperation: { value: model.describeOperation?.bind(model) ?? described },
-  }) as Model;
-}
-
-/** `put k1 "a"`, `get k1 → "a"` */
-function described({ f, key, value }: Input, output: Output | undefined): string {
-  const asked = [f, key, value === undefined ? undefined : JSON.stringify(value)];
-  const answer = output?.ok ?? output?.value;
-  return `${asked.filter((word) => word !== undefined).join(' ')}${answer === undefined ? '' : ` → ${JSON.stringify(answer)}`}`;
 }

@@ -35,6 +35,7 @@ export const runVerdictSchema = z.strictObject({
       checker: z.string(),
       verdict: verdictWord,
       summary: z.string().describe('One line for people.'),
+      warnings: z.array(z.string()).optional().describe('Limits of what the verdict covers.'),
       details: z.json().describe("The checker's own findings."),
     }),
   ),

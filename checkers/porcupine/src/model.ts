@@ -2,8 +2,11 @@
  * A sequential specification and the concurrent history that is held against it.
  */
 
-/** What `step` returns for a step that the specification does not allow. */
-export const ILLEGAL: unique symbol = Symbol('illegal');
+/**
+ * Returned by `step` for a step that the specification does not allow. The symbol is registered, so a model and
+ * the checker agree on it even if they load different copies of this module.
+ */
+export const ILLEGAL: unique symbol = Symbol.for('porcupine-ts.illegal');
 export type Illegal = typeof ILLEGAL;
 
 /**

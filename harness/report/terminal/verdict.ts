@@ -64,6 +64,7 @@ export function answerLines(run: RunVerdict, folder: string, room = roomOf()): r
   const against = (run.checks as readonly CheckResult[]).filter(({ verdict }) => verdict !== 'valid');
   return [
     `${said}, ${expected} · ${count(run.ops)} operations${tooSlow(run)}${run.interrupted ? chalk.yellow(' · interrupted') : ''}`,
+    ...warningLines(run.checks as readonly CheckResult[], room),
     ...checkLines(run.verdict, against, run.explanation ?? undefined, room),
     ...nodeWordLines(run, folder),
     '',
@@ -73,6 +74,13 @@ export function answerLines(run: RunVerdict, folder: string, room = roomOf()): r
     ...messagesLine(run, folder),
     chalk.dim(`everything:    ${printable(relative(process.cwd(), folder) || '.')}`),
   ];
+}
+
+/** Warnings of all checks, including those that passed. */
+export function warningLines(checks: readonly CheckResult[], room = ENDLESS): readonly string[] {
+  return checks
+    .flatMap(({ warnings = [] }) => warnings)
+    .flatMap((warning) => wrapped(`  ${chalk.yellow('!')} ${printable(warning)}`, room.columns, '    '));
 }
 
 /** How to see what was said for the operation that tells most, where messages were kept. */

@@ -1,0 +1,115 @@
+import { ILLEGAL, type Model } from 'porcupine-ts';
+import { describe, expect, test } from 'vitest';
+import { checkersByName } from '../catalogue.ts';
+import type { Input, Output } from '../linearizable/operations.ts';
+import { ops } from '../testing/ops.ts';
+import { userModel } from './user-model.ts';
+
+const history = (read: number) => `
+  0 0 invoke write x 1
+  1 0 ok     write x 1
+  2 1 invoke read x
+  3 1 ok     read x ${read}`;
+
+/** A register whose `step` returns `rejection` for a wrong read. */
+const register = (rejection: unknown): Model<unknown, Input, Output> => ({
+  name: 'register',
+  init: () => 0,
+  step: (state, { f, value }, output) =>
+    f === 'write' ? value : output === undefined || output.value === state ? state : rejection,
+});
+
+describe.each(['linearizable', 'sequential'] as const)('%s with a user model', (name) => {
+  async function check(model: Model<unknown, Input, Output>, text: string) {
+    const checker = checkersByName[name].make({ model: userModel(model), timeout: 60_000 });
+    for (const op of ops(text)) checker.push(op);
+    return checker.finish();
+  }
+
+  test.each([
+    ['this copy', ILLEGAL],
+    ['another copy', Symbol.for('porcupine-ts.illegal')],
+    ['an earlier release', Symbol('illegal')],
+  ])('ILLEGAL from %s rejects', async (_, illegal) => {
+    expect((await check(register(illegal), history(1))).verdict).toBe('valid');
+    expect((await check(register(illegal), history(7))).verdict).toBe('invalid');
+  });
+
+  test.each([[false], [null], [undefined], ['ILLEGAL'], [Symbol('no')], [[false, 0]]])(
+    'a model that returns %s instead of ILLEGAL proves nothing',
+    async (rejection) => {
+      expect(await check(register(rejection), history(7))).toMatchObject({
+        verdict: 'unknown',
+        summary: expect.stringContaining('step() of your model "register" never rejects a result'),
+      });
+    },
+  );
+
+  test('a model that accepts everything on purpose is valid, with a warning', async () => {
+    expect(await check({ ...register(ILLEGAL), step: (state) => state }, history(7))).toMatchObject({
+      verdict: 'valid',
+      warnings: ['step() of your model "register" also accepts made-up results'],
+    });
+  });
+
+  test('an async step() proves nothing', async () => {
+    const model = { ...register(ILLEGAL), step: async () => ILLEGAL };
+    expect((await check(model, history(7))).summary).toContain('it returned a Promise');
+  });
+
+  test('an exception is reported with its text and location', async () => {
+    const step = () => {
+      throw new RangeError('no such function');
+    };
+    const { verdict, summary } = await check({ ...register(ILLEGAL), step }, history(1));
+    expect(verdict).toBe('unknown');
+    expect(summary).toMatch(
+      /^step\(\) of your model "register" threw for .*no such function \(audit\.test\.ts:\d+/,
+    );
+  });
+
+  test('a step() that modifies its state proves nothing', async () => {
+    const step = (state: unknown[], { f, value }: Input, output?: Output) => {
+      if (f === 'write') state.push(value);
+      return f === 'write' || output?.value === state.at(-1) ? state : ILLEGAL;
+    };
+    const { verdict, summary } = await check({ name: 'list', init: () => [], step }, history(1));
+    expect([verdict, summary]).toEqual(['unknown', expect.stringContaining('modified its state')]);
+  });
+
+  test('symbols are legal states, and a class may have private fields', async () => {
+    class Mutex {
+      readonly #free = Symbol('free');
+      readonly #held = Symbol('held');
+      readonly name = 'mutex';
+      init = () => this.#free;
+      step(state: symbol, { f }: Input) {
+        if (f === 'acquire') return state === this.#free ? this.#held : ILLEGAL;
+        return state === this.#held ? this.#free : ILLEGAL;
+      }
+    }
+    const twice = (f: string) => `
+      0 0 invoke acquire x
+      1 0 ok     acquire x
+      2 0 invoke ${f} x
+      3 0 ok     ${f} x`;
+    expect((await check(new Mutex(), twice('release'))).verdict).toBe('valid');
+    expect((await check(new Mutex(), twice('acquire'))).verdict).toBe('invalid');
+  });
+
+  test('a result that equals the argument is no violation', async () => {
+    const model = {
+      name: 'sum',
+      init: () => 0,
+      step: (sum: number, _: Input, output?: Output) =>
+        output === undefined || output.value === sum + 1 ? sum + 1 : ILLEGAL,
+    };
+    const adds = (second: number) => `
+      0 0 invoke add x 1
+      1 0 ok     add x 1
+      2 0 invoke add x 1
+      3 0 ok     add x ${second}`;
+    expect((await check(model, adds(2))).verdict).toBe('valid');
+    expect((await check(model, adds(1))).verdict).toBe('invalid');
+  });
+});

@@ -1,0 +1,174 @@
+/**
+ * Withholds a verdict that rests on a defective user model. The result becomes `unknown` if the model throws,
+ * modifies the state it is given, or rejects results with something other than `ILLEGAL`, such as `false`.
+ * The last two are found by stepping the model through a sample of the history, with real and with forged results.
+ */
+import { inspect } from 'node:util';
+import { ILLEGAL, type Model } from 'porcupine-ts';
+import type { Json, Op } from '../../history/op.ts';
+import { OperationReader, type Input, type Output } from '../linearizable/operations.ts';
+import { Pairing } from '../pairing.ts';
+import type { Checker, CheckResult } from '../types.ts';
+import { describeOperation, isUserModel, ModelError, type UserModel } from './user-model.ts';
+
+/** Operations sampled for each function. */
+const SAMPLE_SIZE = 50;
+
+interface Sample {
+  readonly input: Input;
+  readonly output: Output;
+}
+
+/** Returns `checker` itself for a built-in model. */
+export function audited(name: string, model: Model | undefined, checker: Checker): Checker {
+  return isUserModel(model) ? new Audit(name, model, checker) : checker;
+}
+
+class Audit implements Checker {
+  readonly #name: string;
+  readonly #model: UserModel;
+  readonly #checker: Checker;
+  readonly #reader: OperationReader;
+  readonly #pairing = new Pairing();
+  readonly #samples: Sample[] = [];
+  readonly #sampled = new Map<string, number>();
+  #error: ModelError | undefined;
+  #isMalformed = false;
+
+  constructor(name: string, model: Model & UserModel, checker: Checker) {
+    this.#name = name;
+    this.#model = model;
+    this.#checker = checker;
+    this.#reader = new OperationReader(model);
+    model.takeError();
+  }
+
+  push(op: Op): void {
+    if (this.#error) return;
+    try {
+      this.#checker.push(op);
+    } catch (error) {
+      if (!(error instanceof ModelError)) throw error;
+      this.#error = error;
+      return;
+    }
+    if (this.#isMalformed) return;
+    try {
+      this.#sample(op);
+    } catch {
+      this.#isMalformed = true; // The checker reports this itself.
+    }
+  }
+
+  async finish(): Promise<CheckResult> {
+    let result: CheckResult | undefined;
+    try {
+      if (this.#error === undefined) result = await this.#checker.finish();
+    } catch (error) {
+      if (!(error instanceof ModelError)) throw error;
+    }
+    const error = this.#error ?? this.#model.takeError();
+    // A verdict that the search reached despite an exception, such as one in describeState(), still holds.
+    if (result === undefined || (error !== undefined && result.verdict === 'unknown'))
+      return this.#unknown(error!.message);
+    if (result.verdict === 'unknown') return result;
+    const subject = `step() of your model "${this.#model.source.name}"`;
+    const { mutated, hasRejected, hasForged, substitute } = probe(this.#model, this.#samples);
+    if (mutated !== undefined)
+      return this.#unknown(`${subject} modified its state for ${mutated}; return a new state instead`);
+    if (result.verdict === 'invalid' || hasRejected) return result;
+    if (substitute !== undefined) {
+      return this.#unknown(
+        `${subject} never rejects a result: it returned ${substitute}; return ILLEGAL (import { ILLEGAL } from 'faultline') to reject one`,
+      );
+    }
+    return hasForged ? { ...result, warnings: [`${subject} also accepts made-up results`] } : result;
+  }
+
+  #sample(op: Op): void {
+    const paired = this.#pairing.push(op);
+    if (paired?.kind !== 'completed') return;
+    const count = this.#sampled.get(op.f) ?? 0;
+    if (count >= SAMPLE_SIZE) return;
+    const outcome = this.#reader.outcomeOf(paired.invocation, paired.completion);
+    if (outcome.kind !== 'known') return;
+    this.#sampled.set(op.f, count + 1);
+    this.#samples.push({ input: this.#reader.inputOf(paired.invocation), output: outcome.output });
+  }
+
+  #unknown(summary: string): CheckResult {
+    return { checker: this.#name, verdict: 'unknown', summary, details: null };
+  }
+}
+
+interface Findings {
+  /** An operation for which `step` modified its state. */
+  mutated?: string;
+  hasRejected: boolean;
+  hasForged: boolean;
+  /** A return value that looks like a rejection but is not `ILLEGAL`, with the operation that caused it. */
+  substitute?: string;
+}
+
+function probe(model: UserModel, samples: readonly Sample[]): Findings {
+  const findings: Findings = { hasRejected: false, hasForged: false };
+  const attempt = (state: unknown, input: Input, output: Output | undefined): unknown => {
+    const before = snapshot(state);
+    let next: unknown;
+    try {
+      next = model.step(state, input, output);
+    } catch {
+      return state; // The model may not expect a forged result or this order of operations.
+    }
+    if (snapshot(state) !== before) findings.mutated ??= describeOperation(input, output);
+    if (next instanceof Promise) next.catch(() => {});
+    if (next !== ILLEGAL) return next;
+    findings.hasRejected = true;
+    return state;
+  };
+  let state = model.init();
+  for (const { input, output } of samples) {
+    const next = attempt(state, input, output);
+    const accepted = [next, attempt(state, input, undefined)].map(snapshot);
+    for (const forged of forgeries(output, samples)) {
+      findings.hasForged = true;
+      const other = attempt(state, input, forged);
+      if (accepted.some((text) => text !== snapshot(other)))
+        findings.substitute ??= `${brief(other)} for the made-up ${describeOperation(input, forged)}`;
+    }
+    // A model without results, such as a mutex, rejects a repeated operation.
+    const again = attempt(next, input, output);
+    if (typeof again === 'symbol' || again instanceof Promise)
+      findings.substitute ??= `${brief(again)} for ${describeOperation(input, output)}`;
+    if (findings.mutated !== undefined) break;
+    state = next;
+  }
+  model.takeError();
+  return findings;
+}
+
+/** Wrong results for an operation: a value that the history does not contain, and other operations' results. */
+function forgeries({ value, ok }: Output, samples: readonly Sample[]): readonly Output[] {
+  if (ok !== undefined) return [{ ok: !ok }];
+  if (value === undefined) return [];
+  const others = samples.filter(({ output }) => output.value !== undefined && output.value !== value);
+  const borrowed = [others[0], others.at(-1)].flatMap((other) => other?.output ?? []);
+  return [{ value: altered(value) }, { value: null }, ...borrowed];
+}
+
+function altered(value: Json): Json {
+  if (typeof value === 'number') return value - 1_000_003;
+  if (typeof value === 'boolean') return !value;
+  if (value === null || typeof value === 'string') return `${value ?? ''}?`;
+  if (Array.isArray(value)) return [...(value as Json[]).map(altered), altered(value[0] ?? null)];
+  return Object.fromEntries(Object.entries(value).map(([key, member]) => [key, altered(member)]));
+}
+
+function snapshot(state: unknown): string {
+  return inspect(state, { depth: 6, maxArrayLength: 1000 });
+}
+
+function brief(state: unknown): string {
+  if (state instanceof Promise) return 'a Promise';
+  return inspect(state, { depth: 1, breakLength: Infinity, maxArrayLength: 5, maxStringLength: 40 });
+}

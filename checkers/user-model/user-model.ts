@@ -1,0 +1,97 @@
+/** Adapts a model from the user's code for the checkers, and attributes its exceptions to that code. */
+import { ILLEGAL, type Model } from 'porcupine-ts';
+import type { Input, Output } from '../linearizable/recorded-operations.ts';
+
+/** An exception in a function of the user's model. The message includes the location. */
+export class ModelError extends Error {
+  override readonly name = 'ModelError';
+}
+
+export interface UserModel extends Model<unknown, Input, Output> {
+  /** The model as the user supplied it. */
+  readonly source: Model<unknown, Input, Output>;
+  /** Returns and clears the first exception. The search catches exceptions, so they are also kept here. */
+  takeError(): ModelError | undefined;
+}
+
+const OPTIONAL = [
+  'equal',
+  'hash',
+  'partition',
+  'keyOf',
+  'pure',
+  'effect',
+  'lineage',
+  'text',
+  'describeOperation',
+  'describeState',
+] as const;
+
+/** Tests for a property, not a class, because the bundle and the package each have a copy of this module. */
+export function isUserModel(model: Model | undefined): model is Model & UserModel {
+  return model !== undefined && 'source' in model && 'takeError' in model;
+}
+
+export function userModel(given: Model<unknown, never, never> | Model): Model {
+  const source = given as Model<unknown, Input, Output>;
+  let firstError: ModelError | undefined;
+  const guarded = (method: 'init' | 'step' | (typeof OPTIONAL)[number]) => {
+    const call = source[method] as (...args: unknown[]) => unknown;
+    return (...args: unknown[]): unknown => {
+      try {
+        return call.apply(source, args);
+      } catch (cause) {
+        const error = new ModelError(errorMessage(source.name, method, args, cause));
+        firstError ??= error;
+        throw error;
+      }
+    };
+  };
+  const guardedStep = guarded('step');
+  const step = (state: unknown, input: Input, output: Output | undefined): unknown => {
+    const next = guardedStep(state, input, output);
+    // A model may import ILLEGAL from an earlier release, in which the symbol was not registered.
+    return typeof next === 'symbol' && next.description === 'illegal' ? ILLEGAL : next;
+  };
+  const model: UserModel = {
+    describeOperation,
+    ...Object.fromEntries(OPTIONAL.flatMap((method) => (source[method] ? [[method, guarded(method)]] : []))),
+    ...(source.collection && { collection: source.collection }),
+    // Worker threads create models by name and must not mistake this one for a built-in model.
+    name: `${source.name}, your own`,
+    init: guarded('init'),
+    step(state, input, output) {
+      const next = step(state, input, output);
+      // A history records "no result" and "a result equal to the argument" alike, so either reading may explain it.
+      const isAmbiguous = output !== undefined && isEmpty(output) && input.value !== undefined;
+      return next === ILLEGAL && isAmbiguous ? step(state, input, { value: input.value }) : next;
+    },
+    source,
+    takeError() {
+      const error = firstError;
+      firstError = undefined;
+      return error;
+    },
+  };
+  return model as Model;
+}
+
+function isEmpty({ value, ok }: Output): boolean {
+  return value === undefined && ok === undefined;
+}
+
+/** For example `put k1 "a"` or `get k1 → "a"`. */
+export function describeOperation({ f, key, value }: Input, output: Output | undefined): string {
+  const words = [f, key, value === undefined ? undefined : JSON.stringify(value)];
+  const result = output?.ok ?? output?.value;
+  return `${words.filter((word) => word !== undefined).join(' ')}${result === undefined ? '' : ` → ${JSON.stringify(result)}`}`;
+}
+
+function errorMessage(name: string, method: string, args: readonly unknown[], cause: unknown): string {
+  const frame = cause instanceof Error ? /^\s+at .*?([^/\\(]+:\d+:\d+)\)?$/m.exec(cause.stack ?? '') : null;
+  const [, input, output] = args as [unknown, Input, Output | undefined];
+  const operation = method === 'step' ? ` for ${describeOperation(input, output)}` : '';
+  const hint =
+    method === 'step' && output === undefined ? '; output is undefined if the outcome is unknown' : '';
+  return `${method}() of your model "${name}" threw${operation}: ${String(cause)}${frame ? ` (${frame[1]})` : ''}${hint}`;
+}
