@@ -1,22 +1,24 @@
 /**
- * Logs by key, as Kafka's: `send` is answered with the offset that a message got, polls show messages with their
- * offsets. Objections:
+ * Checks Kafka-style logs: `send` returns the offset of a message, and polls return messages with their offsets. Reports:
  *
  *  - *moved*: an offset that held two messages, or a message at two offsets;
- *  - *lost*: an acknowledged message that no poll has, though polls have later ones, or the last polls have not;
- *  - *refused*: a message whose `send` failed, and that is there;
- *  - *phantom*: one that was never sent;
- *  - *disorder*: offsets that fall or repeat in a poll, or from one poll of a client to its next without an `assign`
- *    between; or that skip a message which is known to be there.
+ *  - *lost*: an acknowledged message that no poll returned, although a poll that began at or before its offset returned a
+ *    later message or read the log to its end;
+ *  - *refused*: a polled message whose `send` failed;
+ *  - *phantom*: a polled message that was never sent;
+ *  - *disorder*: offsets that fall, repeat or skip a known message, within a poll or between two polls of one client
+ *    without an `assign` in between.
  *
- * Gaps between offsets are none. Cycles between several keys are not looked for.
+ * Offsets may be sparse and of any width. Cycles between several keys are not checked.
  *
  * Functions: `send`, `poll`, `poll-all`, `assign`, `commit`. `details`: `LogsDetails`.
  */
+import { isList, isObject } from '../../history/json.ts';
+import { integerOf, jsonText } from '../../history/numbers.ts';
 import { isClientOp, type Json, type Op, type ProcessId } from '../../history/op.ts';
-import { identity } from '../identity.ts';
 import { counted, listed, type Listed } from '../listed.ts';
 import type { Checker, CheckResult } from '../types.ts';
+import { KnownLog, type LogMessage } from './known-log.ts';
 
 export const LOGS_FUNCTIONS = ['send', 'poll', 'poll-all', 'assign', 'commit'] as const;
 
@@ -28,99 +30,69 @@ export type LogsDetails = {
   readonly polled: number;
 } & { readonly [kind in Kind]: Listed<string> };
 
-interface Message {
-  readonly value: Json;
-  offset: number | undefined;
-  /** How its `send` ended; undefined while it is open, null where there was none. */
-  sending: Op | null | undefined;
-  isPolled: boolean;
+/** A client's position in one log. */
+interface Position {
+  /** The offset that its next poll asks for. */
+  readonly from: bigint;
+  /** The last offset it received since its `assign`. */
+  readonly last?: bigint;
 }
 
-class Log {
-  readonly messages = new Map<number | string, Message>();
-  readonly at = new Map<number, Message>();
-  highest = -1;
-
-  of(value: Json): Message {
-    const id = identity(value);
-    let message = this.messages.get(id);
-    if (message === undefined) {
-      message = { value, offset: undefined, sending: null, isPolled: false };
-      this.messages.set(id, message);
-    }
-    return message;
-  }
-}
-
-interface Poll {
+/** The part of a poll's response that concerns one key. */
+interface Poll extends Position {
   readonly key: string;
   readonly op: Op;
-  /** The last offset that the client had before; undefined where it began anew. */
-  readonly after: number | undefined;
-  readonly offsets: readonly number[];
+  readonly offsets: readonly bigint[];
 }
 
 export class Logs implements Checker {
-  readonly #logs = new Map<string, Log>();
+  readonly #logs = new Map<string, KnownLog>();
   readonly #polls: Poll[] = [];
-  /** By client and key. */
-  readonly #position = new Map<ProcessId, Map<string, number>>();
-  readonly #sending = new Map<ProcessId, Message>();
+  readonly #positions = new Map<ProcessId, Map<string, Position>>();
+  readonly #invocations = new Map<ProcessId, Op>();
   readonly #found: { readonly [kind in Kind]: string[] } = {
-    ...{ moved: [], lost: [], refused: [], phantom: [], disorder: [] },
+    moved: [],
+    lost: [],
+    refused: [],
+    phantom: [],
+    disorder: [],
   };
-  #misfit: string | undefined;
-  /** Whether the last polls have everything. */
-  #isComplete = false;
+  /** Why the history cannot be checked. */
+  #malformed: string | undefined;
 
   push(op: Op): void {
-    if (!isClientOp(op) || this.#misfit !== undefined) return;
-    if (!LOGS_FUNCTIONS.some((f) => f === op.f)) {
-      this.#misfit = `op ${op.index}, ${op.f}: expected ${LOGS_FUNCTIONS.join(', ')}`;
-      return;
-    }
+    if (!isClientOp(op) || this.#malformed !== undefined) return;
+    if (!LOGS_FUNCTIONS.some((f) => f === op.f)) return this.#reject(op, LOGS_FUNCTIONS.join(', '));
+    if (op.type === 'invoke') this.#invocations.set(op.process, op);
     if (op.f === 'send') this.#send(op);
-    else if (op.type === 'ok' && op.f === 'assign') this.#position.set(op.process, new Map());
+    else if (op.type === 'ok' && op.f === 'assign') this.#assign(op);
     else if (op.type === 'ok' && op.f !== 'commit') this.#poll(op);
   }
 
   finish(): CheckResult {
+    for (const poll of this.#polls) this.#checkOrder(poll);
     let [sent, polled] = [0, 0];
     for (const [key, log] of this.#logs) {
-      for (const message of log.messages.values()) {
-        const { value, offset, sending, isPolled } = message;
-        const what = `${JSON.stringify(value)} of ${key}`;
-        if (sending?.type === 'ok') sent++;
-        if (isPolled) polled++;
-        if (isPolled && sending === null) this.#found.phantom.push(`${what}, which was never sent`);
-        if (isPolled && sending?.type === 'fail')
-          this.#found.refused.push(`${what}, whose send failed (op ${sending.index})`);
-        if (isPolled || sending?.type !== 'ok' || offset === undefined) continue;
-        const { index, node } = sending;
-        const where = `${what}, acknowledged${node === undefined ? '' : ` by ${node}`} at offset ${offset} (op ${index})`;
-        if (offset <= log.highest) this.#found.lost.push(`${where}: polls have later ones, and none has it`);
-        else if (this.#isComplete) this.#found.lost.push(`${where}: no poll ever had it`);
+      for (const message of log.messages) {
+        if (message.send?.type === 'ok') sent++;
+        if (message.isPolled) polled++;
+        this.#checkMessage(key, log, message);
       }
     }
-    for (const poll of this.#polls) this.#follow(poll);
-    const details: LogsDetails = {
-      ...{ sent, polled },
-      ...(Object.fromEntries(KINDS.map((kind) => [kind, listed(this.#found[kind], (text) => text)])) as {
-        [kind in Kind]: Listed<string>;
-      }),
-    };
+    const lists = Object.fromEntries(KINDS.map((kind) => [kind, listed(this.#found[kind], (text) => text)]));
+    const details: LogsDetails = { sent, polled, ...(lists as { [kind in Kind]: Listed<string> }) };
     const result = (verdict: CheckResult['verdict'], summary: string): CheckResult => ({
-      ...{ checker: 'logs', verdict, summary, details },
+      checker: 'logs',
+      verdict,
+      summary,
+      details,
     });
-    if (this.#misfit !== undefined) return result('unknown', this.#misfit);
-    const wrong = KINDS.filter((kind) => this.#found[kind].length > 0);
-    if (wrong.length > 0) {
-      const texts = wrong.map((kind) => {
-        const found = this.#found[kind];
-        return `${found.length} ${kind}: ${found[0]}`;
-      });
-      return result('invalid', texts.join('; '));
-    }
+    if (this.#malformed !== undefined) return result('unknown', this.#malformed);
+    const problems = KINDS.flatMap((kind) => {
+      const found = this.#found[kind];
+      return found.length === 0 ? [] : [`${found.length} ${kind}: ${found[0]}`];
+    });
+    if (problems.length > 0) return result('invalid', problems.join('; '));
     if (polled === 0) return result('unknown', 'no message was polled');
     return result(
       'valid',
@@ -128,81 +100,122 @@ export class Logs implements Checker {
     );
   }
 
-  #log(key: string): Log {
+  #reject({ index, f }: Op, expected: string): void {
+    this.#malformed ??= `op ${index}, ${f}: expected ${expected}`;
+  }
+
+  #log(key: string): KnownLog {
     let log = this.#logs.get(key);
-    if (log === undefined) this.#logs.set(key, (log = new Log()));
+    if (log === undefined) this.#logs.set(key, (log = new KnownLog()));
     return log;
   }
 
   #send(op: Op): void {
-    const { process, type, key = '', value = null } = op;
-    if (type === 'invoke') {
-      const message = this.#log(key).of(value);
-      message.sending = undefined;
-      this.#sending.set(process, message);
-      return;
-    }
-    const message = this.#sending.get(process);
-    if (message === undefined) return;
-    message.sending = op;
-    const [offset] = Array.isArray(value) ? (value as readonly Json[]) : [];
-    if (type === 'ok' && typeof offset === 'number') this.#place(key, message, offset, op);
+    const invocation = this.#invocations.get(op.process);
+    if (invocation === undefined) return;
+    const { key = '', value = null } = invocation;
+    const message = this.#log(key).message(value);
+    message.send = op;
+    const offset = op.type === 'ok' && isList(op.value) ? integerOf(op.value[0]) : undefined;
+    if (offset !== undefined) this.#place(key, message, offset, op);
+  }
+
+  /** The result of an `assign` maps each key to the offset at which the next poll begins. */
+  #assign({ process, value }: Op): void {
+    const starts = isObject(value) ? Object.entries(value) : [];
+    this.#positions.set(
+      process,
+      new Map(starts.map(([key, from]) => [key, { from: integerOf(from) ?? 0n }])),
+    );
   }
 
   #poll(op: Op): void {
-    const positions =
-      op.f === 'poll' ? (this.#position.get(op.process) ?? new Map<string, number>()) : new Map();
-    if (op.f === 'poll') this.#position.set(op.process, positions);
-    else this.#isComplete = true;
-    for (const [key, messages] of Object.entries((op.value ?? {}) as { readonly [key: string]: Json })) {
-      const pairs = messages as readonly (readonly [number, Json])[];
+    const positions = (op.f === 'poll' && this.#positions.get(op.process)) || new Map<string, Position>();
+    if (op.f === 'poll') this.#positions.set(op.process, positions);
+    else this.#readToEnd(op);
+    const response = op.value ?? {};
+    if (!isObject(response)) return this.#reject(op, POLL_SHAPE);
+    for (const [key, value] of Object.entries(response)) {
+      const pairs = pairsOf(value);
+      if (pairs === undefined) return this.#reject(op, POLL_SHAPE);
       if (pairs.length === 0) continue;
-      const log = this.#log(key);
-      for (const [offset, value] of pairs) {
-        const message = log.of(value);
+      for (const [offset, content] of pairs) {
+        const message = this.#log(key).message(content);
         message.isPolled = true;
-        log.highest = Math.max(log.highest, offset);
         this.#place(key, message, offset, op);
       }
       const offsets = pairs.map(([offset]) => offset);
-      this.#polls.push({ key, op, after: positions.get(key), offsets });
-      positions.set(key, offsets.at(-1)!);
+      const last = offsets.at(-1)!;
+      this.#polls.push({ key, op, offsets, from: 0n, ...positions.get(key) });
+      positions.set(key, { from: last + 1n, last });
     }
   }
 
-  #place(key: string, message: Message, offset: number, { index }: Op): void {
-    const held = this.#log(key).at.get(offset);
-    const what = JSON.stringify(message.value);
-    if (held !== undefined && held !== message)
-      this.#found.moved.push(
-        `offset ${offset} of ${key} held ${JSON.stringify(held.value)}, and ${what} (op ${index})`,
-      );
-    if (message.offset !== undefined && message.offset !== offset)
-      this.#found.moved.push(
-        `${what} of ${key} was at offset ${message.offset}, and at ${offset} (op ${index})`,
-      );
-    message.offset ??= offset;
-    if (held === undefined) this.#log(key).at.set(offset, message);
+  /** A `poll-all` reads the keys that its invocation lists from offset 0 to the end. */
+  #readToEnd(op: Op): void {
+    const invocation = this.#invocations.get(op.process) ?? op;
+    const keys = isList(invocation.value) ? invocation.value.map(String) : [...this.#logs.keys()];
+    for (const key of keys) {
+      const log = this.#logs.get(key);
+      if (log !== undefined) log.fullRead = { began: invocation.index, index: op.index };
+    }
   }
 
-  /** Only at the end it is known what there was to skip. */
-  #follow({ key, op, after, offsets }: Poll): void {
-    const { at } = this.#log(key);
-    let last = after;
+  #place(key: string, message: LogMessage, offset: bigint, { index }: Op): void {
+    const held = this.#log(key).place(message, offset);
+    const what = (): string => jsonText(message.value);
+    if (held !== message)
+      this.#found.moved.push(
+        `offset ${offset} of ${key} held ${jsonText(held.value)}, and ${what()} (op ${index})`,
+      );
+    if (message.offset !== offset)
+      this.#found.moved.push(
+        `${what()} of ${key} was at offset ${message.offset}, and at ${offset} (op ${index})`,
+      );
+  }
+
+  /** Runs at the end, when all offsets that a poll could have skipped are known. */
+  #checkOrder({ key, op, from, last: before, offsets }: Poll): void {
+    const log = this.#log(key);
+    const who = `${op.node ?? 'a node'} answered a poll of ${key}`;
+    let last = before;
     for (const offset of offsets) {
-      if (last !== undefined) {
-        const who = `${op.node ?? 'a node'} answered a poll of ${key}`;
-        if (offset <= last)
-          this.#found.disorder.push(`${who} with offset ${offset} after ${last} (op ${op.index})`);
-        for (let skipped = last + 1; skipped < offset; skipped++) {
-          if (!at.has(skipped)) continue;
-          this.#found.disorder.push(
-            `${who} with offset ${offset} after ${last}, without ${skipped} (op ${op.index})`,
-          );
-          break;
-        }
+      const skipped = log.skip(last === undefined ? from : last + 1n, offset, op.index);
+      if (last !== undefined && (offset <= last || skipped !== undefined)) {
+        const without = skipped === undefined ? '' : `, without ${skipped}`;
+        this.#found.disorder.push(`${who} with offset ${offset} after ${last}${without} (op ${op.index})`);
       }
       last = offset;
     }
   }
+
+  #checkMessage(key: string, log: KnownLog, { value, offset, send, isPolled, skippedBy }: LogMessage): void {
+    const what = (): string => `${jsonText(value)} of ${key}`;
+    if (isPolled && send === undefined) this.#found.phantom.push(`${what()}, which was never sent`);
+    if (isPolled && send?.type === 'fail')
+      this.#found.refused.push(`${what()}, whose send failed (op ${send.index})`);
+    if (isPolled || send?.type !== 'ok' || offset === undefined) return;
+    const by = send.node === undefined ? '' : ` by ${send.node}`;
+    const sent = `${what()}, acknowledged${by} at offset ${offset} (op ${send.index})`;
+    const { fullRead } = log;
+    if (skippedBy !== undefined)
+      this.#found.lost.push(`${sent}: no poll returned it, and op ${skippedBy} skipped its offset`);
+    else if (fullRead !== undefined && fullRead.began > send.index)
+      this.#found.lost.push(`${sent}: no poll returned it, and op ${fullRead.index} read the whole log`);
+  }
+}
+
+const POLL_SHAPE = '{ "KEY": [[OFFSET, MESSAGE], …] }';
+
+/** Returns undefined if `value` is not a list of `[offset, message]` pairs. `null` is an empty list. */
+export function pairsOf(value: Json): readonly (readonly [offset: bigint, message: Json])[] | undefined {
+  if (value === null) return [];
+  if (!isList(value)) return undefined;
+  const pairs: [bigint, Json][] = [];
+  for (const pair of value) {
+    const offset = isList(pair) && pair.length === 2 ? integerOf(pair[0]) : undefined;
+    if (offset === undefined) return undefined;
+    pairs.push([offset, (pair as readonly Json[])[1]!]);
+  }
+  return pairs;
 }

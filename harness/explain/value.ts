@@ -1,5 +1,6 @@
 /** Values in explanations: compared by what they hold, and written as people write them. */
 import { isList, tagged } from '../../history/json.ts';
+import { jsonText } from '../../history/numbers.ts';
 import type { Json } from '../../history/op.ts';
 
 const MAX_VALUE = 80;
@@ -49,7 +50,7 @@ function written(value: Json): string {
   const set = tagged(value, '#set');
   if (isList(set)) return `#{${set.map(written).join(' ')}}`;
   if (isList(value)) return `[${value.map(written).join(',')}]`;
-  return JSON.stringify(value);
+  return jsonText(value);
 }
 
 /** `a number`, `a text`, … */

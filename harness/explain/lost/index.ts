@@ -1,19 +1,19 @@
 /**
- * Why an element that a node acknowledged never got to another: from what nodes said to each other, and from when they
- * were killed. It needs to know nothing of their protocol.
+ * Explains why an acknowledged element never reached a node, from the recorded messages and faults. Works with any protocol
+ * between the nodes.
  */
 import type { EverywhereDetails, LostElement } from '../../../checkers/objects/everywhere.ts';
 import { FaultLog, type Fault } from '../../../checkers/run/faults.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { identity } from '../../../checkers/identity.ts';
-import type { Op } from '../../../history/op.ts';
+import type { Op, ProcessId } from '../../../history/op.ts';
 import type { Finding } from '../say.ts';
 import { seconds } from '../say.ts';
 import { shown } from '../value.ts';
 import { Carried } from '../../messages/carried.ts';
 import { isService, messagesBeside, readMessages, type RecordedMessage } from '../../messages/recorded.ts';
 
-/** As many are explained. */
+/** The number of lost elements to explain. */
 const MOST = 3;
 
 type Tries = readonly RecordedMessage[];
@@ -23,12 +23,16 @@ export class LostExplainer {
   readonly #faults = new FaultLog();
   readonly #about = new Map<Fault, string>();
   readonly #elements = new Set<number | string>();
+  /** When each client invoked its current operation, ns. */
+  readonly #invoked = new Map<ProcessId, number>();
+  /** When each node's last successful read began and ended, ns. */
+  readonly #lastRead = new Map<string, { readonly began: number; readonly ended: number }>();
 
   private constructor(details: EverywhereDetails) {
     this.#details = details;
   }
 
-  /** Undefined where nothing was lost. */
+  /** Returns undefined if nothing was lost. */
   static of(checks: readonly CheckResult[]): LostExplainer | undefined {
     const found = checks.find(({ checker, verdict }) => checker === 'everywhere' && verdict === 'invalid');
     const details = found?.details as EverywhereDetails | null | undefined;
@@ -38,12 +42,15 @@ export class LostExplainer {
   push(op: Op): void {
     if (op.f === 'add' && op.type === 'invoke' && op.value !== undefined)
       this.#elements.add(identity(op.value));
+    if (op.type === 'invoke') this.#invoked.set(op.process, op.time);
+    if (op.f === 'read' && op.type === 'ok' && op.node !== undefined)
+      this.#lastRead.set(op.node, { began: this.#invoked.get(op.process) ?? op.time, ended: op.time });
     const fault = this.#faults.push(op);
     const about = typeof op.value === 'object' && op.value !== null && 'about' in op.value && op.value.about;
     if (fault !== undefined && typeof about === 'string') this.#about.set(fault, about);
   }
 
-  /** `history`: the file, beside which the messages are. */
+  /** `history` is the path of the history; the messages are in the same folder. */
   async finish(history: string): Promise<Finding> {
     const { lost } = this.#details;
     const explained = lost.first.slice(0, MOST);
@@ -59,7 +66,7 @@ export class LostExplainer {
     };
   }
 
-  /** Of each element the messages between nodes that have it, in the order in which they were sent. */
+  /** Returns the messages that contain each element, in the order in which they were sent. */
   async #carrying(lost: readonly LostElement[], file: string): Promise<ReadonlyMap<number | string, Tries>> {
     const carried = new Carried(this.#elements);
     for await (const { message } of readMessages(file)) carried.learn(message.body);
@@ -81,7 +88,7 @@ export class LostExplainer {
         : `acknowledged by ${acknowledged.node ?? 'a node'} at ${seconds(acknowledged.time)}`;
     const begun = `${shown(element)}, ${where}, never reached`;
     if (messages === undefined) return [`${begun} ${missing.join(', ')}.`];
-    // Nodes of one cause are named together.
+    // Group nodes with the same cause.
     const byCause = new Map<string, string[]>();
     for (const node of missing) {
       const cause = this.#cause(node, messages, acknowledged?.node ?? undefined, acknowledged?.time);
@@ -100,11 +107,16 @@ export class LostExplainer {
     since: number | undefined,
   ): string {
     const tries = messages.filter(({ message }) => message.dest === node && !isService(message.src));
-    const arrived = tries.findLast(({ fate }) => fate === 'ok');
     if (node === acknowledgedBy && since !== undefined) return `it had it, ${this.#forgot(node, since)}`;
+    const arrivals = tries.filter(({ fate }) => fate === 'ok').sort((a, b) => a.at - b.at);
+    const { began = Infinity, ended = Infinity } = this.#lastRead.get(node) ?? {};
+    const arrived = arrivals.findLast(({ at }) => at < began) ?? arrivals[0];
     if (arrived !== undefined) {
       const { message, at } = arrived;
-      return `${message.src}'s message with it arrived at ${seconds(at)}, ${this.#forgot(node, at)}`;
+      const arrival = `${message.src}'s message with it arrived at ${seconds(at)}`;
+      if (at < began) return `${arrival}, ${this.#forgot(node, at)}`;
+      const read = at > ended ? `ended at ${seconds(ended)}` : `began at ${seconds(began)}`;
+      return `${arrival}, after the last read of ${node} ${read}`;
     }
     const last = tries.at(-1);
     if (last === undefined) return UNSENT;
@@ -122,13 +134,14 @@ export class LostExplainer {
     return `into the partition${about[0] === undefined ? '' : ` ${about[0]}`}`;
   }
 
-  /** Why a node that had it has it no more. */
+  /** Explains why a node that received the element at `since` did not return it in its last read. */
   #forgot(node: string, since: number): string {
+    const read = this.#lastRead.get(node)?.ended ?? Infinity;
     const killed = this.#faults.faults.find(
       ({ name, from, targets }) =>
-        name === 'crash' && from >= since && Array.isArray(targets) && targets.includes(node),
+        name === 'crash' && from >= since && from <= read && Array.isArray(targets) && targets.includes(node),
     );
-    if (killed === undefined) return `and ${node} does not have it all the same`;
+    if (killed === undefined) return `but the last read of ${node} does not contain it`;
     return `and ${node} forgot it when it was killed at ${seconds(killed.from)}`;
   }
 

@@ -1,0 +1,64 @@
+/** What a history reveals about one Kafka-style log: its messages and their offsets. */
+import type { Json, Op } from '../../history/op.ts';
+import { identity } from '../identity.ts';
+
+export interface LogMessage {
+  readonly value: Json;
+  /** The first offset at which the message was seen. */
+  offset?: bigint;
+  /** The completion of its `send`, or the invocation while the `send` is pending. */
+  send?: Op;
+  isPolled: boolean;
+  /** The index of the first poll that asked for its offset and returned a later one instead. */
+  skippedBy?: number;
+}
+
+export class KnownLog {
+  /** The indices of the invocation and completion of the last read from offset 0 to the end. */
+  fullRead: { readonly began: number; readonly index: number } | undefined;
+  readonly #messages = new Map<number | string, LogMessage>();
+  readonly #byOffset = new Map<bigint, LogMessage>();
+  #sorted: readonly bigint[] | undefined;
+
+  get messages(): Iterable<LogMessage> {
+    return this.#messages.values();
+  }
+
+  /** Returns the message with this value, adding it if it is new. */
+  message(value: Json): LogMessage {
+    const id = identity(value);
+    let message = this.#messages.get(id);
+    if (message === undefined) this.#messages.set(id, (message = { value, isPolled: false }));
+    return message;
+  }
+
+  /** Records that `message` was seen at `offset`, and returns the first message that was seen there. */
+  place(message: LogMessage, offset: bigint): LogMessage {
+    message.offset ??= offset;
+    const held = this.#byOffset.get(offset);
+    if (held !== undefined) return held;
+    this.#byOffset.set(offset, message);
+    this.#sorted = undefined;
+    return message;
+  }
+
+  /** Records that the poll `index` skipped the offsets in [`from`, `until`), and returns the first that has a message. */
+  skip(from: bigint, until: bigint, index: number): bigint | undefined {
+    if (from >= until) return undefined;
+    const sorted = (this.#sorted ??= [...this.#byOffset.keys()].sort((a, b) => (a < b ? -1 : 1)));
+    const skipped = sorted.slice(lowerBound(sorted, from), lowerBound(sorted, until));
+    for (const offset of skipped) this.#byOffset.get(offset)!.skippedBy ??= index;
+    return skipped[0];
+  }
+}
+
+/** Returns the position of the first offset that is at least `least`. */
+function lowerBound(sorted: readonly bigint[], least: bigint): number {
+  let [low, high] = [0, sorted.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (sorted[middle]! < least) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
