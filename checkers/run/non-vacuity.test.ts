@@ -184,7 +184,7 @@ test('final reads alone show nothing', () => {
   1200 1      ok     get x`;
   expect(check({ okOps: 1, faults: 0 }, text)).toEqual({
     verdict: 'unknown',
-    lacks: ['0 ok ops, 1 required before the final reads'],
+    lacks: [expect.stringMatching(/^0 ok ops, 1 required before the final reads; 1 failed/)],
   });
 });
 
@@ -200,7 +200,7 @@ test('too little traffic says the rate that was reached, what to set, and whethe
   const said = 'ok ops, 10 required: 1.0/s were reached in 2.0 s; set require.okOps=1, or time=13s';
   expect(check({ okOps: 10, faults: 0 }, text(0.5)).lacks).toEqual([`2 ${said}`]);
   expect(check({ okOps: 10, faults: 0 }, text(0.02)).lacks).toEqual([
-    `2 ${said}; the machine was too busy (load 10.2 on 2 processors): run it again when less else runs there`,
+    `2 ${said}; the machine was too busy (load 10.2 on 2 processors): run it again under less load`,
   ]);
 });
 

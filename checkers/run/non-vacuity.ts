@@ -1,36 +1,46 @@
 /**
- * Did the run show anything? A history without traffic is linearizable, and one without faults tells
- * nothing of how faults are survived; neither may pass as a success. `valid` when the run proves what it
- * was made for, else `unknown`:
+ * Checks that a run could have shown a violation. A history without operations is linearizable and one without
+ * faults says nothing about fault tolerance, so neither may pass. The result is `unknown` unless:
  *
- *  - at least `okOps` operations succeeded, and at least one; the final reads, for which everything was healed,
- *    do not count;
- *  - each of the plan's nemesis entries (a lane of its own) had a fault on, at least once; or, where that is
- *    what was asked for, some of them had. One that was on only while a person had paused the workload
- *    met no operation, and does not count;
- *  - every fault that was on was observed to take effect, and none failed to start. A skipped one (there
- *    was no leader to aim at, say) is none that was on, nor is an idle one, which had nothing to take
- *    effect on (the slow disk was not used);
- *  - every mark that was asked for was reached by some node (`reached` of process `host`).
+ *  - at least `okOps` operations, and at least one, succeeded before the final reads;
+ *  - every function that was invoked succeeded at least once;
+ *  - every nemesis entry (or one of them, with `lanes: 'some'`) had an active fault while the workload was running;
+ *  - every active fault was observed to take effect and none failed to start. Skipped faults (no leader to target,
+ *    for example) and idle faults (a slow disk that nothing used) do not count as active;
+ *  - some node reached every required mark.
  *
  * `details`: `NonVacuityDetails`.
  */
-import { isClientOp, type Op } from '../../history/op.ts';
+import { isClientOp, MISMATCH, type Op } from '../../history/op.ts';
 import { FaultLog, isForeign, wasOn, type Fault } from './faults.ts';
 import type { Checker, CheckResult } from '../types.ts';
-import { machineIn, neverOnText, trafficText, withoutEffectText, type Machine } from './too-little.ts';
+import { ErrorCounts, FunctionOutcomes, type FailedFunction } from './function-outcomes.ts';
+import { NodeUse } from './node-use.ts';
+import { neverOnText, withoutEffectText } from './too-little.ts';
+import { machineIn, neverSucceededText, trafficText, type Machine } from './traffic-text.ts';
 import { WorkloadPauses } from './workload-pauses.ts';
 
 const NOT_BEGUN = 'the run ended before; let it begin earlier (after), or the run last longer (time)';
 
 export interface Requirements {
   readonly okOps: number;
-  /** How many nemesis entries the plan has; lanes `nemesis-0` to `nemesis-<faults - 1>`. */
+  /** Number of nemesis entries in the plan; their lanes are `nemesis-0` to `nemesis-<faults - 1>`. */
   readonly faults: number;
-  /** Whether each lane must have had a fault on, as where absent, or one is enough. */
+  /** Whether each lane must have had an active fault (the default), or one is enough. */
   readonly lanes?: 'each' | 'some';
   /** Marks that a node must have reached. */
   readonly marks?: readonly string[];
+  /** Absent for another tool's history, which is taken as it is. */
+  readonly workload?: PlannedWorkload;
+}
+
+export interface PlannedWorkload {
+  /** The plan lists its operations, so it may intend a mismatch, or a failure under a fault. */
+  readonly isScripted: boolean;
+  /** The most operations that the plan's rate and time allow. */
+  readonly operations: number;
+  /** The nodes that clients can choose from, if the system is an external program. */
+  readonly nodes?: readonly string[];
 }
 
 export type NonVacuityDetails = {
@@ -42,7 +52,7 @@ export type NonVacuityDetails = {
     readonly idle: number;
     readonly failed: number;
   };
-  /** Why the run proves too little; none when it is valid. */
+  /** The reasons why the run proves too little; empty if the result is valid. */
   readonly lacks: readonly string[];
 };
 
@@ -51,18 +61,22 @@ export class NonVacuity implements Checker {
   readonly #log = new FaultLog();
   readonly #pauses = new WorkloadPauses();
   readonly #reached = new Set<string>();
+  readonly #functions = new FunctionOutcomes();
+  readonly #nodes = new NodeUse();
+  /** Errors before the final reads, without compare-and-set mismatches. */
+  readonly #errors = new ErrorCounts();
   #okOps = 0;
-  /** Of them, final reads. */
-  #finalReads = 0;
+  #okFinalReads = 0;
   #endedEarly: number | undefined;
   #last = 0;
-  /** While operations were invoked, but for the final reads. */
+  /** Times of the first and the last client operation before the final reads. */
   #first: number | undefined;
   #until = 0;
   #isFinal = false;
+  #hasLostNode = false;
   #machine: Machine | undefined;
-  /** Connections of other programs, which were closed. */
-  #strangers = 0;
+  /** Connections from other programs that were closed. */
+  #foreignConnections = 0;
 
   constructor(require: Requirements) {
     this.#require = require;
@@ -73,8 +87,10 @@ export class NonVacuity implements Checker {
     if (isClientOp(op)) {
       if (op.type === 'ok') {
         this.#okOps++;
-        if (this.#isFinal) this.#finalReads++;
-      }
+        if (this.#isFinal) this.#okFinalReads++;
+      } else if (op.type !== 'invoke' && !this.#isFinal && op.error !== MISMATCH) this.#errors.add(op.error);
+      if (this.#require.workload) this.#functions.push(op);
+      if (this.#require.workload?.nodes) this.#nodes.push(op);
       this.#first ??= op.time;
       if (!this.#isFinal) this.#until = op.time;
     } else {
@@ -82,9 +98,11 @@ export class NonVacuity implements Checker {
       this.#pauses.push(op);
       if (op.process === 'runner' && op.f === 'ended-early') this.#endedEarly = op.time;
       if (op.process === 'runner' && op.f === 'final-reads') this.#isFinal = true;
+      if (op.process === 'host' && (op.f === 'node.exited' || op.f === 'node.halted'))
+        this.#hasLostNode = true;
       if (op.process === 'host' && op.f === 'machine') this.#machine = machineIn(op);
       if (op.process === 'host' && op.f === 'strangers' && typeof op.value === 'number')
-        this.#strangers = op.value;
+        this.#foreignConnections = op.value;
       if (op.process === 'host' && op.f === 'reached' && typeof op.value === 'string')
         this.#reached.add(op.value);
     }
@@ -94,8 +112,10 @@ export class NonVacuity implements Checker {
     const { faults } = this.#log;
     const on = faults.filter((fault) => wasOn(fault) && !fault.idle);
     const observed = on.filter((fault) => fault.observed === true);
+    const failed = this.#functions.neverSucceeded();
+    const untested = failed.filter((f) => !this.#isIntended(f, on));
     const lacks = [
-      ...this.#traffic(),
+      ...this.#traffic(untested),
       ...this.#idleLanes(on),
       ...faults.flatMap(unproven),
       ...this.#missing(),
@@ -115,27 +135,60 @@ export class NonVacuity implements Checker {
     const summary =
       lacks.length > 0
         ? `the run proves too little: ${lacks[0]}${more}`
-        : `${this.#okOps} ok ops${faultsText(on, observed.length)}${this.#byHand()}`;
-    return { checker: 'non-vacuity', verdict: lacks.length > 0 ? 'unknown' : 'valid', summary, details };
+        : `${this.#okOps} ok ops${faultsText(on, observed.length)}${this.#interventions()}`;
+    const warnings = [
+      ...failed.filter((f) => !untested.includes(f)).map(neverSucceededText),
+      ...(this.#isFinal && this.#okOps > 0 ? this.#nodes.warnings(this.#require.workload?.nodes ?? []) : []),
+    ];
+    const verdict = lacks.length > 0 ? 'unknown' : 'valid';
+    return { checker: 'non-vacuity', verdict, summary, ...(warnings.length > 0 && { warnings }), details };
   }
 
-  /** What a person did to the run, which a reader of the verdict should know. */
-  #byHand(): string {
+  /** A listed operation may be meant to mismatch, or to fail once a fault has started. */
+  #isIntended({ error, firstFailure }: FailedFunction, faults: readonly Fault[]): boolean {
+    if (this.#require.workload?.isScripted !== true || error === undefined) return false;
+    return firstFailure === undefined || faults.some(({ from }) => from <= firstFailure);
+  }
+
+  /** Pauses, an early end and foreign connections, as a suffix for the summary. */
+  #interventions(): string {
     const paused = this.#pauses.within(0, this.#last);
     const seconds = (ns: number): string => `${(ns / 1e9).toFixed(1)} s`;
     return [
       paused > 0 ? `; the workload was paused for ${seconds(paused)}` : '',
       this.#endedEarly === undefined ? '' : `; ended early, at ${seconds(this.#endedEarly)}`,
-      this.#strangers === 0 ? '' : `; connections of other programs that were closed: ${this.#strangers}`,
+      this.#foreignConnections === 0
+        ? ''
+        : `; connections of other programs that were closed: ${this.#foreignConnections}`,
     ].join('');
   }
 
-  #traffic(): string[] {
-    const needed = Math.max(1, this.#require.okOps);
-    const ok = this.#okOps - this.#finalReads;
-    if (ok >= needed) return [];
-    const nanoseconds = this.#until - (this.#first ?? 0);
-    return [trafficText({ ok, finalReads: this.#finalReads, needed, nanoseconds }, this.#machine)];
+  #traffic(untested: readonly FailedFunction[]): string[] {
+    const { okOps, workload } = this.#require;
+    const needed = Math.max(1, okOps);
+    const ok = this.#okOps - this.#okFinalReads;
+    // If a violation or a signal stopped the run, a function may not have had its chance yet.
+    const isStopped = workload !== undefined && !this.#isFinal;
+    const functions = untested
+      .filter(({ error }) => !isStopped || error !== undefined)
+      .map(neverSucceededText);
+    const hint =
+      workload?.nodes === undefined ? '' : '; see clients.log and nodes/*/output.log in the run folder';
+    const traffic = {
+      ok,
+      finalReads: this.#okFinalReads,
+      needed,
+      nanoseconds: this.#until - (this.#first ?? 0),
+      planned: workload?.operations ?? Infinity,
+      errors: this.#errors,
+      isStopped,
+    };
+    const isLoadPossible = functions.length === 0 && !this.#hasLostNode;
+    const lacks = [
+      ...functions,
+      ...(ok >= needed ? [] : [trafficText(traffic, isLoadPossible ? this.#machine : undefined)]),
+    ];
+    return lacks.map((lack, i) => (i === 0 && (functions.length > 0 || ok === 0) ? `${lack}${hint}` : lack));
   }
 
   #missing(): string[] {
@@ -144,7 +197,7 @@ export class NonVacuity implements Checker {
   }
 
   #idleLanes(on: readonly Fault[]): string[] {
-    const lanes = new Set(on.filter((fault) => !this.#wasUnmet(fault)).map(({ lane }) => lane));
+    const lanes = new Set(on.filter((fault) => !this.#wasPaused(fault)).map(({ lane }) => lane));
     if (this.#require.lanes === 'some' && lanes.size > 0) return [];
     const idle: string[] = [];
     for (let i = 0; i < this.#require.faults; i++) {
@@ -158,16 +211,16 @@ export class NonVacuity implements Checker {
   }
 
   #whyNot(fault: Fault): string {
-    return this.#wasUnmet(fault) ? 'the workload was paused while it was' : neverOnText(fault);
+    return this.#wasPaused(fault) ? 'the workload was paused while it was' : neverOnText(fault);
   }
 
-  /** Whether the workload was paused all the while that it was on. */
-  #wasUnmet({ from, until }: Fault): boolean {
+  /** Whether the workload was paused for the whole duration of the fault. */
+  #wasPaused({ from, until }: Fault): boolean {
     return until !== undefined && until > from && this.#pauses.within(from, until) >= until - from;
   }
 }
 
-/** Nothing where none is recorded: a history of others may leave them out. */
+/** Returns an empty string if no fault is recorded, because other tools' histories may omit faults. */
 function faultsText(on: readonly Fault[], observed: number): string {
   if (on.length === 0) return '';
   const foreign = on.filter(isForeign).length;

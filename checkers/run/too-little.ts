@@ -1,59 +1,6 @@
-/** Why a run proves too little, in words that a user can act on: what was reached, and what to set. */
-import type { Json, Op } from '../../history/op.ts';
+/** Messages that explain why a fault does not count, and which setting to change. */
+import type { Json } from '../../history/op.ts';
 import type { Fault } from './faults.ts';
-
-/** Less idle than this, and the machine decides how much a system gets done. */
-const BUSY = 0.1;
-
-/** The machine while the run went on, as the runner records it: `machine` of process `host`. */
-export interface Machine {
-  /** Share of the processors' time in which they had nothing to do. */
-  readonly idle: number;
-  readonly load: number;
-  readonly processors: number;
-}
-
-export function machineIn({ value }: Op): Machine | undefined {
-  if (typeof value !== 'object' || value === null) return undefined;
-  const { idle, load, processors } = value as { readonly [key: string]: Json };
-  if (typeof idle !== 'number' || typeof load !== 'number' || typeof processors !== 'number')
-    return undefined;
-  return { idle, load, processors };
-}
-
-/** `; the machine was too busy …`, or nothing where it was not. */
-function busyText(machine: Machine | undefined): string {
-  if (machine === undefined || machine.idle >= BUSY) return '';
-  const { load, processors } = machine;
-  return `; the machine was too busy (load ${load.toFixed(1)} on ${processors} processor${processors === 1 ? '' : 's'}): run it again when less else runs there`;
-}
-
-export interface Traffic {
-  /** Operations that succeeded before the final reads, and final reads that did. */
-  readonly ok: number;
-  readonly finalReads: number;
-  readonly needed: number;
-  /** How long operations were invoked. */
-  readonly nanoseconds: number;
-}
-
-export function trafficText(
-  { ok, finalReads, needed, nanoseconds }: Traffic,
-  machine: Machine | undefined,
-): string {
-  // Where they would have been enough, the counts would seem wrong.
-  const apart = ok + finalReads >= needed ? ' before the final reads' : '';
-  const said = `${ok} ok ops, ${needed} required${apart}`;
-  const seconds = nanoseconds / 1e9;
-  if (ok === 0) return `${said}${busyText(machine)}`;
-  if (seconds < 0.1) return said;
-  const rate = ok / seconds;
-  // With some room, as no two runs are alike.
-  const fewer = Math.max(1, Math.floor(ok * 0.8));
-  const longer = Math.ceil((needed / rate) * 1.25);
-  const reached = `${rate.toFixed(rate < 10 ? 1 : 0)}/s were reached in ${seconds.toFixed(1)} s`;
-  return `${said}: ${reached}; set require.okOps=${fewer}, or time=${longer}s${busyText(machine)}`;
-}
 
 /** Why a lane's fault was never on, and what to change. */
 export function neverOnText({ idle, name, problem }: Fault): string {

@@ -9,7 +9,7 @@ import type { SystemInvariants } from '../../checkers/invariants/invariants.ts';
 import type { Plan } from '../plan/index.ts';
 import { wordsOf } from './edn-words.ts';
 import type { Question } from './judge.ts';
-import { goalsOf } from './plan-question.ts';
+import { goalsOf, requirementsOf } from './plan-question.ts';
 import type { FailedCas, Meaning } from './meaning.ts';
 import { MODELS, unfit } from './models.ts';
 import type { Wording } from './translator.ts';
@@ -36,7 +36,7 @@ export function askedOf(
     workload: { ...(model && { model }) },
     invariants,
     checks,
-    require: plan && { okOps: plan.require.okOps, faults: plan.nemesis.length },
+    require: plan && requirementsOf(plan),
     ...(plan && { goals: goalsOf(plan) }),
     timeout,
     ...(meaning.level && { level: meaning.level.value }),

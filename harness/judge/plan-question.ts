@@ -1,12 +1,15 @@
-/** What is asked of a run's history, by its plan. */
+/** Derives the options for checking a run's history from its plan. */
 import type { Goals } from '../../checkers/run/goals.ts';
+import type { Requirements } from '../../checkers/run/non-vacuity.ts';
 import type { SystemTraits } from '../../systems/contract.ts';
 import type { Workload } from '../../workloads/types.ts';
 import type { Plan } from '../plan/index.ts';
+import { runsPrograms } from '../plan/host-of.ts';
+import { nodeNames } from '../plan/node-names.ts';
 import type { Question } from './judge.ts';
 import { CHECK_TIMEOUT_MS } from './limits.ts';
 
-/** `system` and `workload`: those that the plan names. */
+/** `system` and `workload` must be the ones that the plan names. */
 export function questionOf(
   plan: Plan,
   system: Pick<SystemTraits, 'name' | 'invariants'>,
@@ -17,12 +20,7 @@ export function questionOf(
     workload,
     invariants: { system: system.name, invariants: system.invariants ?? [] },
     checks: plan.checks,
-    require: {
-      okOps: plan.require.okOps,
-      faults: (plan.schedule ?? plan.nemesis).length,
-      ...(plan.require.faults && { lanes: plan.require.faults }),
-      ...(plan.require.marks && { marks: plan.require.marks }),
-    },
+    require: requirementsOf(plan),
     ...(goals && { goals }),
     expect: plan.expect,
     logPattern: plan.logPattern,
@@ -31,7 +29,23 @@ export function questionOf(
   };
 }
 
-/** Also where none are set, if there is something to say of them. */
+/** The minimum that a run of this plan must show to be valid. */
+export function requirementsOf(plan: Plan): Requirements {
+  const { require, workload } = plan;
+  return {
+    okOps: require.okOps,
+    faults: (plan.schedule ?? plan.nemesis).length,
+    ...(require.faults && { lanes: require.faults }),
+    ...(require.marks && { marks: require.marks }),
+    workload: {
+      isScripted: workload.operations !== undefined,
+      operations: workload.operations?.length ?? (workload.rate * plan.time) / 1000,
+      ...(runsPrograms(plan.host) && { nodes: nodeNames(plan) }),
+    },
+  };
+}
+
+/** Maelstrom runs report these measurements even if the plan sets no limit for them. */
 export function goalsOf({ host, require: { messagesPerOp, stable, availability } }: Plan): Goals | undefined {
   const isAsked = [messagesPerOp, stable, availability].some((goal) => goal !== undefined);
   return isAsked || host === 'stdio' ? { messagesPerOp, stable, availability } : undefined;

@@ -1,0 +1,119 @@
+/** Counts the outcomes of each function in a run, to find functions that never succeeded and their usual error. */
+import { MISMATCH, type Json, type Op } from '../../history/op.ts';
+
+/** Distinct errors counted for each function; further ones are ignored. */
+const MAX_ERRORS = 100;
+const MAX_ERROR_LENGTH = 200;
+const TRANSACTIONS = new Set(['txn', 'transaction']);
+const STEP_NAMES: ReadonlyMap<string, string> = new Map([
+  ['r', 'a read'],
+  ['w', 'a write'],
+  ['append', 'an append'],
+]);
+
+export interface CommonError {
+  readonly error: string;
+  readonly count: number;
+}
+
+export interface FailedFunction {
+  /** The function, or for one kind of step in transactions a phrase such as `txn with an append`. */
+  readonly name: string;
+  readonly invoked: number;
+  readonly error: CommonError | undefined;
+  /** Time of the first completion that was not a compare-and-set mismatch, in nanoseconds. */
+  readonly firstFailure: number | undefined;
+}
+
+/** Groups errors that differ only in numbers, such as ports or request ids. */
+export class ErrorCounts {
+  readonly #groups = new Map<string, { readonly error: string; count: number }>();
+  /** Errors mostly repeat, and grouping them is the expensive part. */
+  #last: { readonly text: string; readonly group: { count: number } | undefined } | undefined;
+  total = 0;
+
+  add(text = 'no error was recorded'): void {
+    this.total++;
+    if (this.#last?.text !== text) this.#last = { text, group: this.#groupOf(text) };
+    if (this.#last.group) this.#last.group.count++;
+  }
+
+  mostCommon(): CommonError | undefined {
+    return [...this.#groups.values()].sort((a, b) => b.count - a.count)[0];
+  }
+
+  #groupOf(text: string): { count: number } | undefined {
+    const error = text.length > MAX_ERROR_LENGTH ? `${text.slice(0, MAX_ERROR_LENGTH)}…` : text;
+    // Three digits are kept, because they are usually an HTTP status.
+    const key = error.replaceAll(/\d+/g, (digits) => (digits.length === 3 ? digits : '#'));
+    if (!this.#groups.has(key) && this.#groups.size < MAX_ERRORS) this.#groups.set(key, { error, count: 0 });
+    return this.#groups.get(key);
+  }
+}
+
+class Tally {
+  invoked = 0;
+  hasSucceeded = false;
+  firstFailure: number | undefined;
+  readonly errors = new ErrorCounts();
+
+  add({ type, error, time }: Op): void {
+    if (this.hasSucceeded) return;
+    if (type === 'invoke') this.invoked++;
+    else if (type === 'ok') this.hasSucceeded = true;
+    else {
+      this.errors.add(error);
+      if (error !== MISMATCH) this.firstFailure ??= time;
+    }
+  }
+}
+
+export class FunctionOutcomes {
+  readonly #functions = new Map<string, Tally>();
+  /** By kind of step: read-only transactions may commit while every transaction that writes fails. */
+  readonly #steps = new Map<string, Tally>();
+  /** The steps of each open transaction, because a failure need not repeat them. */
+  readonly #open = new Map<Op['process'], Json | undefined>();
+
+  /** Takes client operations only. */
+  push(op: Op): void {
+    tallyOf(this.#functions, op.f).add(op);
+    if (!TRANSACTIONS.has(op.f)) return;
+    const steps = op.type === 'invoke' ? op.value : this.#open.get(op.process);
+    if (op.type === 'invoke') this.#open.set(op.process, steps);
+    else this.#open.delete(op.process);
+    for (const kind of kindsOf(steps)) tallyOf(this.#steps, kind).add(op);
+  }
+
+  /** The functions that were invoked and never succeeded, the most often invoked first. */
+  neverSucceeded(): readonly FailedFunction[] {
+    const hasCommitted = [...TRANSACTIONS].some((f) => this.#functions.get(f)?.hasSucceeded);
+    const steps = [...(hasCommitted ? this.#steps : [])].map(
+      ([kind, tally]) => [`txn with ${STEP_NAMES.get(kind) ?? `a step ${kind}`}`, tally] as const,
+    );
+    return [...this.#functions, ...steps]
+      .filter(([, { hasSucceeded, invoked }]) => !hasSucceeded && invoked > 0)
+      .map(([name, { invoked, errors, firstFailure }]) => ({
+        name,
+        invoked,
+        error: errors.mostCommon(),
+        firstFailure,
+      }))
+      .sort((a, b) => b.invoked - a.invoked);
+  }
+}
+
+function tallyOf(tallies: Map<string, Tally>, name: string): Tally {
+  let tally = tallies.get(name);
+  if (tally === undefined) tallies.set(name, (tally = new Tally()));
+  return tally;
+}
+
+function kindsOf(steps: Json | undefined): readonly string[] {
+  const kinds: string[] = [];
+  for (const step of Array.isArray(steps) ? (steps as Json[]) : []) {
+    const kind = Array.isArray(step) ? (step[0] as Json) : undefined;
+    if (typeof kind === 'string' && !kinds.includes(kind)) kinds.push(kind);
+  }
+  return kinds;
+}

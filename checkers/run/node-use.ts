@@ -1,0 +1,37 @@
+/** Finds the nodes whose state no client saw. A stale replica among them would go unnoticed. */
+import type { Op } from '../../history/op.ts';
+import { ErrorCounts } from './function-outcomes.ts';
+
+export class NodeUse {
+  readonly #served = new Set<string>();
+  readonly #errors = new Map<string, ErrorCounts>();
+
+  /** Takes client operations only. */
+  push({ type, node, error }: Op): void {
+    if (node === undefined || type === 'invoke' || this.#served.has(node)) return;
+    if (type === 'ok') {
+      this.#served.add(node);
+      return;
+    }
+    if (!this.#errors.has(node)) this.#errors.set(node, new ErrorCounts());
+    this.#errors.get(node)!.add(error);
+  }
+
+  warnings(nodes: readonly string[]): readonly string[] {
+    if (nodes.length < 2) return [];
+    if (this.#served.size === 0)
+      return ['the client does not report which node answered, so some nodes may never have been asked'];
+    const unserved = nodes.filter((node) => !this.#served.has(node));
+    const unused = unserved.filter((node) => !this.#errors.has(node));
+    const failing = unserved.filter((node) => this.#errors.has(node));
+    const error = failing[0] && this.#errors.get(failing[0])!.mostCommon()?.error;
+    return [
+      ...(unused.length > 0
+        ? [`no client operation went to ${unused.join(', ')}; stale data there would not be seen`]
+        : []),
+      ...(failing.length > 0
+        ? [`no operation succeeded on ${failing.join(', ')}; most common error on ${failing[0]}: ${error}`]
+        : []),
+    ];
+  }
+}

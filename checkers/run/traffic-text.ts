@@ -1,0 +1,76 @@
+/** Messages that explain why too few operations succeeded, and what to change. */
+import { MISMATCH, type Json, type Op } from '../../history/op.ts';
+import type { ErrorCounts, FailedFunction } from './function-outcomes.ts';
+
+/** Below this share of idle CPU time, the machine limits the system's throughput. */
+const BUSY = 0.1;
+
+/** The machine's load during the run, from the history entry `machine` of process `host`. */
+export interface Machine {
+  /** Share of CPU time that was idle. */
+  readonly idle: number;
+  readonly load: number;
+  readonly processors: number;
+}
+
+export function machineIn({ value }: Op): Machine | undefined {
+  if (typeof value !== 'object' || value === null) return undefined;
+  const { idle, load, processors } = value as { readonly [key: string]: Json };
+  if (typeof idle !== 'number' || typeof load !== 'number' || typeof processors !== 'number')
+    return undefined;
+  return { idle, load, processors };
+}
+
+export interface Traffic {
+  /** Operations that succeeded before the final reads. */
+  readonly ok: number;
+  /** Final reads that succeeded. */
+  readonly finalReads: number;
+  readonly needed: number;
+  /** Duration of the workload. */
+  readonly nanoseconds: number;
+  /** The most operations that the plan allows. */
+  readonly planned: number;
+  readonly errors: ErrorCounts;
+  /** The run was stopped before its time was up, so its settings are not the cause. */
+  readonly isStopped: boolean;
+}
+
+export function neverSucceededText({ name, invoked, error }: FailedFunction): string {
+  const text = `no ${name} succeeded (0 of ${invoked})`;
+  if (error === undefined) return `${text}: none was answered`;
+  if (error.error === MISMATCH)
+    return `${text}: ${error.count} found another value than expected; check how the client sends the expected value and recognises success`;
+  return `${text}; most common error (${error.count} of ${invoked}): ${error.error}`;
+}
+
+/** Names the machine's load as the cause only if neither errors nor the plan's settings explain the shortfall. */
+export function trafficText(traffic: Traffic, machine: Machine | undefined): string {
+  const { ok, finalReads, needed, nanoseconds, planned, errors, isStopped } = traffic;
+  const counts = `${ok} ok ops, ${needed} required${ok + finalReads >= needed ? ' before the final reads' : ''}`;
+  const common = errors.mostCommon();
+  const failures =
+    common === undefined
+      ? ''
+      : `; ${errors.total} failed, most common error (${common.count} of ${errors.total}): ${common.error}`;
+  const seconds = nanoseconds / 1e9;
+  if (ok === 0) return `${counts}${failures}`;
+  if (isStopped) return `${counts}, but the run was stopped early`;
+  if (seconds < 0.1) return counts;
+  const rate = ok / seconds;
+  // Both suggestions leave a margin, because runs vary.
+  const fewer = Math.max(1, Math.floor(ok * 0.8));
+  const longer = Math.ceil((needed / rate) * 1.25);
+  const reached = `${rate.toFixed(rate < 10 ? 1 : 0)}/s were reached in ${seconds.toFixed(1)} s`;
+  const advice = `${counts}: ${reached}; set require.okOps=${fewer}, or time=${longer}s`;
+  if (planned < needed)
+    return `${advice}; the plan's rate and time allow only ${Math.floor(planned)} operations`;
+  if (ok + errors.total >= needed || errors.total > ok) return `${advice}${failures}`;
+  return `${advice}${busyText(machine)}`;
+}
+
+function busyText(machine: Machine | undefined): string {
+  if (machine === undefined || machine.idle >= BUSY) return '';
+  const { load, processors } = machine;
+  return `; the machine was too busy (load ${load.toFixed(1)} on ${processors} processor${processors === 1 ? '' : 's'}): run it again under less load`;
+}
