@@ -1,6 +1,7 @@
 /**
  * Several checkers on one history. What one of them throws makes its own result `unknown`, and no other.
  */
+import { withoutTags } from '../history/notation.ts';
 import type { Op } from '../history/op.ts';
 import type { Checker, CheckResult } from './types.ts';
 
@@ -33,7 +34,8 @@ export class CheckerSet {
   async #resultOf(name: string, checker: Checker): Promise<CheckResult> {
     if (this.#failures.has(name)) return crashed(name, this.#failures.get(name));
     try {
-      return await checker.finish();
+      const result = await checker.finish();
+      return { ...result, summary: withoutTags(result.summary) };
     } catch (error) {
       return crashed(name, error);
     }

@@ -20,6 +20,7 @@
  *
  * Every value is written once to its region. Functions: `read`, `write`. `details`: `RegionDetails`.
  */
+import { formatValue } from '../../history/notation.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { identity } from '../identity.ts';
 import { counted, listed, type Listed } from '../listed.ts';
@@ -193,7 +194,7 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
 }
 
 function said({ read, value, why, write, after, other }: BadRead): string {
-  const seen = `a read (op ${read}) saw ${JSON.stringify(value)}`;
+  const seen = `a read (op ${read}) saw ${formatValue(value)}`;
   switch (why) {
     case 'nowhere':
       return `${seen}, though no write of it here had begun`;

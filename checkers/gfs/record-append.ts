@@ -11,6 +11,7 @@
  * Each record is appended once, as far as the history says. Functions: `append` → offset, `records` →
  * `[[offset, record], …]`. `details`: `RecordDetails`.
  */
+import { formatValue } from '../../history/notation.ts';
 import { isList } from '../../history/json.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { identity } from '../identity.ts';
@@ -164,7 +165,7 @@ function entriesOf(completion: Op): readonly (readonly [number, Json])[] {
 }
 
 function said({ why, record, offset, append, read }: BadRecord): string {
-  const what = `${JSON.stringify(record)} at offset ${offset}`;
+  const what = `${formatValue(record)} at offset ${offset}`;
   switch (why) {
     case 'nowhere':
       return `a read (op ${read}) shows ${what}, though no append of it had begun`;

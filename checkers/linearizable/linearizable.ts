@@ -11,6 +11,7 @@ import {
   type Model,
   type UnknownReason,
 } from 'porcupine-ts';
+import { withoutTags } from '../../history/notation.ts';
 import type { Json, Op, ProcessId } from '../../history/op.ts';
 import { counted } from '../listed.ts';
 import { OperationPairing } from './operations.ts';
@@ -168,16 +169,18 @@ function counterexampleDetails(
       outcome,
       needed,
       // What was answered after the violation had shown is no part of the proof, and what people look for.
-      description:
+      description: withoutTags(
         outcome === 'unknown' && output !== undefined
           ? (model.describeOperation?.(input, output) ?? description)
           : description,
+      ),
       invoked,
       completed,
       node,
     };
   });
-  return { operations: details, blocked, configurations, more, minimal, confirmed };
+  const shown = configurations.map((one) => ({ ...one, state: withoutTags(one.state) }));
+  return { operations: details, blocked, configurations: shown, more, minimal, confirmed };
 }
 
 function summaryOf({ keys, operations }: LinearizableDetails): string {

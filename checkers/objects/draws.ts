@@ -17,6 +17,7 @@
  * `linearizable`, in terms of a register where what is drawn is written; null where it did not come to that.
  */
 import { register } from 'porcupine-ts';
+import { formatValue } from '../../history/notation.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { identity } from '../identity.ts';
 import { Linearizable, type LinearizableOptions } from '../linearizable/linearizable.ts';
@@ -101,7 +102,7 @@ export class Draws implements Checker {
       const before = this.#drawn.get(identity(value));
       if (before === undefined) this.#drawn.set(identity(value), completion);
       else {
-        this.#violation ??= `${JSON.stringify(value)} was drawn twice (ops ${before.index}, ${completion.index})`;
+        this.#violation ??= `${formatValue(value)} was drawn twice (ops ${before.index}, ${completion.index})`;
       }
     }
   }
@@ -134,7 +135,7 @@ export class Draws implements Checker {
   }
 
   #fromElsewhere(read: Op, what: string): void {
-    this.#violation ??= `${JSON.stringify(read.value)}, read in op ${read.index}, ${what}`;
+    this.#violation ??= `${formatValue(read.value ?? null)}, read in op ${read.index}, ${what}`;
   }
 
   /** The op in terms of a register; undefined where it says nothing. */

@@ -1,5 +1,5 @@
 /** Is each answer what was said? Function: `echo`. `details`: `EchoDetails`. */
-import { jsonText } from '../../history/numbers.ts';
+import { formatValue } from '../../history/notation.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { identity } from '../identity.ts';
 import { counted, listed, type Listed } from '../listed.ts';
@@ -48,7 +48,7 @@ class EchoJudge implements ObjectJudge<EchoDetails> {
     const [first] = wrong.first;
     if (first !== undefined) {
       const { index, node, said, answered } = first;
-      const summary = `${wrong.count} of ${counted(this.#answered, 'answer')} not what was said: ${node ?? 'a node'} answered ${jsonText(said)} with ${jsonText(answered)} (op ${index})`;
+      const summary = `${wrong.count} of ${counted(this.#answered, 'answer')} not what was said: ${node ?? 'a node'} answered ${formatValue(said)} with ${formatValue(answered)} (op ${index})`;
       return { verdict: 'invalid', summary, details };
     }
     if (this.#answered === 0) return { verdict: 'unknown', summary: 'nothing was answered', details };

@@ -6,8 +6,8 @@
  *
  * Functions: `add`, `read`. `details`: `EverywhereDetails`; null where the history could not be read.
  */
+import { formatValue } from '../../history/notation.ts';
 import { isList } from '../../history/json.ts';
-import { jsonText } from '../../history/numbers.ts';
 import { isClientOp, type Json, type Op, type ProcessId } from '../../history/op.ts';
 import { identity } from '../identity.ts';
 import { counted, listed, type Listed } from '../listed.ts';
@@ -76,7 +76,7 @@ export class Everywhere implements Checker {
       ...(lost.length > 0 ? [lostText(lost, this.#known.size)] : []),
       ...strange.map((kind) => {
         const { count, first } = found[kind];
-        return `${counted(count, `${WORDS[kind]} element`)}, such as ${jsonText(first[0]!.element)}`;
+        return `${counted(count, `${WORDS[kind]} element`)}, such as ${formatValue(first[0]!.element)}`;
       }),
     ];
     if (problems.length > 0) return result('invalid', problems.join('; '));
@@ -118,7 +118,7 @@ const WORDS = { phantom: 'never added', early: 'not yet added', refused: 'refuse
 
 function lostText(lost: readonly LostElement[], known: number): string {
   const { element, missing } = lost[0]!;
-  return `${lost.length} of ${counted(known, 'element')} lost: ${jsonText(element)} never reached ${missing.join(', ')}${lost.length > 1 ? ', …' : ''}`;
+  return `${lost.length} of ${counted(known, 'element')} lost: ${formatValue(element)} never reached ${missing.join(', ')}${lost.length > 1 ? ', …' : ''}`;
 }
 
 function arrivedText(known: number, nodes: number, latency: Quantiles | null): string {

@@ -24,6 +24,7 @@
  * Holds something for each element, none of the reads. Functions: `add` with the element, `read` whose
  * answer is the list of all. `details`: `SetFullDetails`.
  */
+import { formatValue } from '../../history/notation.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { counted, listed, type Listed } from '../listed.ts';
 import { Objects, type Judgement, type ObjectJudge } from './objects.ts';
@@ -197,7 +198,7 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
       ...((linearizable || this.#options.refused !== 'report') && { refused }),
     };
     const found = Object.entries(kinds).flatMap(([kind, { count, first }]) =>
-      count === 0 ? [] : [`${counted(count, `${kind} element`)} (${JSON.stringify(first[0]!.element)})`],
+      count === 0 ? [] : [`${counted(count, `${kind} element`)} (${formatValue(first[0]!.element)})`],
     );
     // What is lost or stale is out of order as well, and better said so.
     if (found.length === 0 && order) found.push(`not linearizable: ${describeOrder(order)}`);

@@ -16,6 +16,7 @@
  *
  * Functions: `add` with the element, `read` whose answer is the list of all. `details`: `SetDetails`.
  */
+import { formatValue } from '../../history/notation.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { identity } from '../identity.ts';
 import { counted, listed, type Listed } from '../listed.ts';
@@ -94,7 +95,7 @@ class SetJudge implements ObjectJudge<SetDetails> {
   #violations({ lost, unexpected, refused, duplicated }: SetDetails): string[] {
     const kinds = { lost, unexpected, duplicated, ...(this.#options.refused !== 'report' && { refused }) };
     return Object.entries(kinds).flatMap(([kind, { count, first }]) =>
-      count === 0 ? [] : [`${counted(count, `${kind} element`)} (${JSON.stringify(first[0])})`],
+      count === 0 ? [] : [`${counted(count, `${kind} element`)} (${formatValue(first[0]!)})`],
     );
   }
 

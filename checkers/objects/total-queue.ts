@@ -21,6 +21,7 @@
  * Functions: `enqueue` with the element, `dequeue` whose answer is one (null: it was empty), `drain` whose
  * answer is the list of all that it took. `details`: `TotalQueueDetails`.
  */
+import { formatValue } from '../../history/notation.ts';
 import { isList } from '../../history/json.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { identity } from '../identity.ts';
@@ -189,7 +190,7 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
       ...(this.#options.duplicates === 'violation' && { duplicated }),
     };
     return Object.entries(kinds).flatMap(([kind, { count, first }]) =>
-      count === 0 ? [] : [`${counted(count, `${kind} element`)} (${JSON.stringify(first[0]!.element)})`],
+      count === 0 ? [] : [`${counted(count, `${kind} element`)} (${formatValue(first[0]!.element)})`],
     );
   }
 

@@ -4,7 +4,7 @@
  *
  * Holds every id. Function: `generate`, whose answer is the id. `details`: `UniqueIdsDetails`.
  */
-import { jsonText } from '../../history/numbers.ts';
+import { formatValue } from '../../history/notation.ts';
 import type { Json, Op, ProcessId } from '../../history/op.ts';
 import { identity } from '../identity.ts';
 import { counted, listed, type Listed } from '../listed.ts';
@@ -91,7 +91,7 @@ class UniqueIdsJudge implements ObjectJudge<UniqueIdsDetails> {
     const worst = duplicates[0];
     if (worst) {
       const to = worst.to.map(({ index }) => index).join(', ');
-      const summary = `${counted(duplicates.length, 'id')} given out more than once: ${jsonText(worst.id)} ${worst.times} times (ops ${to}${worst.times > worst.to.length ? ', …' : ''})`;
+      const summary = `${counted(duplicates.length, 'id')} given out more than once: ${formatValue(worst.id)} ${worst.times} times (ops ${to}${worst.times > worst.to.length ? ', …' : ''})`;
       return { verdict: 'invalid', summary, details };
     }
     if (this.#acknowledged === 0) return { verdict: 'unknown', summary: 'no id was given out', details };

@@ -18,6 +18,7 @@
  * `details`: `SequentialDetails`.
  */
 import { checkRecording, type Model } from 'porcupine-ts';
+import { withoutTags } from '../../history/notation.ts';
 import type { Json, Op, ProcessId } from '../../history/op.ts';
 import { counted } from '../listed.ts';
 import { OperationPairing, type NullReads } from '../linearizable/operations.ts';
@@ -220,7 +221,9 @@ class Judgement {
     { id, process, input, output, object }: ObjectOperation,
     keys: readonly Key[],
   ): ExplainedOperation {
-    const description = this.#model.describeOperation?.(input, output) ?? JSON.stringify([input, output]);
+    const description = withoutTags(
+      this.#model.describeOperation?.(input, output) ?? JSON.stringify([input, output]),
+    );
     return { invoke: id, process, key: keys[object]!.label, description };
   }
 
@@ -228,7 +231,7 @@ class Judgement {
     const state = states[operation.object];
     return {
       ...this.#explained(operation, keys),
-      state: this.#model.describeState?.(state) ?? String(state),
+      state: withoutTags(this.#model.describeState?.(state) ?? String(state)),
     };
   }
 

@@ -2,6 +2,7 @@
  * What a transaction's value says: `[["append","x",1],["r","x",null]]` on lists, `[["w","x",1],["r","x",null]]` on registers, in
  * the words of Elle, Maelstrom and Jepsen. Names from EDN are keywords there, and any value may be a key.
  */
+import { formatValue } from '../../history/notation.ts';
 import { isList } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
 
@@ -54,5 +55,5 @@ export function keyOf(step: RawStep): string {
 function wordOf(value: Json): string {
   if (typeof value === 'string') return value;
   if (typeof value === 'object' && value !== null && '#keyword' in value) return String(value['#keyword']);
-  return JSON.stringify(value);
+  return formatValue(value);
 }

@@ -7,6 +7,7 @@ import { writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { models, type Model } from 'porcupine-ts';
+import { formatValue } from '../../history/notation.ts';
 import { modelNamed } from '../../checkers/linearizable/models.ts';
 import type { CheckResult, Verdict } from '../../checkers/types.ts';
 import { userModel } from '../../checkers/user-model/user-model.ts';
@@ -225,7 +226,7 @@ function commandFor(
   const options: readonly (readonly [string, string | undefined])[] = [
     ['model', model],
     ['key', key],
-    ['init', init === undefined ? undefined : JSON.stringify(init)],
+    ['init', init === undefined ? undefined : formatValue(init)],
     ['nil-reads', nilReads],
     ['failed-cas', failedCas],
     ['map', names.length === 0 ? undefined : names.join(',')],

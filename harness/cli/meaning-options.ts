@@ -1,5 +1,8 @@
 /** How a user says what a history means: the same options on every command that judges one. */
 import { Command, InvalidArgumentError, Option } from 'commander';
+import type { Json } from '../../history/op.ts';
+import { parseValue } from '../../history/formats/parse-value.ts';
+import { formatValue } from '../../history/notation.ts';
 import type { FunctionNames } from '../judge/function-names.ts';
 import type { Said } from '../judge/meaning.ts';
 
@@ -19,7 +22,7 @@ export function typedAgain(said: Said): readonly string[] {
     '--model': words.model,
     '--workload': words.workload,
     '--key': words.key,
-    '--init': init === undefined ? undefined : JSON.stringify(init),
+    '--init': init === undefined ? undefined : formatValue(init),
     '--nil-reads': words.nilReads,
     '--failed-cas': words.failedCas,
     '--level': words.level,
@@ -82,12 +85,11 @@ export function withMeaning(command: Command, names: MeaningNames, keys = '--key
     );
 }
 
-function toJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    throw new InvalidArgumentError('expected a JSON value, such as 0, null or \'"text"\'');
-  }
+/** Accepts JSON, and EDN for values that JSON lacks, such as `:empty`. */
+function toJson(text: string): Json {
+  const value = parseValue(text);
+  if (value !== undefined) return value;
+  throw new InvalidArgumentError('expected a JSON or EDN value, such as 0, null, :empty or \'"text"\'');
 }
 
 /** `add=broadcast,read=look`; more of them where the option is given again. */

@@ -4,6 +4,7 @@
  * The words are those of the field: a stale read got what had surely been replaced; a lost write is one
  * that is still missing when all is over; a dirty read saw what a refused operation wrote.
  */
+import { formatValue } from '../../history/notation.ts';
 import type { Json } from '../../history/op.ts';
 import type { About } from './about.ts';
 import { endOf, isBefore, isUnderWay, latest, mayCount, type Act } from './act.ts';
@@ -68,7 +69,7 @@ function outOfNowhere(
 
 /** As a shell takes it. */
 function argument(value: Json): string {
-  const text = JSON.stringify(value);
+  const text = formatValue(value);
   return /^[\w.-]+$/.test(text) ? text : `'${text.replaceAll("'", String.raw`'\''`)}'`;
 }
 

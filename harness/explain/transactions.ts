@@ -1,4 +1,5 @@
 /** Why a transaction can't have read what it read from several registers: one by one, then together. */
+import { formatValue } from '../../history/notation.ts';
 import { isObject } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
 import { stepsOf, type Step } from '../../history/steps.ts';
@@ -122,5 +123,5 @@ function entriesOf(f: string, value: Json): readonly Step[] {
 }
 
 function nameOf(register: Json): string {
-  return typeof register === 'string' ? register : JSON.stringify(register);
+  return typeof register === 'string' ? register : formatValue(register);
 }

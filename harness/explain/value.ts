@@ -1,6 +1,6 @@
 /** Values in explanations: compared by what they hold, and written as people write them. */
+import { formatValue } from '../../history/notation.ts';
 import { isList, tagged } from '../../history/json.ts';
-import { jsonText } from '../../history/numbers.ts';
 import type { Json } from '../../history/op.ts';
 
 const MAX_VALUE = 80;
@@ -33,7 +33,7 @@ function bare(value: Json): string {
 /** As it stands in a sentence; what EDN has and JSON has not, as EDN writes it. */
 export function shown(value: Json): string {
   if (value === null) return 'nothing';
-  const text = written(value);
+  const text = formatValue(value);
   return text.length > MAX_VALUE ? `${text.slice(0, MAX_VALUE)}…` : text;
 }
 
@@ -42,15 +42,6 @@ export function listed(values: readonly Json[]): string {
   const texts = values.slice(0, 3).map(shown);
   if (values.length > 3) return `${texts.join(', ')} and ${values.length - 3} more`;
   return texts.length < 2 ? texts.join('') : `${texts.slice(0, -1).join(', ')} and ${texts.at(-1)}`;
-}
-
-function written(value: Json): string {
-  const keyword = tagged(value, '#keyword');
-  if (typeof keyword === 'string') return `:${keyword}`;
-  const set = tagged(value, '#set');
-  if (isList(set)) return `#{${set.map(written).join(' ')}}`;
-  if (isList(value)) return `[${value.map(written).join(',')}]`;
-  return jsonText(value);
 }
 
 /** `a number`, `a text`, … */

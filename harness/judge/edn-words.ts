@@ -3,6 +3,7 @@
  * `{"#keyword": "read"}`), so that no two values become one. Where a model or a checker means a set, the
  * name of a step or a map of registers, and not a stored value, it is put in its words.
  */
+import { formatValue } from '../../history/notation.ts';
 import { isList, tagged } from '../../history/json.ts';
 import type { Json, Op } from '../../history/op.ts';
 
@@ -51,5 +52,5 @@ function wordOf(part: Json): Json {
 /** As a model names a register, and as people do: a keyword by its name. */
 function nameOf(key: Json): string {
   const word = wordOf(key);
-  return typeof word === 'string' ? word : JSON.stringify(word);
+  return typeof word === 'string' ? word : formatValue(word);
 }

@@ -1,5 +1,6 @@
 /** What was taken of a history, in words: `register from null, one object`, and where each of that is from. */
 import { isAbsolute, relative } from 'node:path';
+import { formatValue } from '../../history/notation.ts';
 import type { Decided, Keys, Meaning, Source } from './meaning.ts';
 
 export function aboutOf(meaning: Meaning): string {
@@ -8,7 +9,7 @@ export function aboutOf(meaning: Meaning): string {
   const held =
     model === undefined
       ? checks.join(', ')
-      : `${isAbsolute(model.value) ? relative('', model.value) : model.value}${startsEmpty(model.value) ? '' : ` from ${JSON.stringify(initial.value)}`}`;
+      : `${isAbsolute(model.value) ? relative('', model.value) : model.value}${startsEmpty(model.value) ? '' : ` from ${formatValue(initial.value)}`}`;
   return [
     held,
     keysOf(meaning),

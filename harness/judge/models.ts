@@ -3,6 +3,7 @@
  * its argument, so that an op that the model cannot have is refused with its place.
  */
 import { models } from 'porcupine-ts';
+import { excerpt } from '../../history/notation.ts';
 import { isClientOp, type Op } from '../../history/op.ts';
 import { wordFor } from './function-names.ts';
 
@@ -63,7 +64,7 @@ export function unfit(name: string): (op: Op) => string | undefined {
     if (op.value === undefined) return `expected a value for ${op.f} to work with, but found none`;
     if (argument === 'text' && typeof op.value !== 'string') return `expected a text for ${op.f}`;
     if (argument === 'pair' && !(Array.isArray(op.value) && op.value.length === 2))
-      return `expected [expected, new] for ${op.f}, but found ${JSON.stringify(op.value).slice(0, 80)}`;
+      return `expected [expected, new] for ${op.f}, but found ${excerpt(op.value)}`;
     return undefined;
   };
 }

@@ -2,6 +2,7 @@
  * Which other choice of the user would turn a verdict: said only where the history was judged with it, and
  * only tried where the counterexample shows that it may.
  */
+import { formatValue } from '../../history/notation.ts';
 import type { CounterexampleDetails, LinearizableDetails } from '../../checkers/linearizable/linearizable.ts';
 import type { Verdict } from '../../checkers/types.ts';
 import type { Json } from '../../history/op.ts';
@@ -73,8 +74,8 @@ function ofInvalid(
   if (canStart && initial.from === 'default' && held !== undefined && held !== null && !isWritten) {
     choices.push({
       wishes: { init: held },
-      option: `--init ${shellWord(JSON.stringify(held))}`,
-      why: `if the object held ${JSON.stringify(held)} before the first operation`,
+      option: `--init ${shellWord(formatValue(held))}`,
+      why: `if the object held ${formatValue(held)} before the first operation`,
     });
   }
   if (

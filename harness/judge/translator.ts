@@ -3,6 +3,7 @@
  * that stand in values, transactions of one step. An argument that is known only when its operation completes
  * is put where it belongs; what came meanwhile waits for it, so that the order stays.
  */
+import { excerpt } from '../../history/notation.ts';
 import { extended } from '../../history/extended.ts';
 import { isList } from '../../history/json.ts';
 import { KeyNames } from '../../history/formats/key-names.ts';
@@ -121,7 +122,7 @@ export class Translator {
     if (f === 'cas') {
       if (value === false) return this.#check(failed(op, MISMATCH));
       if (value === undefined || value === null || value === true || isList(value)) return this.#check(op);
-      return `expected true or false from cas, or nothing, but found ${JSON.stringify(value).slice(0, 80)}`;
+      return `expected true or false from cas, or nothing, but found ${excerpt(value)}`;
     }
     if (f === 'acquire' || f === 'release') return this.#check(failed(op, 'refused'));
     if (hasWrittenFalse || !needsArgument(f) || f === 'contains') return this.#check(op);
@@ -169,14 +170,14 @@ export class Translator {
     // `acquire door`: what needs no argument has its key there.
     if (!needsArgument(op.f))
       return op.type === 'invoke' ? extended(op, { key: this.#names.of(value) }) : extended(op, { value });
-    return `expected a value [key value], but found ${JSON.stringify(value).slice(0, 80)}`;
+    return `expected a value [key value], but found ${excerpt(value)}`;
   }
 
   #stepped({ value, ...op }: Op): Op | string {
     const [step, ...more] = stepsOf(value) ?? [];
     if (step === undefined && op.type !== 'invoke') return extended(op, this.#doing.get(op.process) ?? {});
     if (step === undefined || step.f === 'other' || more.length > 0)
-      return `expected a transaction of one read or write, but found ${JSON.stringify(value ?? null).slice(0, 80)}`;
+      return `expected a transaction of one read or write, but found ${excerpt(value ?? null)}`;
     const doing = { f: step.f, key: this.#names.of(step.key) };
     if (op.type === 'invoke') this.#doing.set(op.process, doing);
     const isAsked = op.type === 'invoke' && step.f === 'read';

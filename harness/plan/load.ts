@@ -75,7 +75,8 @@ function readText(
   }
   const encoding = encodingOf(bytes);
   try {
-    const text = new TextDecoder(encoding, { fatal: true }).decode(bytes);
+    // YAML allows a lone CR as a line break, but the parser does not.
+    const text = new TextDecoder(encoding, { fatal: true }).decode(bytes).replace(/\r(?!\n)/g, '\n');
     const linked = links > 0 ? linkIn(text, file) : undefined;
     return linked === undefined ? { text } : readText(linked, links - 1);
   } catch {

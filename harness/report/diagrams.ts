@@ -1,4 +1,5 @@
 /** The messages of the operations that tell most of a violation, drawn for a report's page. */
+import { formatValue } from '../../history/notation.ts';
 import { drawnWay } from '../messages/drawn.ts';
 import { messagesBeside } from '../messages/recorded.ts';
 import { wayOf, type Asked } from '../messages/way.ts';
@@ -23,7 +24,7 @@ export async function diagramsOf(history: string, operations: readonly Asked[]):
 /** `op 18, process 0, add 4, 2.251 s: ok` */
 export function titleOf({ invocation, completion }: Asked): string {
   const { index, process, f, key, value, time } = invocation;
-  const did = [f, key, value === undefined || value === null ? undefined : JSON.stringify(value)];
+  const did = [f, key, value === undefined || value === null ? undefined : formatValue(value)];
   const what = did.filter((part) => part !== undefined).join(' ');
   const node = completion?.node === undefined ? '' : ` by ${completion.node}`;
   return `op ${index}, process ${process}, ${what}, ${moment(time / 1e6)}: ${completion?.type ?? 'never ended'}${node}`;

@@ -4,6 +4,7 @@
  * the model does not allow it what it answered. Beside them what could be reached in as many steps by any order.
  */
 import { ILLEGAL, type Model } from 'porcupine-ts';
+import { withoutTags } from '../../history/notation.ts';
 import type { CounterexampleDetails, OperationDetails } from '../../checkers/linearizable/linearizable.ts';
 import type { Order, Step } from './page/data.ts';
 
@@ -129,7 +130,7 @@ interface Beginning {
 }
 
 function described(model: Model, state: unknown): string {
-  return model.describeState?.(state) ?? String(state);
+  return withoutTags(model.describeState?.(state) ?? String(state));
 }
 
 /** As `checkers/linearizable/operations.ts` puts operations to a model. */

@@ -1,4 +1,5 @@
 /** What EDN can say: its values, which of them are the same, and how JSON says them. */
+import { withoutTags } from '../notation.ts';
 
 export type Edn =
   | null
@@ -38,7 +39,7 @@ export function keyTwice(items: readonly Edn[]): string | undefined {
   const seen = new Set<string>();
   for (let i = 0; i < items.length; i += 2) {
     const text = identity(items[i]!);
-    if (seen.has(text)) return text;
+    if (seen.has(text)) return withoutTags(text);
     seen.add(text);
   }
   return undefined;

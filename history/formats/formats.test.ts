@@ -75,7 +75,7 @@ describe('each format, found by looking', () => {
         'nemesis info start-partition - [{"#keyword":"isolated"},{"#map":[["n1",{"#set":["n2"]}]]}]',
         '0 ok write - 3',
         '1 invoke read - -',
-        '1 info read - null [{"#keyword":"timeout"},"x"]',
+        '1 info read - null [:timeout "x"]',
       ],
     ],
     [
@@ -230,7 +230,7 @@ describe('what is no history is refused, with its place', () => {
     [
       'an unknown type',
       '[{:process 1 :type :done :f :read}]',
-      /:1:2: expected a type: invoke, ok, fail or info, but found {"#keyword":"done"}/,
+      /:1:2: expected a type: invoke, ok, fail or info, but found :done/,
     ],
     ['half a process', '[{:process 1.5 :type :ok :f :read}]', /expected a process, an integer/],
     ['no process', '[{:type :ok :f :read}]', /expected a process/],

@@ -2,6 +2,7 @@
  * A key that is read straight from its line is called what stands there, any other gets a name (`key-names.ts`). So `5`
  * and `"5"` could become one, and of those that could, the second is refused.
  */
+import { excerpt } from '../notation.ts';
 import type { Json } from '../op.ts';
 import { FieldError } from './field-error.ts';
 
@@ -27,9 +28,7 @@ export class KeyKinds {
     const isOther = kind === 'other' && this.#straight.size > 0;
     if (isOther || this.#mixes(kind, this.#straight)) {
       const before = this.#straight.has('number') ? 'a number' : 'a text';
-      throw new FieldError(
-        `expected ${before} as key, as before, but found ${JSON.stringify(key).slice(0, 80)}`,
-      );
+      throw new FieldError(`expected ${before} as key, as before, but found ${excerpt(key)}`);
     }
     this.#named.add(kind);
   }

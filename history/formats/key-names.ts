@@ -2,6 +2,7 @@
  * Keys as texts, a text for each value: `0` may be a number or a text, and those are two objects.
  * Whichever comes second is written out with its type.
  */
+import { formatValue } from '../notation.ts';
 import type { Json } from '../op.ts';
 
 export class KeyNames {
@@ -14,8 +15,9 @@ export class KeyNames {
     const known = this.#names.get(exact);
     if (known !== undefined) return known;
     const word = wordIn(key);
-    let name = word ?? exact;
-    if (this.#taken.has(name)) name = typeof key === 'string' || word === undefined ? exact : `:${word}`;
+    let name = word ?? formatValue(key);
+    if (this.#taken.has(name))
+      name = typeof key === 'string' || word === undefined ? formatValue(key) : `:${word}`;
     while (this.#taken.has(name)) name += "'";
     this.#taken.add(name);
     this.#names.set(exact, name);

@@ -2,6 +2,7 @@
  * When an op happened, as histories of others say it: nanoseconds since the start, a clock's nanoseconds,
  * microseconds, milliseconds or seconds since 1970, or a date in ISO 8601.
  */
+import { excerpt } from '../notation.ts';
 import type { Json } from '../op.ts';
 import { FieldError } from './field-error.ts';
 
@@ -20,7 +21,7 @@ export function momentOf(time: Json | undefined): Moment | undefined {
   if (/^-?\d+\.\d+$/.test(text)) return Number(text);
   const date = DATE.exec(text);
   if (date) return nanoseconds(date);
-  const found = `but found ${JSON.stringify(time).slice(0, 80)}`;
+  const found = `but found ${excerpt(time)}`;
   if (/^[\d.,]+E\+?\d+$/i.test(text))
     throw new FieldError(
       `expected a time with all its digits, ${found}: a spreadsheet shortened it; make the column a number without decimals before you save`,

@@ -1,4 +1,5 @@
 /** Ops from the fields of a foreign history, as they came from its format; what they lack is said. */
+import { excerpt, formatValue } from '../notation.ts';
 import type { Json, Op, OpType, ProcessId } from '../op.ts';
 import { FieldError } from './field-error.ts';
 import { KeyNames } from './key-names.ts';
@@ -47,7 +48,7 @@ export class OpMaker {
     const type = typeOf(fields.type);
     const f = nameOf(fields.f)?.trim();
     if (f === undefined || f === '')
-      throw new FieldError(`expected f, the name of a function, but found ${show(fields.f)}`);
+      throw new FieldError(`expected f, the name of a function, but found ${excerpt(fields.f)}`);
     const isClient = typeof process === 'number' || type === 'invoke';
     const { key, value } = isClient ? this.#split(fields) : { key: undefined, value: fields.value };
     const hasValue = value !== undefined && !(value === null && type === 'invoke' && READS.has(f));
@@ -68,7 +69,7 @@ export class OpMaker {
     if (this.#key.from === 'nowhere') return { key: undefined, value: tuple ? tuple[1] : value };
     if (tuple) return { key: tuple[0], value: tuple[1] };
     if (this.#key.from === 'member') return { key: key === null ? undefined : key, value };
-    if (!isPair(value)) throw new FieldError(`expected a value [key value], but found ${show(value)}`);
+    if (!isPair(value)) throw new FieldError(`expected a value [key value], but found ${excerpt(value)}`);
     return { key: value[0], value: value[1] };
   }
 }
@@ -100,14 +101,14 @@ function processOf(process: Json | undefined): ProcessId {
   if (typeof process === 'number' && Number.isInteger(process)) return process;
   const name = nameOf(process)?.trim();
   if (name === undefined || name === '')
-    throw new FieldError(`expected a process, an integer or a name, but found ${show(process)}`);
+    throw new FieldError(`expected a process, an integer or a name, but found ${excerpt(process)}`);
   return /^\d{1,15}$/.test(name) ? Number(name) : name;
 }
 
 function typeOf(type: Json | undefined): OpType {
   const name = nameOf(type)?.trim().toLowerCase();
   if (name === 'invoke' || name === 'ok' || name === 'fail' || name === 'info') return name;
-  throw new FieldError(`expected a type: invoke, ok, fail or info, but found ${show(type)}`);
+  throw new FieldError(`expected a type: invoke, ok, fail or info, but found ${excerpt(type)}`);
 }
 
 /** A text or a keyword; keywords that became texts on their way kept their colon. */
@@ -119,9 +120,5 @@ function nameOf(value: Json | undefined): string | undefined {
 
 function textual(name: 'node' | 'error', value: Json | undefined): { readonly [name: string]: string } {
   if (value === undefined || value === null || value === '') return {};
-  return { [name]: nameOf(value) ?? JSON.stringify(value) };
-}
-
-function show(value: Json | undefined): string {
-  return value === undefined ? 'nothing' : JSON.stringify(value).slice(0, 80);
+  return { [name]: nameOf(value) ?? formatValue(value) };
 }

@@ -2,6 +2,7 @@
  * Histories as JSON objects or rows of a table, whatever their members are called: an op each, or a whole
  * operation with its call and its return.
  */
+import { excerpt } from '../notation.ts';
 import { isObject } from '../json.ts';
 import type { Json, Op } from '../op.ts';
 import { FieldError } from './field-error.ts';
@@ -37,7 +38,7 @@ export class Records {
   /** Throws `FieldError`. */
   push(record: Json, line: number): void {
     if (typeof record !== 'object' || record === null || Array.isArray(record))
-      throw new FieldError(`expected an op: an object, but found ${JSON.stringify(record).slice(0, 80)}`);
+      throw new FieldError(`expected an op: an object, but found ${excerpt(record)}`);
     const members = new Members(record as { readonly [name: string]: Json });
     if (members.times !== undefined) {
       if (this.order.hasBegun) throw new FieldError('expected an op as before, but found a whole operation');
@@ -71,7 +72,7 @@ export function indexOf(index: Json | undefined): number | undefined {
   if (index === undefined || index === null || index === '') return undefined;
   const number = typeof index === 'string' && /^-?\d{1,15}$/.test(index) ? Number(index) : index;
   if (typeof number !== 'number' || !Number.isSafeInteger(number))
-    throw new FieldError(`expected index, an integer, but found ${JSON.stringify(index).slice(0, 80)}`);
+    throw new FieldError(`expected index, an integer, but found ${excerpt(index)}`);
   return number < 0 ? undefined : number;
 }
 

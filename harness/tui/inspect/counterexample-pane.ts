@@ -2,6 +2,7 @@
  * The counterexample, and the attempt to put its operations in an order, stepped forward and back: at each
  * step what the object is, what it could be, and for each operation that is left why it can't come next.
  */
+import { tagsAsText } from '../../../history/notation.ts';
 import { plural } from '../../words/text.ts';
 import type { Counterexample, Order, Step } from '../../report/page/data.ts';
 import type { KeyHint } from '../key-bar.ts';
@@ -140,7 +141,7 @@ export class CounterexamplePane implements Pane {
     if (findings === undefined) return [line('  Not judged yet: J judges it here, as faultline check does.')];
     const broken = findings.checks.find((check) => check.verdict === 'invalid');
     if (broken === undefined) return [line('  There is no violation in this run.', 'dim')];
-    const details = (JSON.stringify(broken.details, null, 2) ?? '').split('\n');
+    const details = JSON.stringify(broken.details ?? null, tagsAsText, 2).split('\n');
     this.#down = Math.min(this.#down, details.length - 1);
     return [
       ...wrapped(`${broken.checker}: ${broken.summary}`, width, 'bad'),

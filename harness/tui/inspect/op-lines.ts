@@ -1,5 +1,6 @@
 /** An op as a line of a table. */
-import type { Op, OpType } from '../../../history/op.ts';
+import { formatValue } from '../../../history/notation.ts';
+import type { Json, Op, OpType } from '../../../history/op.ts';
 import { cell, numberCell, span, type Line, type Span, type Style } from '../spans.ts';
 import type { Row } from './rows.ts';
 import { lanesOf, type Window } from './windows.ts';
@@ -96,8 +97,8 @@ function whatSpans(op: Op, isChosen: boolean): readonly Span[] {
   ];
 }
 
-function valueText(value: unknown): string {
-  const text = JSON.stringify(value);
+function valueText(value: Json): string {
+  const text = formatValue(value);
   return text.length > MAX_VALUE ? `${text.slice(0, MAX_VALUE)}…` : text;
 }
 

@@ -1,4 +1,5 @@
 /** All of one op: what it says, the other half of it, the faults that were on, what its node logged around it. */
+import { formatValue } from '../../../history/notation.ts';
 import { milliseconds } from '../../words/text.ts';
 import { isClientOp, type Op } from '../../../history/op.ts';
 import { drawnWay } from '../../messages/drawn.ts';
@@ -51,7 +52,7 @@ function fieldLines(op: Op, width: number): readonly Line[] {
   const { index: _, time, ...rest } = op;
   const fields = { time: momentText(time), ...rest };
   return Object.entries(fields).flatMap(([name, value]) => {
-    const text = typeof value === 'string' ? value : JSON.stringify(value);
+    const text = typeof value === 'string' ? value : formatValue(value);
     const cut = text.length > MAX_TEXT ? `${text.slice(0, MAX_TEXT)}… (${text.length} characters)` : text;
     return wrapped(cut, Math.max(10, width - 11)).map((part, row): Line => [
       span(`  ${(row === 0 ? name : '').padEnd(9)}`, 'dim'),
