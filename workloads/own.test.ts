@@ -50,12 +50,12 @@ describe('a stack whose client says put and take', () => {
 });
 
 test.each<[string, string]>([
-  ['{ model: stack }', 'needs `push`, `pop`, which this system does not offer'],
+  ['{ model: stack }', 'needs `push`, `pop`, which this system does not support'],
   ['{ model: stak }', 'did you mean `stack`?'],
   ['{ functions: { push: {} } }', 'missing field `model`'],
-  ['{ name: kv, model: stack }', '`name` and `model` exclude each other'],
+  ['{ name: kv, model: stack }', '`name` and `model` are mutually exclusive'],
   ['{ model: stack, functions: { pus: {} } }', 'did you mean `push`?'],
-  ['{ model: stack, functions: { push: { value: item } } }', 'a text in which {n} counts up'],
+  ['{ model: stack, functions: { push: { value: item } } }', 'a string with the counter {n}'],
   ['{ model: multi-register, functions: { txn: {} } }', 'missing field `value`'],
   ['{}', 'missing field `name`'],
 ])('%s: %s', (workload, said) => {

@@ -7,15 +7,23 @@ const BROADCAST: Challenge = { workload: 'broadcast', timeLimit: 20, rate: 10 };
 const EFFICIENT: Challenge = { ...BROADCAST, nodeCount: 25, rate: 100, latency: 100 };
 const LOG: Challenge = { workload: 'kafka', concurrency: '2n', timeLimit: 20, rate: 1000 };
 const TRANSACTIONS: Challenge = {
-  ...{ workload: 'txn-rw-register', concurrency: '2n', timeLimit: 20, rate: 1000 },
-  ...{ consistencyModels: 'read-uncommitted', availability: 1 },
+  workload: 'txn-rw-register',
+  concurrency: '2n',
+  timeLimit: 20,
+  rate: 1000,
+  consistencyModels: 'read-uncommitted',
+  availability: 1,
 };
 
 export const CHALLENGES: { readonly [number: string]: Challenge } = {
   '1': { workload: 'echo', nodeCount: 1, timeLimit: 10 },
   '2': {
-    ...{ workload: 'unique-ids', nodeCount: 3, timeLimit: 30, rate: 1000 },
-    ...{ availability: 1, nemesis: 'partition' },
+    workload: 'unique-ids',
+    nodeCount: 3,
+    timeLimit: 30,
+    rate: 1000,
+    availability: 1,
+    nemesis: 'partition',
   },
   '3a': { ...BROADCAST, nodeCount: 1 },
   '3b': { ...BROADCAST, nodeCount: 5 },

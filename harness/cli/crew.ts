@@ -37,7 +37,11 @@ export interface Crew {
 export function threadsHere(jobs: number, limit: number, shrink: ShrinkRun | undefined): Crew {
   const threads = seedThreads({ threads: jobs, limit, memory: THREAD_MEMORY });
   return {
-    ...{ runner: threads, trial: threads, jobs, record: runPlan, shrink },
+    runner: threads,
+    trial: threads,
+    jobs,
+    record: runPlan,
+    shrink,
     threads: () => jobs,
     told: () => undefined,
     broken: new AbortController().signal,

@@ -1,22 +1,22 @@
-/** What a command's exit code says; Jepsen's, so that scripts written for it work here. */
+/** Exit codes. They match Jepsen's, so that scripts written for Jepsen keep working. */
 export const EXIT = {
-  /** Every plan met its `expect`; a check found the history valid. */
+  /** Every verdict matched the plan's `expect`, or the checked history is valid. */
   met: 0,
-  /** A consistency violation, or an expected one that did not show. */
+  /** A violation was found, or an expected violation was not found. */
   violated: 1,
-  /** Nothing was shown either way. */
+  /** The result is inconclusive. */
   unknown: 2,
-  /** Ctrl-C, as shells count it: 128 + SIGINT. */
+  /** Interrupted by Ctrl-C: 128 + SIGINT, as in shells. */
   interrupted: 130,
-  /** Bad arguments or plan; nothing was started. */
+  /** Invalid arguments or plan; nothing was started. */
   usage: 254,
-  /** The harness itself failed. */
+  /** Internal error. */
   harness: 255,
 } as const;
 
 export type ExitCode = (typeof EXIT)[keyof typeof EXIT];
 
-/** Of several plans: a violation beats a failed harness, which beats unknown, which beats met. */
+/** Returns the most severe code: usage, then interrupted, violated, internal error, unknown and success. */
 export function worstExit(codes: readonly ExitCode[]): ExitCode {
   const order: readonly ExitCode[] = [
     EXIT.usage,

@@ -160,9 +160,9 @@ test('Ctrl-C ends it at once, with what is known', async () => {
 
 describe('refused, nothing started', () => {
   test.each([
-    ['no such plan', ['nothing.yaml'], /there is no such file/],
+    ['no such plan', ['nothing.yaml'], /file not found/],
     ['a seed that is none', ['small.yaml', '--seed', 'x'], /--seed x/],
-    ['no seeds', ['small.yaml', '--seeds', '0'], /whole number from 1/],
+    ['no seeds', ['small.yaml', '--seeds', '0'], /expected a positive integer/],
     [
       'more threads than seeds that are under way',
       ['small.yaml', '--jobs', String(AHEAD + 1)],
@@ -172,7 +172,7 @@ describe('refused, nothing started', () => {
     [
       'a range that nothing is in',
       ['small.yaml', '--set', 'explore.keys={min: 5, max: 2}'],
-      /min is more than max/,
+      /min is greater than max/,
     ],
     [
       'an option that is none',

@@ -108,7 +108,12 @@ export async function exploreFile(
         : await (
             await import('./queue-crew.ts')
           ).workersOn(plan, {
-            ...{ ...options, queue, host, folder, write, isShrunk: shrinkRun !== undefined },
+            ...options,
+            queue,
+            host,
+            folder,
+            write,
+            isShrunk: shrinkRun !== undefined,
             journal: resumed?.journal,
           });
     const { told, broken, shrink, explain } = crew;

@@ -1,25 +1,25 @@
-/** The filters of the inspector as options of the command line: one text, as it is typed after `/`. */
+/** Converts the filter options of `inspect` to the filter expression that the inspector accepts after `/`. */
 import { FIELDS, parseFilter, type Field } from '../tui/inspect/filter.ts';
 
 export type FilterOptions = { readonly filter?: string } & { readonly [field in Field]?: string };
 
 export const FILTER_OPTIONS: readonly (readonly [flags: string, about: string])[] = [
-  ['--process <process>', 'only ops of this process'],
-  ['--key <key>', 'only ops on this key; * stands for any text, a comma for either, as in all of these'],
-  ['--f <function>', 'only ops of this function'],
-  ['--type <type>', 'only invoke, ok, fail or info'],
-  ['--node <node>', 'only ops that this node answered'],
-  ['--error <text>', 'only ops with this text in their error'],
-  ['--text <text>', 'only ops with this text anywhere'],
-  ['--time <span>', 'only ops from 12s..13s, 12s.. or ..13s'],
-  ['--fault <fault>', 'only ops while this fault was on: its name, #2, any or none'],
+  ['--process <process>', 'filter by client process'],
+  ['--key <key>', 'filter by key; in every filter, * is a wildcard and a comma separates alternatives'],
+  ['--f <function>', 'filter by operation name'],
+  ['--type <type>', 'filter by type: invoke, ok, fail or info'],
+  ['--node <node>', 'filter by the node that responded'],
+  ['--error <text>', 'filter by text in the error'],
+  ['--text <text>', 'filter by text in any field'],
+  ['--time <span>', 'filter by time: 12s..13s, 12s.. or ..13s'],
+  ['--fault <fault>', 'filter by active fault: a fault name, a number such as #2, any or none'],
 ];
 
 export class BadFilterError extends Error {
   override readonly name = 'BadFilterError';
 }
 
-/** '' where nothing was asked for. Throws `BadFilterError`. */
+/** Returns '' if no filter was given. Throws `BadFilterError` if a filter is invalid. */
 export function filterText(options: FilterOptions): string {
   const parts = FIELDS.flatMap((field) => {
     const value = options[field];

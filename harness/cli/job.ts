@@ -46,7 +46,14 @@ export async function runJob(
 ): Promise<JobOutcome> {
   const { set = [], time, host, out, trace } = options;
   const args = [
-    ...['run', file, '--json', '--job', '--out', out, '--seed', String(plan.seed)],
+    'run',
+    file,
+    '--json',
+    '--job',
+    '--out',
+    out,
+    '--seed',
+    String(plan.seed),
     ...set.flatMap((one) => ['--set', one]),
     ...(time === undefined ? [] : ['--time', time]),
     ...(host === undefined ? [] : ['--host', host]),

@@ -77,7 +77,8 @@ async function catalogue(own: SystemTraits | undefined): Promise<Record<Kind, re
       Object.entries(bugs).map(([bug, about]) => {
         const plan = bugPlan(name, bug);
         return {
-          ...{ name: bug, about: `${name}: ${about}` },
+          name: bug,
+          about: `${name}: ${about}`,
           ...(plan !== undefined && { plan: relative(process.cwd(), plan) }),
         };
       }),

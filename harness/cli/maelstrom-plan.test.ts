@@ -6,8 +6,15 @@ import { workloads } from '../../workloads/index.ts';
 import { planOf, type MaelstromOptions } from './maelstrom-plan.ts';
 
 const usual: MaelstromOptions = {
-  ...{ workload: 'txn-rw-register', bin: './node', timeLimit: 20, rate: 10, concurrency: '2n' },
-  ...{ latency: 0, latencyDist: 'constant', nemesisInterval: 10, settle: 15 },
+  workload: 'txn-rw-register',
+  bin: './node',
+  timeLimit: 20,
+  rate: 10,
+  concurrency: '2n',
+  latency: 0,
+  latencyDist: 'constant',
+  nemesisInterval: 10,
+  settle: 15,
 };
 
 test('five nodes, and two clients a node', () => {

@@ -61,7 +61,10 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 const start = (...args: string[]) =>
   execaNode(program, args, {
-    ...{ cwd: folder, reject: false, ipc: false, nodeOptions: [] },
+    cwd: folder,
+    reject: false,
+    ipc: false,
+    nodeOptions: [],
     env: { NO_COLOR: '1' },
   });
 

@@ -42,7 +42,11 @@ export async function maelstrom(words: readonly string[], options: MaelstromCliO
   }
   const { out, json, plain, reporter, testCount: repeat } = options;
   return runLoaded([{ file, plan: result.plan }], {
-    ...{ out, reporter, repeat, jobs: 1, budget: Infinity },
+    out,
+    reporter,
+    repeat,
+    jobs: 1,
+    budget: Infinity,
     ...(json !== undefined && { json }),
     ...(plain !== undefined && { plain }),
     again: (seed) => `faultline ${withSeed(given, seed).map(shellWord).join(' ')}`,

@@ -5,8 +5,20 @@ import { typedAgain, withMeaning } from './meaning-options.ts';
 
 test('all that can be said of a history is said again to the next command', () => {
   const typed = [
-    ...['--model', 'set', '--key', 'value', '--init', '{"x":"a b"}', '--nil-reads', 'unknown'],
-    ...['--map', 'add=publish,read=look', '--failed-cas', 'dropped', '--level', 'snapshot-isolation'],
+    '--model',
+    'set',
+    '--key',
+    'value',
+    '--init',
+    '{"x":"a b"}',
+    '--nil-reads',
+    'unknown',
+    '--map',
+    'add=publish,read=look',
+    '--failed-cas',
+    'dropped',
+    '--level',
+    'snapshot-isolation',
   ];
   const command = withMeaning(new Command(), meaningNames).parse(typed, { from: 'user' });
   const again = withMeaning(new Command(), meaningNames).parse([...typedAgain(command.opts())], {

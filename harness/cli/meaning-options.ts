@@ -1,4 +1,4 @@
-/** How a user says what a history means: the same options on every command that judges one. */
+/** Options that control how a history is interpreted, shared by every command that checks one. */
 import { Command, InvalidArgumentError, Option } from 'commander';
 import type { Json } from '../../history/op.ts';
 import { parseValue } from '../../history/formats/parse-value.ts';
@@ -6,7 +6,7 @@ import { formatValue } from '../../history/notation.ts';
 import type { FunctionNames } from '../judge/function-names.ts';
 import type { Said } from '../judge/meaning.ts';
 
-/** What the options choose from. To load it takes longer than all else that a help needs. */
+/** The choices for these options. Passed in because loading them would dominate the time of `--help`. */
 export interface MeaningNames {
   readonly models: readonly string[];
   readonly workloads: readonly string[];
@@ -14,7 +14,7 @@ export interface MeaningNames {
   readonly levels: readonly string[];
 }
 
-/** What was said, as it is typed for `check`. */
+/** Converts the options back to command-line arguments for `check`. */
 export function typedAgain(said: Said): readonly string[] {
   const { init, map, ...words } = said;
   const named: { readonly [option: string]: string | undefined } = {
@@ -31,56 +31,56 @@ export function typedAgain(said: Said): readonly string[] {
   return Object.entries(named).flatMap(([option, value]) => (value === undefined ? [] : [option, value]));
 }
 
-/** `keys`: what the option for their place is called, where `--key` is something else. */
+/** Adds the options to `command`. `keys` renames `--key` for commands that use that flag for something else. */
 export function withMeaning(command: Command, names: MeaningNames, keys = '--key'): Command {
   return command
     .addOption(
       new Option(
         '--model <name>',
-        'what to check against; found by the functions used when not given',
+        'data model to check against; detected from the operation names by default',
       ).choices(names.models),
     )
     .addOption(
-      new Option('--workload <name>', 'the model of this workload')
+      new Option('--workload <name>', 'use the model of this workload')
         .choices(names.workloads)
         .conflicts('model'),
     )
     .addOption(
       new Option(
         '--checker <name>',
-        'what the history must be (`faultline list checks`); of a run what its plan asks for, else linearizable',
+        'property to check (see "faultline list checks"); defaults to the checks of the run\'s plan, or linearizable',
       ).choices(names.checkers),
     )
     .option(
       `${keys} <source>`,
-      "where keys are: `none` (one object), `value` ([key value], Jepsen's independent), or an op's member; `key` when not given, or `value` where all values look like it",
+      'where operations store their key: `none` (a single object), `value` ([key value] pairs, as in jepsen.independent) or a field name; defaults to `key`, or `value` if all values are such pairs',
     )
     .option(
       '--init <value>',
-      'what is there before any write, as JSON; null when not given, "" for Porcupine\'s kv',
+      'initial value, as JSON; defaults to null, or "" for Porcupine\'s kv model',
       toJson,
     )
     .addOption(
       new Option(
         '--nil-reads <meaning>',
-        'a read of nil saw the initial value, null (initial), or says nothing, as in Knossos (unknown); initial when not given',
+        'whether a read of nil saw the initial value (initial, the default) or has an unknown result, as in Knossos (unknown)',
       ).choices(['initial', 'unknown']),
     )
     .option(
       '--map <names>',
-      "names of functions in the history, each after the model's or checker's own: add=broadcast,read=look",
+      "map the model's operation names to those in the history, such as add=broadcast,read=look",
       toNames,
     )
     .addOption(
       new Option(
         '--failed-cas <meaning>',
-        'a failed cas saw another value (observed), or says nothing (dropped); when not given, only those with the error `mismatch` are observed',
+        'whether a failed cas saw a different value (observed) or is ignored (dropped); by default only failures with the error `mismatch` are observed',
       ).choices(['observed', 'dropped']),
     )
     .addOption(
       new Option(
         '--level <name>',
-        'the isolation that transactions should have; strict-serializable when not given. The answer names the levels that hold',
+        'required transaction isolation level; defaults to strict-serializable. The verdict also lists the levels that hold',
       ).choices(names.levels),
     );
 }
@@ -92,14 +92,14 @@ function toJson(text: string): Json {
   throw new InvalidArgumentError('expected a JSON or EDN value, such as 0, null, :empty or \'"text"\'');
 }
 
-/** `add=broadcast,read=look`; more of them where the option is given again. */
+/** Parses `add=broadcast,read=look` and merges it with earlier uses of the option. */
 function toNames(text: string, before: FunctionNames = new Map()): FunctionNames {
   const names = new Map(before);
   for (const pair of text.split(',')) {
     const [, ours, theirs] = /^\s*([^=\s]+)\s*=\s*:?(\S+)\s*$/.exec(pair) ?? [];
     if (ours === undefined || theirs === undefined)
       throw new InvalidArgumentError(
-        "expected the model's name and the history's, such as add=broadcast,read=look",
+        'expected MODEL_NAME=HISTORY_NAME pairs, such as add=broadcast,read=look',
       );
     names.set(theirs, ours);
   }

@@ -85,7 +85,10 @@ export function merge(folders: readonly string[], options: MergeCliOptions): Exi
   if (options.json)
     stdout.json(
       wholes.map(({ campaign, missing, runs, exploration, exit }) => ({
-        ...{ command: campaign.command, shards: campaign.of, missing, exit },
+        command: campaign.command,
+        shards: campaign.of,
+        missing,
+        exit,
         ...(exploration === undefined ? { runs } : { exploration }),
       })),
     );
@@ -213,7 +216,14 @@ function isWhole({ missing, records }: Merged): boolean {
 function missingRun(shard: number, { campaign }: Merged): ReportedRun {
   const name = `shard ${shard}/${campaign.of}`;
   return {
-    ...{ file: name, plan: name, seed: campaign.plans[0]!.seed, round: 0, wasRun: false, seconds: 0 },
-    ...{ folder: undefined, verdict: undefined, failure: `${name} is missing` },
+    file: name,
+    plan: name,
+    seed: campaign.plans[0]!.seed,
+    round: 0,
+    wasRun: false,
+    seconds: 0,
+    folder: undefined,
+    verdict: undefined,
+    failure: `${name} is missing`,
   };
 }

@@ -1,4 +1,4 @@
-/** The options that change a plan from the command line, shared by every command that takes plans. */
+/** Command-line options that override plan fields, shared by every command that takes plans. */
 import { InvalidArgumentError, type Command } from 'commander';
 import { shellWord } from '../words/shell-words.ts';
 
@@ -16,12 +16,16 @@ export function addOverrideOptions(command: Command): Command {
   );
 }
 
-/** For a command that says itself what the plan runs on. */
+/** Adds the override options except `--host`. `seed` is the help text for `--seed`. */
 export function addOptionsOfAnyHost(command: Command, seed: string): Command {
   return command
-    .option('--set <path=value>', 'override a field of the plan; may be given again', collect)
+    .option(
+      '--set <path=value>',
+      'override a plan field, such as workload.rate=100/s; can be repeated',
+      collect,
+    )
     .option('--seed <number>', seed)
-    .option('--time <duration>', "override the plan's time, e.g. 10s");
+    .option('--time <duration>', "override the plan's duration, such as 10s");
 }
 
 function collect(value: string, previous: readonly string[] = []): readonly string[] {
@@ -29,7 +33,7 @@ function collect(value: string, previous: readonly string[] = []): readonly stri
   return [...previous, value];
 }
 
-/** What `loadPlan` takes. */
+/** Converts the options to the `overrides` argument of `loadPlan`. */
 export function overridesOf({ set, seed, time, host }: OverrideOptions): {
   set: readonly string[];
   seed?: string;
@@ -44,7 +48,7 @@ export function overridesOf({ set, seed, time, host }: OverrideOptions): {
   };
 }
 
-/** The options that change a plan as they were given, but for its seed; each after a blank. */
+/** Formats the overrides, except the seed, as shell arguments. Each has a leading space. */
 export function overrideWords(options: OverrideOptions): string {
   const words = (options.set ?? []).map((set) => ` --set ${shellWord(set)}`);
   if (options.time !== undefined) words.push(` --time ${options.time}`);

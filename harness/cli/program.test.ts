@@ -91,7 +91,7 @@ describe.skipIf(!works)('a server in Python', () => {
         '--set',
         'nemesis=[{ fault: disk, every: 5s, for: 1s }]',
       );
-      expect(disk.stderr).toContain('host `proxies` cannot do fault `disk`');
+      expect(disk.stderr).toContain('host `proxies` does not support fault `disk`');
       expect(disk.stderr).toMatch(/host netns is not there: .*not permitted/);
     },
   );

@@ -1,4 +1,4 @@
-/** The command line: one file a command; here only what they share. */
+/** The top-level command. Each subcommand is defined in its own file in `commands/`. */
 import { Command, CommanderError } from 'commander';
 import { version } from '../runner/environment.ts';
 import { respectNoColour } from '../words/colours.ts';
@@ -10,9 +10,9 @@ respectNoColour(process.env);
 
 const bare = (): Command =>
   new Command('faultline')
-    .description('Does your distributed system keep its promise when things break?')
+    .description('Test a distributed system by injecting faults and checking the history of its operations.')
     .version(version())
-    .showHelpAfterError('(faultline --help, or faultline COMMAND --help, shows what there is)')
+    .showHelpAfterError('(run "faultline --help" or "faultline COMMAND --help" for usage)')
     .showSuggestionAfterError(true)
     .exitOverride()
     .configureOutput({ writeOut: (text) => stdout.help(text), writeErr: (text) => stderr.help(text) })
@@ -20,26 +20,26 @@ const bare = (): Command =>
       'after',
       `
 Examples:
-  faultline run                               the plan of this folder, and its verdict
-  faultline run raft-kv                       one that ships (faultline list plans)
-  faultline explore raft-kv                   thousands of variations of it, simulated
-  faultline check results/latest              judge a recorded run again
-  faultline inspect                           look into runs: ops, faults, the counterexample
-  faultline replay results/latest             the same operations and faults again
-  faultline shrink results/latest             the smallest plan that fails as the run did
-  faultline list bugs                         what can be switched on
-  faultline doctor                            what this machine can do
-  faultline init demo                         a system and plans of your own to start from
+  faultline init demo                         # create a starter project
+  faultline run                               # run the plan in the current directory
+  faultline run raft-kv                       # run a built-in plan (faultline list plans)
+  faultline explore raft-kv                   # simulate 1,000 random variations of the plan
+  faultline inspect                           # browse past runs
+  faultline check results/latest              # check a recorded run again
+  faultline replay results/latest             # repeat the same operations and faults
+  faultline shrink results/latest             # reduce a failing run to a minimal case
+  faultline list bugs                         # list the seeded bugs of the built-in systems
+  faultline doctor                            # check which features work on this machine
 
-Exit codes: 0 as expected, 1 violation (or an expected one did not show), 2 unknown,
-130 interrupted, 254 bad arguments or plan, 255 the harness failed.`,
+Exit codes: 0 the verdict is as expected, 1 a violation (or an expected one was not found), 2 unknown,
+130 interrupted, 254 invalid arguments or plan, 255 internal error.`,
     );
 
 type Names = () => Promise<MeaningNames>;
 
 /**
- * In the order of the help. A file in `commands/` says what a command is called with, and loads what does its
- * work when it is used: so a help, and each Tab, take little more than Node itself.
+ * The subcommands, in help order. Each file in `commands/` declares only arguments and options and imports its
+ * implementation lazily, which keeps `--help` and tab completion fast.
  */
 const COMMANDS: { readonly [name: string]: (names: Names) => Promise<Command> } = {
   run: async () => (await import('./commands/run.ts')).runCommand(),
@@ -64,25 +64,25 @@ const COMMANDS: { readonly [name: string]: (names: Names) => Promise<Command> } 
 const allNames: Names = async () => (await import('./meaning-names.ts')).meaningNames;
 const noNames: Names = () => Promise.resolve({ models: [], workloads: [], checkers: [], levels: [] });
 
-/** Commands to be told of and not to be run: what their options choose from is not loaded. */
-async function told(names = Object.keys(COMMANDS)): Promise<readonly Command[]> {
+/** Builds commands for help and completion only, without loading the choices of their options. */
+async function commandStubs(names = Object.keys(COMMANDS)): Promise<readonly Command[]> {
   return Promise.all(names.map((name) => COMMANDS[name]!(noNames)));
 }
 
-/** Of a word that is complete the command of that name, if there is one; else all. */
+/** Returns the command named `word` (none if the name is unknown), or all commands if `word` is undefined. */
 async function knownFor(word: string | undefined): Promise<readonly Command[]> {
-  if (word === undefined) return told();
-  return told(Object.hasOwn(COMMANDS, word) ? [word] : []);
+  if (word === undefined) return commandStubs();
+  return commandStubs(Object.hasOwn(COMMANDS, word) ? [word] : []);
 }
 
-/** What the words after the program's name need. */
+/** Returns the commands that must be registered to parse these arguments. */
 async function commandsFor([first = '', second = '']: readonly string[]): Promise<readonly Command[]> {
   const asked = first === 'help' ? second : first;
   if (Object.hasOwn(COMMANDS, asked)) return [await COMMANDS[asked]!(allNames)];
-  return ['-V', '--version'].includes(asked) ? [] : told(); // helps and suggestions speak of all of them
+  return ['-V', '--version'].includes(asked) ? [] : commandStubs(); // help and suggestions list every command
 }
 
-/** Reads the command line and does what it asks for; sets the exit code. Rejects where the harness fails. */
+/** Parses the command line, runs the command and sets the exit code. Rejects on an internal error. */
 export async function main(): Promise<void> {
   const program = bare();
   for (const command of await commandsFor(process.argv.slice(2)))
@@ -91,6 +91,6 @@ export async function main(): Promise<void> {
     await program.parseAsync();
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
-    process.exitCode = error.exitCode === 0 ? EXIT.met : EXIT.usage; // commander has said it
+    process.exitCode = error.exitCode === 0 ? EXIT.met : EXIT.usage; // Commander has already printed the error
   }
 }

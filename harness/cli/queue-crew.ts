@@ -110,14 +110,12 @@ export async function workersOn(plan: Plan, options: QueueCrewOptions): Promise<
   const asker = new Asker({
     server,
     campaign: {
-      ...{
-        id: journal.head.id,
-        plan: plan.name,
-        seed: plan.seed,
-        faultline: journal.head.faultline,
-        host,
-        limit,
-      },
+      id: journal.head.id,
+      plan: plan.name,
+      seed: plan.seed,
+      faultline: journal.head.faultline,
+      host,
+      limit,
       module: isOwn ? { path: shownSystem(name), digest: digestOf(name) } : undefined,
     },
     onRefusal: (worker, why) => write(`worker ${worker} can’t take part: ${why}`),

@@ -25,7 +25,8 @@ export async function replayInLockstep(
   // The link `latest` leads to the new run soon.
   const run = new RunFolder(realpathSync(path));
   const { folder, verdict } = await runPlan(plan, {
-    ...{ out, signal },
+    out,
+    signal,
     onEvent: rememberingFolder(plainPrinter(write)),
     reproduce: (folder) => [`faultline replay ${shellWord(relative(process.cwd(), folder) || '.')}`],
   });

@@ -1,4 +1,4 @@
-/** Where reports of a command's runs go, beside the terminal: `--reporter junit=FILE`, `--reporter github`. */
+/** An additional output for results: `--reporter junit=FILE` or `--reporter github`. */
 import { appendFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { annotations, stepSummary } from '../report/github.ts';
@@ -10,7 +10,10 @@ import type { Output } from './output.ts';
 
 export type Reporter = { readonly kind: 'junit'; readonly file: string } | { readonly kind: 'github' };
 
-/** Why a report could not be written once the runs are over, tried before the first; makes the folders. */
+/**
+ * Checks before the first run that the report files are writable, creating their directories. Returns an error message
+ * if not.
+ */
 export function whyUnwritable(reporters: readonly Reporter[]): string | undefined {
   for (const reporter of reporters) {
     if (reporter.kind !== 'junit') continue;
@@ -24,7 +27,7 @@ export function whyUnwritable(reporters: readonly Reporter[]): string | undefine
   return undefined;
 }
 
-/** `out`: the job's output, where GitHub reads annotations. Throws what the file system throws. */
+/** Writes every report. GitHub annotations go to `out`. Throws on file system errors. */
 export function report(
   reporters: readonly Reporter[],
   runs: readonly ReportedRun[],
@@ -38,7 +41,7 @@ export function report(
       continue;
     }
     out.commands(annotations(runs));
-    // Set by GitHub for each step; elsewhere there is no summary to write.
+    // GitHub Actions sets this variable for each step.
     const file = process.env['GITHUB_STEP_SUMMARY'];
     if (file !== undefined && file !== '') appendFileSync(file, stepSummary(runs));
   }

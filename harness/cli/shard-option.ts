@@ -1,4 +1,4 @@
-/** `--shard 3/8`, the same for every command that can run a share of a campaign. */
+/** The `--shard 3/8` option, shared by the commands that can run part of a campaign. */
 import { InvalidArgumentError, type Command } from 'commander';
 import { readShard, shardName, type Shard } from '../campaigns/shard.ts';
 import { complain } from './output.ts';
@@ -7,7 +7,7 @@ import type { LoadedPlan } from './plans.ts';
 export function addShardOption(command: Command): Command {
   return command.option(
     '--shard <n/m>',
-    'run only this share, as 3/8: every m-th run, from the n-th; auto where GitLab, Slurm or Kubernetes (auto/8) numbers the jobs. faultline merge puts the shares together',
+    'run shard n of m, such as 3/8; `auto` reads the job index from GitLab or Slurm, and `auto/8` from Kubernetes. Combine the results with "faultline merge"',
     toShard,
   );
 }
@@ -18,12 +18,14 @@ function toShard(text: string): Shard {
   return read;
 }
 
-/** Shares are disjoint only where all of them count from the same seed; says so where they would not. */
+/**
+ * Shards are disjoint only if they start from the same seed. Prints an error and returns false if a plan has no seed.
+ */
 export function haveSeeds(plans: readonly LoadedPlan[], shard: Shard | undefined): boolean {
   const drawn = plans.find(({ isSeedDrawn }) => isSeedDrawn);
   if (shard === undefined || drawn === undefined) return true;
   complain(
-    `--shard ${shardName(shard)}: ${drawn.file} has no seed, so each shard would draw another; give all of them the same --seed, such as the number of the pipeline`,
+    `--shard ${shardName(shard)}: ${drawn.file} has no seed, so each shard would pick a different one; give all of them the same --seed, such as the pipeline number`,
   );
   return false;
 }

@@ -39,7 +39,14 @@ export function recordRuns(
     started: started.toISOString(),
     interrupted,
     runs: runs.map(({ file, plan, seed, round, wasRun, seconds, folder, verdict, failure }) => ({
-      ...{ file, plan, seed, round, wasRun, seconds, verdict, failure },
+      file,
+      plan,
+      seed,
+      round,
+      wasRun,
+      seconds,
+      verdict,
+      failure,
       folder: folder === undefined ? undefined : relative(resolve(out), resolve(folder)),
     })),
   });

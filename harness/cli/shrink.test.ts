@@ -155,7 +155,7 @@ describe('replay', () => {
 
   test.each([
     ['a host that is not there', ['--host', 'netns'], 'netns'],
-    ['no number of times', ['-n', '0'], 'expected a whole number from 1'],
+    ['no number of times', ['-n', '0'], 'expected an integer from 1'],
   ])('%s: refused before anything starts', async (_, args, said) => {
     await faultline('run', plan(LISTED));
     const before = readlinkSync(join(folder, 'results', 'latest'));

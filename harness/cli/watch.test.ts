@@ -27,7 +27,9 @@ test(
     const text = readFileSync(plan, 'utf8');
     const args = ['run', plan, '--watch', '--host', 'sim', '--time', '7s', '--out', join(folder, 'results')];
     const watching = execa(process.execPath, [program, ...args], {
-      ...{ cwd: at, reject: false, all: true },
+      cwd: at,
+      reject: false,
+      all: true,
       env: { NO_COLOR: '1' },
     });
     const steps: readonly (readonly [awaited: string, then: () => void])[] = [

@@ -60,7 +60,9 @@ function startRun(): Run {
   const [file = '', ...args] = process.argv.slice(1);
   const own = args.filter((arg) => arg !== '--watch');
   const child = execa(process.execPath, [...process.execArgv, file, ...own, '--job'], {
-    ...{ ipc: true, reject: false, stdio: 'inherit' },
+    ipc: true,
+    reject: false,
+    stdio: 'inherit',
   });
   return {
     ended: child.then(({ exitCode }) => exitCode ?? EXIT.interrupted),

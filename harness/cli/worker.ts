@@ -30,7 +30,12 @@ export async function worker({ queue, jobs, allowModules, idle }: WorkerCliOptio
       `worker of Faultline ${able.faultline} on ${plural(jobs, 'thread')}, at Redis on ${server.shown}`,
     );
     await work({
-      ...{ server, able, idle, threads: jobs, memory: THREAD_MEMORY, signal: interrupt.signal },
+      server,
+      able,
+      idle,
+      threads: jobs,
+      memory: THREAD_MEMORY,
+      signal: interrupt.signal,
       name: `${hostname()}-${process.pid}`,
       onEvent: (event) => {
         if (event.kind === 'done') seeds += event.seeds;

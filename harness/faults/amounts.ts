@@ -19,7 +19,7 @@ export function checkDrawn(
   const [min, max] = [own(value, 'min') ?? value, own(value, 'max') ?? value].map(parse);
   if (!min || !max || !('value' in min) || !('value' in max)) return [];
   const wrong = (message: string): Mistake[] => [{ path: [...path, field], at: 'value', message }];
-  if (min.value > max.value) return wrong('min is more than max');
+  if (min.value > max.value) return wrong('min is greater than max');
   return min.value === 0 && max.value === 0 ? wrong(nothing) : [];
 }
 

@@ -18,7 +18,7 @@ import { spanWords, targetWords } from './words.ts';
 const { defaults } = faults.clock;
 /** A clock still goes on, and no more than twice as fast. */
 const drift = share({ min: -0.5, max: 1, such: 'a drift such as 2% or -0.5%' });
-const SPEED = 'a number above 0: ms of the clock for each true one';
+const SPEED = 'a positive number: clock ms per real ms';
 
 const written = fields({
   fault: faultField('clock'),
@@ -26,20 +26,22 @@ const written = fields({
   mode: z
     .enum(CLOCK_MODES)
     .prefault(defaults.mode)
-    .describe('bump: off by `offset`; drift: too fast or too slow; strobe: to and fro by `offset`.'),
+    .describe(
+      '`bump` shifts the clock by `offset`, `drift` changes its speed, and `strobe` jumps back and forth by `offset`.',
+    ),
   offset: drawn(offset(MAX_OFFSET))
     .optional()
     .describe(
-      `How far ahead, e.g. 500ms, -2s or { min: -1s, max: 1s }, drawn for each node; ${formatDuration(CLOCK_DEFAULTS.offset.min)} by default.`,
+      `Clock offset, such as 500ms, -2s or { min: -1s, max: 1s }, chosen per node. Defaults to ${formatDuration(CLOCK_DEFAULTS.offset.min)}.`,
     ),
   drift: drawn(drift)
     .optional()
     .describe(
-      `How much faster, e.g. 2%, -0.5% or { min: -1%, max: 1% }, drawn for each node; ${formatShare(CLOCK_DEFAULTS.drift.min)} by default.`,
+      `Change in clock speed, such as 2%, -0.5% or { min: -1%, max: 1% }, chosen per node. Defaults to ${formatShare(CLOCK_DEFAULTS.drift.min)}.`,
     ),
   period: duration({ positive: true })
     .optional()
-    .describe(`From one jump of a strobe to the next; ${formatDuration(CLOCK_DEFAULTS.period)} by default.`),
+    .describe(`Time between the jumps of a strobe. Defaults to ${formatDuration(CLOCK_DEFAULTS.period)}.`),
   ...timing('clock'),
 });
 
@@ -49,13 +51,19 @@ const scheduled = fields({
     .record(
       z.string().regex(NODE_ID),
       fields({
-        offset: offset(MAX_OFFSET).prefault('0s').describe('How far ahead; below 0 behind.'),
-        rate: z.number({ error: SPEED }).gt(0, { error: SPEED }).prefault(1).describe('1 is true.'),
+        offset: offset(MAX_OFFSET)
+          .prefault('0s')
+          .describe('Clock offset. Negative values set the clock back.'),
+        rate: z
+          .number({ error: SPEED })
+          .gt(0, { error: SPEED })
+          .prefault(1)
+          .describe('Clock speed, where 1 is real time.'),
       }),
       { error: 'a mapping of nodes to skews such as { n1: { offset: -2s } }' },
     )
-    .describe('Whose clocks, and how wrong each is.'),
-  period: duration().prefault('0s').describe('From one jump to and fro to the next; 0: none.'),
+    .describe('The skew of each affected node.'),
+  period: duration().prefault('0s').describe('Time between the jumps of a strobe, or 0 for no strobe.'),
 });
 
 export const clock: FaultFace<'clock', z.output<typeof written>, z.output<typeof scheduled>> = {
@@ -85,11 +93,11 @@ export const clock: FaultFace<'clock', z.output<typeof written>, z.output<typeof
     ...foreignFields(entry, around),
     ...checkDrawn(entry, around, 'offset', {
       parse: asDuration,
-      nothing: 'an offset of 0 leaves the clock right',
+      nothing: 'an offset of 0 has no effect',
     }),
     ...checkDrawn(entry, around, 'drift', {
       parse: asShare,
-      nothing: 'a drift of 0 leaves the clock right',
+      nothing: 'a drift of 0 has no effect',
     }),
   ],
 

@@ -15,20 +15,20 @@ import type { FaultFace } from './face.ts';
 import { faultField, timing, when } from './fields.ts';
 
 const { defaults } = faults.delay;
-const ON_TOP = 'Up to this much more, drawn for each message.';
+const ON_TOP = 'Maximum random delay added on top of `delay`, chosen per message.';
 
 const written = fields({
   fault: faultField('delay'),
-  links: z.enum(LINK_SETS).prefault(defaults.links).describe('Which links.'),
-  delay: duration().prefault(formatDuration(defaults.delay)).describe('Added to every message.'),
+  links: z.enum(LINK_SETS).prefault(defaults.links).describe('The links to affect.'),
+  delay: duration().prefault(formatDuration(defaults.delay)).describe('Delay added to every message.'),
   jitter: duration().prefault(formatDuration(defaults.jitter)).describe(ON_TOP),
   ...timing('delay'),
 });
 
 const scheduled = fields({
   ...when('delay'),
-  links: linksField.describe('Those that are slowed: n1>n2 one way, n1-n2 both ways.'),
-  delay: duration().describe('Added to every message.'),
+  links: linksField.describe('The links to delay.'),
+  delay: duration().describe('Delay added to every message.'),
   jitter: duration().prefault('0s').describe(ON_TOP),
 });
 
@@ -40,7 +40,7 @@ export const delay: FaultFace<'delay', z.output<typeof written>, z.output<typeof
   toWritten: ({ timing: _, ...entry }) => entry,
   mistakes(entry, { path }) {
     if (!isZero(own(entry, 'delay'), asDuration) || !isZero(own(entry, 'jitter'), asDuration)) return [];
-    const message = 'a delay of 0 without jitter delays nothing';
+    const message = 'a delay of 0 without jitter has no effect';
     return [{ path: [...path, 'delay'], at: 'value', message }];
   },
 

@@ -16,7 +16,7 @@ import { belongsTo, faultField, nodes, target, timing, when, WHO } from './field
 import { targetWords } from './words.ts';
 
 const { defaults } = faults.disk;
-const LONGER = `How much longer a sync takes on a slow disk; ${formatDuration(SLOW_DISK)} by default.`;
+const LONGER = `Latency added to each sync on a slow disk. Defaults to ${formatDuration(SLOW_DISK)}.`;
 
 const written = fields({
   fault: faultField('disk'),
@@ -24,7 +24,7 @@ const written = fields({
   trouble: z
     .enum(TROUBLES)
     .prefault(defaults.trouble)
-    .describe('slow: every sync takes longer; fail: none works; full: nothing can be added.'),
+    .describe('`slow` delays every sync, `fail` makes every sync fail, and `full` leaves no free space.'),
   delay: duration({ positive: true }).optional().describe(LONGER),
   ...timing('disk'),
 });

@@ -9,7 +9,7 @@ import { targetWords } from './words.ts';
 const written = fields({
   fault: faultField('do'),
   run: text('the name of an action').describe(
-    "Which action: one that the system's README names, or one of `system.actions`.",
+    "The action to run: one from the system's README or from `system.actions`.",
   ),
   target: target.prefault(faults.do.defaults.target).describe(WHO),
   ...timing('do', {}),
@@ -18,7 +18,7 @@ const written = fields({
 const scheduled = fields({
   ...when('do', false),
   nodes,
-  run: text('the name of an action').describe('Which action.'),
+  run: text('the name of an action').describe('The action to run.'),
 });
 
 export const doing: FaultFace<'do', z.output<typeof written>, z.output<typeof scheduled>> = {

@@ -9,7 +9,7 @@ import type { Around } from './face.ts';
 
 /** A fixed amount, or one drawn anew each time. */
 export function drawn<Amount extends ReturnType<typeof duration>>(amount: Amount) {
-  return z.union([amount, fields({ min: amount, max: amount }).describe('Drawn uniformly, each time anew.')]);
+  return z.union([amount, fields({ min: amount, max: amount }).describe('Sampled uniformly each time.')]);
 }
 
 function span(limits: DurationLimits) {
@@ -18,7 +18,7 @@ function span(limits: DurationLimits) {
 
 /** Which nodes, as an entry names them. */
 export const WHO =
-  'Which nodes: a set drawn anew each time, one node such as n1, or one with a role that the system has. `trigger`: who reached the mark.';
+  'The nodes to affect: a named set that is chosen each time, a node such as n1, or a role. `trigger` is the node that reached the `on` mark.';
 
 export const target = z.codec(
   z.unknown().meta({
@@ -59,26 +59,29 @@ export function timing(fault: FaultName, lasts: DurationLimits = { positive: tru
     every: span({ positive: true })
       .optional()
       .describe(
-        `From one start to the next, e.g. 5s or { min: 1s, max: 5s }; ${formatDuration(every)} by default. With \`on\`, the pause between two.`,
+        `Time from one start to the next, or with \`on\`, the minimum gap between faults. Defaults to ${formatDuration(every)}.`,
       ),
     for: span(lasts)
       .optional()
       .describe(
-        `How long each lasts, e.g. 2s or { min: 1s, max: 2s }; ${formatDuration(length)} by default. Less than \`every\`.`,
+        `Duration of each fault. Must be shorter than \`every\`. Defaults to ${formatDuration(length)}.`,
       ),
-    after: duration().optional().describe('When the first starts; one `every` into the run by default.'),
-    always: z.boolean({ error: 'true or false' }).optional().describe('On during the whole run.'),
+    after: duration().optional().describe('Time of the first start. Defaults to `every`.'),
+    always: z
+      .boolean({ error: 'true or false' })
+      .optional()
+      .describe('Keeps the fault active for the whole run.'),
     on: text('the name of a mark')
       .optional()
-      .describe('Starts when a node reaches this mark, not by the clock.'),
+      .describe('Starts the fault when a node reaches this mark, instead of on a timer.'),
   };
 }
 
 /** In a schedule: when exactly. */
 export function when<Name extends FaultName>(fault: Name, positive = true) {
   return {
-    at: duration().describe('When it starts.'),
-    for: duration({ positive }).describe('How long it lasts.'),
+    at: duration().describe('Start time.'),
+    for: duration({ positive }).describe('Duration.'),
     fault: faultField(fault),
   };
 }
@@ -87,7 +90,7 @@ export function when<Name extends FaultName>(fault: Name, positive = true) {
 export const nodes = z
   .array(z.string().regex(NODE_ID, { error: 'a node such as n1' }), { error: 'a list of nodes' })
   .min(1, { error: 'at least one node' })
-  .describe('Which nodes.');
+  .describe('The nodes to affect.');
 
 /** A field that only another mode takes. */
 export function belongsTo(

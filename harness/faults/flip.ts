@@ -9,13 +9,15 @@ import type { FaultFace } from './face.ts';
 import { faultField, nodes, target, timing, when, WHO } from './fields.ts';
 import { targetWords } from './words.ts';
 
-const PLACE = 'a number from 0 up to, and not, 1';
+const PLACE = 'a number from 0 (inclusive) to 1 (exclusive)';
 /** A node whose data is damaged may be lost for good: there must be one to spare. */
 const LEAST_NODES = 3;
 
 const written = fields({
   fault: faultField('flip'),
-  target: target.prefault(faults.flip.defaults.target).describe(`${WHO} No more in a run than a minority.`),
+  target: target
+    .prefault(faults.flip.defaults.target)
+    .describe(`${WHO} At most a minority of nodes is affected in one run.`),
   ...timing('flip', {}),
 });
 
@@ -26,7 +28,7 @@ const scheduled = fields({
     .number({ error: PLACE })
     .min(0, { error: PLACE })
     .lt(1, { error: PLACE })
-    .describe('Which bit of all that a node has stored.'),
+    .describe("Position of the bit, as a fraction of the node's stored data."),
 });
 
 export const flip: FaultFace<'flip', z.output<typeof written>, z.output<typeof scheduled>> = {
@@ -37,7 +39,7 @@ export const flip: FaultFace<'flip', z.output<typeof written>, z.output<typeof s
   toWritten: ({ timing: _, ...entry }) => entry,
   mistakes(_, { path, nodes }) {
     if (nodes === undefined || minorityOf(nodes) > 0) return [];
-    const message = `a flipped bit may cost a node for good, and of ${plural(nodes, 'node')} none can be lost`;
+    const message = `a flipped bit can disable a node permanently, and a cluster of ${plural(nodes, 'node')} cannot lose one`;
     const expected = `a system of at least ${LEAST_NODES} nodes`;
     return [{ path: [...path, 'fault'], at: 'value', message, expected }];
   },

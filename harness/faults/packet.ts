@@ -21,28 +21,30 @@ const CHANCES = ['loss', 'duplicate', 'reorder'] as const;
 const perMessage = share({ min: 0, max: 1, such: 'a probability such as 5% or 0.05' });
 const written = fields({
   fault: faultField('packet'),
-  links: z.enum(LINK_SETS).prefault(defaults.links).describe('Which links.'),
+  links: z.enum(LINK_SETS).prefault(defaults.links).describe('The links to affect.'),
   loss: perMessage
     .optional()
     .describe(
-      `How probably a message is lost, e.g. 5%; 0 by default, and ${formatShare(defaults.loss)} where nothing else is asked for.`,
+      `Probability that a message is lost. Defaults to 0, or to ${formatShare(defaults.loss)} if no other probability is set.`,
     ),
   duplicate: perMessage
     .optional()
-    .describe('How probably it arrives twice; a request of a client never does. 0 by default.'),
+    .describe(
+      'Probability that a message is duplicated. Client requests are never duplicated. Defaults to 0.',
+    ),
   reorder: perMessage
     .optional()
-    .describe('How probably it is held back, so that later ones overtake it. 0 by default.'),
+    .describe('Probability that a message is overtaken by later ones. Defaults to 0.'),
   ...timing('packet'),
 });
 
-const chanceOf = share({ min: 0, max: 1, such: 'a share such as 5%' }).prefault('0%');
+const chanceOf = share({ min: 0, max: 1, such: 'a probability such as 5%' }).prefault('0%');
 const scheduled = fields({
   ...when('packet'),
-  links: linksField.describe('n1>n2 one way, n1-n2 both ways.'),
-  loss: chanceOf.describe('How probably a message is lost.'),
-  duplicate: chanceOf.describe('How probably it arrives twice.'),
-  reorder: chanceOf.describe('How probably later ones overtake it.'),
+  links: linksField.describe('The links to affect.'),
+  loss: chanceOf.describe('Probability that a message is lost.'),
+  duplicate: chanceOf.describe('Probability that a message is duplicated.'),
+  reorder: chanceOf.describe('Probability that a message is overtaken by later ones.'),
 });
 
 export const packet: FaultFace<'packet', z.output<typeof written>, z.output<typeof scheduled>> = {
@@ -60,7 +62,7 @@ export const packet: FaultFace<'packet', z.output<typeof written>, z.output<type
   mistakes(entry, { path }) {
     const chances = CHANCES.filter((field) => own(entry, field) !== undefined);
     if (!chances.includes('loss') || !chances.every((field) => isZero(own(entry, field), asShare))) return [];
-    const message = 'a packet fault with no chance above 0 does nothing';
+    const message = 'a packet fault with all probabilities at 0 has no effect';
     const expected = 'loss, duplicate or reorder above 0';
     return [{ path: [...path, 'loss'], at: 'value', message, expected }];
   },

@@ -13,28 +13,29 @@ import type { Around, FaultFace } from './face.ts';
 import { faultField, target, timing, when } from './fields.ts';
 
 const { defaults } = faults.partition;
-const MODE = 'stall: bytes wait for the heal; reset: connections are reset; discard: messages vanish.';
+const MODE =
+  '`stall` holds data until the partition heals, `reset` resets connections, and `discard` drops messages.';
 
 const written = fields({
   fault: faultField('partition'),
   shape: z
     .enum(SHAPES)
     .prefault(defaults.shape)
-    .describe('Which links are cut; with a `target` and no shape, `one`.'),
+    .describe('How the network is split. Defaults to `one` if `target` is given.'),
   direction: z
     .enum(DIRECTIONS)
     .prefault(defaults.direction)
-    .describe('Which way, seen from the isolated side.'),
+    .describe('The direction to block, as seen from the isolated side.'),
   mode: z.enum(MODES).prefault(defaults.mode).describe(MODE),
   target: target
     .optional()
-    .describe('Who is isolated, for the shapes `one` and `clients`; at random by default.'),
+    .describe('The nodes to isolate, for the shapes `one` and `clients`. Random by default.'),
   ...timing('partition'),
 });
 
 const scheduled = fields({
   ...when('partition'),
-  links: linksField.describe('Those that are cut: n1>n2 one way, n1-n2 both ways.'),
+  links: linksField.describe('The links to cut.'),
   mode: z.enum(MODES).prefault(defaults.mode).describe(MODE),
 });
 

@@ -12,7 +12,10 @@ test('everything but correct seeds, where nothing is said', () => {
   const { sections, seeds, tries, duration, isAsked, systems, json } = given('');
   expect({ sections, seeds, tries, duration, json }).toEqual({
     sections: ['plan', 'processes', 'swarm'],
-    ...{ seeds: 20_000, tries: 5, duration: 20 * 60_000, json: false },
+    seeds: 20_000,
+    tries: 5,
+    duration: 20 * 60_000,
+    json: false,
   });
   expect(systems).toEqual(['raft-kv', 'log']);
   expect(isAsked({ system: 'raft-kv', bug: 'stale-read' })).toBe(true);
@@ -23,13 +26,18 @@ test('what is asked for, and nothing else', () => {
     '--system raft-kv --bug stale-read --only swarm --only plan --seed 0 --for 4m',
   );
   expect({ systems, sections, seed, duration, correct }).toEqual({
-    ...{ systems: ['raft-kv'], sections: ['plan', 'swarm'], seed: 0, duration: 240_000, correct: 2000 },
+    systems: ['raft-kv'],
+    sections: ['plan', 'swarm'],
+    seed: 0,
+    duration: 240_000,
+    correct: 2000,
   });
   expect(isAsked({ system: 'raft-kv', bug: 'stale-read' })).toBe(true);
   expect(isAsked({ system: 'raft-kv', bug: 'vote-not-persisted' })).toBe(false);
   expect(isAsked({ system: 'log', bug: 'stale-read' })).toBe(false);
   expect(given('--correct 50')).toMatchObject({
-    ...{ correct: 50, sections: ['plan', 'processes', 'swarm', 'correct'] },
+    correct: 50,
+    sections: ['plan', 'processes', 'swarm', 'correct'],
   });
   expect(given('--only correct')).toMatchObject({ correct: 2000, sections: ['correct'] });
 });

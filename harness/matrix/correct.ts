@@ -21,7 +21,11 @@ export async function correctSeeds({ system, file }: Swarm, options: SearchOptio
   const begin = performance.now();
   const { tally, failures } = await explore(spaceOf(loaded.plan, catalogue), {
     runner: threads,
-    ...{ first, seeds, duration, jobs, signal },
+    first,
+    seeds,
+    duration,
+    jobs,
+    signal,
     steer: true,
     keepGoing: true,
     marks: {},
@@ -30,7 +34,13 @@ export async function correctSeeds({ system, file }: Swarm, options: SearchOptio
   });
   const { valid, invalid, unknown, crashed, hung, virtual } = tally;
   return {
-    ...{ system, plan, first, valid, unknown, invalid, virtual },
+    system,
+    plan,
+    first,
+    valid,
+    unknown,
+    invalid,
+    virtual,
     seeds: tally.seeds,
     failed: crashed + hung,
     wall: performance.now() - begin,

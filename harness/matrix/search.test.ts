@@ -35,7 +35,14 @@ function scene(options: Partial<SearchOptions> = {}): { aim: Aim; options: Searc
     file,
     aim: { system: 'raft-kv', bug: 'ack-before-commit', own: file, swarm: file, host: 'sim' },
     options: {
-      ...{ catalogue, threads, jobs: 1, seed: 5, seeds: 40, tries: 1, duration: 60_000, out },
+      catalogue,
+      threads,
+      jobs: 1,
+      seed: 5,
+      seeds: 40,
+      tries: 1,
+      duration: 60_000,
+      out,
       folder: new ExplorationFolder(out, 'plans', 5, new Date(0)),
       signal: new AbortController().signal,
       onSeeds: () => undefined,
@@ -49,7 +56,7 @@ test.each(['plan', 'swarm'] as const)(
   async (way) => {
     const { aim, options } = scene();
     const row = await look(aim, way, 'sim', options);
-    expect(row).toMatchObject({ ...{ bug: 'ack-before-commit', way, host: 'sim' }, found: true });
+    expect(row).toMatchObject({ bug: 'ack-before-commit', way, host: 'sim', found: true });
     expect(row.checkers).toEqual(['linearizable']);
     expect(row.seeds).toBeGreaterThan(0);
     const loaded = loadPlan(row.saved!, {}, catalogue);
@@ -72,7 +79,9 @@ test('what does not show in so many seeds is not found', async () => {
 test('a bug without a plan is not found', async () => {
   const { aim, options } = scene();
   expect(await look({ ...aim, own: undefined }, 'plan', 'sim', options)).toMatchObject({
-    ...{ found: false, seeds: 0, plan: null },
+    found: false,
+    seeds: 0,
+    plan: null,
   });
 });
 

@@ -50,7 +50,10 @@ export async function look(aim: Aim, way: Way, host: Row['host'], options: Searc
           options,
         );
   return {
-    ...{ system, bug, way, host },
+    system,
+    bug,
+    way,
+    host,
     plan: file === undefined ? null : relative(process.cwd(), file),
     first,
     wall: performance.now() - begin,
@@ -80,7 +83,11 @@ async function bySwarm(plan: Plan, first: number, options: SearchOptions): Promi
   const { jobs, seeds, duration, signal, catalogue, threads, onSeeds } = options;
   const { tally, failures } = await explore(spaceOf(plan, catalogue), {
     runner: threads,
-    ...{ first, seeds, duration, jobs, signal },
+    first,
+    seeds,
+    duration,
+    jobs,
+    signal,
     steer: true,
     keepGoing: false,
     marks: {},

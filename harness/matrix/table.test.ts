@@ -3,33 +3,42 @@ import { holds, type CorrectRow, type Matrix, type Row } from './rows.ts';
 import { matrixTable } from './table.ts';
 
 const row = (part: Partial<Row>): Row => ({
-  ...{
-    system: 'raft-kv',
-    bug: 'stale-read',
-    way: 'plan',
-    host: 'sim',
-    plan: 'plans/bugs/raft-kv/stale-read.yaml',
-  },
-  ...{ found: true, first: 7, seeds: 1, wall: 250, virtual: 2000, checkers: ['linearizable'] },
-  ...{ summary: 'not linearizable', saved: 'a.yaml' },
+  system: 'raft-kv',
+  bug: 'stale-read',
+  way: 'plan',
+  host: 'sim',
+  plan: 'plans/bugs/raft-kv/stale-read.yaml',
+  found: true,
+  first: 7,
+  seeds: 1,
+  wall: 250,
+  virtual: 2000,
+  checkers: ['linearizable'],
+  summary: 'not linearizable',
+  saved: 'a.yaml',
   ...part,
 });
 
 const correct = (part: Partial<CorrectRow>): CorrectRow => ({
-  ...{
-    system: 'raft-kv',
-    plan: 'plans/explore/raft-kv.yaml',
-    first: 7,
-    seeds: 2000,
-    valid: 1900,
-    unknown: 100,
-  },
-  ...{ invalid: 0, failed: 0, wall: 90_000, virtual: 1e7, summaries: [] },
+  system: 'raft-kv',
+  plan: 'plans/explore/raft-kv.yaml',
+  first: 7,
+  seeds: 2000,
+  valid: 1900,
+  unknown: 100,
+  invalid: 0,
+  failed: 0,
+  wall: 90_000,
+  virtual: 1e7,
+  summaries: [],
   ...part,
 });
 
 const matrix = (bugs: readonly Row[], clean: readonly CorrectRow[] = []): Matrix => ({
-  ...{ seed: 42, jobs: 2, interrupted: false, environment: {} },
+  seed: 42,
+  jobs: 2,
+  interrupted: false,
+  environment: {},
   bugs,
   correct: clean,
 });

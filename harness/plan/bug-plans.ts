@@ -1,16 +1,18 @@
-/** Where the plan of a seeded bug is: `plans/bugs/<system>/<bug>.yaml`, as shipped with this package. */
+/** Locates the built-in plan for a seeded bug: `plans/bugs/<system>/<bug>.yaml`. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-/** The folder `plans` of the package, found from source and from the build alike; undefined without one. */
+/**
+ * Returns the package's `plans` directory, whether running from source or from `dist`, or undefined if it is missing.
+ */
 export function shippedPlans(): string | undefined {
   return ['../../plans', '../../../plans']
     .map((up) => fileURLToPath(new URL(up, import.meta.url)))
     .find((folder) => existsSync(folder));
 }
 
-/** The file; undefined where there is none. */
+/** Returns the path of the plan, or undefined if the bug has none. */
 export function bugPlan(system: string, bug: string, plans = shippedPlans()): string | undefined {
   if (plans === undefined) return undefined;
   const file = join(plans, 'bugs', system, `${bug}.yaml`);

@@ -1,4 +1,4 @@
-/** What exists: the names that a plan may use, and what goes with each. */
+/** The systems, workloads, partition shapes and hosts that a plan can refer to. */
 import type { FaultName } from '../../nemesis/faults.ts';
 import type { PartitionShape } from '../../nemesis/entry.ts';
 import type { ShapeSpec } from '../../nemesis/grudge.ts';
@@ -8,13 +8,13 @@ import type { Workload } from '../../workloads/types.ts';
 import type { HostName } from './host-names.ts';
 
 export interface Catalogue {
-  /** By name, and those of the user by the absolute path of their module. */
+  /** Built-in systems are keyed by name, custom systems by the absolute path of their module. */
   readonly systems: { readonly [name: string]: SystemEntry };
-  /** Modules that plans name and that are no system, by absolute path: why. */
+  /** Error messages for modules that failed to load, keyed by absolute path. */
   readonly unusable?: { readonly [path: string]: string };
   /**
-   * Plans are only read, never run: a system that is a module is taken as its plan has it, and not loaded,
-   * since that would run whatever the plan names.
+   * True if plans are only being read, not run. Custom modules are then not imported, because importing would execute
+   * whatever code the plan names.
    */
   readonly isToRead?: boolean;
   readonly workloads: { readonly [name: string]: WorkloadEntry };
@@ -23,16 +23,16 @@ export interface Catalogue {
 }
 
 export type SystemEntry = Pick<SystemTraits, 'nodes' | 'bugs' | 'options' | 'operations' | 'marks'> & {
-  /** Undefined where only the running system knows them. */
+  /** Undefined if the roles are known only at run time. */
   readonly roles: readonly string[] | undefined;
   readonly hasInvariants: boolean;
-  /** Its nodes are an existing program: only some hosts run it, and none in virtual time. */
+  /** True if the nodes are an external program, which cannot be simulated and runs only on some hosts. */
   readonly isProgram?: boolean;
-  /** Of a program: it can be reached through proxies, and needs no network of its own. */
+  /** True if the program's ports are known, so that it can run behind proxies without a network namespace. */
   readonly hasPorts?: boolean;
-  /** They speak this on stdin and stdout, and run on host stdio. */
+  /** The protocol that the nodes use on stdin and stdout. Such nodes run on the `stdio` host. */
   readonly protocol?: 'maelstrom';
-  /** What the fault `do` can have it do. */
+  /** The actions available to the `do` fault. */
   readonly actions?: readonly string[];
 };
 
@@ -41,9 +41,9 @@ export type WorkloadEntry = Pick<
   'functions' | 'defaultKeys' | 'needs' | 'words' | 'checks' | 'inTransactions'
 > & {
   readonly hasModel: boolean;
-  /** The functions that show the state in the end. */
+  /** The operations used to read the final state. */
   readonly finalReads: readonly string[];
-  /** The functions that need an argument. */
+  /** The operations that require an argument. */
   readonly withArgument?: readonly string[];
 };
 

@@ -1,6 +1,6 @@
 /**
- * The section `explore` of a plan, from its fields as written to what is drawn from, and back. A single
- * value is a list of one; durations among the system's options are in ms.
+ * Converts a plan's `explore` section between its YAML form and `Exploration`. A single value becomes a one-element
+ * list, and duration options become milliseconds.
  */
 import type { OptionSpec } from '../../systems/contract.ts';
 import { optionValue } from './option-value.ts';
@@ -11,7 +11,7 @@ import { formatDuration } from './units.ts';
 /** The fields whose choices are plain numbers once parsed. */
 const NUMBERS = ['nodes', 'clients', 'rate', 'keys', 'opTimeout', 'time', 'lanes'] as const;
 type NumberField = (typeof NUMBERS)[number];
-/** Those of network and disks that are shares of messages. */
+/** The `sim` fields that are per-message probabilities. */
 const SHARES = ['loss', 'duplicate', 'reorder'] as const;
 type ShareField = (typeof SHARES)[number];
 
@@ -41,7 +41,7 @@ export function exploredFrom(
   };
 }
 
-/** `durations`: which of the system's options are. */
+/** The inverse of `exploredFrom`. `durations` lists the system options that are durations. */
 export function exploredAsWritten(explore: Exploration, durations: readonly string[]): WellFormedExploration {
   const { options, ops, sim, faults, triggers, finds } = explore;
   return {
@@ -67,7 +67,7 @@ export function exploredAsWritten(explore: Exploration, durations: readonly stri
   };
 }
 
-/** Those of the named fields that are there, each made into another. */
+/** Picks the named fields that are defined and converts each with `to`. */
 function numbersOf<Name extends string, T, U>(
   names: readonly Name[],
   fields: { readonly [name in Name]?: T | undefined },

@@ -1,4 +1,4 @@
-/** A plan's section `explore`: what an exploration may draw anew for each seed. */
+/** Schema of the `explore` section, which defines what varies from seed to seed. */
 import { z } from 'zod';
 import { faults, type FaultName } from '../../nemesis/faults.ts';
 import { faces } from '../faults/index.ts';
@@ -21,68 +21,72 @@ const FAULT_NAMES = Object.values(faults).flatMap(({ name }) =>
   faces[name].hosts.includes('sim') && faces[name].exploration.isNeverDrawn !== true ? [name] : [],
 ) as [FaultName, ...FaultName[]];
 
-/** One value, a list to draw from, or a range that is drawn from by orders of magnitude. */
+/** Accepts a single value, a list to pick from, or a range that is sampled log-uniformly. */
 function choice<T extends z.ZodType>(one: T, what: string, described: string) {
   return z
     .union([
       one,
       z.array(one).min(1, { error: `at least one ${what}` }),
-      fields({ min: one, max: one }).describe('Small values are as likely as large ones.'),
+      fields({ min: one, max: one }).describe('Sampled log-uniformly.'),
     ])
-    .describe(`${described} One value, a list to draw from, or { min, max }.`);
+    .describe(`${described} A value, a list of values or a { min, max } range.`);
 }
 
 export const exploreSchema = fields({
-  nodes: choice(count(1, MAX_NODES), 'number of nodes', 'How many nodes.').optional(),
+  nodes: choice(count(1, MAX_NODES), 'number of nodes', 'Number of nodes.').optional(),
   options: z
-    .record(z.string(), choice(optionValue, 'value', 'An option of the system.'), {
-      error: 'a mapping of options to what they are drawn from',
+    .record(z.string(), choice(optionValue, 'value', 'Value of a system option.'), {
+      error: 'a mapping of option names to values, lists or ranges',
     })
     .optional()
-    .describe("The system's settings; those that are not named are as in the plan."),
-  clients: choice(count(1, MAX_CLIENTS), 'number of clients', 'How many clients.').optional(),
-  rate: choice(rate, 'rate', 'Operations a second, all clients together.').optional(),
-  keys: choice(count(1, MAX_KEYS), 'number of keys', 'How many keys.').optional(),
+    .describe('System options to vary. Other options keep their value from the plan.'),
+  clients: choice(count(1, MAX_CLIENTS), 'number of clients', 'Number of clients.').optional(),
+  rate: choice(rate, 'rate', 'Total operations per second.').optional(),
+  keys: choice(count(1, MAX_KEYS), 'number of keys', 'Number of keys.').optional(),
   ops: z
-    .record(z.string(), choice(count(0, MAX_WEIGHT), 'weight', 'Weight of a function.'), {
-      error: 'a mapping of functions to what their weights are drawn from',
+    .record(z.string(), choice(count(0, MAX_WEIGHT), 'weight', 'Relative weight of an operation.'), {
+      error: 'a mapping of operation names to weights, lists or ranges',
     })
     .optional()
-    .describe('Weights of functions; every function of the workload by default.'),
-  opTimeout: choice(duration({ positive: true }), 'duration', 'How long a client waits.').optional(),
+    .describe('Relative weights of the operations. By default all operations of the workload vary.'),
+  opTimeout: choice(duration({ positive: true }), 'duration', 'Client timeout per operation.').optional(),
   time: choice(
     duration({ positive: true }),
     'duration',
-    "How long a run is; the plan's time by default.",
+    "Duration of a run. Defaults to the plan's `time`.",
   ).optional(),
   sim: fields({
-    latency: bounds().optional().describe('The least and the greatest that a message may take in any seed.'),
-    fsync: bounds().optional().describe('The least and the greatest that an fsync may take in any seed.'),
-    loss: choice(usualProbability, 'probability', 'The share of messages that are lost.').optional(),
-    duplicate: choice(usualProbability, 'probability', 'The share of messages that arrive twice.').optional(),
+    latency: bounds().optional().describe('Bounds on message latency across all seeds.'),
+    fsync: bounds().optional().describe('Bounds on fsync latency across all seeds.'),
+    loss: choice(usualProbability, 'probability', 'Probability that a message is lost.').optional(),
+    duplicate: choice(
+      usualProbability,
+      'probability',
+      'Probability that a message is duplicated.',
+    ).optional(),
     reorder: choice(
       usualProbability,
       'probability',
-      'The share of messages that later ones overtake.',
+      'Probability that a message is overtaken by later ones.',
     ).optional(),
   })
     .optional()
-    .describe('Network and disks when nothing is wrong with them.'),
+    .describe('Network and disk behavior while no fault is active.'),
   faults: z
     .union([z.literal('all'), z.array(z.enum(FAULT_NAMES)).min(1, { error: 'at least one fault' })], {
       error: 'all, or a list of faults',
     })
     .optional()
     .describe(
-      "The faults to draw from, instead of the plan's nemesis; by default that is kept, and where it is empty all are drawn from.",
+      "Fault types to pick from, replacing `nemesis`. By default the plan's `nemesis` is kept, or all types are used if it is empty.",
     ),
-  lanes: choice(count(0, MAX_LANES), 'number of faults', 'How many faults go on side by side.').optional(),
+  lanes: choice(count(0, MAX_LANES), 'number of faults', 'Number of independent fault schedules.').optional(),
   triggers: z
     .array(text('the name of a mark'), { error: 'a list of marks' })
     .optional()
-    .describe('Marks that a drawn fault may wait for, instead of going by the clock; none by default.'),
+    .describe('Marks that can trigger a generated fault instead of a timer. Defaults to none.'),
   finds: z
     .array(text('the name of a bug'), { error: 'a list of bugs' })
     .optional()
-    .describe('Seeded bugs that this plan is made to find; it does not switch them on.'),
-}).describe('What `faultline explore` draws anew for each seed; good defaults for what is left out.');
+    .describe('Seeded bugs that this plan is designed to find. Listing a bug here does not enable it.'),
+}).describe('What `faultline explore` varies from seed to seed. Omitted fields vary within default ranges.');

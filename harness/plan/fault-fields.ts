@@ -1,4 +1,4 @@
-/** From the fields of a fault, as they stand in a plan, to its entry with every default filled in; and back. */
+/** Converts between the plan fields of a fault and a `NemesisEntry` with all defaults applied. */
 import type { NemesisEntry } from '../../nemesis/faults.ts';
 import { faceOf, type WrittenEntry } from '../faults/index.ts';
 import { fieldsOf, timingOf } from './meaning-timing.ts';

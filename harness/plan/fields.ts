@@ -1,6 +1,6 @@
 /**
- * The kinds of fields that a plan is made of. Every `error` text is the noun phrase of what was expected;
- * `shape.ts` makes sentences of them. For an unknown field it lists the known ones.
+ * Schema building blocks for plan fields. Each `error` string is a noun phrase for the expected value, which `shape.ts`
+ * turns into a sentence. For an unknown field, the string lists the known fields.
  */
 import { z } from 'zod';
 import {
@@ -23,16 +23,16 @@ export const MAX_KEYS = 1_000_000;
 export const MAX_LANES = 100;
 export const MAX_NODES = 1000;
 export const MAX_WEIGHT = 1_000_000;
-/** ms a clock may be off. */
+/** Maximum clock offset in ms. */
 export const MAX_OFFSET = 24 * 3_600_000;
 
-/** The ids that a system's nodes have; `n0` only where the first is called so. */
+/** A node ID such as `n1`. Only Maelstrom clusters have `n0`. */
 export const NODE_ID = /^n(?:0|[1-9]\d{0,3})$/;
 
-/** A role that nodes of a system may have. */
+/** A role name, such as `leader`. */
 export const ROLE = /^[a-z][a-z-]{0,99}$/;
 
-/** A mapping with these fields and no others. */
+/** An object schema that rejects unknown fields. */
 export function fields<Shape extends z.core.$ZodLooseShape>(shape: Shape) {
   const known = Object.keys(shape).join(', ');
   return z.strictObject(shape, {
@@ -40,7 +40,7 @@ export function fields<Shape extends z.core.$ZodLooseShape>(shape: Shape) {
   });
 }
 
-/** A quantity that is text in a plan, or a number without a unit, and a number once parsed. */
+/** A schema for a value with a unit, such as `150ms`, that parses to a number. */
 function quantity(
   jsonSchema: object,
   parse: (input: unknown) => Parsed,
@@ -63,12 +63,12 @@ function quantity(
 
 export const duration = (limits: DurationLimits = {}) =>
   quantity(DURATION_SCHEMA, (input) => parseDuration(input, limits), formatDuration);
-/** A duration that may be below 0. */
+/** A duration that may be negative. */
 export const offset = (limit: number) => {
   const limits = { min: -limit, max: limit, negative: true };
   return quantity(OFFSET_SCHEMA, (input) => parseDuration(input, limits), formatDuration);
 };
-/** A part of a whole: text in percent, or a number. */
+/** A fraction, written as a percentage or a number. */
 export const share = (limits: ShareLimits) => {
   const percent = { type: 'string', pattern: `^\\s*${limits.min < 0 ? '-?' : ''}\\d+(\\.\\d+)?\\s*%\\s*$` };
   const number = { type: 'number', minimum: limits.min, maximum: limits.max };
@@ -77,15 +77,15 @@ export const share = (limits: ShareLimits) => {
 export const rate = quantity(RATE_SCHEMA, parseRate, formatRate);
 
 export function count(min: number, max: number) {
-  const error = `a whole number from ${min} to ${max}`;
+  const error = `an integer from ${min} to ${max}`;
   return z.int({ error }).min(min, { error }).max(max, { error });
 }
 
 export const text = (error: string) => z.string({ error }).min(1, { error });
 
-/** Of an option of a system; which kind it is, the system says. */
+/** The value of a system option. Its type is checked later against the system's declaration. */
 export const optionValue = z.union([z.string(), z.number(), z.boolean()], {
-  error: 'a duration, a number, a word, or true or false',
+  error: 'a duration, number, string or boolean',
 });
 
 const PATTERN = 'a regular expression such as "panic|fatal"';

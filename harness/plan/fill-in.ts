@@ -1,4 +1,4 @@
-/** From a plan without mistakes to one that leaves nothing open: every default in its place. */
+/** Applies defaults to a validated plan. */
 import type { NemesisEntry } from '../../nemesis/faults.ts';
 import { randomInt } from 'node:crypto';
 import { basename } from 'node:path';
@@ -18,7 +18,7 @@ import { writtenSchema } from '../faults/index.ts';
 import { DEFAULTS, isPlanName, type WellFormed } from './schema.ts';
 import { describedIn, entryOf } from './workload-entry.ts';
 
-/** Seeds that we draw fit 31 bits: short enough to type again. */
+/** Random seeds fit in 31 bits, so that they are short enough to retype. */
 const SEEDS = 2 ** 31;
 
 export function fillIn(wellFormed: WellFormed, file: string, { systems, workloads, hosts }: Catalogue): Plan {
@@ -60,23 +60,23 @@ export function fillIn(wellFormed: WellFormed, file: string, { systems, workload
     }),
     ...(schedule !== undefined && { schedule: schedule.map(faultOf) }),
     seed: plan.seed ?? randomInt(SEEDS),
-    // Of a system that is not known nothing can be explored.
+    // An unloaded system has no option declarations, so `explore` is dropped.
     ...(explore && known && { explore: exploredFrom(explore, known.options) }),
   };
 }
 
-/** What `{ transactions: … }` among the checks expects. */
+/** Returns the isolation level given as `{ transactions: LEVEL }` in `checks`. */
 function levelIn(checks: WellFormed['checks']): Plan['isolation'] {
   return checks?.flatMap((check) => (typeof check === 'string' ? [] : [check.transactions]))[0];
 }
 
-/** Who says what a check expects wants it made. */
+/** Adds the checks whose settings are present: `isolation` implies `transactions`, for example. */
 function withSaid(checks: Plan['checks'], said: { readonly [check in CheckName]?: unknown }): Plan['checks'] {
   const more = (Object.keys(said) as CheckName[]).filter((check) => said[check] !== undefined);
   return [...checks, ...more.filter((check) => !checks.includes(check))];
 }
 
-/** Of a plan that is only read: what it says of its system, in its own words. */
+/** Infers node count and option types from the plan itself, for a system whose module is not loaded. */
 function asWritten({ nodes = 1, options }: WellFormed['system']): Pick<SystemEntry, 'nodes' | 'options'> {
   const specs = Object.entries(options).map(([name, value]): [string, OptionSpec] => {
     const about = '';
@@ -87,7 +87,7 @@ function asWritten({ nodes = 1, options }: WellFormed['system']): Pick<SystemEnt
   return { nodes: { default: nodes, min: nodes, max: nodes }, options: Object.fromEntries(specs) };
 }
 
-/** Of a plan that is only read, whose workload is a module: that is not loaded. */
+/** Builds a placeholder entry for a custom workload whose module is not loaded. */
 function workloadAsWritten({ workload: { ops = {} } }: WellFormed): WorkloadEntry {
   return {
     functions: ops,
@@ -114,17 +114,17 @@ function workloadOf(
   };
 }
 
-/** As many as operations name. */
+/** Returns the number of clients that the listed operations need. */
 function clientsOf(operations: readonly PlanOperation[]): number {
   return operations.reduce((most, { client }) => Math.max(most, client + 1), 1);
 }
 
-/** As many as the highest of them says. */
+/** Returns the number of keys that the listed operations need: 3 if the highest is `k3`. */
 export function keysOf(operations: readonly PlanOperation[]): number {
   return operations.reduce((most, { key = 'k1' }) => Math.max(most, Number(key.slice(1))), 1);
 }
 
-/** Every option of a system at its default, to run one without a plan. */
+/** Returns the default value of every system option, for running a system without a plan. */
 export function defaultOptions(system: Pick<SystemEntry, 'options'>): OptionValues {
   return optionsOf(system, {});
 }
@@ -141,12 +141,12 @@ function optionsOf(
   );
 }
 
-/** An entry made by us in the fields of a plan. Throws for what a plan could not have. */
+/** Parses the plan fields of a fault into an entry. Throws if they are invalid. */
 export function nemesisEntry(fields: unknown): NemesisEntry {
   return fieldsToEntry(writtenSchema.parse(fields));
 }
 
-/** The file's name without its ending, and with `-` for what can't be in a folder's name. */
+/** Derives a plan name from the file name, replacing characters that are unsafe in a directory name with `-`. */
 function nameOf(file: string): string {
   const name = basename(file)
     .replace(/\.ya?ml$/i, '')

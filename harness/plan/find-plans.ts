@@ -1,6 +1,6 @@
 /**
- * What people type for plans, as files: a path, a folder, the name of a plan in their `plans/`, the name of
- * one that ships with this package, or nothing, for the plans of the folder that they are in.
+ * Resolves plan arguments to files. An argument can be a path, a directory, the name of a plan in `plans/` or the name
+ * of a built-in plan.
  */
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,12 +10,13 @@ import { parseYaml, toData } from './source.ts';
 
 const ENDINGS = ['.yaml', '.yml'];
 const FOLDER = 'plans';
-/** A plan says what is tested or what clients do; other YAML of a project does not. */
+/** A YAML file counts as a plan only if it has one of these fields. */
 const FIELDS = ['system', 'workload', 'nemesis'];
 
 /**
- * The files that `asked` stands for; those of `usual` (names without an ending) or of `plans/` where nothing
- * was asked for. A name that stands for nothing is handed back as it is: `loadPlan` says what is wrong with it.
+ * Returns the plan files for the arguments in `asked`. Without arguments, returns the first of `usual` (names without
+ * an extension) that exists, or else the plans in `plans/`. An argument that matches nothing is returned unchanged, so
+ * that `loadPlan` reports the error.
  */
 export function findPlans(asked: readonly string[], usual: readonly string[]): readonly string[] {
   if (asked.length > 0) return asked.flatMap((one) => filesOf(one));
@@ -33,7 +34,7 @@ function filesOf(asked: string): readonly string[] {
   return [withEnding(asked) ?? withEnding(join(FOLDER, asked)) ?? shippedPlan(asked) ?? asked];
 }
 
-/** By its whole name; or by the last word of it, where only one has that. */
+/** Finds a built-in plan by its full name, or by its last path segment if that is unique. */
 function shippedPlan(name: string): string | undefined {
   const all = planNames();
   const exact = all.find((plan) => plan.name === name);
@@ -41,14 +42,14 @@ function shippedPlan(name: string): string | undefined {
   return (exact ?? (alike.length === 1 ? alike[0] : undefined))?.file;
 }
 
-/** The plans that a folder holds itself; where it holds none, those of the folders in it. */
+/** Returns the plans directly in `folder`, or those in its subdirectories if there are none. */
 function plansIn(folder: string): readonly string[] {
   const files = entriesOf(folder).filter((entry) => kindOf(join(folder, entry)) === 'file');
   const plans = files.map((name) => join(folder, name)).filter((file) => YAML.test(file) && isPlan(file));
   return plans.length > 0 ? plans : yamlBelow(folder).filter(isPlan);
 }
 
-/** What can't be read as YAML is taken for a plan with a mistake, which is then told. */
+/** Invalid YAML counts as a plan, so that the syntax error is reported. */
 function isPlan(file: string): boolean {
   const { doc } = parseYaml(readFileSync(file, 'utf8'));
   const content = doc === undefined ? undefined : toData(doc);

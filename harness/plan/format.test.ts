@@ -28,19 +28,19 @@ error: --set workload.raet=100/s: unknown field \`raet\`
   = expected: one of name, model, functions, clients, rate, keys, ops, opTimeout, txnLength, writesPerKey, operations
   = hint: did you mean \`rate\`?
 
-2 mistakes in plans/p.yaml; nothing was started
+2 errors in plans/p.yaml; nothing was started
 `);
 });
 
 test('the gutter is as wide as the line number', () => {
   const text = `${'#\n'.repeat(9)}system: { name: log }\nworkload: { name: queue }\nseed: -1\n`;
-  expect(formatted(text)).toBe(`error: seed: expected a whole number from 0 to 4294967295, found the number -1
+  expect(formatted(text)).toBe(`error: seed: expected an integer from 0 to 4294967295, found the number -1
   --> plans/p.yaml:12:7
    |
 12 | seed: -1
    |       ^^
 
-1 mistake in plans/p.yaml; nothing was started
+1 error in plans/p.yaml; nothing was started
 `);
 });
 
@@ -55,7 +55,7 @@ test('of a long line a window is shown', () => {
   = expected: one of partition, pause, crash, shutdown, delay, packet, clock, disk, flip, do
   = hint: did you mean \`pause\`?
 
-1 mistake in plans/p.yaml; nothing was started
+1 error in plans/p.yaml; nothing was started
 `);
 });
 
@@ -85,11 +85,11 @@ test('the mark stands under its place after a tab and after what is shown longer
 });
 
 test('problems of several files, and too many of them', () => {
-  const problem = { line: undefined, column: undefined, path: '', message: 'there is no such file' };
+  const problem = { line: undefined, column: undefined, path: '', message: 'file not found' };
   const many = Array.from({ length: 60 }, (_, i) => ({ ...problem, file: `${i % 2}.yaml` }));
   const text = formatProblems(many);
   expect(text.match(/^error/gm)?.length).toBe(50);
-  expect(text.split('\n').at(-2)).toBe('60 mistakes in 2 files, the first 50 shown; nothing was started');
+  expect(text.split('\n').at(-2)).toBe('60 errors in 2 files, the first 50 shown; nothing was started');
   expect(formatProblems([])).toBe('');
 });
 

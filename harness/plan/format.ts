@@ -1,11 +1,8 @@
-/**
- * Problems as text, in the manner of rustc: what is wrong, where, the line with a mark under the place,
- * what would be right.
- */
+/** Formats plan errors in the style of rustc: message, location, underlined source line and a hint. */
 import { printableLine } from '../words/printable.ts';
 import type { PlanProblem } from './problem.ts';
 
-/** Colours; chalk is one. */
+/** Color functions, compatible with chalk. */
 export interface Paint {
   red(text: string): string;
   blue(text: string): string;
@@ -13,19 +10,19 @@ export interface Paint {
 }
 const plain: Paint = { red: (text) => text, blue: (text) => text, bold: (text) => text };
 
-/** Beyond that a reader is not helped. */
+/** Further errors are counted but not printed. */
 const MAX_PROBLEMS = 50;
-/** Of a long line a window around the place is shown. */
+/** Longer source lines are cropped around the error. */
 const MAX_WIDTH = 120;
 
-/** Ends with a line end; nothing for no problems. Control characters are shown, not sent. */
+/** Returns newline-terminated text, or '' if there are no problems. Control characters are escaped. */
 export function formatProblems(problems: readonly PlanProblem[], paint: Paint = plain): string {
   if (problems.length === 0) return '';
   const blocks = problems.slice(0, MAX_PROBLEMS).map((problem) => block(problem, paint));
   const files = new Set(problems.map(({ file }) => file));
   const where = files.size === 1 ? printableLine(problems[0]!.file) : `${files.size} files`;
   const rest = problems.length > MAX_PROBLEMS ? `, the first ${MAX_PROBLEMS} shown` : '';
-  const total = `${problems.length} mistake${problems.length === 1 ? '' : 's'} in ${where}${rest}; nothing was started`;
+  const total = `${problems.length} error${problems.length === 1 ? '' : 's'} in ${where}${rest}; nothing was started`;
   return `${[...blocks, paint.bold(total)].join('\n\n')}\n`;
 }
 
@@ -56,7 +53,7 @@ function block(problem: PlanProblem, paint: Paint): string {
   return lines.join('\n');
 }
 
-/** A line as printed, and the line of marks below it. */
+/** Returns the source line to print and the `^^^` line that goes under it. */
 function pointedAt(
   line: string,
   column: number,

@@ -1,3 +1,3 @@
-/** What nodes and links can be run on; which of them are there, the catalogue says. */
+/** The environments in which nodes can run. The catalogue records which are available on this machine. */
 export const HOSTS = ['process', 'sim', 'netns', 'proxies', 'stdio'] as const;
 export type HostName = (typeof HOSTS)[number];

@@ -1,21 +1,21 @@
-/** Which host a plan gets that names none, and which can run a system at all. */
+/** Selects the default host for a system and tests whether a host can run it. */
 import type { Catalogue, SystemEntry } from './catalogue.ts';
 import { own } from './mistake.ts';
 import type { HostName } from './host-names.ts';
 
 type Kind = Pick<SystemEntry, 'isProgram' | 'hasPorts' | 'protocol'> | undefined;
 
-/** Those that run programs; the best first. */
+/** The hosts that run external programs, in order of preference. */
 const FOR_PROGRAMS = ['netns', 'proxies'] as const satisfies readonly HostName[];
 
-/** Of a program the best that this machine has; where it has none the best there is, which then says why. */
+/** Returns the default host. If no host for programs is available, returns `netns` so that its error is reported. */
 export function usualHost(system: Kind, hosts: Catalogue['hosts']): HostName {
   if (system?.protocol !== undefined) return 'stdio';
   if (system?.isProgram !== true) return 'process';
   return FOR_PROGRAMS.find((host) => hosts[host].available && runsOn(system, host)) ?? FOR_PROGRAMS[0];
 }
 
-/** As the plan has it, whatever that is. */
+/** Returns the plan's unvalidated `host` field, or the default host. */
 export function hostOf(data: unknown, system: Kind, hosts: Catalogue['hosts']): unknown {
   return own(data, 'host') ?? usualHost(system, hosts);
 }

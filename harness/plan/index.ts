@@ -1,4 +1,4 @@
-/** Plans: YAML text in, a checked plan or all of its mistakes out. */
+/** Loads plans: takes YAML text and returns either a validated plan or all of its errors. */
 export type { NemesisEntry } from '../../nemesis/faults.ts';
 export type { Catalogue } from './catalogue.ts';
 export { defaultOptions, nemesisEntry } from './fill-in.ts';

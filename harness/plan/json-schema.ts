@@ -1,4 +1,4 @@
-/** The JSON Schema of a plan, for editors: fields, units, defaults, and what each is for. */
+/** The JSON Schema for plans, which editors use for completion and validation. */
 import { models } from 'porcupine-ts';
 import { z } from 'zod';
 import { SYSTEM_PATH } from '../hosts/system.ts';
@@ -6,7 +6,7 @@ import type { Catalogue } from './catalogue.ts';
 import { ROLE } from './fields.ts';
 import { planSchema } from './schema.ts';
 
-/** With a catalogue, editors also complete the names of systems, workloads and roles. */
+/** If a catalogue is given, the schema also lists the names of systems, workloads and roles. */
 export function planJsonSchema(catalogue?: Catalogue) {
   const { system, workload } = planSchema.shape;
   const names = new Map<z.core.$ZodType, readonly string[]>();
@@ -21,7 +21,7 @@ export function planJsonSchema(catalogue?: Catalogue) {
     override: ({ zodSchema, jsonSchema }) => {
       const known = names.get(zodSchema);
       if (known !== undefined && zodSchema !== workload.shape.model) {
-        // A path names a module of the user's own.
+        // The name can also be the path of a custom module.
         jsonSchema.anyOf = [{ enum: [...known] }, { type: 'string', pattern: SYSTEM_PATH.source }];
       } else if (known !== undefined) jsonSchema.enum = [...known];
       if (catalogue === undefined || jsonSchema.anyOf === undefined) return;

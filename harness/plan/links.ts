@@ -1,6 +1,6 @@
 /**
- * Links as a plan writes them: `n1>n2` one way, `n1-n2` both ways, `clients` for the clients' end. Both ways
- * stand for two links; so five nodes cut two from three are six words and not twelve.
+ * Link syntax in plans: `n1>n2` is one direction, `n1-n2` is both directions, and `clients` stands for all clients. A
+ * two-way link parses to two `Link` objects.
  */
 import { z } from 'zod';
 import { CLIENTS, type Endpoint, type Link } from '../../nemesis/host.ts';
@@ -31,14 +31,14 @@ const link = z.codec(
   },
 );
 
-/** A list of links, each once. */
+/** A list of links, without duplicates. */
 export const linksField = z.codec(
   z.array(link, { error: 'a list of links' }).min(1, { error: 'at least one link' }),
   z.custom<readonly Link[]>(),
   { decode: (written) => once(written.flat()), encode: pairedLinks },
 );
 
-/** Both ways of a link next to each other, as they are written. */
+/** Groups each link with its reverse, if present, so that the pair can be written as `n1-n2`. */
 export function pairedLinks(links: readonly Link[]): (readonly Link[])[] {
   const has = (from: Endpoint, to: Endpoint): Link | undefined =>
     links.find((other) => other.from === from && other.to === to);

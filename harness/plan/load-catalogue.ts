@@ -1,4 +1,4 @@
-/** The catalogue of what ships, and of the systems of the user's own that plans name. */
+/** Builds the catalogue from the built-in systems and the custom modules that plans refer to. */
 import { MODES } from '../../nemesis/entry.ts';
 import { faults, type FaultName } from '../../nemesis/faults.ts';
 import { shapes } from '../../nemesis/grudge.ts';
@@ -30,9 +30,9 @@ function faultsOn(host: HostName): readonly FaultName[] {
 }
 
 /**
- * What exists, of systems that ship only those that the plans name. With the files of plans that are going to be run,
- * also the systems and workloads that they name by a path: their modules are loaded, which runs them. Rejects for
- * nothing that is in a plan or in a module.
+ * Loads the catalogue for `plans`, importing only the built-in systems that they use. Custom systems and workloads are
+ * imported too, which executes their code. Errors in a plan or module do not reject the promise; they are reported when
+ * the plan is validated.
  */
 export async function loadCatalogue(
   plans: readonly PlanSource[] = [],
@@ -51,7 +51,7 @@ export async function loadCatalogue(
   };
 }
 
-/** For plans that are only read, such as the one beside a recorded history. */
+/** Returns a catalogue that imports no custom modules, for reading the plan of a recorded run. */
 export async function catalogueToRead(plan: PlanSource): Promise<Catalogue> {
   return { ...(await shipped([plan], {})), isToRead: true };
 }
@@ -65,7 +65,10 @@ async function shipped(plans: readonly PlanSource[], overrides: Overrides): Prom
   return { systems: Object.fromEntries(loaded), workloads: Object.fromEntries(entries), shapes, hosts };
 }
 
-/** Of ours those that plans name; undefined where one names another word, which is held against all of them. */
+/**
+ * Returns the built-in systems that the plans use, or undefined if a name is unknown and all are needed for
+ * suggestions.
+ */
 function shippedIn(plans: readonly PlanSource[], overrides: Overrides): readonly string[] | undefined {
   const parts = plans.map((plan) => partIn(plan, 'system', overrides));
   const others = parts
@@ -77,7 +80,7 @@ function shippedIn(plans: readonly PlanSource[], overrides: Overrides): readonly
   return [...new Set(others)].filter((name) => Object.hasOwn(systems, name));
 }
 
-/** Asked only for plans of programs: which of these hosts this machine allows. */
+/** Probes which hosts for external programs work on this machine. */
 async function hostsForPrograms(): Promise<Partial<Catalogue['hosts']>> {
   if (process.platform !== 'linux') {
     const why = 'programs run on Linux; on other systems use a virtual machine';
@@ -124,7 +127,7 @@ async function systemAt(path: string): Promise<SystemEntry> {
   const system = await systemNamed(path);
   const wrong = wrongSystem(system);
   if (wrong === undefined) return entryOf(system);
-  throw new Unprepared(`what ${shownSystem(path)} exports as \`system\` is none: ${wrong}`);
+  throw new Unprepared(`${shownSystem(path)} exports an invalid \`system\`: ${wrong}`);
 }
 
 async function workloadAt(path: string): Promise<WorkloadEntry> {

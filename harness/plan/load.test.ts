@@ -40,30 +40,30 @@ test('no such file, but one of nearly that name', () => {
     line: undefined,
     column: undefined,
     path: '',
-    message: 'there is no such file',
+    message: 'file not found',
     hint: `did you mean \`${join(folder, 'raft-kv.yaml')}\`?`,
   });
-  expect(problemAt(join(folder, 'nowhere', 'p.yaml')).message).toBe('there is no such file');
+  expect(problemAt(join(folder, 'nowhere', 'p.yaml')).message).toBe('file not found');
 });
 
 test('a folder, a device, a name that is no name', () => {
   mkdirSync(join(folder, 'plans'));
-  expect(problemAt(join(folder, 'plans')).message).toBe('this is a folder');
+  expect(problemAt(join(folder, 'plans')).message).toBe('this is a directory');
   expect(problemAt('/dev/zero').message).toBe('this is a device');
-  expect(problemAt('a\0b').message).toMatch(/^this file cannot be read: /);
-  expect(problemAt('').message).toBe('there is no such file');
+  expect(problemAt('a\0b').message).toMatch(/^cannot read the file: /);
+  expect(problemAt('').message).toBe('file not found');
 });
 
 test.skipIf(process.getuid?.() === 0)('a file that may not be read', () => {
   const file = join(folder, 'p.yaml');
   writeFileSync(file, GOOD);
   chmodSync(file, 0);
-  expect(problemAt(file).message).toBe('no permission to read this file');
+  expect(problemAt(file).message).toBe('permission denied');
 });
 
 test('bytes that are not UTF-8, with their place', () => {
   const latin1 = Buffer.from(`${GOOD}name: caf\u00e9\n`, 'latin1');
-  expect(problemOf(latin1)).toMatchObject({ line: 3, column: 10, message: 'this is not text in UTF-8' });
+  expect(problemOf(latin1)).toMatchObject({ line: 3, column: 10, message: 'the file is not valid UTF-8' });
 });
 
 test.each([
@@ -103,7 +103,9 @@ test.each([
 });
 
 test('such characters inside a text, or in a comment, are no mistake', () => {
-  expect(problemOf(`${GOOD}name: "a\u00a0b" # \u201cquoted\u201d\n`).message).toMatch(/^expected a name of/);
+  expect(problemOf(`${GOOD}name: "a\u00a0b" # \u201cquoted\u201d\n`).message).toMatch(
+    /^expected a name made of/,
+  );
 });
 
 test('a huge file is not even read', () => {

@@ -1,4 +1,4 @@
-/** Plans from files. */
+/** Reads plan files. */
 import { existsSync, fstatSync, closeSync, openSync, readFileSync, readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { Catalogue } from './catalogue.ts';
@@ -11,19 +11,19 @@ import type { PlanProblem } from './problem.ts';
 import { resolvePlan, type Resolved } from './resolve.ts';
 import { MAX_CHARS, parseYaml, position, toData } from './source.ts';
 
-/** More are a circle. */
+/** Link depth at which a cycle is assumed. */
 const MAX_LINKS = 8;
 
-/** A plan's file; or its text, with the file that it would be, from where its paths are taken. */
+/** A file path, or plan text together with the path against which its relative paths are resolved. */
 export type PlanSource = string | { readonly text: string; readonly file: string };
 
-/** Reads, changes and checks a plan. Never throws for what is in the file, or because there is none. */
+/** Reads a plan, applies overrides and validates it. A missing or invalid file is returned as problems, not thrown. */
 export function loadPlan(file: string, overrides: Overrides, catalogue: Catalogue): Resolved {
   const read = readText(file);
   return 'text' in read ? resolvePlan(read.text, file, overrides, catalogue) : { problems: [read.problem] };
 }
 
-/** A part of a plan as it is written; undefined where it can't be read: `loadPlan` says why. */
+/** Returns one unvalidated section of a plan, or undefined if the plan cannot be parsed. */
 export function partIn(source: PlanSource, part: 'system' | 'workload', overrides: Overrides): unknown {
   const read = typeof source === 'string' ? readText(source) : source;
   const doc = 'text' in read ? parseYaml(read.text).doc : undefined;
@@ -33,7 +33,7 @@ export function partIn(source: PlanSource, part: 'system' | 'workload', override
   return 'data' in content ? own(content.data, part) : undefined;
 }
 
-/** The absolute path of the module that a plan names there; undefined where it names none. */
+/** Returns the absolute path of the custom module that the section names, if any. */
 export function modulePathIn(
   source: PlanSource,
   part: 'system' | 'workload',
@@ -44,7 +44,7 @@ export function modulePathIn(
   return typeof name === 'string' && isSystemPath(name) ? absoluteSystem(name, dirname(file)) : undefined;
 }
 
-/** `links`: how many files that only name another one are followed. */
+/** `links` is the number of link files (see `linkIn`) that may still be followed. */
 function readText(
   file: string,
   links = MAX_LINKS,
@@ -57,9 +57,9 @@ function readText(
     const fd = openSync(file, 'r');
     try {
       const stat = fstatSync(fd);
-      if (stat.isDirectory()) return problem('this is a folder', { expected: 'a YAML file' });
+      if (stat.isDirectory()) return problem('this is a directory', { expected: 'a YAML file' });
       if (stat.isCharacterDevice()) return problem('this is a device', { expected: 'a YAML file' });
-      // A character takes four bytes at most.
+      // A character takes at most four bytes.
       if (stat.size > 4 * MAX_CHARS)
         return problem(`a plan has at most ${MAX_CHARS} characters; this file has ${stat.size} bytes`);
       bytes = readFileSync(fd);
@@ -68,10 +68,8 @@ function readText(
     }
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
-    if (code === 'ENOENT') return problem('there is no such file', hintOfFile(file));
-    return problem(
-      code === 'EACCES' ? 'no permission to read this file' : `this file cannot be read: ${message}`,
-    );
+    if (code === 'ENOENT') return problem('file not found', hintOfFile(file));
+    return problem(code === 'EACCES' ? 'permission denied' : `cannot read the file: ${message}`);
   }
   const encoding = encodingOf(bytes);
   try {
@@ -83,11 +81,11 @@ function readText(
     const text = new TextDecoder(encoding).decode(bytes);
     const start = Math.max(0, text.indexOf('\ufffd'));
     const hint = 'save the file as UTF-8';
-    return problem('this is not text in UTF-8', { ...position(text, { start, end: start + 1 }), hint });
+    return problem('the file is not valid UTF-8', { ...position(text, { start, end: start + 1 }), hint });
   }
 }
 
-/** Windows' editors save in UTF-16 too, and mark it mostly; if not, each letter has a zero beside it. */
+/** Detects UTF-16, which Windows editors may write, by its byte order mark or by alternating zero bytes. */
 function encodingOf(bytes: Buffer): string {
   const [first, second] = bytes;
   if ((first === 0xff && second === 0xfe) || (second === 0 && bytes[3] === 0)) return 'utf-16le';
@@ -95,8 +93,8 @@ function encodingOf(bytes: Buffer): string {
 }
 
 /**
- * The plan that a symbolic link names, where the link became a file that holds only the path, as Git leaves
- * it on Windows.
+ * Returns the target if the file contains only the path of another plan, which is how Git checks out symbolic links on
+ * Windows.
  */
 function linkIn(text: string, file: string): string | undefined {
   const path = text.trim();
@@ -109,12 +107,13 @@ function hintOfFile(file: string): { hint: string } {
   const shipped = planNames().map(({ name }) => name);
   const name = file.replace(/^(\.\/)?plans\/|\.ya?ml$/gi, '');
   if (shipped.includes(name)) {
-    return { hint: `\`${name}\` is the name of a plan that ships with Faultline: faultline run ${name}` };
+    return { hint: `\`${name}\` is a built-in plan: faultline run ${name}` };
   }
   const found = nearest(basename(file), yamlBeside(file));
   const meant = found === undefined ? nearest(name, shipped) : join(dirname(file), found);
   return {
-    hint: meant === undefined ? 'faultline list plans names those that ship' : `did you mean \`${meant}\`?`,
+    hint:
+      meant === undefined ? '`faultline list plans` shows the built-in plans' : `did you mean \`${meant}\`?`,
   };
 }
 
@@ -122,6 +121,6 @@ function yamlBeside(file: string): readonly string[] {
   try {
     return readdirSync(dirname(file)).filter((name) => /\.ya?ml$/i.test(name));
   } catch {
-    return []; // no folder either
+    return []; // the directory does not exist either
   }
 }

@@ -1,6 +1,6 @@
 /**
- * What stands in a plan as in other YAML, or looks like it, and is something else: blanks, quotes and dashes
- * that came along from a web page or a word processor, and merge keys, which YAML 1.2 does not have.
+ * Detects text that looks like valid YAML but is not: Unicode spaces, quotes and dashes pasted from a web page or word
+ * processor, and merge keys, which YAML 1.2 removed.
  */
 import { isPair, isScalar, visit, type Document, type ParsedNode } from 'yaml';
 import type { SyntaxMistake } from './mistake.ts';
@@ -8,21 +8,21 @@ import type { SyntaxMistake } from './mistake.ts';
 const BLANKS = '\u0085\u00a0\u1680\u2000-\u200d\u2028\u2029\u202f\u205f\u2060\u3000\ufeff';
 const QUOTES = '\u2018-\u201f\u00ab\u00bb';
 const DASHES = '\u2010-\u2015\u2212';
-/** Before a name or an item, or between a name and its value. */
+/** Matches a look-alike character before a key or list item, or between a key and its value. */
 const IN_TEXT = new RegExp(
   `^ *(?:- +)*(?:[\\w.-]+: *)?([${BLANKS}${QUOTES}${DASHES}]|[\\w.-]+(\uff1a))`,
   'mu',
 );
 const AT_START = new RegExp(`^(?:[\\w.-]+:)?([${BLANKS}${QUOTES}${DASHES}])|^[\\w.-]+(\uff1a)`, 'u');
 
-/** The first one in text that is no YAML, and may be why. */
+/** Finds the first look-alike character in text that failed to parse, as the likely cause. */
 export function lookAlikeIn(text: string): SyntaxMistake | undefined {
   const found = IN_TEXT.exec(text);
   if (found === null) return undefined;
   return mistakeAt(found.index + found[0].length - 1, (found[2] ?? found[1])!);
 }
 
-/** Those that a parser took for letters, and merge keys. */
+/** Finds merge keys, and look-alike characters that the parser accepted as part of a plain scalar. */
 export function lookAlikes(doc: Document, text: string): readonly SyntaxMistake[] {
   const mistakes: SyntaxMistake[] = [];
   visit(doc as Document<ParsedNode>, (at, node) => {
@@ -31,8 +31,8 @@ export function lookAlikes(doc: Document, text: string): readonly SyntaxMistake[
       mistakes.push({
         start,
         end,
-        message: 'merge keys (`<<`) are not allowed in a plan: YAML 1.2 has none',
-        hint: 'write the fields out here; an alias can stand for a whole value',
+        message: 'merge keys (`<<`) are not supported: plans use YAML 1.2',
+        hint: 'repeat the fields here, or use an alias for the whole value',
       });
     }
     if (!isScalar(node) || node.type !== 'PLAIN' || !node.range) return;
@@ -48,14 +48,14 @@ function mistakeAt(start: number, character: string): SyntaxMistake {
   const [name, plain] = new RegExp(`[${BLANKS}]`, 'u').test(character)
     ? [character === '\u00a0' ? 'a non-breaking space' : 'an invisible character', 'a plain space']
     : new RegExp(`[${QUOTES}]`, 'u').test(character)
-      ? ['a typographic quote', 'a straight one (" or \')']
+      ? ['a typographic quote', 'a straight quote (" or \')']
       : character === '\uff1a'
-        ? ['a wide colon', 'a plain one']
-        : ['a typographic dash', 'a plain one (-)'];
+        ? ['a wide colon', 'a plain colon']
+        : ['a typographic dash', 'a plain hyphen (-)'];
   return {
     start,
     end: start + 1,
-    message: `${name} (${code}), which means nothing to YAML`,
-    hint: `type ${plain} in its place; such characters come along from web pages and word processors`,
+    message: `${name} (${code}) is not YAML syntax`,
+    hint: `replace it with ${plain}; such characters are often pasted from web pages or word processors`,
   };
 }

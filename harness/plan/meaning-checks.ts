@@ -1,6 +1,6 @@
 /**
- * What a plan wants checked, against what there is to look at: the workload's functions and its model, and
- * the system's invariants. A checker with nothing to say of a run would make it `unknown` each time.
+ * Validates the plan's checks against the workload's operations and model and the system's invariants. A check that
+ * does not apply would make every run `unknown`.
  */
 import { checkersByName, misfits } from '../../checkers/catalogue.ts';
 import type { SystemEntry, WorkloadEntry } from './catalogue.ts';
@@ -19,18 +19,18 @@ export function checkChecks(
   const unfit = (check: CheckName): Pick<Mistake, 'message' | 'hint'> | undefined => {
     const words = checkersByName[check].functions;
     if (check === 'invariants' && system?.hasInvariants === false) {
-      const message = `check ${quoted(check)} has nothing to look at: this system has no invariants`;
+      const message = `check ${quoted(check)} does not apply: this system has no invariants`;
       return {
         message,
-        hint: '`faultline list invariants` names those that ship; a system of your own exports them as `invariants`',
+        hint: '`faultline list invariants` shows the built-in ones; a custom system exports its own as `invariants`',
       };
     }
     if (words === undefined && !hasModel)
       return { message: `check ${quoted(check)} needs a model, and this workload has none` };
     const unknown = misfits(check, invoked);
     if (unknown.length === 0 || !Array.isArray(words)) return undefined;
-    const message = `check ${quoted(check)} does not fit this workload, which has ${unknown.map(quoted).join(', ')}`;
-    return { message, hint: `it judges workloads of ${words.map(quoted).join(', ')}` };
+    const message = `check ${quoted(check)} does not support this workload's ${unknown.map(quoted).join(', ')}`;
+    return { message, hint: `the check supports ${words.map(quoted).join(', ')}` };
   };
   const nameOf = (check: unknown): unknown =>
     own(check, 'transactions') === undefined ? check : 'transactions';
@@ -42,14 +42,16 @@ export function checkChecks(
   });
 }
 
-/** `isolation` and `{ transactions: … }` say the same thing: two levels would be a riddle. */
+/** Rejects a plan in which `isolation` and `{ transactions: … }` name different levels. */
 export function checkLevels(data: unknown): Mistake[] {
   const checks = own(data, 'checks');
   const said = (Array.isArray(checks) ? checks : []).map((check: unknown) => own(check, 'transactions'));
   const first = own(data, 'isolation') ?? said.find((level) => level !== undefined);
   return said.flatMap((level, index): Mistake[] => {
     if (level === undefined || level === first) return [];
-    const message = `transactions are expected to be ${quoted(String(first))} elsewhere in this plan`;
-    return [{ path: ['checks', index, 'transactions'], at: 'value', message, hint: 'say it once' }];
+    const message = `the isolation level is already set to ${quoted(String(first))} elsewhere in this plan`;
+    return [
+      { path: ['checks', index, 'transactions'], at: 'value', message, hint: 'set the level only once' },
+    ];
   });
 }

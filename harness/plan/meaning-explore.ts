@@ -1,12 +1,12 @@
 /**
- * What an exploration may vary, against the system, the workload and the simulated host; and the marks
- * that a plan names. Reads the plan as written, and passes over what the first pass has refused.
+ * Validates the `explore` section and mark names against the system, the workload and the `sim` host. Works on the raw
+ * plan and skips values that schema validation has already rejected.
  */
 import type { Catalogue, SystemEntry, WorkloadEntry } from './catalogue.ts';
 import { lookup, oneOf, own, quoted, unknownWord, wrongValue, type Mistake, type Path } from './mistake.ts';
 import { parseDuration, parseRate } from './units.ts';
 
-/** Checks one value of a system's option. */
+/** Validates one value of a system option. */
 type CheckOption = (path: Path, value: unknown, spec: SystemEntry['options'][string]) => Mistake[];
 
 export function checkExplore(
@@ -29,7 +29,7 @@ export function checkExplore(
   ];
 }
 
-/** A value as written that a choice holds, and where. */
+/** One raw value from a list or range, with its path in the plan. */
 interface Held {
   readonly path: Path;
   readonly value: unknown;
@@ -46,10 +46,10 @@ function heldBy(path: Path, choice: unknown): readonly Held[] {
   });
 }
 
-/** Fields of `explore` that are mappings of choices. */
+/** The `explore` fields whose entries are each a list or range. */
 const MAPPINGS = ['options', 'ops', 'sim'];
 
-/** Every range the right way round, and with an end. */
+/** Checks that every range is finite and has min <= max. */
 function checkRanges(explore: unknown): Mistake[] {
   return entriesOf(explore).flatMap(([field, choice]) =>
     MAPPINGS.includes(field)
@@ -61,11 +61,13 @@ function checkRanges(explore: unknown): Mistake[] {
 function checkRange(path: Path, choice: unknown): Mistake[] {
   const [min, max] = [magnitude(own(choice, 'min')), magnitude(own(choice, 'max'))];
   if (min === Infinity || max === Infinity) {
-    const hint = 'a list may have it: [500/s, max]';
-    return [{ path, at: 'value', message: 'a range ends at a number; `max` is none', hint }];
+    const hint = 'use a list instead: [500/s, max]';
+    return [
+      { path, at: 'value', message: 'a range must be finite, so it cannot include the rate `max`', hint },
+    ];
   }
   if (min === undefined || max === undefined || min <= max) return [];
-  return [{ path, at: 'value', message: 'min is more than max', hint: 'swap them' }];
+  return [{ path, at: 'value', message: 'min is greater than max', hint: 'swap them' }];
 }
 
 function magnitude(value: unknown): number | undefined {
@@ -93,7 +95,7 @@ function checkOptions(choices: unknown, { options }: SystemEntry, checkOption: C
     if (spec.kind === 'choice' && own(choice, 'min') !== undefined)
       return [wrongValue(path, choice, `${oneOf(spec.values)}, or a list of them`)];
     if (spec.kind === 'text' && own(choice, 'min') !== undefined)
-      return [wrongValue(path, choice, 'a text, or a list of them')];
+      return [wrongValue(path, choice, 'a string or a list of strings')];
     return heldBy(path, choice).flatMap((held) => checkOption(held.path, held.value, spec));
   });
 }
@@ -109,16 +111,16 @@ function checkOps(choices: unknown, { functions }: WorkloadEntry): Mistake[] {
   const never = ([f, choice]: [string, unknown]): boolean =>
     known.includes(f) && heldBy([], choice).every(({ value }) => value === 0);
   if (unknown.length > 0 || named.length === 0 || !named.every(never)) return unknown;
-  const message = 'no function ever has a weight above 0';
+  const message = 'no operation ever has a weight above 0';
   return [{ path: ['explore', 'ops'], at: 'value', message, expected: `a weight for ${oneOf(known)}` }];
 }
 
-/** Explorations run on the simulated host, whatever the plan's own is. */
+/** Faults must be supported by `sim`, because explorations use that host regardless of the plan's `host`. */
 function checkFaults(named: unknown, { hosts: { sim } }: Catalogue): Mistake[] {
   if (!Array.isArray(named) || !sim.available) return [];
   return named.flatMap((fault: unknown, index) => {
     if (typeof fault !== 'string' || sim.faults.some((known) => known === fault)) return [];
-    const message = `host ${quoted('sim')} cannot do fault ${quoted(fault)}`;
+    const message = `host ${quoted('sim')} does not support fault ${quoted(fault)}`;
     return [{ path: ['explore', 'faults', index], at: 'value', message, expected: oneOf(sim.faults) }];
   });
 }
@@ -132,7 +134,7 @@ function checkFinds(finds: unknown, { bugs }: SystemEntry): Mistake[] {
   );
 }
 
-/** Marks against those that the system declares; of one that declares none, any may be there. */
+/** Checks mark names against those that the system declares. If the system declares none, any name is accepted. */
 function checkMarks(path: Path, marks: unknown, system: SystemEntry): Mistake[] {
   const known = Object.keys(system.marks ?? {});
   if (!Array.isArray(marks) || known.length === 0) return [];

@@ -1,22 +1,20 @@
-/** The fields for nodes that speak Maelstrom's protocol, against those for other programs. */
+/** Validates the fields that apply only to Maelstrom nodes, and rejects those that do not apply to them. */
 import { programFields } from '../programs/fields.ts';
 import { own, quoted, type Mistake } from './mistake.ts';
 
-/** What a program that speaks it can be given. */
+/** The `system` fields that require `protocol: maelstrom`. */
 const ITS_OWN = ['protocol', 'topology', 'names'];
 const ITS = [...ITS_OWN, 'command', 'folder', 'env'];
 
 export function checkMaelstrom(data: unknown): Mistake[] {
   const system = own(data, 'system');
   if (own(system, 'protocol') === undefined) {
-    const hint = 'add `protocol: maelstrom` to the system, or leave it out';
+    const hint = 'add `protocol: maelstrom` to the system, or remove this field';
     const only = (path: string[]): Mistake => ({
-      ...{
-        path,
-        at: 'name',
-        hint,
-        message: `${quoted(path.at(-1)!)} is for nodes that speak Maelstrom's protocol`,
-      },
+      path,
+      at: 'name',
+      hint,
+      message: `${quoted(path.at(-1)!)} applies only to Maelstrom nodes`,
     });
     return [
       ...ITS_OWN.filter((field) => own(system, field) !== undefined).map((field) => only(['system', field])),
@@ -24,7 +22,7 @@ export function checkMaelstrom(data: unknown): Mistake[] {
     ];
   }
   if (own(system, 'command') === undefined) {
-    const expected = 'what starts a node, such as `./node` or `python3 node.py`';
+    const expected = 'the command that starts a node, such as `./node` or `python3 node.py`';
     return [{ path: ['system', 'command'], at: 'name', message: 'missing field `command`', expected }];
   }
   const [names, nodes] = [own(system, 'names'), own(system, 'nodes')];
@@ -33,13 +31,15 @@ export function checkMaelstrom(data: unknown): Mistake[] {
   );
   return [
     ...foreign.map((field): Mistake => {
-      const message = `${quoted(field)} says nothing of a program that speaks Maelstrom's protocol`;
-      return { path: ['system', field], at: 'name', message, hint: 'leave it out' };
+      const message = `${quoted(field)} does not apply to Maelstrom nodes`;
+      return { path: ['system', field], at: 'name', message, hint: 'remove this field' };
     }),
     ...(Array.isArray(names) && typeof nodes === 'number' && nodes !== names.length
       ? [
           {
-            ...{ path: ['system', 'nodes'], at: 'value' as const, hint: 'leave it out' },
+            path: ['system', 'nodes'],
+            at: 'value' as const,
+            hint: 'remove this field',
             message: `there are ${names.length} names for ${nodes} nodes`,
           },
         ]

@@ -1,4 +1,4 @@
-/** Faults against the host and the system; and their fields against each other, but for times. */
+/** Validates faults against the host and the system. Timing is validated separately. */
 import { MODES, NAMED_TARGETS, NODES_FOR_TARGET, type NamedTarget } from '../../nemesis/entry.ts';
 import type { Around } from '../faults/face.ts';
 import { faces } from '../faults/index.ts';
@@ -12,16 +12,16 @@ import { meantFault } from './shape.ts';
 
 export interface Setting {
   readonly catalogue: Catalogue;
-  /** Undefined where the plan names no system that exists. */
+  /** The number of nodes; undefined if the system is unknown. */
   readonly nodes: number | undefined;
-  /** The number of the first of them. */
+  /** The number in the first node's ID: 0 or 1. */
   readonly first: number;
   readonly host: string;
-  /** Roles of the system; undefined as `nodes`. */
+  /** The system's roles; undefined if unknown. */
   readonly roles: readonly string[] | undefined;
-  /** Of a program; undefined where they are not known. */
+  /** The actions available to the `do` fault; undefined if unknown. */
   readonly actions: readonly string[] | undefined;
-  /** No node says what it is, so no fault can aim at one that leads. */
+  /** True if nodes do not report their roles, so that no fault can target the leader. */
   readonly isSilent: boolean;
 }
 
@@ -75,7 +75,7 @@ export function checkHostCan(
 
   function checkWith(field: string, word: string, offered: (host: Able) => readonly string[]): Mistake[] {
     const here = lookup(catalogue.hosts, host);
-    // A host that is not there at all is a mistake of its own.
+    // An unavailable host is reported separately.
     if (!here?.available || offered(here).includes(word)) return [];
     const isForProgram = runsPrograms(host);
     const others = Object.entries(catalogue.hosts).filter(([name]) => !isForProgram || runsPrograms(name));
@@ -83,18 +83,18 @@ export function checkHostCan(
       other.available && offered(other).includes(word) ? [name] : [],
     );
     const missing = others.flatMap(([name, { why }]) =>
-      isForProgram && why !== undefined ? [`host ${name} is not there: ${why}`] : [],
+      isForProgram && why !== undefined ? [`host ${name} is not available: ${why}`] : [],
     );
     return [
       {
         path: [...path, field],
         at: 'value',
-        message: `host ${quoted(host)} cannot do ${field} ${quoted(word)}`,
+        message: `host ${quoted(host)} does not support ${field} ${quoted(word)}`,
         expected: oneOf(offered(here)),
         hint:
           able.length > 0
-            ? `hosts that can: ${able.join(', ')}`
-            : ['no host here can', ...missing].join('; '),
+            ? `supported by: ${able.join(', ')}`
+            : ['no host on this machine supports it', ...missing].join('; '),
       },
     ];
   }
@@ -104,7 +104,7 @@ function aroundOf(path: Path, { nodes, actions = [], catalogue: { shapes } }: Se
   return { path, nodes, shapes, actions };
 }
 
-/** Whom only a program's own word can find. */
+/** Targets that can be resolved only if the program reports its role. */
 const LEADING = ['leader', 'followers'];
 
 function checkTarget(path: Path, entry: object, { nodes, first, roles, isSilent }: Setting): Mistake[] {
@@ -113,20 +113,20 @@ function checkTarget(path: Path, entry: object, { nodes, first, roles, isSilent 
   const isByRole = ROLE.test(target) && !NODE_ID.test(target);
   if (isSilent && isByRole && (LEADING.includes(target) || !NAMED_TARGETS.some((name) => name === target))) {
     const field = own(entry, 'target') === undefined ? 'shape' : 'target';
-    const message = `which node is ${quoted(target)} is not known: the plan does not say how to ask`;
+    const message = `cannot find the ${quoted(target)} target: the plan does not define how to query a node's role`;
     return [{ path: [...path, field], at: 'value', message, hint: 'add `status` to the system' }];
   }
   const wrong = (message: string, rest: { expected?: string; hint?: string }): Mistake[] => [
     { path: [...path, 'target'], at: 'value', message, ...rest },
   ];
   if (target === 'trigger' && own(entry, 'on') === undefined) {
-    return wrong('target `trigger` is the node that reached a mark, and this fault waits for none', {
+    return wrong('target `trigger` is the node that reached a mark, but this fault has no `on` mark', {
       hint: 'name the mark with `on`, or choose another target',
     });
   }
   const isNamed = NAMED_TARGETS.includes(target as NamedTarget) || NODE_ID.test(target);
   if (!isNamed && ROLE.test(target)) {
-    // A role may be a named target too: `leader`.
+    // `leader` is both a role and a named target, hence the Set.
     const known = [...new Set([...NAMED_TARGETS, ...(roles ?? []), 'n1'])];
     if (roles === undefined || roles.includes(target)) return [];
     return [unknownWord([...path, 'target'], 'target', target, known)];

@@ -1,4 +1,4 @@
-/** Operations one by one against the workload and the run. */
+/** Validates `workload.operations` against the workload and the duration of the run. */
 import type { WorkloadEntry } from './catalogue.ts';
 import { checkInTime } from './meaning-timing.ts';
 import { missingField, own, quoted, unknownWord, wrongValue, type Mistake } from './mistake.ts';
@@ -9,7 +9,7 @@ export function checkOperations(data: unknown, known: WorkloadEntry | undefined)
   if (operations === undefined) return [];
   const mistakes = ['rate', 'ops'].flatMap((field): Mistake[] => {
     if (own(workload, field) === undefined) return [];
-    const message = `\`${field}\` and \`operations\` exclude each other: nothing is drawn where all is listed`;
+    const message = `\`${field}\` and \`operations\` are mutually exclusive: listed operations replace generated ones`;
     return [{ path: ['workload', field], at: 'name', message, hint: 'keep one of them' }];
   });
   if (!Array.isArray(operations)) return mistakes;

@@ -1,17 +1,17 @@
-/** The fields that describe a program, against each other and against the words that they can fill in. */
+/** Validates the fields that describe an external program, including their `{placeholders}`. */
 import { NODE_WORDS, REQUEST_WORDS, wordsIn } from '../programs/fillings.ts';
 import { FUNCTIONS, programFields } from '../programs/fields.ts';
 import type { SystemEntry } from './catalogue.ts';
 import { didYouMean, own, quoted, type Mistake, type Path } from './mistake.ts';
 
-/** What a described program and a shipped one have alike. */
+/** The program fields that are also allowed for a built-in system. */
 const COMMON = ['command', 'user'];
-/** What makes a client: one of them. */
+/** The kinds of client. Exactly one must be given. */
 const WAYS = ['http', 'module', 'program'];
 
 export function checkProgram(system: unknown, known: SystemEntry | undefined): Mistake[] {
   if (own(system, 'command') === undefined) return checkNamed(system, known);
-  // Its clients are here, and so is all that has to be known of it (`meaning-maelstrom.ts`).
+  // Maelstrom nodes use built-in clients, and their fields are validated separately.
   if (own(system, 'protocol') !== undefined) return [];
   return [
     ...['command', 'env', 'files', 'setup'].flatMap((field) =>
@@ -29,7 +29,7 @@ export function checkProgram(system: unknown, known: SystemEntry | undefined): M
   ];
 }
 
-/** Of a system that has a name these fields say nothing. */
+/** Rejects program fields on a system that is selected by name. */
 function checkNamed(system: unknown, known: SystemEntry | undefined): Mistake[] {
   const wrong = (field: string, message: string, hint: string): Mistake[] =>
     own(system, field) === undefined ? [] : [{ path: ['system', field], at: 'name', message, hint }];
@@ -38,7 +38,7 @@ function checkNamed(system: unknown, known: SystemEntry | undefined): Mistake[] 
     ...described.flatMap((field) =>
       wrong(
         field,
-        `${quoted(field)} describes a program, and there is no \`command\` that starts one`,
+        `${quoted(field)} describes a program, but the system has no \`command\``,
         'add `command`',
       ),
     ),
@@ -47,8 +47,8 @@ function checkNamed(system: unknown, known: SystemEntry | undefined): Mistake[] 
       : ['args', 'program'].flatMap((field) =>
           wrong(
             field,
-            `${quoted(field)} is for systems that are programs; this one has none`,
-            'leave it out',
+            `${quoted(field)} applies only to systems that run an external program`,
+            'remove this field',
           ),
         )),
   ];
@@ -57,7 +57,7 @@ function checkNamed(system: unknown, known: SystemEntry | undefined): Mistake[] 
 function checkClient(client: unknown): Mistake[] {
   const path = ['system', 'client'];
   if (client === undefined) {
-    const message = 'missing field `client`: nothing says how to talk to the program';
+    const message = 'missing field `client`, which defines how to send requests to the program';
     return [{ path, at: 'name', message, expected: 'client: { http: … }, { module: … } or { program: … }' }];
   }
   if (typeof client !== 'object' || client === null || Array.isArray(client)) return [];
@@ -65,18 +65,18 @@ function checkClient(client: unknown): Mistake[] {
   if (ways.length !== 1) {
     const message =
       ways.length === 0
-        ? 'this client has no way to talk'
-        : `${ways.map(quoted).join(' and ')} exclude each other`;
+        ? 'the client has no `http`, `module` or `program`'
+        : `${ways.map(quoted).join(' and ')} are mutually exclusive`;
     return [{ path, at: 'value', message, expected: 'one of http, module, program' }];
   }
   const operations = FUNCTIONS.filter((name) => own(client, name) !== undefined);
   if (ways[0] !== 'http') {
     const foreign = operations.map((name): Mistake => {
-      const message = `${quoted(name)} is a request, and this client makes none itself`;
+      const message = `${quoted(name)} defines an HTTP request, but this is not an HTTP client`;
       return { path: [...path, name], at: 'name', message, expected: 'requests only with `http`' };
     });
     if (own(client, 'operations') !== undefined) return foreign;
-    const message = 'missing field `operations`: what this client can do';
+    const message = 'missing field `operations`, which lists the operations that this client supports';
     return [
       ...foreign,
       { path: [...path, 'operations'], at: 'name', message, expected: 'a list such as [get, put, cas]' },
@@ -92,7 +92,7 @@ function checkClient(client: unknown): Mistake[] {
             {
               path: [...path, name, 'json'],
               at: 'name' as const,
-              message: '`body` and `json` exclude each other',
+              message: '`body` and `json` are mutually exclusive',
             },
           ]
         : []),
@@ -104,19 +104,20 @@ function checkProbe(path: Path, probe: unknown): Mistake[] {
   if (typeof probe !== 'object' || probe === null || Array.isArray(probe)) return [];
   const ways = ['http', 'command'].filter((way) => own(probe, way) !== undefined);
   if (ways.length === 1) return [];
-  const message = ways.length === 0 ? 'there is no way to ask' : '`http` and `command` exclude each other';
+  const message =
+    ways.length === 0 ? 'missing `http` or `command`' : '`http` and `command` are mutually exclusive';
   return [{ path, at: 'value', message, expected: 'http or command' }];
 }
 
-/** Words in braces that nothing is put for, in a text or in all texts below. */
+/** Reports unknown `{placeholders}` in a string, or recursively in a list or mapping. */
 function checkWords(path: Path, value: unknown, known: readonly string[]): Mistake[] {
   if (typeof value === 'string') {
     const unknown = [...new Set(wordsIn(value))].filter((word) => !known.includes(word));
     return unknown.slice(0, 1).map((word) => ({
       path,
       at: 'value',
-      message: `nothing is known as ${quoted(`{${word}}`)}`,
-      expected: `one of ${known.map((name) => `{${name}}`).join(', ')}, or {{${word}}} for the text itself`,
+      message: `unknown placeholder ${quoted(`{${word}}`)}`,
+      expected: `one of ${known.map((name) => `{${name}}`).join(', ')}, or {{${word}}} for literal braces`,
       ...didYouMean(word, known),
     }));
   }
@@ -142,7 +143,7 @@ function checkPattern(path: Path, pattern: unknown): Mistake[] {
   } catch (error) {
     const why =
       error instanceof Error ? error.message.replace(/^Invalid regular expression: /, '') : String(error);
-    return [{ path, at: 'value', message: `this is no regular expression: ${why}` }];
+    return [{ path, at: 'value', message: `invalid regular expression: ${why}` }];
   }
 }
 

@@ -1,4 +1,4 @@
-/** Faults at exact times against the run, the nodes and the host. */
+/** Validates `schedule` against the duration of the run, the nodes and the host. */
 import { NODE_ID } from './fields.ts';
 import { checkHostCan, settingOf } from './meaning-nemesis.ts';
 import { isNode, nodeRange } from './node-names.ts';
@@ -19,7 +19,7 @@ export function checkSchedule(
     mistakes.push({
       path: ['schedule'],
       at: 'name',
-      message: '`nemesis` and `schedule` exclude each other: one draws the faults, the other lists them',
+      message: '`nemesis` and `schedule` are mutually exclusive: one generates faults, the other lists them',
       hint: 'keep one of them',
     });
   }
@@ -36,7 +36,7 @@ export function checkSchedule(
   return mistakes;
 }
 
-/** Nodes that are not there, in `nodes` and at the ends of `links`. */
+/** Reports unknown nodes in `nodes`, `links` and `skews`. */
 function checkNodes(path: Path, entry: object, first: number, count: number): Mistake[] {
   const skews = own(entry, 'skews');
   const skewed = typeof skews === 'object' && skews !== null ? Object.keys(skews) : [];

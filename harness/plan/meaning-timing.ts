@@ -1,4 +1,4 @@
-/** When a fault is on: which fields go together, what is left out, and what is then too long or too late. */
+/** Validates the timing fields of a fault and applies their defaults. */
 import type { Span, Timing } from '../../nemesis/entry.ts';
 import { faults } from '../../nemesis/faults.ts';
 import { lookup, own, quoted, type Mistake, type Path } from './mistake.ts';
@@ -6,7 +6,7 @@ import type { WrittenEntry } from '../faults/index.ts';
 import { DEFAULTS } from './schema.ts';
 import { flat, formatDuration, parseDuration, spanOf } from './units.ts';
 
-/** The timing of an entry that was checked; what it leaves out is the fault's own default. */
+/** Returns the timing of a validated entry, using the fault's defaults for omitted fields. */
 export function timingOf(entry: WrittenEntry): Timing {
   if (entry.always) return { kind: 'always' };
   const { every, for: lasts } = faults[entry.fault].defaults;
@@ -15,7 +15,7 @@ export function timingOf(entry: WrittenEntry): Timing {
   return { kind: 'clock', ...spans, after: entry.after };
 }
 
-/** A timing as an entry's fields. */
+/** The inverse of `timingOf`. */
 export function fieldsOf(timing: Timing): Pick<WrittenEntry, 'every' | 'for' | 'after' | 'always' | 'on'> {
   if (timing.kind === 'always') return { always: true };
   const spans = { every: flat(timing.every), for: flat(timing.for) };
@@ -23,7 +23,9 @@ export function fieldsOf(timing: Timing): Pick<WrittenEntry, 'every' | 'for' | '
   return { ...spans, ...(timing.after !== undefined && { after: timing.after }) };
 }
 
-/** `entry` is as written; `fault` what it names or was meant to. `time` is the plan's, as written. */
+/**
+ * Validates the timing of a raw `entry`. `fault` is its type, with typos corrected; `time` is the plan's raw duration.
+ */
 export function checkTiming(path: Path, fault: string, entry: object, time: unknown): Mistake[] {
   const mistakes: Mistake[] = [];
   const has = (field: string): boolean => own(entry, field) !== undefined;
@@ -42,13 +44,23 @@ export function checkTiming(path: Path, fault: string, entry: object, time: unkn
   }
   if (own(entry, 'always') === true) {
     for (const field of ['every', 'for', 'after', 'on'].filter(has)) {
-      wrong(field, 'name', `${quoted(field)} and \`always: true\` exclude each other`, 'keep one of them');
+      wrong(
+        field,
+        'name',
+        `${quoted(field)} and \`always: true\` are mutually exclusive`,
+        'keep one of them',
+      );
     }
     return mistakes;
   }
   if (has('on')) {
     if (has('after'))
-      wrong('after', 'name', '`after` and `on` exclude each other: the mark says when', 'keep one of them');
+      wrong(
+        'after',
+        'name',
+        '`after` and `on` are mutually exclusive: the mark determines the start',
+        'keep one of them',
+      );
     return mistakes;
   }
   const defaults = lookup(faults, fault)?.defaults;
@@ -58,7 +70,7 @@ export function checkTiming(path: Path, fault: string, entry: object, time: unkn
     const field = has('for') ? 'for' : 'every';
     const told = (name: string, length: number): string =>
       `\`${name}\` is ${formatDuration(length)}${has(name) ? '' : ' by default'}`;
-    const message = `each must end before the next starts, but ${told('for', lasts.max)} and ${told('every', every.min)}`;
+    const message = `the fault must end before it starts again, but ${told('for', lasts.max)} and ${told('every', every.min)}`;
     const hint = `make \`for\` shorter than ${formatDuration(every.min)}, or \`every\` longer than ${formatDuration(lasts.max)}`;
     wrong(field, 'value', message, hint);
   }
@@ -72,7 +84,7 @@ export function checkTiming(path: Path, fault: string, entry: object, time: unkn
   return mistakes;
 }
 
-/** When the first of an entry as written starts, ms; undefined where no clock says so, or it can't be read. */
+/** Returns when a raw entry first starts, in ms, or undefined if it is not time-based or is invalid. */
 export function firstStart(entry: unknown, fault = own(entry, 'fault')): number | undefined {
   if (own(entry, 'always') === true || own(entry, 'on') !== undefined) return undefined;
   const usual = lookup(faults, fault)?.defaults.every;
@@ -80,12 +92,12 @@ export function firstStart(entry: unknown, fault = own(entry, 'fault')): number 
   return first === undefined ? usual && spanOf(usual).min : read(first)?.min;
 }
 
-/** A length as written, ms; undefined where it can't be read. */
+/** Parses a raw duration to ms, or returns undefined if it is invalid. */
 export function lengthOf(value: unknown): number | undefined {
   return read(value)?.min;
 }
 
-/** What comes at a given time, and may last: against the plan's time, as written. */
+/** Checks that an entry with `at` and an optional `for` fits within the plan's raw `time`. */
 export function checkInTime(path: Path, entry: unknown, time: unknown): Mistake[] {
   const [at, lasts] = [read(own(entry, 'at'))?.min, read(own(entry, 'for') ?? 0)?.min];
   const end = read(time ?? DEFAULTS.time)?.min;
@@ -93,12 +105,12 @@ export function checkInTime(path: Path, entry: unknown, time: unknown): Mistake[
   const wrong = (field: string, message: string): Mistake[] => [
     { path: [...path, field], at: 'value', message, hint: 'make `time` longer' },
   ];
-  if (at >= end) return wrong('at', `this never happens: the run ends at ${formatDuration(end)}`);
+  if (at >= end) return wrong('at', `this entry starts after the run ends at ${formatDuration(end)}`);
   if (lasts === undefined || at + lasts <= end) return [];
-  return wrong('for', `the run ends before this does, at ${formatDuration(end)}`);
+  return wrong('for', `this entry lasts beyond the end of the run at ${formatDuration(end)}`);
 }
 
-/** A length as written; undefined for what the first pass refuses anyway. */
+/** Parses a raw duration or range. Returns undefined for values that schema validation rejects anyway. */
 function read(value: unknown): Span | undefined {
   const [min, max] = [own(value, 'min') ?? value, own(value, 'max') ?? value].map((end) =>
     parseDuration(end),

@@ -1,6 +1,6 @@
 /**
- * The second pass: names against the catalogue, and fields against each other. It reads the plan as
- * written, and passes over what the first pass has refused; so one mistake doesn't hide another.
+ * The second validation pass: checks names against the catalogue and fields against each other. It works on the raw
+ * plan and skips values that the schema rejected, so that one error does not hide another.
  */
 import { models } from 'porcupine-ts';
 import { needsValues, ownWorkload } from '../../workloads/own.ts';
@@ -59,7 +59,7 @@ export function checkMeaning(data: unknown, catalogue: Catalogue): Mistake[] {
   ];
 }
 
-/** The entry of this name, or of the one that was probably meant: the rest is held against that. */
+/** Looks up `name`, falling back to the closest match so that validation can continue after a typo. */
 function meant<T>(table: { readonly [name: string]: T }, name: unknown): T | undefined {
   if (typeof name !== 'string') return undefined;
   return lookup(table, name) ?? lookup(table, nearest(name, Object.keys(table)));
@@ -73,14 +73,14 @@ function checkSystemName(system: unknown, catalogue: Catalogue): Mistake[] {
   }
   if (typeof name !== 'string' || !isSystemPath(name)) {
     return checkName(path, 'system', name, catalogue.systems).map((mistake) => ({
-      hint: 'a system of your own is named by its path, such as ./my-system',
+      hint: 'refer to a custom system by its path, such as ./my-system',
       ...mistake,
     }));
   }
   return checkModule(path, name, catalogue.systems, catalogue);
 }
 
-/** One of the user's, by its absolute path. */
+/** Checks that the custom module at the absolute path `name` was loaded. */
 function checkModule(
   path: Path,
   name: string,
@@ -103,11 +103,11 @@ function checkName(
   return [unknownWord(path, what, name, Object.keys(table))];
 }
 
-/** By its name, or by what the plan says of it; not both. */
+/** A workload must have either `name` or `model`, but not both. */
 function checkWorkloadName(workload: unknown, catalogue: Catalogue): Mistake[] {
   const [name, model, functions] = ['name', 'model', 'functions'].map((field) => own(workload, field));
   if (model !== undefined) {
-    const both = '`name` and `model` exclude each other: a workload that has a name has its model';
+    const both = '`name` and `model` are mutually exclusive: a named workload already has a model';
     return [
       ...(name === undefined
         ? []
@@ -116,7 +116,9 @@ function checkWorkloadName(workload: unknown, catalogue: Catalogue): Mistake[] {
     ];
   }
   if (functions !== undefined)
-    return [missingField(['workload', 'model'], 'what they must look like: one of `faultline list models`')];
+    return [
+      missingField(['workload', 'model'], 'the model for these operations: one of `faultline list models`'),
+    ];
   const isMapping = typeof workload === 'object' && workload !== null && !Array.isArray(workload);
   if (name === undefined && isMapping) return [missingField(['workload', 'name'], 'the name of a workload')];
   const path = ['workload', 'name'];
@@ -133,7 +135,7 @@ function checkFunctions(model: string, functions: unknown): Mistake[] {
     const path = ['workload', 'functions', f];
     if (!known.includes(f)) return [unknownName(path, 'function', f, known)];
     if (own(given, 'value') !== undefined || !needsValues(model, f)) return [];
-    return [missingField([...path, 'value'], `what it takes: ${entry.functions[f]}`)];
+    return [missingField([...path, 'value'], `the operation's argument: ${entry.functions[f]}`)];
   });
 }
 
@@ -146,7 +148,7 @@ function checkSystem(data: unknown, system: SystemEntry): Mistake[] {
       wrongValue(
         ['system', 'nodes'],
         nodes,
-        min === max ? `${min} nodes, which this system has always` : `${min} to ${max} nodes for this system`,
+        min === max ? `exactly ${min} nodes for this system` : `${min} to ${max} nodes for this system`,
       ),
     );
   }
@@ -181,7 +183,7 @@ function checkOption(path: Path, value: unknown, spec: OptionSpec): Mistake[] {
     }
     case 'count': {
       if (Number.isInteger(value) && Number(value) >= spec.min && Number(value) <= spec.max) return [];
-      return [wrongValue(path, value, `a whole number from ${spec.min} to ${spec.max}`)];
+      return [wrongValue(path, value, `an integer from ${spec.min} to ${spec.max}`)];
     }
     case 'flag':
       return typeof value === 'boolean' ? [] : [wrongValue(path, value, 'true or false')];
@@ -191,7 +193,7 @@ function checkOption(path: Path, value: unknown, spec: OptionSpec): Mistake[] {
       }
       return [wrongValue(path, value, oneOf(spec.values))];
     case 'text':
-      return typeof value === 'string' ? [] : [wrongValue(path, value, 'a text')];
+      return typeof value === 'string' ? [] : [wrongValue(path, value, 'a string')];
   }
 }
 
@@ -203,7 +205,7 @@ function checkOps(ops: unknown, { functions }: WorkloadEntry): Mistake[] {
   );
   const isMapping = typeof ops === 'object' && ops !== null && !Array.isArray(ops);
   if (isMapping && weights.every(([, weight]) => weight === 0)) {
-    const message = 'no function has a weight above 0';
+    const message = 'no operation has a weight above 0';
     mistakes.push({
       path: ['workload', 'ops'],
       at: 'value',
@@ -223,17 +225,17 @@ function checkHost(name: unknown, system: SystemEntry | undefined, { hosts }: Ca
   );
   if (!runs(String(name))) {
     const why = system?.protocol
-      ? 'its nodes speak on stdin and stdout'
+      ? 'its nodes communicate over stdin and stdout'
       : !system?.isProgram
-        ? 'it is for programs, and this system is made of nodes of its own kind'
+        ? 'the host runs only external programs'
         : runsPrograms(String(name))
-          ? 'nothing says at which ports its nodes are reached, see `ports`'
-          : 'a program runs in real time, in a network of its own';
-    const message = `host ${quoted(String(name))} can not run this system: ${why}`;
+          ? 'the ports of its nodes are unknown; set `ports`'
+          : 'an external program needs real time and its own network';
+    const message = `host ${quoted(String(name))} cannot run this system: ${why}`;
     return [{ path: ['host'], at: 'value', message, expected: oneOf(there) }];
   }
   if (host.available) return [];
-  const message = `host ${quoted(String(name))} is not available: ${host.why}; hosts here: ${there.join(', ')}`;
+  const message = `host ${quoted(String(name))} is not available: ${host.why}; available hosts: ${there.join(', ')}`;
   return [{ path: ['host'], at: 'value', message, expected: oneOf(there) }];
 }
 

@@ -1,13 +1,13 @@
-/** A mistake in a plan, before anyone looked up where in the file it is; and its words. */
+/** A plan error without a source position, and helpers for building error messages. */
 import { printableLine } from '../words/printable.ts';
 import { nearest } from './nearest.ts';
 
-/** Where in a plan: names of fields, positions in lists. */
+/** A location in a plan: field names and list indexes. */
 export type Path = readonly (string | number)[];
 
 export interface Mistake {
   readonly path: Path;
-  /** Which half of the field is wrong: its name, or what it is set to. */
+  /** Whether the error points at the field's name or its value. */
   readonly at: 'name' | 'value';
   readonly message: string;
   readonly expected?: string;
@@ -16,16 +16,16 @@ export interface Mistake {
 
 const MAX_SHOWN = 60;
 
-/** A name or text, marked as such; long ones cut. */
+/** Wraps text in backticks, truncating it if it is long. */
 export function quoted(text: string): string {
   const line = printableLine(text);
   return `\`${line.length > MAX_SHOWN ? `${line.slice(0, MAX_SHOWN)}…` : line}\``;
 }
 
-/** A value as a message says what was found. */
+/** Describes a value for the "found …" part of an error message. */
 export function shown(value: unknown): string {
   if (value === null || value === undefined) return 'nothing';
-  if (typeof value === 'string') return value.trim() === '' ? 'an empty text' : quoted(value);
+  if (typeof value === 'string') return value.trim() === '' ? 'an empty string' : quoted(value);
   if (Array.isArray(value)) return value.length === 0 ? 'an empty list' : 'a list';
   if (typeof value === 'object') return 'a mapping';
   return `${typeof value === 'number' ? 'the number ' : ''}${String(value)}`;
@@ -40,7 +40,7 @@ export function didYouMean(word: string, candidates: readonly string[]): { hint?
   return found === undefined ? {} : { hint: `did you mean \`${found}\`?` };
 }
 
-/** `what` is the kind of thing: a shape, a bug, … */
+/** Returns an "unknown X" error with a suggestion. `what` is the kind of name, such as "shape" or "bug". */
 export function unknownWord(path: Path, what: string, word: string, known: readonly string[]): Mistake {
   return {
     path,
@@ -60,19 +60,19 @@ export function missingField(path: Path, expected: string): Mistake {
   return { path, at: 'name', message: `missing field \`${path.at(-1)}\``, expected };
 }
 
-/** What a mapping holds under `key` itself, whatever objects in general have. */
+/** Returns an own property of `value`, or undefined if `value` is not an object or only inherits the property. */
 export function own(value: unknown, key: string | number): unknown {
   return typeof value === 'object' && value !== null && Object.hasOwn(value, key)
     ? (value as Record<string | number, unknown>)[key]
     : undefined;
 }
 
-/** An entry of a catalogue's table. */
+/** Looks up `name` in a table, ignoring inherited properties. */
 export function lookup<T>(table: { readonly [name: string]: T }, name: unknown): T | undefined {
   return typeof name === 'string' && Object.hasOwn(table, name) ? table[name] : undefined;
 }
 
-/** A piece of the text: offsets of its start and of what follows it. */
+/** A range of offsets in the source text; `end` is exclusive. */
 export interface Place {
   readonly start: number;
   readonly end: number;

@@ -55,7 +55,7 @@ describe('the text', () => {
 
   test('more mistakes than anyone reads', () => {
     const fields = Array.from({ length: 600 }, (_, i) => `x${i}: 1\n`).join('');
-    expect(withGood(fields).split('\n').slice(-1)).toEqual(['503:1  100 more mistakes are not listed']);
+    expect(withGood(fields).split('\n').slice(-1)).toEqual(['503:1  100 more errors are not listed']);
   });
 
   test('aliases are fine in moderation', () => {
@@ -68,8 +68,8 @@ describe('the text', () => {
       (_, i) => `x${i}: &x${i} [${i ? `*x${i - 1}, `.repeat(9) : 'lol'}]`,
     );
     expect(said(bomb.join('\n'))).toMatchInlineSnapshot(`
-      "2:10  aliases stand for more than 100 nodes
-          write them out"
+      "2:10  aliases expand to more than 100 nodes
+          replace the aliases with their values"
     `);
   });
 });
@@ -248,7 +248,7 @@ describe('nemesis', () => {
         5:32 nemesis.1.shape shape \`one\` needs at least 2 nodes; this system has 1
             expected clients
         6:29 nemesis.2.target target \`minority\` needs at least 3 nodes; this system has 1
-        7:14 nemesis.3.fault a flipped bit may cost a node for good, and of 1 node none can be lost
+        7:14 nemesis.3.fault a flipped bit can disable a node permanently, and a cluster of 1 node cannot lose one
             expected a system of at least 3 nodes
         8:29 nemesis.4.target no node \`n3\`
             expected n1, or one of one, minority, majority, all, leader, followers, random, trigger"
@@ -289,7 +289,7 @@ describe('schedule', () => {
 
   test('faults that are drawn, and faults that are listed', () => {
     expect(withGood('nemesis: [{ fault: pause }]\nschedule: []\n')).toMatchInlineSnapshot(`
-      "4:1 schedule \`nemesis\` and \`schedule\` exclude each other: one draws the faults, the other lists them
+      "4:1 schedule \`nemesis\` and \`schedule\` are mutually exclusive: one generates faults, the other lists them
           keep one of them"
     `);
   });
@@ -371,8 +371,8 @@ describe('options of the command line', () => {
     expect(said(GOOD, { seed: 'x', time: '10', host: 'netns' })).toMatchInlineSnapshot(`
       "--time 10: expected a duration such as 1s or 150ms, found \`10\`
           did you mean \`10s\`?
-      --seed x: expected a whole number from 0 to 4294967295, found \`x\`
-      --host netns: host \`netns\` can not run this system: it is for programs, and this system is made of nodes of its own kind
+      --seed x: expected an integer from 0 to 4294967295, found \`x\`
+      --host netns: host \`netns\` cannot run this system: the host runs only external programs
           expected process"
     `);
   });
@@ -384,7 +384,7 @@ describe('options of the command line', () => {
             expected one of name, system, host, sim, network, workload, nemesis, schedule, time, settle, seed, seeds, checks, isolation, logPattern, require, expect, onUnknown, onViolation, explore
             did you mean \`host\`?
         --set workload.rate=fast: expected a rate such as 500/s, or max, found \`fast\`
-        --seed -1: expected a whole number from 0 to 4294967295, found \`-1\`"
+        --seed -1: expected an integer from 0 to 4294967295, found \`-1\`"
       `);
   });
 });
@@ -393,18 +393,22 @@ describe('what an exploration may vary', () => {
   test.each([
     ['a field that is none', '{ node: 3 }', 'unknown field `node`'],
     ['an empty list', '{ nodes: [] }', 'expected at least one number of nodes'],
-    ['one of a list', '{ nodes: [3, "5"] }', 'explore.nodes.1 expected a whole number'],
+    ['one of a list', '{ nodes: [3, "5"] }', 'explore.nodes.1 expected an integer'],
     [
       'more nodes than the system has',
       '{ nodes: { min: 3, max: 12 } }',
       'explore.nodes.max expected 1 to 9 nodes',
     ],
     ['half a range', '{ clients: { min: 3 } }', 'explore.clients.max missing field `max`'],
-    ['a range upside down', '{ time: { min: 9s, max: 1s } }', 'min is more than max'],
-    ['a range without an end', '{ rate: { min: 1/s, max: max } }', 'a range ends at a number'],
-    ['a weight upside down', '{ ops: { get: { min: 3, max: 1 } } }', 'explore.ops.get min is more than max'],
+    ['a range upside down', '{ time: { min: 9s, max: 1s } }', 'min is greater than max'],
+    ['a range without an end', '{ rate: { min: 1/s, max: max } }', 'a range must be finite'],
+    [
+      'a weight upside down',
+      '{ ops: { get: { min: 3, max: 1 } } }',
+      'explore.ops.get min is greater than max',
+    ],
     ['an unknown function', '{ ops: { gte: 1 } }', 'unknown function `gte`'],
-    ['nothing ever invoked', '{ ops: { get: 0, put: [0] } }', 'no function ever has a weight above 0'],
+    ['nothing ever invoked', '{ ops: { get: 0, put: [0] } }', 'no operation ever has a weight above 0'],
     ['an unknown option', '{ options: { prevote: true } }', 'did you mean `preVote`?'],
     [
       'an option out of range',

@@ -1,11 +1,11 @@
-/** The word that was probably meant. */
+/** Finds the closest match for "did you mean" suggestions. */
 
-/** Longer words than this are no typing mistake. */
+/** Longer words get no suggestion. */
 const MAX_LENGTH = 60;
 
 /**
- * The candidate with the fewest slips (a letter too many, missing, wrong, or two swapped: Damerau's four)
- * if a third of the letters or less is affected; else the only candidate that contains the word.
+ * Returns the candidate with the smallest Damerau-Levenshtein distance, if at most a third of the letters differ.
+ * Otherwise returns the only candidate that contains `word`, if there is exactly one.
  */
 export function nearest(word: string, candidates: readonly string[]): string | undefined {
   if (word.length === 0 || word.length > MAX_LENGTH) return undefined;
@@ -25,7 +25,7 @@ export function nearest(word: string, candidates: readonly string[]): string | u
   return containing.length === 1 ? containing[0] : undefined;
 }
 
-/** Optimal string alignment: no piece is edited twice. */
+/** Optimal string alignment distance: no substring is edited twice. */
 function distance(a: string, b: string): number {
   let beforeLast: number[] = [];
   let last = Array.from({ length: b.length + 1 }, (_, j) => j);

@@ -1,4 +1,4 @@
-/** A plan's section `network`: between nodes that speak over stdin and stdout, when no fault is on. */
+/** Schema of the `network` section: the behavior of the network between Maelstrom nodes while no fault is active. */
 import { z } from 'zod';
 import { PERFECT, SPREADS } from '../hosts/stdio/settings.ts';
 import { duration, fields } from './fields.ts';
@@ -10,20 +10,20 @@ const usually = (chance: number) => usualProbability.prefault(formatShare(chance
 export const networkSchema = fields({
   latency: duration()
     .prefault(formatDuration(PERFECT.latency))
-    .describe('How long a message between nodes takes, on average.'),
+    .describe('Mean latency of messages between nodes.'),
   spread: z
     .enum(SPREADS)
     .prefault(PERFECT.spread)
     .describe(
-      'constant: always as long; uniform: from 0 to twice that; exponential: mostly less, now and then much more.',
+      'Latency distribution. `uniform` ranges from 0 to twice the mean; `exponential` has a long tail.',
     ),
-  loss: usually(PERFECT.loss).describe('The share of messages that are lost.'),
-  duplicate: usually(PERFECT.duplicate).describe('The share of messages that arrive twice.'),
-  reorder: usually(PERFECT.reorder).describe('The share of messages that later ones overtake.'),
+  loss: usually(PERFECT.loss).describe('Probability that a message is lost.'),
+  duplicate: usually(PERFECT.duplicate).describe('Probability that a message is duplicated.'),
+  reorder: usually(PERFECT.reorder).describe('Probability that a message is overtaken by later ones.'),
   lockstep: z
     .boolean()
     .optional()
-    .describe('One message at a time, so that the same seed gives the same run: for nodes without timers.'),
+    .describe('Deliver one message at a time, which makes runs reproducible for nodes that use no timers.'),
 })
   .optional()
-  .describe("The network between nodes that speak Maelstrom's protocol, when nothing is wrong with it.");
+  .describe('The network between Maelstrom nodes while no fault is active.');

@@ -1,4 +1,4 @@
-/** What a run's nodes are called: `n1`, `n2`, …; those that speak Maelstrom's protocol `n0`, `n1`, …, or as the plan says. */
+/** Returns the node IDs of a run: `n1`, `n2`, …. Maelstrom nodes start at `n0` unless the plan names them. */
 import type { NodeId } from '../../systems/contract.ts';
 import { own } from './mistake.ts';
 import type { Plan } from './plan.ts';
@@ -8,12 +8,12 @@ export function nodeNames({ system }: Pick<Plan, 'system'>): readonly NodeId[] {
   return system.described?.names ?? Array.from({ length: system.nodes }, (_, index) => `n${index + first}`);
 }
 
-/** The number of the first node; `system` as a plan has it. */
+/** Returns the number in the first node's ID, given the plan's raw `system` section. */
 export function firstNode(system: unknown): number {
   return own(system, 'protocol') === undefined ? 1 : 0;
 }
 
-/** `n1 to n5`, as an expectation says it. */
+/** Formats the range of node IDs for an error message: `n1 to n5`. */
 export function nodeRange(first: number, count: number): string {
   return count === 1 ? `n${first}` : `n${first} to n${first + count - 1}`;
 }

@@ -27,7 +27,7 @@ test('a store without cas is not asked for any', () => {
 
 test('a plan that weighs what the system lacks is told what it offers', () => {
   const text = said('name: kv, ops: { get: 1, cas: 1 }');
-  expect(text).toContain('workload `kv` needs `cas`, which this system does not offer');
+  expect(text).toContain('workload `kv` needs `cas`, which this system does not support');
   expect(text).toContain('leave it out: `ops: { get: 5, put: 3 }`');
   expect(said('name: kv, operations: [{ at: 0s, client: 0, f: cas, key: k1, value: ["1", "2"] }]')).toContain(
     'needs `cas`',

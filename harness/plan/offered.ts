@@ -1,10 +1,10 @@
-/** Which functions of a workload a system's client has a word for, and what a plan invokes of them. */
+/** Matches the operations of a workload against those that the system's client supports. */
 import type { SystemEntry, WorkloadEntry } from './catalogue.ts';
 import { lookup, oneOf, own, quoted, type Mistake } from './mistake.ts';
 
 type Weights = WorkloadEntry['functions'];
 
-/** The weights where a plan gives none: the workload's own, without what this system has no word for. */
+/** Returns the workload's default weights, without the operations that the system does not support. */
 export function usualWeights(workload: WorkloadEntry, system: Pick<SystemEntry, 'operations'>): Weights {
   return Object.fromEntries(
     Object.entries(workload.functions).filter(
@@ -13,7 +13,7 @@ export function usualWeights(workload: WorkloadEntry, system: Pick<SystemEntry, 
   );
 }
 
-/** The functions that clients invoke, by weight or one by one. `workload` as a plan has it. */
+/** Returns the operations that clients will invoke, given the plan's raw `workload` section. */
 export function invokedBy(workload: unknown, functions: Weights): readonly string[] {
   const operations = own(workload, 'operations');
   if (Array.isArray(operations))
@@ -23,7 +23,7 @@ export function invokedBy(workload: unknown, functions: Weights): readonly strin
   );
 }
 
-/** A workload asks for what the plan invokes, and for what shows the state in the end. */
+/** Checks that the system supports every operation that the plan invokes, including the final reads. */
 export function checkNeeds(
   given: unknown,
   workload: WorkloadEntry | undefined,
@@ -44,7 +44,7 @@ export function checkNeeds(
     {
       path: ['workload', own(given, 'name') === undefined ? 'model' : 'name'],
       at: 'value',
-      message: `workload ${quoted(String(name))} needs ${lacks.map(quoted).join(', ')}, which this system does not offer`,
+      message: `workload ${quoted(String(name))} needs ${lacks.map(quoted).join(', ')}, which this system does not support`,
       ...(fits(workload)
         ? { hint: `leave it out: \`ops: { ${left.map(([f, weight]) => `${f}: ${weight}`).join(', ')} }\`` }
         : { expected: able.length > 0 ? oneOf(able) : 'another system: no workload fits this one' }),
@@ -57,7 +57,7 @@ function wordsOf(given: unknown, workload: WorkloadEntry): readonly string[] {
   return [...new Set([...known, ...workload.finalReads].map((f) => wordFor(f, workload)))];
 }
 
-/** Its client has the word, or can do the same in transactions. */
+/** Returns whether the client supports the operation directly or can emulate it with a transaction. */
 function offers(
   { operations }: Pick<SystemEntry, 'operations'>,
   word: string,

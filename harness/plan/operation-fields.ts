@@ -1,30 +1,30 @@
 /**
- * Operations one by one: what a generator would draw, as a plan writes it, a line each.
+ * Schema of `workload.operations`, an explicit list that replaces generated operations:
  *
  *     - { at: 120ms, client: 3, f: put, key: k1, value: "7" }
  *
- * A client that is still busy then invokes it as soon as it is free; so each client's keep their order.
+ * A client that is busy at that time invokes the operation as soon as it is free, so each client keeps its order.
  */
 import { z } from 'zod';
 import type { Json } from '../../systems/contract.ts';
 import { MAX_CLIENTS, count, duration, fields, text } from './fields.ts';
 
-/** The names that keyed workloads give their objects. */
+/** Key names of keyed workloads: `k1`, `k2`, …. */
 const KEY = /^k[1-9]\d{0,5}$/;
 
 const argument: z.ZodType<Json, Json> = z.json({
-  error: 'a text, a number, true or false, null, or a list or mapping of these',
+  error: 'a JSON value',
 });
 
 export const operationSchema = fields({
-  at: duration().describe('When it is invoked, from the start of the load.'),
-  client: count(0, MAX_CLIENTS - 1).describe('Who invokes it; the first is 0.'),
-  f: text('the name of a function').describe('One of the workload.'),
+  at: duration().describe('Invocation time, relative to the start of the workload.'),
+  client: count(0, MAX_CLIENTS - 1).describe('Index of the client, starting at 0.'),
+  f: text('the name of an operation').describe("Name of one of the workload's operations."),
   key: z
     .string({ error: 'a key such as k1' })
     .regex(KEY, { error: 'a key such as k1' })
     .optional()
-    .describe('The object it acts on, such as k1; needed where the workload has several.'),
-  value: argument.optional().describe('Its argument; of a cas [expected, new].'),
+    .describe('Key to operate on, such as k1. Required if the workload has several keys.'),
+  value: argument.optional().describe('Argument of the operation. For a cas, `[expected, new]`.'),
 });
 export type PlanOperation = z.output<typeof operationSchema>;

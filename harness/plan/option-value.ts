@@ -1,8 +1,8 @@
-/** A value of a system's option, from a plan's text to what the system gets. */
+/** Converts the value of a system option from its form in a plan to the form that the system receives. */
 import type { OptionSpec, OptionValue } from '../../systems/contract.ts';
 import { parseDuration } from './units.ts';
 
-/** Of a value that was checked; durations in ms. */
+/** `given` must already be validated. Durations are returned in ms. */
 export function optionValue(given: OptionValue, spec: OptionSpec): OptionValue {
   if (spec.kind === 'duration') {
     const parsed = parseDuration(given, spec);

@@ -1,12 +1,12 @@
 /**
- * Fields of a plan set by options of the command line: put into the YAML document, in the place of what
- * the file says, before anything is checked. So they are checked like everything else.
+ * Applies command-line overrides to the YAML document before validation, so that they are validated like any other
+ * field.
  */
 import { isAlias, isMap, isScalar, isSeq, type Document } from 'yaml';
 import { quoted, shown, type Path } from './mistake.ts';
 import { parseYaml, toData } from './source.ts';
 
-/** As the command line has them. Later ones of `set` win; `seed`, `time` and `host` win over all of `set`. */
+/** Raw command-line values. A later `set` entry overrides an earlier one; `seed`, `time` and `host` override `set`. */
 export interface Overrides {
   /** `path=value`, the value in YAML: `system.bugs=[stale-read]`, `nemesis.0.for=1s`. */
   readonly set?: readonly string[];
@@ -15,7 +15,7 @@ export interface Overrides {
   readonly host?: string;
 }
 
-/** A field that an option has set, and the option as it was given. */
+/** The path of an overridden field and the option that set it. */
 export interface Setting {
   readonly option: string;
   readonly path: Path;
@@ -36,7 +36,7 @@ export interface Applied {
 
 const MAX_STEPS = 10;
 
-/** Changes `doc`. What can't be put anywhere is a mistake, and leaves it as it was. */
+/** Modifies `doc` in place. An override that cannot be applied is skipped and returned as an error. */
 export function applyOverrides(doc: Document, { set = [], seed, time, host }: Overrides): Applied {
   const settings: Setting[] = [];
   const mistakes: OptionMistake[] = [];
@@ -70,7 +70,7 @@ function splitSetting(text: string): { readonly path: Path; readonly value: unkn
       expected,
     };
   }
-  if (steps.length > MAX_STEPS) return { message: 'no field of a plan is that deep' };
+  if (steps.length > MAX_STEPS) return { message: 'the path is deeper than any plan field' };
   const value = text.slice(equals + 1);
   if (value.trim() === '') return { message: 'expected a value after the =', expected };
   const { doc, mistakes } = parseYaml(value);
@@ -79,17 +79,17 @@ function splitSetting(text: string): { readonly path: Path; readonly value: unkn
   return { path: steps, value: data.data };
 }
 
-/** What is wrong, or undefined when `value` is in its place; what is missing on the way there is made. */
+/** Sets `value` at `path`, creating missing parents. Returns an error, or undefined on success. */
 function put(doc: Document, path: Path, value: unknown): Wrong | undefined {
   let parent: unknown = doc.contents;
   for (const [depth, step] of path.entries()) {
     const above = quoted(path.slice(0, depth).join('.'));
-    if (isAlias(parent)) return { message: `${above} is an alias; set what it stands for` };
+    if (isAlias(parent)) return { message: `${above} is an alias; set the anchored value instead` };
     if (!isMap(parent) && !isSeq(parent))
       return { message: `${above} has no fields: it is ${shown(valueOf(parent))}` };
     const key = isSeq(parent) ? Number(step) : step;
     if (isSeq(parent) && !(/^\d+$/.test(String(step)) && Number(step) <= parent.items.length)) {
-      const expected = `the number of one in ${above}, from 0, or ${parent.items.length} to add one`;
+      const expected = `an index into ${above}, starting at 0, or ${parent.items.length} to append`;
       return { message: `expected ${expected}, found ${shown(step)}`, expected };
     }
     const child: unknown = parent.get(key, true);
@@ -98,7 +98,7 @@ function put(doc: Document, path: Path, value: unknown): Wrong | undefined {
       const data = wrapped(below, value);
       if (data === undefined)
         return {
-          message: `there is nothing yet at ${quoted(path.slice(0, depth + 1).join('.'))}; begin with 0`,
+          message: `${quoted(path.slice(0, depth + 1).join('.'))} is empty; start with index 0`,
         };
       parent.set(key, doc.createNode(data));
       return undefined;
@@ -108,7 +108,7 @@ function put(doc: Document, path: Path, value: unknown): Wrong | undefined {
   return undefined;
 }
 
-/** `value` under the fields and positions of `path`; undefined where a list would begin with another than 0. */
+/** Nests `value` under `path`. Returns undefined if a new list would start at an index other than 0. */
 function wrapped(path: Path, value: unknown): unknown {
   let inner = value;
   for (const step of [...path].reverse()) {
@@ -118,7 +118,7 @@ function wrapped(path: Path, value: unknown): unknown {
   return inner;
 }
 
-/** Of a scalar or of nothing; collections stay what they are. */
+/** Unwraps a scalar node and maps a missing node to null. Collections are returned unchanged. */
 function valueOf(node: unknown): unknown {
   return isScalar(node) ? (node.value ?? null) : (node ?? null);
 }

@@ -1,11 +1,11 @@
-/** The fields of a workload that a plan describes itself. */
+/** Schema of `workload.functions`, for a workload that is defined in the plan. */
 import { z } from 'zod';
 import type { Json } from '../../systems/contract.ts';
 import type { Values } from '../../workloads/own.ts';
 import { MAX_WEIGHT, count, fields, text } from './fields.ts';
 
-const VALUES = 'a list to pick from, a range { min, max } of whole numbers, or a text in which {n} counts up';
-const whole = z.int({ error: 'a whole number' });
+const VALUES = 'a list of values, an integer range { min, max }, or a string with the counter {n}';
+const whole = z.int({ error: 'an integer' });
 
 const values: z.ZodType<Values, Values> = z.union(
   [
@@ -19,13 +19,15 @@ const values: z.ZodType<Values, Values> = z.union(
 export const ownFunctionsSchema = z.record(
   z.string(),
   fields({
-    weight: count(0, MAX_WEIGHT).prefault(1).describe('How often it is invoked, beside the others.'),
+    weight: count(0, MAX_WEIGHT).prefault(1).describe('Relative frequency of the operation.'),
     word: text('a word')
       .optional()
-      .describe("What the system's client calls it; the model's name by default."),
+      .describe("Name of the operation in the system's client. Defaults to the name in the model."),
     value: values
       .optional()
-      .describe('What its argument looks like; by default numbers that count up, where the model takes any.'),
+      .describe(
+        'Arguments to generate: a list, a range or a string with the counter `{n}`. Defaults to increasing integers if the model allows them.',
+      ),
   }),
-  { error: 'a mapping of functions' },
+  { error: 'a mapping of operations' },
 );

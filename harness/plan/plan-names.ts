@@ -1,19 +1,19 @@
-/** The plans that ship with this package, by name. */
+/** Lists the built-in plans. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { isAbsolute, join, relative, sep } from 'node:path';
 import { shippedPlans } from './bug-plans.ts';
 
 export interface PlanName {
-  /** As commands take it: `raft-kv`, `bugs/gfs/no-checksum`. */
+  /** The name that commands accept, such as `raft-kv` or `bugs/gfs/no-checksum`. */
   readonly name: string;
   readonly file: string;
-  /** The first sentence of the remark that the file begins with. */
+  /** The first sentence of the file's leading comment. */
   readonly about: string;
 }
 
 export const YAML = /\.ya?ml$/i;
 
-/** Those that ship, in the order of their names. */
+/** Returns the built-in plans, sorted by name. */
 export function planNames(plans = shippedPlans()): readonly PlanName[] {
   if (plans === undefined) return [];
   return yamlBelow(plans).map((file) => ({
@@ -23,7 +23,7 @@ export function planNames(plans = shippedPlans()): readonly PlanName[] {
   }));
 }
 
-/** Links are left out: what they name is there too. So is what is hidden or installed. */
+/** Lists YAML files recursively, skipping symbolic links, hidden entries and `node_modules`. */
 export function yamlBelow(folder: string): readonly string[] {
   return readdirSync(folder, { withFileTypes: true })
     .filter(({ name }) => !name.startsWith('.') && name !== 'node_modules')
@@ -35,7 +35,7 @@ export function yamlBelow(folder: string): readonly string[] {
     });
 }
 
-/** Shorter from here, where it is below. */
+/** Returns a relative path if the file is inside the working directory. */
 function shownPath(file: string): string {
   const path = relative(process.cwd(), file);
   return path.startsWith('..') || isAbsolute(path) ? file : path;

@@ -1,6 +1,6 @@
 /**
- * A plan as resolved: every name checked, every default filled in, every time in milliseconds. What is
- * in it can be run, and need not be checked again.
+ * A resolved plan: validated, with all defaults applied and all durations in milliseconds. It can be run without
+ * further checks.
  */
 import type { FaultName, NemesisEntry } from '../../nemesis/faults.ts';
 import { CHECKER_NAMES, type CheckerName } from '../../checkers/catalogue.ts';
@@ -16,98 +16,99 @@ import type { NetworkSettings } from '../hosts/stdio/settings.ts';
 import type { HostName } from './host-names.ts';
 import type { PlanOperation } from './operation-fields.ts';
 
-/** The checks that a plan may ask for; the ones every run gets are not among them. */
+/** The checks that a plan can select. Excludes the checks that every run gets. */
 export const CHECKS = CHECKER_NAMES;
 export type CheckName = CheckerName;
 
-/** What a seed of its own can be given: to change one of them and keep the others. */
+/** The sources of randomness that can be seeded separately, to vary one while keeping the others fixed. */
 export type SeedName = 'workload' | 'faults' | 'network' | 'disks' | 'nodes';
 
 export interface Plan {
-  /** Also the name of the folder that its runs land in: letters, digits, `.`, `_`, `-`. */
+  /** Also names the directory for the plan's runs. May contain letters, digits, `.`, `_` and `-`. */
   readonly name: string;
   readonly system: PlanSystem;
   readonly host: HostName;
-  /** Network and disks on host sim, when nothing is wrong with them. */
+  /** Network and disk behavior on the `sim` host while no fault is active. */
   readonly sim: SimSettings;
-  /** On host stdio; a perfect one where absent. */
+  /** Network behavior on the `stdio` host. Defaults to no latency and no loss. */
   readonly network?: NetworkSettings | undefined;
   readonly workload: PlanWorkload;
-  /** One lane each; they overlap as they come. */
+  /** Fault generators. Each runs independently, so their faults can overlap. */
   readonly nemesis: readonly NemesisEntry[];
-  /** Faults at exact times instead; `nemesis` is empty then. */
+  /** Faults at exact times. If present, `nemesis` is empty. */
   readonly schedule?: readonly ScheduledFault[];
-  /** How long clients are driven and faults come, ms. */
+  /** Duration of the workload and fault injection, in ms. */
   readonly time: number;
-  /** How long after the last heal the system may take until final reads show all; `SETTLE_MS` where absent. */
+  /** Time allowed for the final reads after all faults are healed, in ms. Defaults to `SETTLE_MS`. */
   readonly settle?: number | undefined;
-  /** Fixes operations, faults, targets and times. */
+  /** Determines operations, faults, targets and times. */
   readonly seed: number;
-  /** Those that are not `seed`. */
+  /** Overrides `seed` for individual sources of randomness. */
   readonly seeds: { readonly [name in SeedName]?: number | undefined };
   readonly checks: readonly CheckName[];
-  /** What no line of a node's log may match, for the check `log-pattern`. */
+  /** The isolation level that the `transactions` check requires. */
   readonly isolation?: Level | undefined;
+  /** The `log-pattern` check fails if a line of a node's log matches this regular expression. */
   readonly logPattern?: string | undefined;
-  /** What a run must have shown, else it proves nothing and is `unknown`. */
+  /** A missed performance goal makes the verdict `invalid`. Any other unmet requirement makes it `unknown`. */
   readonly require: Goals & {
     readonly okOps: number;
-    /** Whether each nemesis entry must have been on, as where absent, or one of them is enough. */
+    /** Whether every nemesis entry must have taken effect (the default) or at least one. */
     readonly faults?: 'each' | 'some';
-    /** Marks that a node must have reached (`env.reached`), each once; none where absent. */
+    /** Marks that some node must have reached (`env.reached`) at least once. */
     readonly marks?: readonly string[];
   };
   readonly expect: 'valid' | 'invalid';
-  /** What an `unknown` counts as; a failure where absent. */
+  /** Whether an `unknown` verdict fails (the default) or passes. */
   readonly onUnknown?: 'fail' | 'pass' | undefined;
-  /** Whether a run goes on once a violation is known. */
+  /** Whether the run stops or continues when a violation is found. */
   readonly onViolation: 'stop' | 'continue';
-  /** What `faultline explore` may vary; what it leaves out varies by default, see `harness/explore/space.ts`. */
+  /** What `faultline explore` may vary. See `harness/explore/space.ts` for the defaults. */
   readonly explore?: Exploration;
 }
 
 export interface PlanSystem {
   readonly name: string;
-  /** How many; `nodeNames` says what they are called. */
+  /** The number of nodes. `nodeNames` returns their IDs. */
   readonly nodes: number;
-  /** Seeded bugs that are switched on, each once. */
+  /** The enabled seeded bugs, without duplicates. */
   readonly bugs: readonly string[];
-  /** Every option of the system; durations in ms. */
+  /** The value of every system option. Durations are in ms. */
   readonly options: OptionValues;
-  /** Which of the options are durations, so that they can be written with their unit. */
+  /** The names of the options that are durations, so that they can be serialized with a unit. */
   readonly durations: readonly string[];
-  /** Of a program that the plan itself describes, by `command` and what goes with it. */
+  /** The program definition, if the plan gives a `command`. */
   readonly described?: Described;
-  /** Of a program: what its command gets besides. */
+  /** Extra arguments for an external program. */
   readonly args?: readonly string[];
-  /** Of a program: the executable to run instead of the installed one, an absolute path. */
+  /** Absolute path of an executable to run instead of the installed one. */
   readonly program?: string;
 }
 
 export interface PlanWorkload {
-  /** Of one that the plan describes itself, the name of its model. */
+  /** The workload name, or the model name if the workload is defined in the plan. */
   readonly name: string;
   readonly own?: OwnWorkload;
   readonly clients: number;
-  /** Operations a second, all clients together; Infinity = as fast as possible. */
+  /** Total operations per second across all clients. Infinity means unthrottled. */
   readonly rate: number;
   readonly keys: number;
-  /** Weight of each function that is drawn, whole numbers; one that is not named is never invoked. */
+  /** Integer weight of each operation. Operations that are not listed are never invoked. */
   readonly ops: { readonly [f: string]: number };
-  /** How long a client waits for one operation, ms. */
+  /** Client timeout per operation, in ms. */
   readonly opTimeout: number;
-  /** Steps of a transaction at most, where the workload draws them. */
+  /** Maximum number of steps in a generated transaction. */
   readonly txnLength?: number;
-  /** After so many, transactions turn to a fresh key. */
+  /** Number of writes after which transactions move to a new key. */
   readonly writesPerKey?: number;
-  /** These and no others, instead of drawing them; `rate` and `ops` say nothing then. */
+  /** An explicit list that replaces generated operations. `rate` and `ops` are then ignored. */
   readonly operations?: readonly PlanOperation[];
 }
 
-/** What a number is drawn from: one of a list, each as likely; or a range, by orders of magnitude. */
+/** A list that is sampled uniformly, or a range that is sampled log-uniformly. */
 export type Choice<T> = readonly T[] | { readonly min: T; readonly max: T };
 
-/** What each seed of an exploration draws anew. Units as in the plan itself. */
+/** The values that vary from seed to seed in an exploration. Units are the same as in `Plan`. */
 export interface Exploration {
   readonly nodes?: Choice<number>;
   readonly options?: { readonly [option: string]: Choice<OptionValue> };
@@ -117,7 +118,7 @@ export interface Exploration {
   readonly ops?: { readonly [f: string]: Choice<number> };
   readonly opTimeout?: Choice<number>;
   readonly time?: Choice<number>;
-  /** Bounds for latencies and fsyncs; choices for the rest. */
+  /** `latency` and `fsync` are outer bounds; the probabilities are sampled per seed. */
   readonly sim?: {
     readonly latency?: Span;
     readonly fsync?: Span;
@@ -125,12 +126,12 @@ export interface Exploration {
     readonly duplicate?: Choice<number>;
     readonly reorder?: Choice<number>;
   };
-  /** The families that faults are drawn from, in the place of the plan's own `nemesis`. */
+  /** The fault types to pick from, replacing the plan's `nemesis`. */
   readonly faults?: 'all' | readonly FaultName[];
-  /** How many faults go on side by side. */
+  /** The number of independent fault generators. */
   readonly lanes?: Choice<number>;
-  /** Marks that a drawn fault may wait for, instead of going by the clock. */
+  /** Marks that can trigger a generated fault instead of a timer. */
   readonly triggers?: readonly string[];
-  /** Seeded bugs that this swarm is made to find: `npm run matrix` looks for them here. */
+  /** Seeded bugs that `npm run matrix` expects this plan to find. */
   readonly finds?: readonly string[];
 }

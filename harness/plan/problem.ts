@@ -1,19 +1,19 @@
-/** What is wrong with a plan, where, and what to do about it. Data; `format.ts` makes text of it. */
+/** A plan error with its source position and a hint. `format.ts` renders it as text. */
 
 export interface PlanProblem {
   readonly file: string;
-  /** From 1; undefined where no place in the file is to blame: no such file, or a value given by an option. */
+  /** 1-based. Undefined if the error has no position, such as a missing file or a command-line override. */
   readonly line: number | undefined;
   readonly column: number | undefined;
-  /** The field, as `--set` takes it: `nemesis.0.shape`; empty for the plan as a whole. */
+  /** The field path in `--set` syntax, such as `nemesis.0.shape`. Empty for the whole plan. */
   readonly path: string;
   readonly message: string;
-  /** What would have been right. */
+  /** A description of the valid values. */
   readonly expected?: string;
-  /** What to do, or the word that was probably meant. */
+  /** A suggested fix or spelling. */
   readonly hint?: string;
-  /** The line of the file, and how many characters of it from `column` on are meant. */
+  /** The source line, and the number of characters to underline starting at `column`. */
   readonly excerpt?: { readonly text: string; readonly length: number };
-  /** The command-line option to blame: `--set workload.rate=5`. */
+  /** The command-line option that caused the error, such as `--set workload.rate=5`. */
   readonly option?: string;
 }

@@ -1,4 +1,4 @@
-/** A plan's `system` that describes a program: what a catalogue would say of it, and the description itself. */
+/** Builds the catalogue entry and program definition for a `system` section that has a `command`. */
 import { describedSystem, operationsOf, type Described } from '../programs/described.ts';
 import { portsOf } from '../programs/ports.ts';
 import { FUNCTIONS, programFields } from '../programs/fields.ts';
@@ -7,7 +7,7 @@ import type { SystemEntry } from './catalogue.ts';
 import { own } from './mistake.ts';
 import type { WellFormed } from './schema.ts';
 
-/** From the plan as written, whatever is wrong with it; undefined where it describes no program. */
+/** Builds a catalogue entry from the raw, possibly invalid section. Returns undefined if there is no `command`. */
 export function entryOfProgram(system: unknown): SystemEntry | undefined {
   if (own(system, 'command') === undefined) return undefined;
   if (own(system, 'protocol') !== undefined) return entryOfMaelstrom(system);
@@ -23,7 +23,7 @@ export function entryOfProgram(system: unknown): SystemEntry | undefined {
     isProgram: true,
     hasPorts: portsOf(system).length > 0,
     actions: Object.keys((own(system, 'actions') as object | null | undefined) ?? {}),
-    // Only the program knows its roles, and without `status` it is not asked.
+    // Roles are known only at run time, and only if the plan defines a `status` probe.
     roles: own(system, 'status') === undefined ? [] : undefined,
     operations: Array.isArray(listed)
       ? listed.map(String)
@@ -38,12 +38,17 @@ function entryOfMaelstrom(system: unknown): SystemEntry {
   const count = Array.isArray(names) ? names.length : nodes.default;
   return {
     nodes: { ...nodes, default: count },
-    ...{ bugs: {}, options: {}, hasInvariants: false, isProgram: true, protocol: 'maelstrom' },
-    ...{ roles: [], operations },
+    bugs: {},
+    options: {},
+    hasInvariants: false,
+    isProgram: true,
+    protocol: 'maelstrom',
+    roles: [],
+    operations,
   };
 }
 
-/** `name`: what it is called. */
+/** Returns the program definition under the given name, or undefined if there is no `command`. */
 export function describedBy(system: WellFormed['system'], name: string): Described | undefined {
   const { command, folder = '' } = system;
   if (command === undefined) return undefined;

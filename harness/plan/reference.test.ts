@@ -8,17 +8,17 @@ const style = JSON.parse(
   readFileSync(new URL('../../.oxfmtrc.json', import.meta.url), 'utf8'),
 ) as FormatConfig;
 
-/** Where this fails the schema has changed: `npx vitest run harness/plan/reference.test.ts -u` writes it anew. */
-test('docs/plan-fields.md says what the schema says', async () => {
+/** After a schema change, regenerate the page with `npx vitest run harness/plan/reference.test.ts -u`. */
+test('docs/plan-fields.md matches the schema', async () => {
   const { code, errors } = await format(file, planReference(), style);
   expect(errors).toEqual([]);
   await expect(code).toMatchFileSnapshot(file);
 });
 
-test('docs/plan.md tells of every section and of every field of the plan itself', () => {
+test('docs/plan.md mentions every top-level field', () => {
   const prose = readFileSync(new URL('../../docs/plan.md', import.meta.url), 'utf8');
-  const top = /## The plan\n\n[^]*?\n\n/.exec(planReference())?.[0] ?? '';
-  const fields = [...top.matchAll(/^\| `(\w+)`/gm)].map(([, name]) => name!);
+  const top = /## Top-level fields\n\n[^]*?\n\n/.exec(planReference())?.[0] ?? '';
+  const fields = [...top.matchAll(/^- \*\*`(\w+)`/gm)].map(([, name]) => name!);
   expect(fields.length).toBeGreaterThan(10);
   for (const field of fields) expect(prose).toMatch(new RegExp(`\\b${field}:|\`${field}\``));
 });

@@ -1,174 +1,141 @@
-/** The reference of a plan's fields, as Markdown, from the schema that plans are checked by: docs/plan-fields.md. */
-import type { z } from 'zod';
+/** Generates docs/plan-fields.md from the plan schema. */
 import { planJsonSchema } from './json-schema.ts';
+import { alternativesOf, fieldOf, isRange, propertiesOf, typeName, type Field } from './reference-types.ts';
 
-type Field = z.core.JSONSchema.BaseSchema;
+const WIDTH = 110;
 
-/** Those of a plan's schema are mappings; what JSON Schema allows besides does not occur in it. */
-function fieldOf(schema: Field | boolean | readonly (Field | boolean)[] | undefined): Field {
-  return typeof schema === 'object' && !('length' in schema) ? schema : {};
-}
+const INTRODUCTION = `# Plan reference
 
-/** Sections that are mappings of their own, in the order in which people write them. */
-const SECTIONS = ['system', 'sim', 'workload', 'seeds', 'require', 'explore'] as const;
+This page lists every field of a plan. It is generated from the schema that validates plans, which
+\`faultline schema\` prints for editors. See [Plans](plan.md) for a guide with examples.
 
-/** Throws where a field of the schema has no description: it could not be told of. */
+| type | examples |
+| --- | --- |
+| duration | \`150ms\`, \`2s\`, \`1.5m\`, \`1h\`, \`0\`; a signed duration can also be \`-2s\` |
+| rate | \`500/s\`, \`10/m\`, \`max\` |
+| fraction | \`5%\`, \`0.05\` |
+| range | \`{ min: 1s, max: 5s }\` |
+| node | \`n1\` |
+| link | \`n1>n2\` (one direction), \`n1-n2\` (both directions), \`clients-n1\` |`;
+
+/** Throws if a field of the schema has no description. */
 export function planReference(): string {
   const plan: Field = planJsonSchema();
-  const section = (name: string): Field => fieldOf(plan.properties?.[name]);
-  const { operations, functions } = section('workload').properties ?? {};
-  const operation = fieldOf(fieldOf(operations).items);
-  const ownFunction = fieldOf(fieldOf(functions).additionalProperties);
-  return [
-    '# The fields of a plan',
-    '',
-    'Made from the schema that plans are checked by, and by a test that fails where it is stale. [Plans](plan.md) says how they go together; `faultline schema` gives the same to editors.',
-    '',
-    'A **duration** is `150ms`, `2s`, `1.5m` or `1h`; a **rate** `500/s`, `10/m` or `max`; a **share** `5%` or `0.05`.',
-    '',
-    '## The plan',
-    '',
-    ...table(plan, ''),
-    ...SECTIONS.flatMap((name) => [
-      '',
-      `## \`${name}\``,
-      '',
-      ...(section(name).description ? [section(name).description ?? '', ''] : []),
-      ...table(section(name), name),
-      ...nested(section(name), name),
-      ...(name === 'workload'
-        ? [
-            ...['', '### `workload.functions`', '', ...table(ownFunction, 'workload.functions')],
-            ...['', '### `workload.operations`', '', ...table(operation, 'workload.operations')],
-          ]
-        : []),
-    ]),
-    '',
-    '## `nemesis`',
-    '',
-    'A list of faults, each a mapping with `fault` and these. By default a fault comes `every` so often `for` so long.',
-    ...faults(section('nemesis'), 'nemesis'),
-    '',
-    '## `schedule`',
-    '',
-    'A list of faults at exact times, in the place of `nemesis`: what a recorded or shrunk run has.',
-    ...faults(section('schedule'), 'schedule'),
-    '',
-  ].join('\n');
+  const fields = propertiesOf(plan);
+  return `${[
+    INTRODUCTION,
+    '## Top-level fields',
+    fieldList(fields, plan),
+    ...fields.flatMap(([name, field]) => sections(name, field, '##')),
+  ].join('\n\n')}\n`;
 }
 
-/** Mappings inside of a section, but for those that are only bounds. */
-function nested(field: Field, path: string): readonly string[] {
-  return entriesOf(field).flatMap(([name, inner]) =>
-    inner.properties === undefined || isRange(inner)
-      ? []
-      : ['', `### \`${path}.${name}\``, '', ...table(inner, `${path}.${name}`)],
+/** Returns the section for a field that has fields of its own, followed by those of its children. */
+function sections(path: string, field: Field, level: string): string[] {
+  const heading = `${level} \`${path}\``;
+  const faults = alternativesOf(fieldOf(field.items));
+  if (faults.some(({ properties }) => properties?.['fault'])) return [heading, ...faultSections(faults)];
+  const mapping = [field, fieldOf(field.items), fieldOf(field.additionalProperties)].find(
+    (candidate) => candidate.properties !== undefined && !isRange(candidate),
   );
+  if (mapping === undefined) return [];
+  const fields = propertiesOf(mapping);
+  // The requests of an HTTP client all have the same fields, so those are documented once.
+  const children = groupBy(fields, ([name, child]) => JSON.stringify(child.properties) ?? name);
+  return [
+    heading,
+    ...(mapping === field ? [] : ['Each entry has these fields:']),
+    fieldList(fields, mapping),
+    ...children.flatMap((group) => {
+      const [name, child] = group[0]!;
+      return sections(`${path}.${group.length > 2 ? '<operation>' : name}`, child, '###');
+    }),
+  ];
 }
 
-function faults({ items }: Field, path: string): readonly string[] {
-  return optionsOf(fieldOf(items)).flatMap((fault) => {
-    const { fault: given, ...properties } = fault.properties ?? {};
-    const kind = fieldOf(given);
-    const name = String(kind.const);
-    return [
-      '',
-      `### \`fault: ${name}\``,
-      '',
-      `${sentence(kind.description)}`,
-      '',
-      ...table({ ...fault, properties }, `${path}.${name}`),
+/** Documents the fields that most faults share once, then the remaining fields of each fault. */
+function faultSections(faults: readonly Field[]): string[] {
+  const uses = groupBy(faults.flatMap(propertiesOf), (entry) => sharedKey(entry));
+  const shared = uses.filter((group) => group.length > faults.length / 2);
+  const sharedKeys = new Set(shared.map((group) => sharedKey(group[0]!)));
+  const isUniversal = (name: string): boolean =>
+    shared.some((group) => group[0]![0] === name && group.length === faults.length);
+  const common = shared.map((group): [string, Field] => [group[0]![0], splitDefault(group[0]![1]).field]);
+  return [
+    'Each entry has a `fault` field with one of the types below. These fields are shared between types:',
+    fieldList(common, faults[0]!),
+    ...faults.flatMap((fault) => {
+      const type = fieldOf(fault.properties?.['fault']);
+      const fields = propertiesOf(fault).filter(([name]) => name !== 'fault');
+      const own = fields.filter((entry) => !sharedKeys.has(sharedKey(entry)));
+      const inherited = fields
+        .filter((entry) => sharedKeys.has(sharedKey(entry)))
+        .flatMap(([name, field]) => {
+          const { value } = splitDefault(field);
+          if (value !== undefined) return [`\`${name}\` (default \`${value}\`)`];
+          return isUniversal(name) ? [] : [`\`${name}\``];
+        });
+      const summary = inherited.length === 0 ? '' : ` Uses ${inherited.join(', ')}.`;
+      return [
+        `### \`fault: ${String(type.const)}\``,
+        wrap(sentence(type.description ?? '') + summary, ''),
+        ...(own.length === 0 ? [] : [fieldList(own, fault)]),
+      ];
+    }),
+  ];
+}
+
+/** Two faults share a field if its name, type and description match. Their defaults may differ. */
+function sharedKey([name, field]: readonly [string, Field]): string {
+  return JSON.stringify([name, typeName(field), splitDefault(field).field.description]);
+}
+
+/** Separates the default from a field. The default is in the schema or at the end of the description. */
+function splitDefault({ default: given, ...field }: Field): { field: Field; value: string | undefined } {
+  const [, description, stated] = /^(.*) Defaults to (\S+)\.$/.exec(field.description ?? '') ?? [];
+  if (description !== undefined) return { field: { ...field, description }, value: stated };
+  return { field, value: given === undefined ? undefined : flowStyle(given) };
+}
+
+function fieldList(fields: readonly (readonly [string, Field])[], { required = [] }: Field): string {
+  const items = fields.map(([name, field]) => {
+    if (field.description === undefined) throw new Error(`plan field ${name} has no description`);
+    const value = field.default;
+    const isEmpty = typeof value === 'object' && value !== null && Object.keys(value).length === 0;
+    const notes = [
+      typeName(field),
+      ...(required.includes(name) && value === undefined ? ['**required**'] : []),
+      ...(value === undefined || isEmpty ? [] : [`default \`${flowStyle(value)}\``]),
     ];
+    return wrap(`- **\`${name}\`** (${notes.join('; ')}): ${sentence(field.description)}`, '  ');
   });
+  return items.join('\n');
 }
 
-function table(field: Field, path: string): readonly string[] {
-  const { required = [] } = field;
-  const rows = entriesOf(field).map(([name, field]) => {
-    if (field.description === undefined) throw new Error(`${path}.${name} has no description`);
-    const isNeeded = required.includes(name) && field.default === undefined;
-    return `| \`${name}\` | ${cell(kindOf(field))} | ${cell(isNeeded ? '**needed**' : defaultOf(field))} | ${cell(sentence(field.description))} |`;
-  });
-  return ['| field | what it is | default | what for |', '| --- | --- | --- | --- |', ...rows];
+function groupBy<T>(items: readonly T[], keyOf: (item: T) => string): T[][] {
+  const groups = new Map<string, T[]>();
+  for (const item of items) groups.set(keyOf(item), [...(groups.get(keyOf(item)) ?? []), item]);
+  return [...groups.values()];
 }
 
-function sentence(text = ''): string {
-  const begun = text.charAt(0).toUpperCase() + text.slice(1);
-  return /[.:]$/.test(begun) ? begun : `${begun}.`;
+function sentence(text: string): string {
+  const capitalized = text.charAt(0).toUpperCase() + text.slice(1);
+  return /[.:]$/.test(capitalized) ? capitalized : `${capitalized}.`;
 }
 
-function defaultOf({ default: value }: Field): string {
-  const isEmpty = typeof value === 'object' && value !== null && Object.keys(value).length === 0;
-  return value === undefined || isEmpty ? '' : `\`${plain(value)}\``;
-}
-
-function plain(value: unknown): string {
+function flowStyle(value: unknown): string {
   if (typeof value !== 'object' || value === null) return String(value);
-  return `{ ${Object.entries(value)
-    .map(([name, inner]) => `${name}: ${plain(inner)}`)
-    .join(', ')} }`;
+  const entries = Object.entries(value).map(([name, inner]) => `${name}: ${flowStyle(inner)}`);
+  return `{ ${entries.join(', ')} }`;
 }
 
-function kindOf(field: Field): string {
-  if (field.const !== undefined) return `\`${String(field.const)}\``;
-  if (field.enum !== undefined) return field.enum.map((word) => `\`${String(word)}\``).join(', ');
-  if (field.pattern !== undefined) return patternOf(field.pattern);
-  const options = optionsOf(field);
-  if (options.length > 0) {
-    if (
-      options.some(({ const: word }) => word === 'partition') ||
-      options.some(({ properties }) => properties?.['fault'])
-    )
-      return 'a fault, see below';
-    return [...new Set(options.filter((one) => one.const !== 0).map(kindOf))]
-      .filter((kind) => kind !== '')
-      .join(', or ');
+/** Wraps at spaces outside code spans. */
+function wrap(text: string, indent: string): string {
+  const [first = '', ...words] = text.match(/(?:`[^`]*`|\S)+/g) ?? [];
+  const lines = [first];
+  for (const word of words) {
+    if (lines.at(-1)!.length + 1 + word.length > WIDTH) lines.push(indent + word);
+    else lines[lines.length - 1] += ` ${word}`;
   }
-  if (field.$ref !== undefined) return 'any JSON value';
-  if (isRange(field)) return `\`{ min, max }\``;
-  if (Array.isArray(field.type)) return field.type.map((type) => `a ${type}`).join(', or ');
-  if (field.type === 'array') return `a list: ${kindOf(fieldOf(field.items))}`;
-  const [only, ...others] = Object.keys(field.properties ?? {});
-  if (only !== undefined && others.length === 0) return `\`{ ${only}: … }\``;
-  if (field.type === 'object')
-    return typeof field.additionalProperties === 'object'
-      ? `a mapping to: ${kindOf(field.additionalProperties)}`
-      : 'a mapping, see below';
-  if (field.type === 'integer') return `a whole number, ${field.minimum} to ${grouped(field.maximum)}`;
-  if (field.type === 'number')
-    return field.minimum === undefined ? 'a number' : `${field.minimum} to ${field.maximum}`;
-  if (field.type === 'boolean') return '`true`, `false`';
-  return field.type === 'string' ? 'a text' : 'any JSON value';
-}
-
-function grouped(value = Infinity): string {
-  return value > 100_000_000 ? 'a large one' : value.toLocaleString('en-US');
-}
-
-/** By what the patterns of `units.ts` and `fields.ts` accept. */
-function patternOf(pattern: string): string {
-  const takes = (text: string): boolean => new RegExp(pattern).test(text);
-  if (takes('leader')) return 'a name';
-  if (takes('-5ms') && takes('5ms')) return 'a duration, which may be negative';
-  if (takes('5ms')) return 'a duration';
-  if (takes('5%')) return 'a share';
-  if (takes('5/s')) return 'a rate';
-  if (takes('n1')) return 'a node such as `n1`';
-  return 'a text';
-}
-
-function entriesOf({ properties = {} }: Field): [string, Field][] {
-  return Object.entries(properties).map(([name, field]) => [name, fieldOf(field)]);
-}
-
-function optionsOf({ anyOf, oneOf }: Field): readonly Field[] {
-  return (anyOf ?? oneOf ?? []).map(fieldOf);
-}
-
-function isRange({ properties = {} }: Field): boolean {
-  return Object.keys(properties).join() === 'min,max';
-}
-
-function cell(text: string): string {
-  return text.replaceAll('|', '\\|').replaceAll('\n', ' ');
+  return lines.join('\n');
 }

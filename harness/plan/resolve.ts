@@ -1,4 +1,4 @@
-/** From a plan's text to the plan, or to everything that is wrong with it. */
+/** Parses and validates plan text, returning either the resolved plan or all of its errors. */
 import { dirname } from 'node:path';
 import type { Document } from 'yaml';
 import { absoluteSystem } from '../hosts/system.ts';
@@ -16,20 +16,20 @@ import { locate, MAX_CHARS, parseYaml, position, toData } from './source.ts';
 import { stringifyPlan } from './stringify.ts';
 
 const MAX_PROBLEMS = 500;
-/** With every default in it, and a hundred aliases written out, a shorter text is one that can be read again. */
+/** Text below this length stays within `MAX_CHARS` even after defaults and aliases are expanded. */
 const SURELY_FITS = MAX_CHARS / 128;
 
 export type Resolved =
   | {
       readonly plan: Plan;
-      /** What the user should know of it. */
+      /** A notice to show to the user. */
       readonly remark?: string;
-      /** No seed was given: it is another one each time. */
+      /** True if no seed was given and a random one was chosen. */
       readonly isSeedDrawn?: boolean;
     }
   | { readonly problems: readonly PlanProblem[] };
 
-/** `file` names the text, in problems and where the plan has no name of its own. */
+/** `file` is used in error messages, to resolve relative paths, and as the default plan name. */
 export function resolvePlan(
   text: string,
   file: string,
@@ -46,7 +46,7 @@ export function resolvePlan(
   if (doc === undefined) return { problems: bounded(syntax, inText) };
   if (doc.contents === null) {
     return {
-      problems: [inText({ start: 0, end: 0, message: 'there is no plan in this file: it is empty' })],
+      problems: [inText({ start: 0, end: 0, message: 'the file is empty' })],
     };
   }
   const planned = doc.get('time') ?? DEFAULTS.time;
@@ -72,7 +72,7 @@ export function resolvePlan(
   const plan = fillIn(shape.plan, file, catalogue);
   const length = text.length > SURELY_FITS ? stringifyPlan(plan).length : 0;
   if (length > MAX_CHARS) {
-    const message = `written out with every default, as a run keeps it, this plan has ${length} characters; the most is ${MAX_CHARS}`;
+    const message = `with defaults applied, as saved in the run folder, this plan has ${length} characters; the limit is ${MAX_CHARS}`;
     return { problems: [inText({ start: 0, end: 0, message, hint: 'list fewer operations or faults' })] };
   }
   const fitting = isShortened && !sets('require') ? fewerOperations(plan, planned) : plan;
@@ -99,13 +99,13 @@ function inPlan(
   return { ...noPlace(file, path), ...words, ...(option !== undefined && { option }) };
 }
 
-/** Beyond a limit the file is no plan, and looking up the places would take longer than anyone waits. */
+/** Converts at most `MAX_PROBLEMS` errors, because computing source positions is slow. */
 function bounded<T>(mistakes: readonly T[], toProblem: (mistake: T) => PlanProblem): readonly PlanProblem[] {
   const problems = mistakes.slice(0, MAX_PROBLEMS).map(toProblem);
   const next = mistakes[MAX_PROBLEMS];
   if (next === undefined) return problems;
   const { file, line, column } = toProblem(next);
-  const message = `${mistakes.length - MAX_PROBLEMS} more mistakes are not listed`;
+  const message = `${mistakes.length - MAX_PROBLEMS} more errors are not listed`;
   return [...problems, { file, line, column, path: '', message }];
 }
 
@@ -117,7 +117,7 @@ function startsWith(path: Path, start: Path): boolean {
   return start.every((step, index) => String(step) === String(path[index]));
 }
 
-/** One mistake a field: what comes later at the same place is mostly of the same cause. */
+/** Keeps only the first error for each field, since later ones usually have the same cause. */
 function firstOfEach(mistakes: readonly Mistake[]): Mistake[] {
   const seen = new Set<string>();
   return mistakes.filter(({ path }) => {
@@ -126,14 +126,14 @@ function firstOfEach(mistakes: readonly Mistake[]): Mistake[] {
   });
 }
 
-/** As they stand in the file; those of options last. */
+/** Sorts by source position, with errors in command-line options last. */
 function inOrder(problems: readonly PlanProblem[]): PlanProblem[] {
   const at = ({ line, column }: PlanProblem): number =>
     line === undefined ? Infinity : line * 1e6 + (column ?? 0);
   return [...problems].sort((a, b) => (at(a) === at(b) ? 0 : at(a) - at(b)));
 }
 
-/** A list whose items are all commented out is no mistake: `nemesis:` with nothing below it is `nemesis: []`. */
+/** Treats an empty `nemesis:` as `nemesis: []`, so that all items of a list can be commented out. */
 function emptyAsNone(data: unknown): unknown {
   const without = (value: unknown, ...fields: string[]): unknown => {
     if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
@@ -146,7 +146,7 @@ function emptyAsNone(data: unknown): unknown {
   return system === undefined ? plan : { ...(plan as object), system: without(system, 'bugs', 'options') };
 }
 
-/** A partition that names whom to isolate, and no shape, isolates them: the shape that is usual takes no target. */
+/** Defaults `shape` to `one` for a partition that has a `target`, because the default shape takes no target. */
 function isolatingTargets(data: unknown): unknown {
   const entries = own(data, 'nemesis');
   if (!Array.isArray(entries)) return data;
@@ -160,7 +160,7 @@ function isolatingTargets(data: unknown): unknown {
   return { ...(data as object), nemesis };
 }
 
-/** Between nodes that speak Maelstrom's protocol a cut loses messages, so that a node that does not send them again is found out. */
+/** Defaults partitions between Maelstrom nodes to `mode: discard`, which exposes nodes that do not retry. */
 function discarding(data: unknown): unknown {
   const entries = own(data, 'nemesis');
   if (!Array.isArray(entries) || own(own(data, 'system'), 'protocol') === undefined) return data;
@@ -172,7 +172,7 @@ function discarding(data: unknown): unknown {
   return { ...(data as object), nemesis };
 }
 
-/** Wherever the plan goes from here, its system and its workload are the same. */
+/** Makes module paths absolute, so that the plan can be used from any directory. */
 function withAbsolutePaths(data: unknown, folder: string): unknown {
   const workload = own(data, 'workload');
   const name = own(workload, 'name');

@@ -1,6 +1,5 @@
 /**
- * Faults at exact times: what `schedule.json` records, as a plan writes it, a line each. Nothing is drawn
- * from them: when, how long, which nodes and links, all is said.
+ * Converts between `ScheduledFault` and the entries of a plan's `schedule`, which fix every time, node and link:
  *
  *     - { at: 1200ms, for: 300ms, fault: partition, links: [n1-n2, n1-n3], mode: stall }
  *     - { at: 2s, for: 1s, fault: pause, nodes: [n3] }
@@ -9,7 +8,10 @@ import type { ScheduledFault } from '../../nemesis/index.ts';
 import { faceOf, type ScheduledEntry } from '../faults/index.ts';
 import { nanoseconds } from './units.ts';
 
-/** A fault that was recorded, as one of a plan: to the nanosecond, its links in the order of writing. */
+/**
+ * Normalizes a recorded fault as if it had been written to a plan and read back: rounds times to nanoseconds and orders
+ * links.
+ */
 export function scheduledFault({ at, until, effect }: ScheduledFault): ScheduledFault {
   const start = nanoseconds(at);
   const face = faceOf(effect.fault);

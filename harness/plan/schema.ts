@@ -1,6 +1,6 @@
 /**
- * The shape of a plan: its fields, their kinds, units, ranges and defaults. What depends on which
- * systems and workloads there are is checked elsewhere (`meaning.ts`).
+ * The plan schema: fields, types, units, ranges and defaults. Checks that depend on the available systems and workloads
+ * are in the second validation pass.
  */
 import { z } from 'zod';
 import { LEVELS } from '../../checkers/transactions/levels.ts';
@@ -33,25 +33,25 @@ import { simSchema } from './sim-fields.ts';
 const MAX_OPS = 1_000_000_000;
 const MAX_SEED = 2 ** 32 - 1;
 const NAME = /^[A-Za-z0-9][A-Za-z0-9._-]{0,99}$/;
-const PLAN_NAME = 'a name of letters, digits, ".", "_" and "-" that can be a folder';
-/** Taken in the folder that runs land in. */
+const PLAN_NAME = 'a name made of letters, digits, ".", "_" and "-"';
+/** Names reserved in the results directory. */
 const TAKEN = ['latest', 'README.md'];
 
-/** Those that other checks need while a plan is not resolved yet. */
+/** Defaults that the second validation pass needs before the plan is resolved. */
 export const DEFAULTS = { time: '30s', clients: 10, rate: 500 } as const;
 
-/** Whether a name can be a plan's, and so a folder's. */
+/** Returns whether `name` is valid as a plan name, which is also used as a directory name. */
 export function isPlanName(name: string): boolean {
   return NAME.test(name) && !TAKEN.includes(name);
 }
 
-/** A check by its name; `{ transactions: serializable }` also says what it expects, as `isolation` does. */
+/** A check name, or `{ transactions: LEVEL }`, which also sets the isolation level. */
 const checkSchema = z.union([
   z.enum(CHECKS),
-  fields({ transactions: z.enum(LEVELS).describe('The level that is expected.') }),
+  fields({ transactions: z.enum(LEVELS).describe('The required isolation level.') }),
 ]);
 
-const ownSeed = (what: string) => count(0, MAX_SEED).optional().describe(`For ${what}.`);
+const ownSeed = (what: string) => count(0, MAX_SEED).optional().describe(`Seed for ${what}.`);
 
 export const planSchema = fields({
   name: z
@@ -59,37 +59,35 @@ export const planSchema = fields({
     .regex(NAME, { error: PLAN_NAME })
     .refine(isPlanName, { error: PLAN_NAME })
     .optional()
-    .describe('Also the folder that runs land in; the name of the file by default.'),
+    .describe('Plan name, also used as the directory for its runs. Defaults to the file name.'),
   system: fields({
     name: text('the name of a system')
       .optional()
       .describe(
-        "One of `faultline list systems`; or the path of a module of your own, such as ./system, from the plan's folder. With `command` it is only what your program is called.",
+        'A built-in system (`faultline list systems`), or the path of your own module relative to the plan, such as `./system`. With `command`, it is only a display name.',
       ),
-    nodes: count(1, MAX_NODES).optional().describe("How many; the system's own default otherwise."),
+    nodes: count(1, MAX_NODES).optional().describe('Number of nodes. The default depends on the system.'),
     bugs: z
       .array(text('the name of a bug'), { error: 'a list of bugs' })
       .prefault([])
-      .describe('Seeded bugs to switch on; `faultline list bugs`.'),
+      .describe('Seeded bugs to enable (`faultline list bugs`).'),
     options: z
       .record(z.string(), optionValue, { error: 'a mapping of options' })
       .prefault({})
-      .describe("The system's own settings."),
-    args: commandLine
-      .optional()
-      .describe('Of a system that is a program: what its command gets besides, such as --verbose.'),
+      .describe('System-specific options.'),
+    args: commandLine.optional().describe('Extra arguments for an external program, such as `--verbose`.'),
     program: text('the path of a program')
       .optional()
       .describe(
-        "Of a system that is a program: the one to run, from the plan's folder; the installed one by default.",
+        'Executable to run instead of the installed one, relative to the plan. Only for systems that are external programs.',
       ),
     ...programFields,
-  }).describe('What is tested.'),
+  }).describe('The system under test.'),
   host: z
     .enum(HOSTS)
     .optional()
     .describe(
-      'What the nodes run on: `process` by default; where they are programs `netns`, or `proxies` on machines that refuse that; `stdio` where these speak Maelstrom.',
+      'Where the nodes run. Defaults to `process` for JavaScript systems, `stdio` for Maelstrom nodes, and `netns` for other programs (`proxies` if namespaces are unavailable).',
     ),
   sim: simSchema,
   network: networkSchema,
@@ -97,134 +95,134 @@ export const planSchema = fields({
     name: text('the name of a workload')
       .optional()
       .describe(
-        "One of `faultline list workloads`, or the path of a module of your own, such as ./workload.js, from the plan's folder; needed where there is no `model`.",
+        'A built-in workload (`faultline list workloads`), or the path of your own module relative to the plan, such as `./workload.js`. Required unless `model` is given.',
       ),
     model: text('the name of a model')
       .optional()
-      .describe(
-        'Instead of `name`, for operations of your own: what they must look like, one of `faultline list models`.',
-      ),
+      .describe('Model for a workload defined in the plan (`faultline list models`). Replaces `name`.'),
     functions: ownFunctionsSchema
       .optional()
-      .describe('With `model`: which of its functions clients invoke; all by default.'),
+      .describe('The operations of `model` that clients invoke. Defaults to all.'),
     clients: count(1, MAX_CLIENTS)
       .optional()
-      .describe('How many operations can be under way at once; 10, or as many as `operations` names.'),
+      .describe('Number of concurrent clients. Defaults to 10, or to the number used in `operations`.'),
     rate: rate
       .optional()
-      .describe('All clients together, e.g. 500/s or 10/m; max = as fast as possible. 500/s by default.'),
-    keys: count(1, MAX_KEYS).optional().describe("How many; the workload's own default otherwise."),
+      .describe('Total rate across all clients, or `max` for no limit. Defaults to 500/s.'),
+    keys: count(1, MAX_KEYS).optional().describe('Number of keys. The default depends on the workload.'),
     ops: z
-      .record(z.string(), count(0, MAX_WEIGHT), { error: 'a mapping of functions to weights' })
+      .record(z.string(), count(0, MAX_WEIGHT), { error: 'a mapping of operations to weights' })
       .optional()
       .describe(
-        "Weight of each function; the workload's own by default. What is not named is never invoked.",
+        'Relative weight of each operation. Operations that are not listed are never invoked. The default depends on the workload.',
       ),
-    opTimeout: duration({ positive: true })
-      .prefault('1s')
-      .describe('How long a client waits for one operation.'),
+    opTimeout: duration({ positive: true }).prefault('1s').describe('Client timeout per operation.'),
     txnLength: count(1, 100)
       .optional()
-      .describe('Steps of a transaction at most, where a workload draws them; 4 by default.'),
+      .describe('Maximum number of steps in a generated transaction. Defaults to 4.'),
     writesPerKey: count(1, 10_000)
       .optional()
       .describe(
-        'After so many writes transactions turn to a fresh key; 32 by default, 16 in those of Maelstrom.',
+        'Number of writes after which transactions move to a new key. Defaults to 32, or 16 for Maelstrom workloads.',
       ),
     operations: z
       .array(operationSchema, { error: 'a list of operations' })
       .optional()
-      .describe('These and no others, each at its time, instead of drawing them.'),
-  }).describe('What clients do.'),
+      .describe('An explicit list of timed operations that replaces generated ones.'),
+  }).describe('The operations that clients invoke.'),
   nemesis: z
     .array(writtenSchema, { error: 'a list of faults' })
     .max(MAX_LANES, { error: `at most ${MAX_LANES} faults` })
     .prefault([])
-    .describe('Faults; they come at the same time, each by its own clock.'),
+    .describe('Faults to inject. Each entry has its own timer, so faults can overlap.'),
   schedule: z
     .array(scheduledSchema, { error: 'a list of faults with their times' })
     .optional()
-    .describe('Faults at exact times, on exact nodes and links, instead of `nemesis`.'),
+    .describe('Faults at exact times on exact nodes and links. Replaces `nemesis`.'),
   time: duration({ positive: true })
     .prefault(DEFAULTS.time)
-    .describe('How long clients are driven and faults come.'),
+    .describe('Duration of the workload and fault injection.'),
   settle: duration({ positive: true })
     .optional()
     .describe(
-      'How long the final reads may take, after everything was healed, to be answered and to show all; 15s by default.',
+      'Time allowed, after all faults are healed, for the final reads to succeed and show all writes. Defaults to 15s.',
     ),
   seed: count(0, MAX_SEED)
     .optional()
-    .describe('Fixes operations, faults, targets and times; drawn at random by default.'),
+    .describe('Seed for operations, faults, targets and times. Random by default.'),
   seeds: fields({
     workload: ownSeed('operations and clients'),
-    faults: ownSeed('faults, their targets and times'),
-    network: ownSeed('latencies and losses on host sim'),
-    disks: ownSeed('fsync times on host sim, and what a crash leaves'),
-    nodes: ownSeed("the nodes' own randomness"),
+    faults: ownSeed('faults and their targets and times'),
+    network: ownSeed('latency and message loss on the `sim` host'),
+    disks: ownSeed('fsync latency and the data that survives a crash on the `sim` host'),
+    nodes: ownSeed('random numbers used by the nodes'),
   } satisfies { [name in SeedName]: unknown })
     .prefault({})
-    .describe('A seed of its own for some of what `seed` fixes, so that the rest stays as it is.'),
+    .describe('Overrides `seed` for one source of randomness while the others stay fixed.'),
   checks: z
     .array(checkSchema, { error: 'a list of checks' })
     .min(1, { error: 'at least one check' })
     .optional()
     .describe(
-      'What the history must be; what the workload is made for by default. `{ transactions: serializable }` says the level too, as `isolation` does.',
+      'Properties to check. The default depends on the workload. `{ transactions: LEVEL }` also sets `isolation`.',
     ),
   isolation: z
     .enum(LEVELS)
     .optional()
     .describe(
-      'What transactions should be; adds the check `transactions`, which expects `strict-serializable` by default.',
+      'Required isolation level. Adds the `transactions` check, which defaults to `strict-serializable`.',
     ),
   logPattern: regularExpression
     .optional()
     .describe(
-      'What no line of a node’s log may match; adds the check `log-pattern`, which has panics by default.',
+      "Regular expression that no line of a node's log may match. Adds the `log-pattern` check, which looks for panics by default.",
     ),
   require: fields({
     okOps: count(1, MAX_OPS)
       .prefault(1)
-      .describe('Operations that must have succeeded, the final reads left out.'),
+      .describe('Minimum number of successful operations, excluding the final reads.'),
     faults: z
       .enum(['each', 'some'])
       .optional()
-      .describe('Whether each entry of the nemesis must have been on, as by default, or one is enough.'),
+      .describe(
+        'Whether every `nemesis` entry must take effect (`each`, the default) or at least one (`some`).',
+      ),
     marks: z
       .array(text('the name of a mark'), { error: 'a list of marks' })
       .min(1, { error: 'at least one mark' })
       .optional()
-      .describe('Marks that a node must have reached; `faultline list marks`.'),
+      .describe('Marks that some node must reach (`faultline list marks`).'),
     messagesPerOp: z
       .number({ error: 'a number such as 30' })
       .positive({ error: 'a number above 0' })
       .optional()
-      .describe('How many messages nodes may need for an operation of a client, on average.'),
+      .describe('Maximum average number of messages between nodes per client operation.'),
     stable: fields({
-      p50: duration({ positive: true }).optional().describe('Half of all that was added.'),
-      max: duration({ positive: true }).optional().describe('All that was added.'),
+      p50: duration({ positive: true }).optional().describe('Limit for the median element.'),
+      max: duration({ positive: true }).optional().describe('Limit for the slowest element.'),
     })
       .optional()
-      .describe('How soon what was added to a set must be in the reads of all nodes.'),
-    availability: share({ min: 0, max: 1, such: 'a share such as 99.9% or 0.999' })
+      .describe('Maximum time until an element added to a set is visible on all nodes.'),
+    availability: share({ min: 0, max: 1, such: 'a fraction such as 99.9% or 0.999' })
       .optional()
-      .describe('The share of all operations that must have succeeded.'),
+      .describe('Minimum fraction of operations that must succeed.'),
   })
     .prefault({})
-    .describe('What the run must have shown, else it proves nothing and is unknown.'),
-  expect: z.enum(['valid', 'invalid']).prefault('valid').describe('The verdict that is no failure.'),
+    .describe(
+      'Requirements for a pass. Missing `okOps`, `faults` or `marks` makes the verdict `unknown`; missing one of the other goals makes it `invalid`.',
+    ),
+  expect: z.enum(['valid', 'invalid']).prefault('valid').describe('The verdict that counts as a pass.'),
   onUnknown: z
     .enum(['fail', 'pass'])
     .optional()
-    .describe('Whether a run that proves nothing either way is a failure, as by default, or passes.'),
+    .describe('Whether an inconclusive run fails (the default) or passes.'),
   onViolation: z
     .enum(['stop', 'continue'])
     .prefault('stop')
-    .describe('Whether the run ends or goes on once a violation is known.'),
+    .describe('Whether the run stops or continues when a violation is found.'),
   explore: exploreSchema.optional(),
-}).describe('A plan of Faultline: a system, a workload, the faults, and what is expected.');
+}).describe('A Faultline plan: the system under test, a workload, faults and the expected verdict.');
 
-/** A plan whose fields are well-formed; the catalogue has not been asked yet. */
+/** A plan that passed schema validation but has not been checked against the catalogue. */
 export type WellFormed = z.output<typeof planSchema>;
 export type WellFormedExploration = z.output<typeof exploreSchema>;

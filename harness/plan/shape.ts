@@ -1,4 +1,4 @@
-/** The first pass: what the schema alone says of a plan, in sentences. */
+/** The first validation pass: runs the schema and converts its issues to readable errors. */
 import type { z } from 'zod';
 import { faces, scheduledSchema, writtenSchema } from '../faults/index.ts';
 import {
@@ -19,14 +19,14 @@ type Issue = z.core.$ZodIssue;
 
 const FAULTS: readonly string[] = Object.keys(faces);
 
-/** What one thing of these fields is called. */
+/** The noun for a value of each field, as in "unknown bug". */
 const KINDS: { readonly [field: string]: string } = {
   bugs: 'bug',
   checks: 'check',
   isolation: 'level',
   transactions: 'level',
   links: 'set of links',
-  trouble: 'trouble of a disk',
+  trouble: 'disk fault',
   expect: 'verdict',
 };
 
@@ -40,14 +40,14 @@ export function checkShape(data: unknown): {
   return { plan: undefined, mistakes: issues.flatMap((issue) => mistakesOf(issue, data)) };
 }
 
-/** The fault that an entry names, or the one it was probably meant to. */
+/** Returns the fault type of an entry, with typos corrected. */
 export function meantFault(entry: unknown): string | undefined {
   const fault = own(entry, 'fault');
   if (typeof fault !== 'string') return undefined;
   return FAULTS.includes(fault) ? fault : nearest(fault, FAULTS);
 }
 
-/** Under a fault that it doesn't know the schema looks at nothing; so the rest is held against the nearest. */
+/** The schema skips the fields of an unknown fault, so they are validated here against the closest known fault. */
 function behindUnknownFaults(data: unknown): Issue[] {
   const behind = (field: string, schema: z.ZodType): Issue[] => {
     const entries = own(data, field);
@@ -73,7 +73,7 @@ function mistakesOf(issue: Issue, data: unknown): Mistake[] {
     case 'invalid_union': {
       if (issue.discriminator !== undefined) return [notAmong(path, value, FAULTS)];
       const branch = issue.errors.find(isMeant) ?? issue.errors[0]!;
-      // Of a union with a text of its own no branch says more.
+      // A union with a custom message needs no details from its branches.
       if (issue.message !== 'Invalid input') break;
       return branch.flatMap((inner) => mistakesOf(under(issue.path, inner), data));
     }
@@ -90,7 +90,7 @@ function mistakesOf(issue: Issue, data: unknown): Mistake[] {
   ];
 }
 
-/** A branch of a union is the meant one when it had more to say than that the value is of another kind. */
+/** Returns whether the value had the right type for this union branch and failed only on its contents. */
 function isMeant(issues: readonly Issue[]): boolean {
   return issues.some(({ code, path }) => path.length > 0 || code === 'unrecognized_keys');
 }
@@ -126,7 +126,7 @@ function hintFor(path: Path, value: unknown): string | undefined {
   if (typeof value === 'string' && (field === 'bugs' || field === 'checks'))
     return `write ${field}: [${value}]`;
   if (Array.isArray(value) && (field === 'every' || field === 'for'))
-    return 'a random length is written { min: 1s, max: 3s }';
+    return 'write a random duration as { min: 1s, max: 3s }';
   if (typeof value === 'string' && (field === 'nodes' || field === 'links'))
     return `write ${field}: [${value}]`;
   return undefined;

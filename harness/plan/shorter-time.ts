@@ -1,7 +1,6 @@
 /**
- * A plan for less time than it was written for (`--time 5s`): it is asked for fewer operations, and faults that
- * would come too late begin earlier, both in proportion. How long a fault lasts stays, as a shorter one may
- * have no effect.
+ * Adapts a plan to a shorter `--time`. The required operation count and the start times of faults are scaled down in
+ * proportion. Nemesis durations are kept, because a shorter fault might have no effect.
  */
 import { own } from './mistake.ts';
 import { firstStart, lengthOf } from './meaning-timing.ts';
@@ -9,23 +8,23 @@ import type { Plan } from './plan.ts';
 import { formatDuration, parseDuration } from './units.ts';
 
 export interface Earlier {
-  /** The plan as written, its faults moved. */
+  /** The raw plan with its faults rescheduled. */
   readonly data: unknown;
-  /** What was done, for the user; undefined where nothing was. */
+  /** A notice for the user; undefined if nothing changed. */
   readonly remark?: string;
 }
 
-/** What a fault's entry becomes; nothing where it can't be moved. */
+/** How to reschedule one entry. `begin` and `fields` are absent if the entry cannot be moved. */
 interface Move {
   readonly entry: unknown;
-  /** Whether it would come too late as it is. */
+  /** Whether the unmodified entry falls outside the shorter run. */
   readonly isLate: boolean;
-  /** As written. */
+  /** The new start time, formatted as in a plan. */
   readonly begin?: string;
   readonly fields?: object;
 }
 
-/** `data` has the new time already; `planned` is the one that the file has. */
+/** `data` already has the new `time`; `planned` is the original one. */
 export function earlierFaults(data: unknown, planned: unknown): Earlier {
   const [time, before] = [lengthOf(own(data, 'time')), lengthOf(planned)];
   if (time === undefined || before === undefined || time >= before || time === 0) return { data };
@@ -58,7 +57,7 @@ export function earlierFaults(data: unknown, planned: unknown): Earlier {
   const begins = all.flatMap(({ entry, begin }) =>
     begin === undefined ? [] : [`${String(own(entry, 'fault'))} at ${begin}`],
   );
-  const remark = `the plan is for ${formatDuration(before)}; to fit into ${formatDuration(time)} its faults begin earlier, in proportion: ${begins.join(', ')}`;
+  const remark = `the plan is written for ${formatDuration(before)}; its faults start earlier to fit into ${formatDuration(time)}: ${begins.join(', ')}`;
   return { data: plan, remark };
 }
 
@@ -67,7 +66,7 @@ function listIn(data: unknown, field: string): readonly unknown[] {
   return Array.isArray(list) ? list : [];
 }
 
-/** A shorter run is asked for fewer operations, and a longer one for no more; as `faultline explore` does it. */
+/** Scales `require.okOps` down for a shorter run, as `faultline explore` does. Never scales it up. */
 export function fewerOperations(plan: Plan, planned: unknown): Plan {
   const before = parseDuration(String(planned));
   if (!('value' in before) || plan.time >= before.value) return plan;

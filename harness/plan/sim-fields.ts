@@ -1,13 +1,13 @@
-/** A plan's section `sim`: network and disks of a simulation, when nothing is wrong with them. */
+/** Schema of the `sim` section: simulated network and disk behavior while no fault is active. */
 import type { Span } from '../../nemesis/entry.ts';
 import { QUIET } from '../hosts/sim/settings.ts';
 import { duration, fields, share } from './fields.ts';
 import { formatDuration, formatShare } from './units.ts';
 
-/** Of what goes wrong at all times: a network that loses everything is none. */
+/** A probability for background faults. Capped at 90%, so that some messages always arrive. */
 export const usualProbability = share({ min: 0, max: 0.9, such: 'a probability such as 5% or 0.05' });
 
-/** From the least to the greatest. */
+/** A `{ min, max }` range of durations. */
 export function bounds() {
   return fields({ min: duration(), max: duration() }).refine((span) => span.min <= span.max, {
     error: 'a min that is at most max',
@@ -20,11 +20,13 @@ const lengths = ({ min, max }: Span) =>
 const usually = (chance: number) => usualProbability.prefault(formatShare(chance));
 
 export const simSchema = fields({
-  latency: lengths(QUIET.latency).describe('How long a message takes: mostly near the least.'),
-  loss: usually(QUIET.loss).describe('The share of messages that are lost.'),
-  duplicate: usually(QUIET.duplicate).describe('The share of messages that arrive twice.'),
-  reorder: usually(QUIET.reorder).describe('The share of messages that later ones overtake.'),
-  fsync: lengths(QUIET.fsync).describe('How long an fsync takes: mostly near the least.'),
+  latency: lengths(QUIET.latency).describe('Message latency. Most values are near the minimum.'),
+  loss: usually(QUIET.loss).describe('Probability that a message is lost.'),
+  duplicate: usually(QUIET.duplicate).describe('Probability that a message is duplicated.'),
+  reorder: usually(QUIET.reorder).describe('Probability that a message is overtaken by later ones.'),
+  fsync: lengths(QUIET.fsync).describe('Fsync latency. Most values are near the minimum.'),
 })
   .prefault({})
-  .describe('Network and disks on host sim when nothing is wrong with them; other hosts ignore it.');
+  .describe(
+    'Network and disk behavior on the `sim` host while no fault is active. Other hosts ignore this section.',
+  );

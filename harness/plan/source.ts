@@ -1,8 +1,7 @@
 /**
- * The YAML of a plan as parsed, with the way from a field back to its place in the text.
+ * Parses the YAML of a plan and maps fields back to source positions.
  *
- * Only plain data comes out of it: a tag that the core schema doesn't know is refused, aliases are
- * bounded, and so are the length and the depth of the text.
+ * The result is plain data: tags outside the core schema are rejected, and aliases, length and nesting are limited.
  */
 import {
   Parser,
@@ -22,9 +21,9 @@ import {
 import { lookAlikeIn, lookAlikes } from './look-alikes.ts';
 import { quoted, type Path, type Place, type SyntaxMistake } from './mistake.ts';
 
-/** Plans are a page long; one that lists 15,000 operations has this many. */
+/** Enough for a plan that lists about 15,000 operations. */
 export const MAX_CHARS = 2 ** 20;
-/** The parser holds each field of a mapping against all others. */
+/** The parser's duplicate-key check is quadratic in the number of fields. */
 const MAX_FIELDS = 1000;
 const MAX_ALIASES = 100;
 const MAX_DEPTH = 50;
@@ -35,7 +34,7 @@ export interface Source {
   readonly doc: Document;
 }
 
-/** The document, if it can be read at all; and what is wrong with it as YAML. */
+/** Returns the syntax errors, and the document if it is usable. */
 export function parseYaml(text: string): {
   readonly doc?: Document;
   readonly mistakes: readonly SyntaxMistake[];
@@ -46,12 +45,13 @@ export function parseYaml(text: string): {
     return { mistakes: [{ ...whole, message }] };
   }
   const { depth, fields } = extentOf(text);
-  if (depth > MAX_DEPTH) return { mistakes: [{ ...whole, message: `nested more than ${MAX_DEPTH} deep` }] };
+  if (depth > MAX_DEPTH)
+    return { mistakes: [{ ...whole, message: `nested more than ${MAX_DEPTH} levels deep` }] };
   if (fields > MAX_FIELDS)
     return { mistakes: [{ ...whole, message: `a mapping of more than ${MAX_FIELDS} fields` }] };
   const doc = parseDocument(text, { version: '1.2', schema: 'core', prettyErrors: false, logLevel: 'error' });
   const mistakes = [...doc.errors, ...doc.warnings].map((error) => syntaxMistake(error, text));
-  // A document with any mistake but a duplicate key may not say what its author meant.
+  // After any error other than a duplicate key, the parsed document may not be what the author intended.
   const broken = [...doc.errors, ...doc.warnings].some(({ code }) => code !== 'DUPLICATE_KEY');
   const cause = broken ? lookAlikeIn(text) : undefined;
   if (broken) return { mistakes: cause === undefined ? mistakes : [cause] };
@@ -59,7 +59,7 @@ export function parseYaml(text: string): {
   return others.length > 0 ? { mistakes: others } : { doc, mistakes };
 }
 
-/** Plain data, or what keeps it from being that. Aliases may make it share pieces, or hold itself. */
+/** Converts the document to plain data or returns errors. Aliases can make the data shared or cyclic. */
 export function toData(
   doc: Document,
 ): { readonly data: unknown } | { readonly mistakes: readonly SyntaxMistake[] } {
@@ -67,8 +67,8 @@ export function toData(
   visit(doc as Document<ParsedNode>, { Alias: (_, alias) => void aliases.push(alias) });
   const tooMany = (alias: Alias | undefined): SyntaxMistake => ({
     ...(placeOf(alias) ?? { start: 0, end: 0 }),
-    message: `aliases stand for more than ${MAX_ALIASES} nodes`,
-    hint: 'write them out',
+    message: `aliases expand to more than ${MAX_ALIASES} nodes`,
+    hint: 'replace the aliases with their values',
   });
   if (aliases.length > MAX_ALIASES) return { mistakes: [tooMany(aliases[MAX_ALIASES])] };
   const dangling = aliases.filter((alias) => alias.resolve(doc) === undefined);
@@ -79,15 +79,15 @@ export function toData(
   try {
     return { data: doc.toJS({ maxAliasCount: MAX_ALIASES }) as unknown };
   } catch (error) {
-    // The library's own count, which sees an alias to a node with aliases in it.
+    // The library's own alias limit, which also counts nested aliases.
     if (error instanceof ReferenceError) return { mistakes: [tooMany(aliases[0])] };
     throw error;
   }
 }
 
 /**
- * Where in the text a field's name or value is. Of a field that is not there, what it should be in;
- * undefined for what is not from the text but was set by an option.
+ * Returns the source range of a field's name or value, or of its parent if the field is missing. Returns undefined if
+ * the field was set by a command-line option.
  */
 export function locate(doc: Document, path: Path, at: 'name' | 'value'): Place | undefined {
   let node: unknown = doc.contents;
@@ -113,7 +113,7 @@ export function locate(doc: Document, path: Path, at: 'name' | 'value'): Place |
   return place;
 }
 
-/** Line and column, from 1, of a place; its line; and how much of that line it covers. */
+/** Converts a source range to a 1-based line and column, the line's text and the length to underline. */
 export function position(text: string, { start, end }: Place) {
   const from = start === 0 ? 0 : text.lastIndexOf('\n', start - 1) + 1;
   const line = text.slice(0, from).split('\n').length;
@@ -140,25 +140,25 @@ function syntaxMistake({ code, message, pos: [start, end] }: YAMLError, text: st
       return {
         ...place,
         message: 'a second document starts here; a file holds one plan',
-        hint: 'make it a file of its own',
+        hint: 'move it to a separate file',
       };
     case 'TAG_RESOLVE_FAILED':
       return {
         ...place,
         message: `tags are not allowed in a plan: ${quoted(text.slice(start, end))}`,
-        hint: 'leave it out',
+        hint: 'remove the tag',
       };
     case 'TAB_AS_INDENT':
-      return { ...place, message: 'a tab as indentation', hint: 'YAML is indented with spaces' };
+      return { ...place, message: 'tab used for indentation', hint: 'indent YAML with spaces' };
     case 'BLOCK_AS_IMPLICIT_KEY':
     case 'BAD_SCALAR_START':
       return {
         ...place,
-        message: `not YAML: ${message}`,
-        hint: 'a text with such characters goes in quotes',
+        message: `invalid YAML: ${message}`,
+        hint: 'quote strings that contain special characters',
       };
     default:
-      return { ...place, message: `not YAML: ${message}` };
+      return { ...place, message: `invalid YAML: ${message}` };
   }
 }
 
@@ -167,18 +167,17 @@ function placeOf(node: unknown): Place | undefined {
   return range ? { start: range[0], end: range[1] } : undefined;
 }
 
-/** As `toJS` names it. */
+/** Returns the key as `toJS` would convert it. */
 function nameOf(key: unknown): string | undefined {
   if (key === null) return '';
-  // A field that an option has set.
+  // Fields set by a command-line option have plain string keys.
   if (typeof key === 'string') return key;
   return isScalar(key) ? String(key.value ?? '') : undefined;
 }
 
 /**
- * How deep the text nests, and the most items in a mapping, by the parser's first stage, which keeps a stack of
- * its own. The second one recurses, and close to the end of the call stack V8 may end the process instead of
- * throwing.
+ * Measures the nesting depth and the largest mapping using the parser's first stage, which is iterative. The second
+ * stage is recursive, and near the stack limit V8 may abort the process instead of throwing.
  */
 function extentOf(text: string): { readonly depth: number; readonly fields: number } {
   let [depth, fields] = [0, 0];

@@ -1,4 +1,4 @@
-/** A plan as resolved, in YAML that parses to the same plan: what a run's folder keeps of it. */
+/** Serializes a resolved plan to YAML that parses back to the same plan. Used for `plan.yaml` in run folders. */
 import { isDeepStrictEqual } from 'node:util';
 import { Document, isCollection, isMap, isSeq, visit } from 'yaml';
 import { z } from 'zod';
@@ -12,10 +12,10 @@ import { writtenFault } from './schedule-fields.ts';
 import { planSchema, type WellFormed } from './schema.ts';
 import { formatDuration } from './units.ts';
 
-/** Fields whose value stands on one line, however deep it is. */
+/** Fields that are written in flow style, on one line. */
 const ON_ONE_LINE = ['bugs', 'ops', 'checks', 'require', 'seeds', 'latency', 'fsync', 'network', 'names'];
 
-/** `folder`: where it is going to be, so that it can name a system's module from there. */
+/** `folder` is the destination directory; module paths are made relative to it. */
 export function stringifyPlan(plan: Plan, folder?: string): string {
   const { durations, described, ...given } = plan.system;
   const placed = (path: string): string => (folder === undefined ? path : writtenSystem(path, folder));
@@ -32,7 +32,7 @@ export function stringifyPlan(plan: Plan, folder?: string): string {
     ]),
   );
   const { name, own, ops, rate, operations, ...workload } = plan.workload;
-  // In the order in which people write them.
+  // The key order here is the order in the output.
   const written: WellFormed = {
     name: plan.name,
     system: { ...system, bugs: [...system.bugs], options },
@@ -65,7 +65,7 @@ export function stringifyPlan(plan: Plan, folder?: string): string {
     ...(plan.explore && { explore: exploredAsWritten(plan.explore, durations) }),
   };
   const doc = new Document(z.encode(planSchema, written), { aliasDuplicateObjects: false });
-  // What says nothing is left out.
+  // Omit sections that have no effect.
   if (Object.keys(plan.seeds).length === 0) doc.delete('seeds');
   if (plan.host !== 'sim' && isDeepStrictEqual(plan.sim, QUIET)) doc.delete('sim');
   if (plan.schedule !== undefined) doc.delete('nemesis');
@@ -73,7 +73,7 @@ export function stringifyPlan(plan: Plan, folder?: string): string {
     Pair: (_, { key, value }) => {
       if (!isCollection(value)) return;
       if (ON_ONE_LINE.includes(String(key))) value.flow = true;
-      // What is drawn from: each field on a line of its own.
+      // Write each list or range in these sections on one line.
       if (['explore', 'functions'].includes(String(key)) && isMap(value))
         for (const field of value.items) if (isCollection(field.value)) field.value.flow = true;
     },

@@ -39,7 +39,7 @@ describe('durations', () => {
     ['30', 'expected a duration such as 1s or 150ms, found `30` (did you mean `30s`?)'],
     [-5, 'expected a duration such as 1s or 150ms, found the number -5 (a duration cannot be negative)'],
     ['-5s', 'expected a duration such as 1s or 150ms, found `-5s` (a duration cannot be negative)'],
-    ['+5s', 'expected a duration such as 1s or 150ms, found `+5s` (leave out the +)'],
+    ['+5s', 'expected a duration such as 1s or 150ms, found `+5s` (remove the +)'],
     [NaN, 'expected a duration such as 1s or 150ms, found the number NaN (a duration must be finite)'],
     [
       Infinity,
@@ -51,7 +51,7 @@ describe('durations', () => {
     ['5MS', 'expected a duration such as 1s or 150ms, found `5MS` (did you mean `5ms`?)'],
     ['5 parsecs', 'expected a duration such as 1s or 150ms, found `5 parsecs` (units are h, m, s, ms, us)'],
     ['soon', 'expected a duration such as 1s or 150ms, found `soon`'],
-    ['', 'expected a duration such as 1s or 150ms, found an empty text'],
+    ['', 'expected a duration such as 1s or 150ms, found an empty string'],
     [null, 'expected a duration such as 1s or 150ms, found nothing'],
     [true, 'expected a duration such as 1s or 150ms, found true'],
     [[], 'expected a duration such as 1s or 150ms, found an empty list'],

@@ -1,17 +1,16 @@
 /**
- * Quantities with their unit, from text and back. A bare number is refused (seconds? milliseconds?), but
- * for 0 and for shares, which have no unit. What is parsed is finite, negative only where that was asked
- * for, and formats to a text that parses to the same.
+ * Parses and formats durations, rates and fractions. Durations and rates other than 0 need a unit, since a bare number
+ * is ambiguous. Formatting a parsed value yields text that parses to the same value.
  */
 import type { Span } from '../../nemesis/entry.ts';
 import { shown } from './mistake.ts';
 
 export type Parsed =
   | { readonly value: number }
-  /** `problem` is a whole sentence; `expected` the part of it that says what would be right. */
+  /** `problem` is the complete message; `expected` is the part that describes valid input. */
   | { readonly problem: string; readonly expected: string; readonly hint?: string };
 
-/** In ms. A week: far below 2³¹ ms, beyond which Node's timers fire at once. */
+/** One week in ms, well below the 2³¹ ms at which Node's timers overflow and fire immediately. */
 export const MAX_DURATION = 7 * 24 * 3_600_000;
 const MIN_RATE = 0.001;
 const MAX_RATE = 1_000_000_000;
@@ -19,7 +18,7 @@ const MAX_RATE = 1_000_000_000;
 const MS = { h: 3_600_000, m: 60_000, s: 1000, ms: 1, us: 0.001 } as const;
 type Unit = keyof typeof MS;
 
-/** What people write instead, for hints. */
+/** Common spellings of units, for "did you mean" hints. */
 const UNIT_WORDS: readonly (readonly [RegExp, Unit])[] = [
   [/^(h|hrs?|hours?)$/i, 'h'],
   [/^(m|mins?|minutes?)$/i, 'm'],
@@ -28,7 +27,7 @@ const UNIT_WORDS: readonly (readonly [RegExp, Unit])[] = [
   [/^(us|µs|μs|usecs?|micros?|microseconds?)$/i, 'us'],
 ];
 
-/** The same in JSON Schema, for editors. */
+/** The same syntax as JSON Schema, for editors. */
 export const DURATION_SCHEMA = {
   anyOf: [{ type: 'string', pattern: '^\\s*(0|\\d+(\\.\\d+)?\\s*(h|m|s|ms|us))\\s*$' }, { const: 0 }],
 };
@@ -38,24 +37,24 @@ export const OFFSET_SCHEMA = {
 export const RATE_SCHEMA = { type: 'string', pattern: '^\\s*(max|\\d+(\\.\\d+)?\\s*/\\s*(s|m))\\s*$' };
 
 export interface DurationLimits {
-  /** ms; 0 unless told. */
+  /** In ms. Defaults to 0. */
   readonly min?: number;
-  /** ms; a week unless told. */
+  /** In ms. Defaults to one week. */
   readonly max?: number;
-  /** Whether `min` itself is too short. */
+  /** If true, `min` is exclusive. */
   readonly positive?: boolean;
-  /** Whether it may be below 0, as far as `min`. */
+  /** If true, negative values down to `min` are allowed. */
   readonly negative?: boolean;
 }
 
 export interface ShareLimits {
   readonly min: number;
   readonly max: number;
-  /** What it is, `a probability such as 5% or 0.05`. */
+  /** The expected value for error messages: "a probability such as 5% or 0.05". */
   readonly such: string;
 }
 
-/** A duration as a plan writes it (`1s`, `1.5s`, `150ms`, `2m`, `0`), in ms to the nanosecond. */
+/** Parses a duration (`1s`, `1.5s`, `150ms`, `2m`, `0`) to ms, rounded to nanoseconds. */
 export function parseDuration(input: unknown, limits: DurationLimits = {}): Parsed {
   const { min = 0, max = MAX_DURATION, positive = false, negative = false } = limits;
   const wrong = (expected: string, hint?: string): Parsed => refusal(input, expected, hint);
@@ -67,7 +66,7 @@ export function parseDuration(input: unknown, limits: DurationLimits = {}): Pars
   const [, sign, digits, unit] = /^\s*([+-]?)(\d+(?:\.\d+)?)\s*([a-zµμ]*)\s*$/i.exec(String(input)) ?? [];
   if (digits === undefined || sign === undefined || unit === undefined) return wrong(such);
   if (sign === '-' && !negative) return wrong(such, 'a duration cannot be negative');
-  if (sign === '+') return wrong(such, 'leave out the +');
+  if (sign === '+') return wrong(such, 'remove the +');
   const bare = unit === '' && Number(digits) === 0;
   if (!bare && !isUnit(unit)) {
     if (unit === '') return wrong(such, unitHint(Number(sign + digits), negative));
@@ -86,22 +85,22 @@ export function parseDuration(input: unknown, limits: DurationLimits = {}): Pars
   return positive && value <= min ? wrong(`a duration longer than ${formatDuration(min)}`) : { value };
 }
 
-/** `ms` to the nanosecond: as exact as a plan is. */
+/** Rounds `ms` to nanoseconds, the precision of a plan. */
 export function nanoseconds(ms: number): number {
   return Math.round(ms * 1e6) / 1e6;
 }
 
-/** `ms` as the shortest text in the largest unit that it is a whole number of. */
+/** Formats `ms` in the largest unit that gives an integer, or else in ms. */
 export function formatDuration(ms: number): string {
   if (ms === 0) return '0s';
   for (const unit of ['h', 'm', 's'] as const) {
     if (ms % MS[unit] === 0) return `${ms / MS[unit]}${unit}`;
   }
-  // Never in exponents: a parsed duration has at most six decimals.
+  // This never uses exponent notation, because a parsed duration has at most six decimals.
   return `${ms}ms`;
 }
 
-/** A rate as a plan writes it (`500/s`, `10/m`, `max`), in operations a second; `max` is Infinity. */
+/** Parses a rate (`500/s`, `10/m`, `max`) to operations per second. `max` becomes Infinity. */
 export function parseRate(input: unknown): Parsed {
   const such = 'a rate such as 500/s, or max';
   const wrong = (expected: string, hint?: string): Parsed => refusal(input, expected, hint);
@@ -136,7 +135,7 @@ export function formatRate(perSecond: number): string {
   return asMinutes ? `${perMinute}/m` : `${perSecond}/s`;
 }
 
-/** A share as a plan writes it (`5%`, `0.05`, `-0.5%`): 0.05 is five in a hundred. */
+/** Parses a fraction (`5%`, `0.05`, `-0.5%`). `5%` becomes 0.05. */
 export function parseShare(input: unknown, { min, max, such }: ShareLimits): Parsed {
   const wrong = (expected: string, hint?: string): Parsed => refusal(input, expected, hint);
   let value: number;
@@ -157,7 +156,7 @@ export function parseShare(input: unknown, { min, max, such }: ShareLimits): Par
   );
 }
 
-/** In percent; as the bare number where that says it more exactly. */
+/** Formats a fraction as a percentage, or returns the number if a percentage would lose precision. */
 export function formatShare(share: number): string | number {
   const percent = Number((share * 100).toPrecision(12));
   return percent / 100 === share && !String(percent).includes('e') ? `${percent}%` : share;
@@ -172,7 +171,7 @@ function isUnit(text: string): text is Unit {
   return Object.hasOwn(MS, text);
 }
 
-/** Small numbers were meant as seconds, more likely than not; round thousands as milliseconds. */
+/** Suggests a unit for a bare number: ms from 500 up, seconds below. */
 function unitHint(bare: number, negative: boolean): string {
   if (!Number.isFinite(bare)) return 'a duration must be finite';
   if (bare < 0 && !negative) return 'a duration cannot be negative';

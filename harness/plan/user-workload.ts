@@ -1,4 +1,4 @@
-/** What a user's module exports as `workload`: its shape, and what is usual where it says nothing. */
+/** Validates the `workload` export of a custom module and applies defaults. */
 import { models, type Model } from 'porcupine-ts';
 import { z } from 'zod';
 import type { Input, Output } from '../../checkers/linearizable/recorded-operations.ts';
@@ -6,17 +6,17 @@ import { userModel } from '../../checkers/user-model/user-model.ts';
 import type { Generator, Random, Workload, WorkloadOptions } from '../../workloads/types.ts';
 import { Weights } from '../../workloads/weights.ts';
 
-/** What a module exports as `workload`. Whatever it leaves out is as usual. */
+/** The `workload` export of a custom module. Omitted properties get defaults. */
 export interface UserWorkload extends Partial<Omit<Workload, 'name' | 'generator' | 'model'>> {
-  /** Function → how often it is invoked, beside the others. */
+  /** The relative weight of each operation. */
   readonly functions: Workload['functions'];
-  /** What objects must look like: the name of a model, or one of your own. */
+  /** The model to check against: the name of a built-in model, or a model object. */
   readonly model?: string | Model<unknown, Input, Output>;
   generator(options: UserOptions, random: Random): Generator;
 }
 
 export interface UserOptions extends WorkloadOptions {
-  /** One of the functions, drawn by the plan's weights. */
+  /** Returns a random operation name, according to the plan's weights. */
   drawFunction(): string;
 }
 
@@ -26,9 +26,11 @@ const shape = z
     {
       functions: z
         .record(z.string(), z.number({ error: 'expected a weight' }).min(0, { error: 'expected a weight' }), {
-          error: 'expected a mapping of functions to weights',
+          error: 'expected a mapping of operations to weights',
         })
-        .refine((functions) => Object.keys(functions).length > 0, { error: 'expected one function or more' }),
+        .refine((functions) => Object.keys(functions).length > 0, {
+          error: 'expected at least one operation',
+        }),
       generator: made,
       model: z
         .union([z.enum(Object.keys(models)), z.object({ name: z.string(), init: made, step: made })], {
@@ -41,10 +43,10 @@ const shape = z
   )
   .refine(({ model, checks }) => model !== undefined || checks !== undefined, {
     path: ['model'],
-    error: 'expected a model, or `checks` that need none',
+    error: 'expected a model, or `checks` that do not need one',
   });
 
-/** Or what is wrong with it, in a line. */
+/** Returns the workload with defaults applied, or a one-line error message. */
 export function usableWorkload(name: string, exported: unknown): Workload | { readonly wrong: string } {
   const read = shape.safeParse(exported);
   if (read.success) return filledIn(name, exported as UserWorkload);
@@ -58,7 +60,7 @@ function filledIn(name: string, given: UserWorkload): Workload {
   const { model, generator: _, ...rest } = given;
   const known = typeof model === 'string' ? models[model]!.make() : model && userModel(model);
   return {
-    about: 'operations of your own',
+    about: 'custom workload',
     defaultKeys: 3,
     needs: Object.keys(given.functions).map((f) => given.words?.[f] ?? f),
     checks: ['linearizable'],

@@ -1,4 +1,4 @@
-/** What a plan is held against of a workload: one that ships, or one that the plan describes. */
+/** Builds the catalogue entry against which a plan's `workload` section is validated. */
 import { models } from 'porcupine-ts';
 import { z } from 'zod';
 import { ownWorkload, usualFunctions, type OwnWorkload } from '../../workloads/own.ts';
@@ -17,7 +17,7 @@ export function entryOf(workload: Workload): WorkloadEntry {
   };
 }
 
-/** From a plan's `workload` as written; undefined where it describes none, or none that can be. */
+/** Returns the workload defined in a raw `workload` section, or undefined if there is no valid definition. */
 export function describedIn(workload: unknown): OwnWorkload | undefined {
   const [model, given] = [own(workload, 'model'), own(workload, 'functions')];
   if (typeof model !== 'string' || lookup(models, model) === undefined) return undefined;
@@ -32,13 +32,13 @@ export function entryOfPlan({ name, own }: PlanWorkload, { workloads }: Catalogu
   return own === undefined ? workloads[name]! : entryOf(ownWorkload(own));
 }
 
-/** Those of a run in which nothing was invoked: the functions are the same whatever was. */
+/** Finds the final-read operations by asking a fresh generator; their names do not depend on the run. */
 function finalReadsOf({ generator, functions }: Workload): readonly string[] {
   const final = generator({ keys: 1, ops: functions }, { int: () => 0 }).final();
   return [...new Set(final.map(({ f }) => f))];
 }
 
-/** Functions that say nothing without an argument, as a write does: the generator never leaves it out. */
+/** Finds the operations for which the generator produces an argument, such as writes. */
 function withArgument({ generator, functions }: Workload): readonly string[] {
   return Object.keys(functions).filter((name) => {
     const { f, value } = generator({ keys: 1, ops: { [name]: 1 } }, { int: () => 0 }).next(0);

@@ -1,6 +1,6 @@
 /**
- * The workload of a plan: one of ours, what the plan describes, or what a module of the user's exports as `workload`.
- * To name a module is to run it: code that only reads plans must not call this.
+ * Loads a plan's workload: built-in, defined in the plan, or exported by a custom module. This executes the module, so
+ * code that only reads plans must not call it.
  */
 import { workloadOf } from '../../workloads/index.ts';
 import type { Workload } from '../../workloads/types.ts';
@@ -8,13 +8,13 @@ import { Unprepared } from '../hosts/prepare.ts';
 import { absoluteSystem, exportedAt, isSystemPath, shownSystem } from '../hosts/system.ts';
 import type { PlanWorkload } from './plan.ts';
 
-/** Rejects with `Unprepared`, which says what is wrong with the user's module. */
+/** Rejects with `Unprepared` if the custom module is invalid. */
 export async function workloadNamed({ name, own }: Pick<PlanWorkload, 'name' | 'own'>): Promise<Workload> {
   if (own !== undefined || !isSystemPath(name)) return workloadOf({ name, own });
   const exported = await exportedAt(absoluteSystem(name, process.cwd()), 'workload');
-  // Threads that need no module of the user's start sooner without what looks at one.
+  // Imported lazily, so that threads without a custom module start faster.
   const { usableWorkload } = await import('./user-workload.ts');
   const workload = usableWorkload(name, exported);
   if (!('wrong' in workload)) return workload;
-  throw new Unprepared(`what ${shownSystem(name)} exports as \`workload\` is none: ${workload.wrong}`);
+  throw new Unprepared(`${shownSystem(name)} exports an invalid \`workload\`: ${workload.wrong}`);
 }

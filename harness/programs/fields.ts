@@ -55,58 +55,69 @@ const read = z
   .union([z.string().regex(PART), z.null()], {
     error: 'text, json, a part of the JSON such as json.value, or null',
   })
-  .describe('What was read.');
+  .describe('Where the response holds the value that was read.');
 const done = z.union([codes, z.record(z.string().regex(/^\d{3}$/), read)], {
   error: 'an HTTP status, a list of them, or a mapping such as { 200: text, 404: null }',
 });
 
 /** Any JSON, in whose texts fillings are filled in. */
 const json = z.json({ error: 'any JSON value' });
-const headers = z.record(z.string(), z.string({ error: 'a text' }), { error: 'a mapping of headers' });
+const headers = z.record(z.string(), z.string({ error: 'a string' }), { error: 'a mapping of headers' });
 
 const operation = fields({
-  do: request.describe('The request, such as `PUT /kv/{key}`; `{key} {value} {old} {new}` are filled in.'),
-  body: text('a text').optional().describe('Its body, such as `{value}`.'),
-  json: json.optional().describe("Its body as JSON, such as `{ expect: '{old}', value: '{new}' }`."),
-  ok: done.describe('Answers that say it was done; with what was read: `{ 200: text, 404: null }`.'),
-  mismatch: codes.optional().describe('Of a cas: answers that say that another value was there.'),
-  refused: codes.optional().describe('Answers that say that it surely had no effect.'),
+  do: request.describe(
+    'Method and path, such as `PUT /kv/{key}`. Placeholders: `{key}`, `{value}`, `{old}`, `{new}`.',
+  ),
+  body: text('a string').optional().describe('Request body, such as `{value}`.'),
+  json: json.optional().describe("JSON request body, such as `{ expect: '{old}', value: '{new}' }`."),
+  ok: done.describe(
+    'Status codes that mean success. For reads, map each code to the result: `{ 200: text, 404: null }`.',
+  ),
+  mismatch: codes.optional().describe('For a cas, status codes that mean the current value was different.'),
+  refused: codes.optional().describe('Status codes that mean the operation definitely had no effect.'),
 });
 export type HttpOperation = z.output<typeof operation>;
 
 const probe = {
-  http: endpoint.optional().describe('A request that is answered with 200, such as `GET :8080/status`.'),
-  command: commandLine.optional().describe('A command that ends with exit code 0, run beside the node.'),
+  http: endpoint.optional().describe('A request that must return 200, such as `GET :8080/status`.'),
+  command: commandLine
+    .optional()
+    .describe("A command that must exit with 0. It runs in the node's environment."),
 };
 
 const client = fields({
-  http: port.optional().describe('The port of an HTTP server; what each operation does follows by its name.'),
+  http: port
+    .optional()
+    .describe('Port of the HTTP server. Define each request in the field named after its operation.'),
   ...(Object.fromEntries(
-    FUNCTIONS.map((name) => [name, operation.optional().describe(`The request for \`${name}\`.`)]),
+    FUNCTIONS.map((name) => [name, operation.optional().describe(`The HTTP request for \`${name}\`.`)]),
   ) as Record<(typeof FUNCTIONS)[number], z.ZodOptional<typeof operation>>),
-  refused: codes.optional().describe('For all operations: answers that say that it surely had no effect.'),
-  headers: headers.optional().describe('For all operations.'),
+  refused: codes.optional().describe('Status codes that mean any operation definitely had no effect.'),
+  headers: headers.optional().describe('Headers to send with every request.'),
   module: text('the path of a module')
     .optional()
-    .describe("A module of your own that exports `createClient`, from the plan's folder."),
+    .describe('Path of a module that exports `createClient`, relative to the plan.'),
   program: commandLine
     .optional()
-    .describe('A program of your own that reads operations as JSON lines and answers them.'),
+    .describe('A client program that reads operations and writes results as JSON lines.'),
   operations: z
     .array(text('the name of an operation'), { error: 'a list of operations' })
     .optional()
-    .describe('What a module or program can do, such as `[get, put, cas]`.'),
+    .describe('The operations that the module or program supports, such as `[get, put, cas]`.'),
   clients: z
     .enum(['each', 'shared'])
     .optional()
-    .describe('Whether each client has a program of its own, as by default, or all share one.'),
+    .describe('Whether each client gets its own process (the default) or all clients share one.'),
 });
 export type ClientFields = z.output<typeof client>;
 
 const list = fields({
-  of: z.enum(['all', 'others']).prefault('all').describe('All nodes, or all but the one that is started.'),
-  each: text('a text such as {node}={host}:8080').describe('What stands for one of them.'),
-  join: z.string({ error: 'a text' }).prefault(',').describe('What stands between two.'),
+  of: z
+    .enum(['all', 'others'])
+    .prefault('all')
+    .describe('Whether the list has all nodes, or all except the node being started.'),
+  each: text('a string such as {node}={host}:8080').describe('Template for one node.'),
+  join: z.string({ error: 'a string' }).prefault(',').describe('Separator between nodes.'),
 });
 
 /** Beside `name`, `nodes` and `options`, which every system has. */
@@ -114,82 +125,92 @@ export const programFields = {
   command: commandLine
     .optional()
     .describe(
-      'Starts a node of your own program, such as `./server --listen {ip}:8080 --data {data}`. No shell reads it. A file beside the plan can be named as it is. Filled in: `{node} {number} {ip} {host} {data} {folder}` and `lists`.',
+      'Command that starts one node, such as `./server --listen {ip}:8080 --data {data}`. It runs without a shell and can refer to files next to the plan. Placeholders: `{node}`, `{number}`, `{ip}`, `{host}`, `{data}`, `{folder}` and the names in `lists`.',
     ),
   protocol: z
     .enum(['maelstrom'], { error: 'maelstrom' })
     .optional()
-    .describe(
-      "What the program speaks on stdin and stdout: Maelstrom's protocol, for which clients are here.",
-    ),
+    .describe('Protocol that the program uses on stdin and stdout. Maelstrom nodes need no `client`.'),
   topology: z
     .enum(TOPOLOGIES)
     .optional()
-    .describe('Of nodes that speak Maelstrom: the neighbours that `broadcast` suggests; `grid` by default.'),
+    .describe('For Maelstrom nodes, the topology that the `broadcast` workload sends. Defaults to `grid`.'),
   names: z
     .array(text('the name of a node').regex(NODE_NAME, { error: 'the name of a node' }), {
       error: 'a list of names',
     })
     .min(1, { error: 'at least one name' })
     .optional()
-    .describe('Of nodes that speak Maelstrom: what they are called; `n0`, `n1`, … by default.'),
-  folder: text('a folder').optional().describe("Where files are taken from; the plan's own by default."),
+    .describe('For Maelstrom nodes, the node names. Defaults to `n0`, `n1`, ….'),
+  folder: text('a folder')
+    .optional()
+    .describe("Base directory for relative paths. Defaults to the plan's directory."),
   env: z
-    .record(z.string(), z.string({ error: 'a text, in quotes where it is a number' }), {
-      error: 'a mapping of names to texts',
+    .record(z.string(), z.string({ error: 'a string (quote numbers)' }), {
+      error: 'a mapping of names to strings',
     })
     .optional()
-    .describe('Environment of the program, filled in as `command`.'),
+    .describe('Environment variables. Accepts the same placeholders as `command`.'),
   files: z
-    .record(z.string(), z.string({ error: 'a text' }), { error: 'a mapping of file names to texts' })
+    .record(z.string(), z.string({ error: 'a string' }), { error: 'a mapping of file names to contents' })
     .optional()
-    .describe("Files that are written into the node's `{data}` before each start, filled in as `command`."),
+    .describe(
+      "Files to write into the node's `{data}` directory before each start. Accepts the same placeholders as `command`.",
+    ),
   lists: z
     .record(z.string(), list, { error: "a mapping such as { peers: { of: others, each: '{host}:8080' } }" })
     .optional()
-    .describe("Lists of nodes for the command: `{ peers: { of: others, each: '{node}={host}:8080' } }`."),
+    .describe(
+      "Placeholders that expand to a list of nodes: `{ peers: { of: others, each: '{node}={host}:8080' } }`.",
+    ),
   ports: z
     .array(port, { error: 'a list of ports such as [8080]' })
     .optional()
     .describe(
-      'Where nodes and clients reach the program, for host `proxies`; the ports that stand behind `{host}:` and `{ip}:`, and those that are asked, by default.',
+      'Ports to proxy on the `proxies` host. Defaults to the ports that follow `{host}:` or `{ip}:` and those used by probes and the client.',
     ),
   stop: z
     .enum(['SIGTERM', 'SIGINT', 'SIGQUIT'])
     .optional()
-    .describe('The signal by which the fault `shutdown` asks the program to end; SIGTERM by default.'),
+    .describe('Signal that the `shutdown` fault sends. Defaults to SIGTERM.'),
   user: text('the name of a user')
     .optional()
-    .describe('Who runs the program when the harness is root, for programs that refuse that.'),
-  setup: commandLine.optional().describe('A command that is run once for each node before its first start.'),
+    .describe(
+      'User to run the program as when Faultline runs as root, for programs that refuse to run as root.',
+    ),
+  setup: commandLine.optional().describe('Command to run once per node before its first start.'),
   ready: fields({
     ...probe,
-    port: port.optional().describe('A port that takes connections.'),
-    log: text('a regular expression').optional().describe('What a line of its output says.'),
-    within: duration({ positive: true }).optional().describe('How long it may take; 2m by default.'),
+    port: port.optional().describe('A port that must accept connections.'),
+    log: text('a regular expression')
+      .optional()
+      .describe('A regular expression that a line of output must match.'),
+    within: duration({ positive: true }).optional().describe('Startup timeout. Defaults to 2m.'),
   })
     .optional()
-    .describe('How to know that a node serves; by `status` or its HTTP port where it is not said.'),
+    .describe('How to detect that a node is ready. Defaults to the `status` probe or the HTTP port.'),
   status: fields({
     ...probe,
-    role: text('a field of the answer').describe("The field of the JSON answer that has the node's role."),
-    term: text('a field of the answer').optional().describe('The field that has its term or epoch.'),
-    commit: text('a field of the answer').optional().describe('The field that has its position.'),
+    role: text('a field of the response').describe("Field of the JSON response that holds the node's role."),
+    term: text('a field of the response').optional().describe("Field that holds the node's term or epoch."),
+    commit: text('a field of the response')
+      .optional()
+      .describe("Field that holds the node's commit position."),
   })
     .optional()
-    .describe('How to ask a node for its role. Without it no fault can aim at a leader or a role.'),
-  leader: text('a role').optional().describe('The role that leads; `leader` by default.'),
+    .describe("How to query a node's role. Required for faults that target the leader or a role."),
+  leader: text('a role').optional().describe('Name of the leader role. Defaults to `leader`.'),
   marks: z
     .record(z.string(), text('a regular expression'), { error: 'a mapping of marks to patterns' })
     .optional()
-    .describe("Marks that faults may wait for: what a line of the program's output says then."),
+    .describe('Marks that can trigger faults, each with a regular expression that matches a line of output.'),
   actions: z
     .record(z.string().regex(/^[\w-]+$/), fields({ http: probe.http, command: probe.command }), {
       error: "a mapping such as { promote: { http: 'POST :8080/promote' } }",
     })
     .optional()
-    .describe('What the fault `do` can have a node do, each by a request or a command.'),
-  client: client.optional().describe('How clients talk to the program.'),
+    .describe('Actions for the `do` fault, each an HTTP request or a command.'),
+  client: client.optional().describe('How clients send operations to the program.'),
 };
 
 type Outputs<Shape> = {

@@ -55,8 +55,18 @@ function run(changes: Partial<ReportedRun> = {}): ReportedRun {
 }
 
 const operation = (invoke: number, f: string, value: string | null, description: string) => ({
-  ...{ invoke, complete: invoke + 1, process: invoke, key: 'x', f, value, result: value, outcome: 'known' },
-  ...{ description, invoked: invoke * 1e6, completed: invoke * 1e6 + 1e6, node: 'n1' },
+  invoke,
+  complete: invoke + 1,
+  process: invoke,
+  key: 'x',
+  f,
+  value,
+  result: value,
+  outcome: 'known',
+  description,
+  invoked: invoke * 1e6,
+  completed: invoke * 1e6 + 1e6,
+  node: 'n1',
 });
 /** Values may hold anything, as what would end a block of code. */
 const proof = {
@@ -65,13 +75,21 @@ const proof = {
   elapsed: 1,
   keys: [
     {
-      ...{ key: 'x', verdict: 'invalid', operations: 12, algorithm: 'zones', elapsed: 1 },
+      key: 'x',
+      verdict: 'invalid',
+      operations: 12,
+      algorithm: 'zones',
+      elapsed: 1,
       counterexample: {
         operations: [
           operation(4, 'write', '```', 'write("```")'),
           operation(8, 'read', null, 'read() → null'),
         ],
-        ...{ blocked: 8, configurations: [], more: false, minimal: true, confirmed: true },
+        blocked: 8,
+        configurations: [],
+        more: false,
+        minimal: true,
+        confirmed: true,
       },
     },
   ],

@@ -3,10 +3,26 @@ import { expect, test } from 'vitest';
 import { keyNames } from './keys.ts';
 
 const NONE: Key = {
-  ...{ upArrow: false, downArrow: false, leftArrow: false, rightArrow: false, pageDown: false },
-  ...{ pageUp: false, home: false, end: false, return: false, escape: false, ctrl: false, shift: false },
-  ...{ tab: false, backspace: false, delete: false, meta: false, super: false, hyper: false },
-  ...{ capsLock: false, numLock: false },
+  upArrow: false,
+  downArrow: false,
+  leftArrow: false,
+  rightArrow: false,
+  pageDown: false,
+  pageUp: false,
+  home: false,
+  end: false,
+  return: false,
+  escape: false,
+  ctrl: false,
+  shift: false,
+  tab: false,
+  backspace: false,
+  delete: false,
+  meta: false,
+  super: false,
+  hyper: false,
+  capsLock: false,
+  numLock: false,
 };
 
 test.each<readonly [string, string, Partial<Key>, readonly string[]]>([

@@ -36,9 +36,7 @@ test('no entry can take the place of two, or of none', () => {
 test('a few narrow steps, a few wide ones, and where it is', () => {
   const indices = chainOf(2000).claims.map(([index]) => index);
   expect(indices).toEqual([
-    ...[1888, 1904, 1920, 1936, 1952, 1968, 1984, 2000],
-    ...[256, 512, 768, 1024, 1280, 1536, 1792],
-    2000,
+    1888, 1904, 1920, 1936, 1952, 1968, 1984, 2000, 256, 512, 768, 1024, 1280, 1536, 1792, 2000,
   ]);
   expect(new CommitChain().claims).toEqual([]);
 });

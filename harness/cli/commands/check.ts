@@ -1,4 +1,4 @@
-/** `faultline check HISTORY...`: judges histories, our own and those of others, offline. */
+/** `faultline check HISTORY...`: checks recorded histories offline, including those written by other tools. */
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { CHECK_MEMORY, CHECK_TIMEOUT_MS } from '../../judge/limits.ts';
 import { formatDuration, parseDuration } from '../../plan/units.ts';
@@ -11,30 +11,40 @@ const ALGORITHMS = ['auto', 'general', 'jit', 'zones', 'distinct'] as const;
 
 export function checkCommand(names: MeaningNames): Command {
   const command = new Command('check')
-    .description(
-      'judge histories: run folders, or files in JSON lines, EDN (Jepsen, Knossos, Porcupine) or as a Jepsen log, perhaps in gzip',
-    )
-    .argument('<history...>', 'run folders or files; the format is found by looking');
+    .description('check recorded histories for consistency violations')
+    .argument(
+      '<history...>',
+      'run folders or history files: JSON lines, EDN (Jepsen, Knossos, Porcupine) or Jepsen logs, optionally gzipped; the format is detected',
+    );
   return withMeaning(command, names)
     .addOption(
-      new Option('--timeout <duration>', 'how long checking may take before it is unknown')
+      new Option('--timeout <duration>', 'time limit for checking; the verdict is unknown if it is exceeded')
         .argParser(toDuration)
         .default(CHECK_TIMEOUT_MS, formatDuration(CHECK_TIMEOUT_MS)),
     )
     .addOption(
-      new Option('--memory <bytes>', "how much a key's search may hold before it is unknown, as 512MB")
+      new Option(
+        '--memory <bytes>',
+        'memory limit for the search of one key, such as 512MB; the verdict is unknown if it is exceeded',
+      )
         .argParser(toBytes)
         .default(CHECK_MEMORY, '1GB'),
     )
     .addOption(
       new Option(
         '--algorithm <name>',
-        'how to search; chosen by looking at the history when not given',
+        'linearizability algorithm; chosen from the history by default',
       ).choices(ALGORITHMS),
     )
-    .option('--witness <file>', 'write how each valid key was linearized: a JSON line a key')
-    .option('--counterexample <file>', 'write why each invalid key is not linearizable: a JSON line a key')
-    .option('--json', 'the verdicts as JSON on stdout')
+    .option(
+      '--witness <file>',
+      'write a valid operation order for each linearizable key, one JSON line per key',
+    )
+    .option(
+      '--counterexample <file>',
+      'write a counterexample for each non-linearizable key, one JSON line per key',
+    )
+    .option('--json', 'print the verdicts as JSON')
     .addHelpText(
       'after',
       `
@@ -51,11 +61,11 @@ Examples:
   faultline check knossos.edn --nil-reads unknown
   faultline check elle.edn --level snapshot-isolation
 
-What a history means is never guessed: the first lines of each verdict say what was taken and why, and where the
-history leaves a doubt the answer is 254 with the options that say more.
+Each verdict starts with the model and assumptions that were used. If the history is ambiguous, the
+command exits with 254 and names the options that resolve the ambiguity.
 
-A file that is no history is refused with its place, and then none is judged.
-Exit codes: 0 valid, 1 invalid, 2 unknown, 254 bad arguments or no history.`,
+If a file cannot be parsed, the error gives the position and no file is checked.
+Exit codes: 0 valid, 1 invalid, 2 unknown, 254 invalid arguments or unreadable history.`,
     )
     .action(async (files: string[], options: CheckCliOptions) => {
       const { inLargerHeap } = await import('../larger-heap.ts');

@@ -1,4 +1,4 @@
-/** `faultline complete SHELL`: the script for a shell; and the question that such a script asks at each Tab. */
+/** `faultline complete SHELL`: prints a completion script, and serves the requests that the script makes on Tab. */
 import { Command } from 'commander';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,29 +8,29 @@ import { templateFolder } from '../templates.ts';
 
 const SHELLS = ['bash', 'zsh', 'fish', 'powershell'] as const;
 
-/** `commands`: the one of that name, or all; asked for when there is something to complete. */
+/** `commands` loads the named command, or all commands if there is no name. It is called only to complete words. */
 export function completeCommand(
   commands: (name: string | undefined) => Promise<readonly Command[]>,
 ): Command {
   return new Command('complete')
-    .description('shell completion: print the script for a shell')
+    .description('print a shell completion script')
     .argument('[shell]', `one of ${SHELLS.join(', ')}`)
-    .argument('[words...]', 'after --: the words so far, to get those that may come next')
+    .argument('[words...]', 'after --: the words typed so far; prints the possible completions')
     .allowExcessArguments()
     .addHelpText(
       'after',
       `
-Completes commands, options, plan files, run folders and the names that plans can use.
+Completes commands, options, plan files, run folders and the names used in plans.
 
 Examples:
-  source <(faultline complete bash)                      # in ~/.bashrc to keep it
-  source <(faultline complete zsh)                       # in ~/.zshrc
+  source <(faultline complete bash)                      # add to ~/.bashrc
+  source <(faultline complete zsh)                       # add to ~/.zshrc
   faultline complete fish > ~/.config/fish/completions/faultline.fish
   faultline complete powershell >> $PROFILE
-  faultline complete -- run plans/                       # what a script asks`,
+  faultline complete -- run plans/                       # the call that the scripts make`,
     )
     .action(async () => {
-      // As they were typed: what is to be completed may look like an option of this command.
+      // Read the raw arguments, because the words to complete may look like options of this command.
       const words = process.argv.slice(process.argv.indexOf('complete') + 1);
       if (words[0] === '--') {
         const { answer } = await import('../completions.ts');

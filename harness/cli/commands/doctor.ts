@@ -1,19 +1,19 @@
-/** `faultline doctor`: what this machine can do, and how to get the rest. */
+/** `faultline doctor`: reports which features work on this machine. */
 import { Command } from 'commander';
 
 export function doctorCommand(): Command {
   return new Command('doctor')
-    .description('what this machine can do, and how to get the rest: hosts are tried, nothing is changed')
-    .option('--out <dir>', 'where run folders would go', 'results')
-    .option('--json', 'what was found, as JSON on stdout')
+    .description('check which features work on this machine and suggest fixes')
+    .option('--out <dir>', 'results directory to check', 'results')
+    .option('--json', 'print the findings as JSON')
     .addHelpText(
       'after',
       `
-Looks at Node, processors, memory, clock, limits, loopback network, the disk of the results and the terminal,
-then runs a small cluster on each host, which takes a few seconds. ✓ well, ! works and could be better,
-✗ does not work, · only to know.
+Checks Node.js, CPUs, memory, the clock, resource limits, the loopback network, the results disk and the
+terminal, then runs a small cluster on each host. Takes a few seconds and changes no settings.
 
-Exit codes: 0 the hosts process and sim work, 255 one of them does not.
+Symbols: ✓ works, ! works with a warning, ✗ does not work, · information.
+Exit codes: 0 if the process and sim hosts work, 255 otherwise.
 
 Examples:
   faultline doctor

@@ -1,4 +1,4 @@
-/** `faultline explore PLAN`: many seeds in simulation, each with a variation of its own. */
+/** `faultline explore PLAN`: simulates many random variations of a plan. */
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { availableParallelism } from 'node:os';
 import { AHEAD } from '../../explore/ahead.ts';
@@ -14,59 +14,69 @@ const LIMIT_MS = 60_000;
 
 export function exploreCommand(): Command {
   const command = new Command('explore')
-    .description('run many seeds of a plan in simulation, each with a variation of its own, until one fails')
-    .argument('[plan]', `${PLAN}; its section \`explore\` says what may vary`)
+    .description('simulate random variations of a plan until one fails')
+    .argument('[plan]', `${PLAN}`)
     .option(
       '--seeds <count>',
-      `how many seeds at most; ${DEFAULT_SEEDS} when neither this nor --for is given`,
+      `maximum number of seeds; defaults to ${DEFAULT_SEEDS} unless --for is given`,
       toCount,
     )
-    .option('--for <duration>', 'begin no seed after so much wall time, e.g. 10m', toDuration)
-    .option('--jobs <count>', 'how many threads', toJobs, Math.min(AHEAD, availableParallelism()))
-    .option('--keep-going', 'collect every failing seed instead of ending at the first')
-    .option('--no-steer', 'draw every seed by its number alone; mutate none that reached rare marks')
-    .option('--no-shrink', 'leave each kind of failure as it was found, and make it no smaller')
-    .option('--reach', 'in the end look for what reaches the marks that no seed reached, some seconds')
+    .option(
+      '--for <duration>',
+      'stop starting new seeds after this much wall-clock time, such as 10m',
+      toDuration,
+    )
+    .option('--jobs <count>', 'number of worker threads', toJobs, Math.min(AHEAD, availableParallelism()))
+    .option('--keep-going', 'collect all failing seeds instead of stopping at the first')
+    .option(
+      '--no-steer',
+      'generate each variation from its seed alone, without mutating seeds that reached rare marks',
+    )
+    .option('--no-shrink', 'do not shrink failures to a minimal case')
+    .option(
+      '--reach',
+      'afterwards, spend a few seconds searching for variations that reach the marks no seed reached',
+    )
     .option(
       '--trend <file>',
-      'add a line on what was met to this file, to be committed, and tell what changed since the last',
+      'append a coverage record to this file and print the changes since the previous record',
     )
     .addOption(
-      new Option('--limit <duration>', 'how much wall time one seed may take')
+      new Option('--limit <duration>', 'wall-clock time limit per seed')
         .argParser(toDuration)
         .default(LIMIT_MS, formatDuration(LIMIT_MS)),
     )
     .addOption(queueOption())
-    .option('--resume', 'go on with the campaign of this plan on --queue that was begun and not ended')
+    .option('--resume', "resume this plan's unfinished campaign on --queue")
     .option(
       '--host <name>',
-      'with --queue also process: each seed on real processes, one at a time on each worker',
+      'sim, or with --queue also process, which runs each seed on real processes, one at a time per worker',
     )
-    .option('--out <dir>', 'where found plans and run folders go', 'results')
-    .option('--json', 'the report as JSON on stdout; all else goes to stderr');
+    .option('--out <dir>', 'directory for failing plans and run folders', 'results')
+    .option('--json', 'print the report as JSON; other output goes to stderr');
   return addOptionsOfAnyHost(
     addShardOption(command),
-    'the first seed; the others follow it. By default the plan’s, else drawn',
+    "first seed, incremented for each variation; defaults to the plan's seed, or a random one",
   )
     .addHelpText(
       'after',
       `
-Each seed draws its own cluster size, clients, rate, keys, functions, options of the system, network, disks
-and faults, within what the plan's section \`explore\` says. Half of the seeds, once there is something to go
-by, are mutations of seeds that reached rare marks (faultline list marks).
+Each seed picks a cluster size, clients, rate, keys, operation mix, system options, network, disks and
+faults within the limits of the plan's "explore" section. Once there is coverage data, half of the seeds
+are mutations of earlier seeds that reached rare marks (named code paths; see "faultline list marks").
 
 Examples:
   faultline explore plans/explore/raft-kv.yaml --for 10m
   faultline explore plans/raft-kv.yaml --seeds 10000 --seed 1 --keep-going
   faultline explore plans/raft-kv.yaml --set system.bugs=[no-dedup] --set expect=invalid
   faultline explore plans/raft-kv.yaml --seeds 10000 --seed 1 --shard 3/8
-  faultline explore plans/raft-kv.yaml --for 8h --queue redis://HOST:6379   by faultline worker, anywhere
+  faultline explore plans/raft-kv.yaml --for 8h --queue redis://HOST:6379   # run by "faultline worker"
   faultline explore plans/explore/raft-kv.yaml --seeds 5000 --reach --trend coverage.jsonl
-  faultline explore plans/raft-kv.yaml --no-steer --seeds 1 --seed 4711      that seed again
+  faultline explore plans/raft-kv.yaml --no-steer --seeds 1 --seed 4711     # rerun one seed
 
-Exit codes: 0 as expected (no violation; with "expect: invalid", one was found), 1 a violation (or an expected
-one was not found), 2 all unknown or one never ended, 130 interrupted, 254 bad arguments or plan, 255 the
-harness failed.`,
+Exit codes: 0 no violation (or one was found with "expect: invalid"), 1 a violation (or an expected one
+was not found), 2 all seeds were unknown or one timed out, 130 interrupted, 254 invalid arguments or plan,
+255 internal error.`,
     )
     .action(async (asked: string | undefined, options: ExploreCliOptions & { shrink: boolean }) => {
       const [{ exploreFile }, { shrinkFound }] = await Promise.all([
@@ -78,7 +88,7 @@ harness failed.`,
 }
 
 function toCount(text: string): number {
-  if (!/^[1-9]\d{0,8}$/.test(text)) throw new InvalidArgumentError('expected a whole number from 1');
+  if (!/^[1-9]\d{0,8}$/.test(text)) throw new InvalidArgumentError('expected a positive integer');
   return Number(text);
 }
 

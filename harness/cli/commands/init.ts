@@ -1,29 +1,24 @@
-/** `faultline init NAME`: a system of the user's own, or a program, with its plans. */
+/** `faultline init NAME`: creates a starter project. */
 import { Command, Option } from 'commander';
 
 export function initCommand(): Command {
   return new Command('init')
-    .description(
-      'make a new system to start from: a small replicated key-value store, its client and its plans',
-    )
-    .argument('<name>', 'the folder to make; must not be there yet')
-    .option(
-      '--program',
-      'a server in Python instead, tested from outside: to put your own program in its place',
-    )
+    .description('create a starter project: a replicated key-value store, its client and test plans')
+    .argument('<name>', 'directory to create; must not exist')
+    .option('--program', 'create a Python server instead, as a template for testing an existing program')
     .addOption(
       new Option(
         '--for <what>',
-        "for lab code in Go, as of MIT's 6.5840 and 6.824: its RPC and persister, and a server on them",
+        'create a Go project instead, with the RPC and persister packages that MIT 6.5840 (6.824) labs use',
       ).choices(['go-lab']),
     )
     .addHelpText(
       'after',
       `
-Makes NAME/ with a system in plain JavaScript (NAME/system), a plan that it passes, a plan with a seeded bug
-that must be found, a plan to explore, and a README that says what to do next. It needs no installation.
+Creates NAME/ with a system in plain JavaScript (NAME/system), a passing plan, a plan with a seeded bug, a
+plan for "faultline explore" and a README. The project has no dependencies to install.
 
-Exit codes: 0 made, 254 the name can't be used or is taken; then nothing was written.
+Exit codes: 0 created, 254 the name is invalid or already exists (nothing is written).
 
 Examples:
   faultline init demo

@@ -1,22 +1,20 @@
-/** `faultline list [WHAT]`: what plans can name. */
+/** `faultline list [WHAT]`: lists the names that plans and commands accept. */
 import { Argument, Command } from 'commander';
 import type { ListCliOptions } from '../list.ts';
 import { KINDS, type Kind } from '../list-kinds.ts';
 
 export function listCommand(): Command {
   return new Command('list')
-    .description(
-      'plans, systems, bugs, marks, workloads, faults, shapes, targets, hosts, checks, invariants and models that plans and commands can name',
-    )
-    .addArgument(new Argument('[what]', 'which of them; all when not given').choices(KINDS))
-    .option('--system <path>', 'of a system of your own instead of those that ship: ./system')
-    .option('--json', 'as JSON on stdout')
+    .description('list the built-in plans, systems, workloads, faults, checks and more')
+    .addArgument(new Argument('[what]', 'category to list; defaults to all').choices(KINDS))
+    .option('--system <path>', 'describe your own system instead of the built-in ones, such as ./system')
+    .option('--json', 'print JSON')
     .addHelpText(
       'after',
       `
 Examples:
   faultline list
-  faultline list plans                        then: faultline run raft-kv
+  faultline list plans                        # run one by name: faultline run raft-kv
   faultline list bugs
   faultline list bugs --system ./system
   faultline list faults --json`,

@@ -1,4 +1,5 @@
-/** What the arguments of commands that take plans say of themselves. */
+/** Help text for the plan arguments that several commands share. */
 export const PLANS =
-  'files, folders, or names of plans (faultline list plans); by default those in this folder';
-export const PLAN = 'a file, or the name of a plan (faultline list plans); by default the one in this folder';
+  'plan files, directories or built-in plan names (see "faultline list plans"); defaults to the plans in the current directory';
+export const PLAN =
+  'plan file or built-in plan name (see "faultline list plans"); defaults to the plan in the current directory';

@@ -1,4 +1,4 @@
-/** `faultline repeat PLAN`: the same simulation in several processes; must be the same, byte for byte. */
+/** `faultline repeat PLAN`: verifies that a simulation is deterministic. */
 import { Command } from 'commander';
 import { addOverrideOptions } from '../overrides.ts';
 import { PLAN } from './plan-argument.ts';
@@ -6,22 +6,20 @@ import type { RepeatOptions } from '../repeat.ts';
 
 export function repeatCommand(): Command {
   const command = new Command('repeat')
-    .description(
-      'simulate a plan several times, each in a process of its own, and compare the histories byte by byte',
-    )
+    .description('verify that a simulation is deterministic by comparing several runs')
     .argument('[plan]', PLAN)
-    .option('--times <n>', 'how often', '2')
-    .option('--json', 'the answer as JSON on stdout');
+    .option('--times <n>', 'number of runs, each in a separate process', '2')
+    .option('--json', 'print the result as JSON');
   return addOverrideOptions(command)
     .addHelpText(
       'after',
       `
-A simulation is fixed by its plan, its seed and the version of Faultline. Where two runs differ all the
-same, something in the system's code escapes the simulation (a global that changes, the order of a
-directory, the process's id): the first event or draw that differs says where to look. "faultline run PLAN
---host sim --trace" writes all of them to trace.txt in the run's folder.
+A simulated history depends only on the plan, the seed and the Faultline version. If two runs differ, the
+system uses something outside the simulation, such as a mutable global, directory order or the process ID.
+The output shows the first event or random number that differs. To record all of them in trace.txt in the
+run folder, use "faultline run PLAN --host sim --trace".
 
-Exit codes: 0 all the same, 1 two differ, 254 bad arguments or plan, 255 a run failed.
+Exit codes: 0 identical, 1 two runs differ, 254 invalid arguments or plan, 255 a run failed.
 
 Examples:
   faultline repeat plans/raft-kv.yaml

@@ -1,4 +1,4 @@
-/** `faultline replay [RUN]`: a recorded run again. */
+/** `faultline replay [RUN]`: repeats a recorded run. */
 import { Command, InvalidArgumentError } from 'commander';
 import type { ReplayCliOptions } from '../replay.ts';
 
@@ -6,32 +6,39 @@ const MAX_TIMES = 10_000;
 
 export function replayCommand(): Command {
   return new Command('replay')
-    .description(
-      'run a recorded run again: its plan, its seed, and its faults at their recorded times and targets',
+    .description('repeat a recorded run with the same plan, seed and faults')
+    .argument('[run]', 'run folder', 'results/latest')
+    .option(
+      '--host <name>',
+      'replay on another host, for example to reproduce a simulated failure on real processes',
     )
-    .argument('[run]', 'a run folder', 'results/latest')
-    .option('--host <name>', 'on another host: does what a simulation found happen on real processes?')
-    .option('-n, --times <count>', 'so many times; says how often the violation showed', countOf)
+    .option(
+      '-n, --times <count>',
+      'replay this many times and report how often the violation occurred',
+      countOf,
+    )
     .option(
       '--lockstep',
-      'of Maelstrom nodes: one message at a time, so that it repeats where nodes have no timers of their own',
+      'for Maelstrom nodes: deliver one message at a time, which is reproducible if the nodes use no timers',
     )
-    .option('--out <dir>', 'where run folders go', 'results')
-    .option('--json', 'the answer as JSON on stdout; progress goes to stderr')
+    .option('--out <dir>', 'directory for run folders', 'results')
+    .option('--json', 'print the result as JSON; progress goes to stderr')
     .addHelpText(
       'after',
       `
-A simulated run repeats exactly: its history is compared with the recorded one, byte for byte. On real
-processes the operations and faults are the same; how the operating system schedules them is not, so a
-violation that depends on it may take several tries. Times are those of the plan, virtual or not.
+A simulated run repeats exactly, and the new history is compared with the recorded one byte for byte.
+On real processes the operations and faults are the same but OS scheduling differs, so a violation may take
+several attempts to reproduce. The plan's durations apply unchanged in both virtual and real time.
 
-A run of Maelstrom nodes in lock step repeats message by message. Where a node's own timer has a say, the replay
-says at which message it left the recorded order.
+A lockstep run of Maelstrom nodes repeats message by message. If a node's timer changes the order, the
+replay reports the first message that differs.
 
-Exit codes: in simulation 0 when it is identical, 255 when it is not, 2 when it is not and another version of
-Faultline recorded it; in lock step 0 when all messages
-were the same. With --host or --times 0 when the violation showed at least once, 1 when it never did.
-Otherwise those of "run". 254: there is no such run, or the host can't do what it asks for.
+Exit codes:
+  simulation            0 identical, 255 different, 2 different and recorded by another Faultline version
+  lockstep              0 if all messages were the same
+  --host or --times     0 the violation occurred at least once, 1 it never occurred
+  otherwise             the same as for "run"
+  any replay            254 run not found, or the host does not support the plan
 
 Examples:
   faultline replay
@@ -47,7 +54,7 @@ Examples:
 function countOf(text: string): number {
   const times = Number(text);
   if (!Number.isInteger(times) || times < 1 || times > MAX_TIMES) {
-    throw new InvalidArgumentError(`expected a whole number from 1 to ${MAX_TIMES}`);
+    throw new InvalidArgumentError(`expected an integer from 1 to ${MAX_TIMES}`);
   }
   return times;
 }

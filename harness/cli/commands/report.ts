@@ -1,18 +1,14 @@
-/** `faultline report [RUN|HISTORY]`: a run, or a history that is judged now, as one HTML file. */
+/** `faultline report [RUN|HISTORY]`: writes an HTML report. */
 import { Command } from 'commander';
 import { withMeaning, type MeaningNames } from '../meaning-options.ts';
 import type { ReportCliOptions } from '../report.ts';
 
 export function reportCommand(names: MeaningNames): Command {
   const command = new Command('report')
-    .description('write a run, or a history of others, as one HTML file that needs nothing else')
-    .argument(
-      '[run]',
-      "a run's folder, or a history in any format that `check` reads, which is judged first",
-      'results/latest',
-    )
-    .option('--out <file>', "where to; report.html in the run's folder, or beside the history, otherwise");
-  command.option('--open', 'show it in the browser');
+    .description('write a self-contained HTML report of a run or history')
+    .argument('[run]', 'run folder, or a history file to check first', 'results/latest')
+    .option('--out <file>', 'output file; defaults to report.html in the run folder or next to the history');
+  command.option('--open', 'open the report in a browser');
   return withMeaning(command, names)
     .addHelpText(
       'after',

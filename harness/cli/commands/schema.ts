@@ -1,10 +1,10 @@
-/** `faultline schema [plan|verdict]`: JSON Schemas, for editors and for programs that read verdicts. */
+/** `faultline schema [plan|verdict]`: prints a JSON Schema for editors and for programs that read verdicts. */
 import { Argument, Command } from 'commander';
 
 export function schemaCommand(): Command {
   return new Command('schema')
-    .description('JSON Schema of a plan, or of a verdict.json')
-    .addArgument(new Argument('[what]').choices(['plan', 'verdict']).default('plan'))
+    .description('print the JSON Schema for plans or for verdict.json')
+    .addArgument(new Argument('[what]', 'schema to print').choices(['plan', 'verdict']).default('plan'))
     .addHelpText(
       'after',
       '\nExamples:\n  faultline schema > plans/plan.schema.json\n  faultline schema verdict',

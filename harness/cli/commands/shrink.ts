@@ -1,32 +1,30 @@
-/** `faultline shrink [RUN]`: the smallest plan that fails as the run did. */
+/** `faultline shrink [RUN]`: reduces a failing run to a minimal plan. */
 import { Command } from 'commander';
 import type { ShrinkCliOptions } from '../shrink.ts';
 
 export function shrinkCommand(): Command {
   return new Command('shrink')
-    .description(
-      'make a failing run small, simulated or of Maelstrom nodes: fewer nodes, clients, faults, keys and operations, as long as the same violation shows',
-    )
-    .argument('[run]', 'a run folder, or a plan by its file or name', 'results/latest')
-    .option('--budget <duration>', 'how long it may take', '60s')
+    .description('reduce a failing simulated or Maelstrom run to a minimal case')
+    .argument('[run]', 'run folder, plan file or built-in plan name', 'results/latest')
+    .option('--budget <duration>', 'time limit', '60s')
     .option('--seed <number>', "override the plan's seed")
-    .option('--out <dir>', 'where run folders go', 'results')
-    .option('--json', 'the report as JSON on stdout')
+    .option('--out <dir>', 'directory for run folders', 'results')
+    .option('--json', 'print the report as JSON')
     .addHelpText(
       'after',
       `
-The result is a run of its own, <out>/<plan>-shrunk/…: its plan.yaml lists every operation and fault with its
-time and fails by itself, shrink.json says what was taken away. Ctrl-C keeps the smallest so far.
+Removes nodes, clients, faults, keys and operations as long as the same violation occurs. The result is
+saved as a new run in <out>/<plan>-shrunk/. Its plan.yaml lists every operation and fault with its time,
+and shrink.json lists the reductions. Ctrl-C keeps the smallest case found so far.
+Maelstrom nodes are shrunk in lockstep mode, at about one attempt per second.
 
-Maelstrom nodes run in lock step for it, which takes about a second a try.
-
-Exit codes: 0 the smallest is recorded, 2 the plan does not fail in simulation, 254 bad arguments or plan.
+Exit codes: 0 a minimal case was saved, 2 the plan does not fail in simulation, 254 invalid arguments or plan.
 
 Examples:
   faultline shrink
   faultline shrink results/raft-kv/2026-01-31T120000Z-42 --budget 5m
   faultline shrink plans/bugs/raft-kv/stale-read.yaml --seed 7
-  faultline replay results/latest --host process -n 10       then: does it really happen?`,
+  faultline replay results/latest --host process -n 10       # confirm the result on real processes`,
     )
     .action(async (path: string, options: ShrinkCliOptions) => {
       const { shrink } = await import('../shrink.ts');

@@ -6,10 +6,10 @@ import { PLANS } from './plan-argument.ts';
 
 export function validateCommand(): Command {
   const command = new Command('validate')
-    .description('check plans without running anything')
+    .description('check plans for errors without running them')
     .argument('[plan...]', PLANS)
     .option('--resolved', 'print each plan with every default filled in')
-    .option('--json', 'plans and problems as JSON on stdout');
+    .option('--json', 'print the plans and their errors as JSON');
   return addOverrideOptions(command)
     .addHelpText(
       'after',

@@ -1,4 +1,4 @@
-/** `faultline worker --queue URL` */
+/** `faultline worker --queue URL`: runs seeds from a Redis queue. */
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
 import { availableParallelism } from 'node:os';
 import { parseDuration } from '../../plan/units.ts';
@@ -12,26 +12,21 @@ const QUEUE = 'FAULTLINE_QUEUE';
 export function queueOption(): Option {
   const option = new Option(
     '--queue <url>',
-    'the Redis server of the campaign, as redis://HOST:PORT, or rediss://HOST:PORT for TLS; also from FAULTLINE_QUEUE',
+    'Redis server for a distributed campaign: redis://HOST:PORT, or rediss://HOST:PORT for TLS; defaults to $FAULTLINE_QUEUE',
   ).argParser(toServer);
-  // Set to nothing it is as good as not set.
+  // Treat an empty variable as unset.
   return process.env[QUEUE] ? option.env(QUEUE) : option;
 }
 
 export function workerCommand(): Command {
   return new Command('worker')
-    .description(
-      'run seeds for explorations that were started with --queue, on as many machines as there are',
-    )
+    .description('run seeds from a queue filled by "explore --queue"')
     .addOption(queueOption().makeOptionMandatory())
-    .option('--jobs <count>', 'how many threads', toJobs, availableParallelism())
-    .option(
-      '--allow-modules <dir>',
-      'also run systems of your own that plans name, if they are in this copy of the project',
-    )
+    .option('--jobs <count>', 'number of worker threads', toJobs, availableParallelism())
+    .option('--allow-modules <dir>', 'allow plans to load custom systems from this copy of your project')
     .option(
       '--idle <duration>',
-      'end when there was nothing to do for so long, e.g. 10m; by default it waits',
+      'exit after being idle for this long, such as 10m; by default the worker keeps waiting',
       toDuration,
       Infinity,
     )
@@ -43,10 +38,9 @@ Examples:
   FAULTLINE_QUEUE=rediss://:PASSWORD@redis.example.org faultline worker --idle 10m
   faultline worker --queue redis://HOST:6379 --allow-modules ~/project
 
-Needs BullMQ: npm install bullmq ioredis. A worker listens on nothing; it connects to the server. Ctrl-C finishes what it
-has in hand; what a killed worker had goes to another one.
-
-Exit codes: 0 ended or idle, 254 bad arguments, 255 the server can't be used.`,
+Requires BullMQ: npm install bullmq ioredis. A worker connects to the server and opens no ports.
+On Ctrl-C it finishes its current seeds. If it is killed, another worker takes over those seeds.
+Exit codes: 0 stopped or idle, 254 invalid arguments, 255 the server is unavailable.`,
     )
     .action(async (options: WorkerCliOptions) => {
       const { worker } = await import('../worker.ts');
@@ -67,7 +61,7 @@ function isServer(text: string): boolean {
   if (!/^rediss?:\/\/[^/]/.test(text)) return false;
   try {
     const { username, password, pathname } = new URL(text);
-    decodeURIComponent(`${username}:${password}`); // as the client will; throws on a bare %
+    decodeURIComponent(`${username}:${password}`); // throws on a bare %, as the Redis client would
     return /^(\/\d*)?\/?$/.test(pathname);
   } catch {
     return false;
@@ -77,7 +71,7 @@ function isServer(text: string): boolean {
 function toJobs(text: string): number {
   const count = Number(text);
   if (/^\d+$/.test(text) && count >= 1 && count <= MAX_JOBS) return count;
-  throw new InvalidArgumentError(`expected a whole number from 1 to ${MAX_JOBS}`);
+  throw new InvalidArgumentError(`expected an integer from 1 to ${MAX_JOBS}`);
 }
 
 function toDuration(text: string): number {

@@ -93,7 +93,11 @@ export class Dashboard implements View {
     const isLogShown = this.#ui.tab === 'log' || columns >= 120;
     const frame = frameOf(
       {
-        ...{ turn, turns, picture, ui: this.#ui, menu: this.#menu },
+        turn,
+        turns,
+        picture,
+        ui: this.#ui,
+        menu: this.#menu,
         now: picture.phase === 'judging' || picture.phase === 'judged' ? picture.ms : this.#elapsed(),
         log: (isLogShown && node !== undefined && this.#tail?.linesOf(node)) || [],
         epoch: Date.now() - this.#elapsed(),

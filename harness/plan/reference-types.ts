@@ -1,0 +1,82 @@
+/** Describes the type of a JSON Schema field in words, for the plan reference. */
+import type { z } from 'zod';
+
+export type Field = z.core.JSONSchema.BaseSchema;
+
+/** Integer limits above this value are only overflow guards and are not documented. */
+const MAX_DOCUMENTED = 100_000_000;
+
+/** Narrows to an object schema. The plan schema uses no boolean or tuple schemas. */
+export function fieldOf(schema: Field | boolean | readonly (Field | boolean)[] | undefined): Field {
+  return typeof schema === 'object' && !('length' in schema) ? schema : {};
+}
+
+export function propertiesOf({ properties = {} }: Field): [string, Field][] {
+  return Object.entries(properties).map(([name, field]) => [name, fieldOf(field)]);
+}
+
+export function alternativesOf({ anyOf, oneOf }: Field): Field[] {
+  return (anyOf ?? oneOf ?? []).map(fieldOf);
+}
+
+export function isRange({ properties = {} }: Field): boolean {
+  return Object.keys(properties).join() === 'min,max';
+}
+
+export function typeName(field: Field): string {
+  if (field.const !== undefined) return `\`${String(field.const)}\``;
+  if (field.enum !== undefined) return field.enum.map((value) => `\`${String(value)}\``).join(', ');
+  if (field.pattern !== undefined) return patternName(field.pattern);
+  const alternatives = alternativesOf(field);
+  if (alternatives.length > 0) return unionName(alternatives);
+  if (field.$ref !== undefined) return 'JSON value';
+  if (isRange(field)) return 'range';
+  if (Array.isArray(field.type)) return field.type.join(' or ');
+  switch (field.type) {
+    case 'array':
+      return `list of ${typeName(fieldOf(field.items))}`;
+    case 'object':
+      return objectName(field);
+    case 'integer':
+      return integerName(field);
+    case 'number':
+      return field.minimum === undefined ? 'number' : `number from ${field.minimum} to ${field.maximum}`;
+    default:
+      return field.type ?? 'JSON value';
+  }
+}
+
+function unionName(alternatives: readonly Field[]): string {
+  if (alternatives.some(({ properties }) => properties?.['fault'])) return 'fault';
+  // A duration also accepts a bare 0, which the introduction mentions once.
+  const names = alternatives.filter((one) => one.const !== 0).map(typeName);
+  if (names[0] === 'fraction') return 'fraction';
+  const shortened = names.map((name) => (name === `list of ${names[0]}` ? 'list' : name));
+  return [...new Set(shortened)].join(' or ');
+}
+
+function objectName(field: Field): string {
+  const [only, ...others] = Object.keys(field.properties ?? {});
+  if (only !== undefined && others.length === 0) return `\`{ ${only}: … }\``;
+  const values = field.additionalProperties;
+  return typeof values === 'object' ? `mapping of name to ${typeName(values)}` : 'mapping';
+}
+
+function integerName({ minimum, maximum = Infinity }: Field): string {
+  if (minimum === undefined) return 'integer';
+  if (maximum <= MAX_DOCUMENTED) return `integer from ${minimum} to ${maximum.toLocaleString('en-US')}`;
+  return minimum === 0 ? 'non-negative integer' : 'positive integer';
+}
+
+/** Identifies the patterns of `units.ts` and `fields.ts` by a sample of the input that each accepts. */
+function patternName(pattern: string): string {
+  const accepts = (text: string): boolean => new RegExp(pattern).test(text);
+  if (accepts('leader')) return 'name';
+  if (accepts('-5ms') && accepts('5ms')) return 'signed duration';
+  if (accepts('5ms')) return 'duration';
+  if (accepts('5%')) return 'fraction';
+  if (accepts('5/s')) return 'rate';
+  if (accepts('n1')) return 'node';
+  if (accepts('n1>n2')) return 'link';
+  return 'string';
+}
