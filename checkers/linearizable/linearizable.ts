@@ -14,6 +14,7 @@ import {
 import { withoutTags } from '../../history/notation.ts';
 import type { Json, Op, ProcessId } from '../../history/op.ts';
 import { counted } from '../listed.ts';
+import { checkByElement } from './elements.ts';
 import { OperationPairing } from './operations.ts';
 import { MalformedHistoryError } from '../pairing.ts';
 import { checkInParallel, type ParallelOptions } from './parallel.ts';
@@ -113,8 +114,9 @@ export class Linearizable implements Checker {
     const operations = this.#pairing.finish();
     if (operations.length === 0) return result('unknown', 'no operation to check', null);
     const { explain = true, ...options } = this.#options;
-    const { recording } = operations;
-    const checked = await checkInParallel(recording, { ...options, counterexample: explain });
+    const checked = await checkByElement(operations.recording, (recording) =>
+      checkInParallel(recording, { ...options, counterexample: explain }),
+    );
     const details: LinearizableDetails = {
       model: this.#model.name,
       ...(this.#model.describeState && { initial: this.#model.describeState(this.#model.init()) }),

@@ -1,0 +1,60 @@
+import fc from 'fast-check';
+import { checkOperations, set, verifyWitness, type Model } from 'porcupine-ts';
+import { expect, test } from 'vitest';
+import type { Op } from '../../history/op.ts';
+import { draws } from '../../same-draws.ts';
+import { judge } from '../testing/judge.ts';
+import { ops } from '../testing/ops.ts';
+import { Linearizable, type LinearizableDetails } from './linearizable.ts';
+import { OperationPairing } from './operations.ts';
+
+const model = set() as Model;
+
+async function check(history: readonly Op[]): Promise<{ summary: string } & LinearizableDetails> {
+  const { summary, details } = await judge(new Linearizable(model, { witness: true }), history);
+  return { summary, ...(details as unknown as LinearizableDetails) };
+}
+
+test('200 concurrent operations on 100 elements are decided element by element', async () => {
+  const all = (line: (element: number) => string): string[] => Array.from({ length: 100 }, (_, i) => line(i));
+  const lines = [
+    ...all((i) => `0 ${i} invoke add ${i}\n0 ${100 + i} invoke remove ${i}`),
+    ...all((i) => `1 ${i} ok add\n1 ${100 + i} ok remove`),
+    ...all((i) => `2 0 invoke contains ${i}\n2 0 ok contains ${i % 2 === 0} `),
+  ];
+  // The text format reads a bare word as a key, so the answers are set afterwards.
+  const answered = (text: string): Op[] =>
+    ops(text).map(({ key, ...op }) => (key === undefined ? op : { ...op, value: key === 'true' }));
+  expect((await check(answered(lines.join('\n')))).summary).toBe('300 operations on 1 key are linearizable');
+  const wrong = await check(answered([...lines, '3 0 invoke contains 7', '3 0 ok contains true'].join('\n')));
+  expect(wrong.summary).toBe('not linearizable: nothing explains contains 7 → true (op 600)');
+});
+
+test('the merged verdict and witness are those of the whole set', async () => {
+  const step = fc.record({
+    process: fc.nat(3),
+    f: fc.constantFrom('add', 'remove', 'contains'),
+    element: fc.nat(2),
+    answer: fc.boolean(),
+  });
+  const agrees = fc.asyncProperty(fc.array(step, { minLength: 8, maxLength: 24 }), async (steps) => {
+    const open = new Map<number, string>();
+    const history = steps.map(({ process, f, element, answer }, index): Op => {
+      const doing = open.get(process);
+      const at = { index, time: index, process };
+      if (doing === undefined) {
+        open.set(process, f);
+        return { ...at, type: 'invoke', f, value: element };
+      }
+      open.delete(process);
+      return { ...at, type: 'ok', f: doing, ...(doing === 'contains' && { value: answer }) };
+    });
+    const operations = judge(new OperationPairing(model), history).recording.partitions[0]!.operations;
+    const { partition: _, ...unsplit } = model;
+    const [whole] = checkOperations(unsplit, operations).partitions;
+    const [key] = (await check(history)).keys;
+    expect([key!.verdict, key!.counterexample?.blocked]).toEqual([whole!.verdict, whole!.blocked]);
+    if (key!.verdict === 'valid') expect(verifyWitness(model, operations, key!.witness!)).toBeUndefined();
+  });
+  await fc.assert(agrees, { numRuns: draws(3000) });
+});
