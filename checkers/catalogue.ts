@@ -11,6 +11,7 @@ import { STALENESS } from './gfs/staleness.ts';
 import { Invariants, type SystemInvariants } from './invariants/invariants.ts';
 import { DRAWS_FUNCTIONS, Draws } from './objects/draws.ts';
 import { Linearizable, type LinearizableOptions } from './linearizable/linearizable.ts';
+import { LongLinearizable, type LongOptions } from './linearizable/long/long-linearizable.ts';
 import { Answers } from './run/answers.ts';
 import { LogPattern, PANICS, type LogPatternOptions } from './run/log-pattern.ts';
 import { Logs, LOGS_FUNCTIONS } from './objects/logs.ts';
@@ -43,6 +44,8 @@ export interface MakeOptions
   readonly level?: Level;
   /** Milliseconds, for what searches. */
   readonly timeout: number;
+  /** Makes `linearizable` work in segments, in bounded memory. */
+  readonly long?: LongOptions | undefined;
 }
 
 export interface CatalogueEntry {
@@ -64,7 +67,10 @@ const catalogue = {
     name: 'linearizable',
     summary: 'each key has an order of its operations that real time and the model allow',
     functions: undefined,
-    make: ({ model, ...options }) => audited('linearizable', model, new Linearizable(needed(model), options)),
+    make: ({ model, long, ...options }) =>
+      long === undefined
+        ? audited('linearizable', model, new Linearizable(needed(model), options))
+        : new LongLinearizable(needed(model), options, long),
   },
   sequential: {
     name: 'sequential',

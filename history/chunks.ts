@@ -2,9 +2,10 @@
  * A file as bytes, a piece at a time: what was packed is given as it was, and text in UTF-16 as UTF-8. Which it
  * is, its first bytes say: no history begins as these do.
  */
-import { closeSync, openSync, readSync } from 'node:fs';
+import { closeSync, openSync, readFileSync, readSync } from 'node:fs';
 import { Readable } from 'node:stream';
 import { constants, createGunzip } from 'node:zlib';
+import { contentOf, fromBlocks } from './blocks.ts';
 import { HistoryFormatError } from './malformed.ts';
 import { isReadOnce, keptCopy } from './once.ts';
 import { utf8Of } from './utf16.ts';
@@ -57,13 +58,26 @@ export function isPacked(head: Buffer): boolean {
   return magic.startsWith(GZIP) || magic.startsWith(ZSTD);
 }
 
-/** The same as it is in the file, for who cannot wait. */
+/** Reads a file synchronously. Decompresses only the blocks that a run writes (`blocks.ts`). */
 export function* plainChunks(file: string): Generator<Buffer> {
   const fd = openSync(file, 'r');
   try {
-    yield* piecesOf(fd);
+    const content = contentOf(fd);
+    const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
+    for (let at = 0, read; (read = content.read(chunk, 0, CHUNK_BYTES, at)) > 0; at += read)
+      yield chunk.subarray(0, read);
   } finally {
     closeSync(fd);
+  }
+}
+
+/** As `plainChunks`, but also accepts a run's history that its owner compressed with gzip, which is read whole. */
+export function* runChunks(file: string): Generator<Buffer> {
+  let isFirst = true;
+  for (const chunk of plainChunks(file)) {
+    if (isFirst && chunk.toString('hex', 0, 2) === GZIP) return yield fromBlocks(readFileSync(file));
+    isFirst = false;
+    yield chunk;
   }
 }
 

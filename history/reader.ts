@@ -3,10 +3,11 @@
  */
 import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { chunksOf, isPacked, plainChunks } from './chunks.ts';
+import { chunksOf, isPacked, plainChunks, runChunks } from './chunks.ts';
 import { detectFormat, parserOf, type FormatName } from './formats/detect.ts';
 import { JsonLinesParser } from './formats/jsonl.ts';
 import type { KeySource, Parser } from './formats/parser.ts';
+import { isRunHistory } from './long.ts';
 import { HistoryFormatError, type TornLine } from './malformed.ts';
 import type { Op } from './op.ts';
 import { isReadOnce } from './once.ts';
@@ -40,7 +41,7 @@ export function* readHistory(file: string, onTorn: (torn: TornLine) => void = ()
       yield* ops;
     }
   };
-  for (const chunk of plainChunks(file)) yield* read(() => parser.push(chunk));
+  for (const chunk of runChunks(file)) yield* read(() => parser.push(chunk));
   yield* read(() => parser.end(false));
 }
 
@@ -121,5 +122,5 @@ export function isLineByLine(file: string): boolean {
 
 /** Whether a run wrote it: its plan is beside it. */
 function isOfRun(file: string): boolean {
-  return basename(file) === 'history.jsonl' && existsSync(join(dirname(file), 'plan.yaml'));
+  return isRunHistory(basename(file)) && existsSync(join(dirname(file), 'plan.yaml'));
 }

@@ -1,22 +1,24 @@
 /**
- * Records ops to `history.jsonl` as they happen.
+ * Records ops to a run's history as they happen.
  *
- * Why the recorded order never makes a correct system look wrong: an invocation is stamped and given
- * its index before its first byte can leave the client, a completion after its last byte arrived, and
- * both happen on one thread. So every recorded interval contains the real one. Widening intervals only
- * removes real-time constraints: whatever order explains the real history explains the recorded one.
- * And a completion is recorded before the same process invokes again, so no process overlaps itself.
+ * The recorded order never makes a correct system look wrong. An invocation gets its index before its first byte
+ * leaves the client, a completion after its last byte has arrived, and both happen on one thread. Every recorded
+ * interval therefore contains the real one, and a wider interval only removes real-time constraints. A
+ * completion is recorded before its process invokes again, so no process overlaps itself.
  *
- * Crash safety: lines reach the file in index order, so whatever kills the harness, the file holds a
- * prefix of the history, perhaps with a torn last line. A prefix of a linearizable history is
- * linearizable, so it can be judged. Lines wait at most `FLUSH_MS` or `FLUSH_CHARS` in memory.
+ * Lines reach the file in index order. If the harness is killed, the file holds a prefix of the history, perhaps
+ * with an incomplete last line. A prefix of a linearizable history is linearizable, so it can still be checked.
  */
-import { closeSync, fsyncSync, openSync, writeSync } from 'node:fs';
+import { HistoryFile, type Appended } from './history-file.ts';
+import { LONG_HISTORY_BYTES } from './long.ts';
 import type { Op } from './op.ts';
 import { opOf, type Entry, type Recorder } from './recorder.ts';
 
+/** Lines are buffered for at most this long, or up to this size. */
 const FLUSH_MS = 10;
 const FLUSH_CHARS = 64 * 1024;
+/** Each flush becomes one compressed block, and small blocks compress poorly. */
+const COMPRESSED_FLUSH_MS = 250;
 
 /** The history could not be written; nothing after this point is recorded. */
 export class HistoryWriteError extends Error {
@@ -27,8 +29,8 @@ export class HistoryWriteError extends Error {
 }
 
 export class HistoryWriter implements Recorder {
-  readonly #file: string;
-  readonly #fd: number;
+  readonly #path: string;
+  readonly #file: HistoryFile;
   readonly #now: () => number;
   #index = 0;
   #lastTime = 0;
@@ -36,36 +38,36 @@ export class HistoryWriter implements Recorder {
   #pendingChars = 0;
   #timer: NodeJS.Timeout | undefined;
   #closed = false;
-  #failed: HistoryWriteError | undefined;
+  #failed = false;
   readonly #onError: (error: HistoryWriteError) => void;
-  readonly #onFlush: (bytes: number) => void;
-  #bytes = 0;
+  readonly #onFlush: (appended: Appended) => void;
 
   /**
-   * Creates `file`, which must not exist. `now` gives ns since the start of the run. `onError` is called
-   * once, when a write fails; every later `record` is dropped. `onFlush` hears how long the file is, in
-   * whole lines, each time it has grown.
+   * Creates the file at `path`, which must not exist. `now` returns nanoseconds since the start of the run.
+   * `onError` is called once if a write fails; later ops are dropped. `onFlush` is called after each write of
+   * whole lines. A history of more than `compressAbove` bytes moves to `<path>.gz`.
    */
   constructor(
-    file: string,
+    path: string,
     now: () => number,
     onError: (error: HistoryWriteError) => void,
-    onFlush: (bytes: number) => void = () => {},
+    onFlush: (appended: Appended) => void = () => {},
+    compressAbove = LONG_HISTORY_BYTES,
   ) {
-    this.#file = file;
+    this.#path = path;
     this.#now = now;
     this.#onError = onError;
     this.#onFlush = onFlush;
-    this.#fd = openSync(file, 'wx');
+    this.#file = new HistoryFile(path, compressAbove);
   }
 
-  /** How many ops were recorded. */
+  /** The number of recorded ops. */
   get length(): number {
     return this.#index;
   }
 
   record(entry: Entry): Op {
-    // Clocks of a machine may stand still between two calls; the order is that of the indices.
+    // The clock may not advance between two calls; indices define the order.
     const time = Math.max(this.#now(), this.#lastTime);
     this.#lastTime = time;
     const op = opOf(this.#index++, time, entry);
@@ -74,27 +76,31 @@ export class HistoryWriter implements Recorder {
     this.#pending.push(line);
     this.#pendingChars += line.length + 1;
     if (this.#pendingChars >= FLUSH_CHARS) this.flush();
-    else this.#timer ??= setTimeout(() => this.flush(), FLUSH_MS);
+    else
+      this.#timer ??= setTimeout(
+        () => this.flush(),
+        this.#file.isCompressed ? COMPRESSED_FLUSH_MS : FLUSH_MS,
+      );
     return op;
   }
 
-  /** Hands everything recorded so far to the operating system. */
+  /** Writes all buffered lines. */
   flush(): void {
     clearTimeout(this.#timer);
     this.#timer = undefined;
     if (this.#pending.length === 0 || this.#failed) return;
-    const bytes = Buffer.from(this.#pending.join('\n') + '\n');
+    const lines = Buffer.from(`${this.#pending.join('\n')}\n`);
     this.#pending = [];
     this.#pendingChars = 0;
+    let appended: Appended;
     try {
-      for (let at = 0; at < bytes.length;) at += writeSync(this.#fd, bytes, at);
+      appended = this.#file.append(lines);
     } catch (cause) {
-      this.#failed = new HistoryWriteError(this.#file, cause);
-      this.#onError(this.#failed);
+      this.#failed = true;
+      this.#onError(new HistoryWriteError(this.#path, cause));
       return;
     }
-    this.#bytes += bytes.length;
-    this.#onFlush(this.#bytes);
+    this.#onFlush(appended);
   }
 
   /** Flushes and makes the file durable. May be called twice. */
@@ -103,11 +109,9 @@ export class HistoryWriter implements Recorder {
     this.flush();
     this.#closed = true;
     try {
-      fsyncSync(this.#fd);
-    } catch (cause) {
-      this.#failed ??= new HistoryWriteError(this.#file, cause);
-    } finally {
-      closeSync(this.#fd);
+      this.#file.close();
+    } catch {
+      // Every line has been written, so a failure to sync or compress does not affect the verdict.
     }
   }
 }

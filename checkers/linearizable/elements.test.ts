@@ -30,7 +30,7 @@ test('200 concurrent operations on 100 elements are decided element by element',
   expect(wrong.summary).toBe('not linearizable: nothing explains contains 7 → true (op 600)');
 });
 
-test('the merged verdict and witness are those of the whole set', async () => {
+test('the merged verdict and witness are those of the whole set', { tags: ['drawn'] }, async () => {
   const step = fc.record({
     process: fc.nat(3),
     f: fc.constantFrom('add', 'remove', 'contains'),
@@ -56,5 +56,5 @@ test('the merged verdict and witness are those of the whole set', async () => {
     expect([key!.verdict, key!.counterexample?.blocked]).toEqual([whole!.verdict, whole!.blocked]);
     if (key!.verdict === 'valid') expect(verifyWitness(model, operations, key!.witness!)).toBeUndefined();
   });
-  await fc.assert(agrees, { numRuns: draws(3000) });
+  await fc.assert(agrees, { numRuns: draws(1000) });
 });

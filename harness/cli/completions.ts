@@ -3,6 +3,7 @@
  * from the commands themselves, and from what is there: plan files, run folders, names of the catalogue.
  */
 import type { Argument, Command, Option } from 'commander';
+import { isRunHistory } from '../../history/long.ts';
 import { readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { HOSTS } from '../plan/host-names.ts';
@@ -204,7 +205,7 @@ function filesBelow(prefix: string, names: RegExp, depth = 0): readonly Suggesti
 
 /** Of the folder `results`, the newest first. */
 function runFolders(): readonly Suggestion[] {
-  const isRun = (path: string): boolean => entriesOf(path).some(({ name }) => name === 'history.jsonl');
+  const isRun = (path: string): boolean => entriesOf(path).some(({ name }) => isRunHistory(name));
   const runs = entriesOf('results')
     .filter((plan) => plan.isDirectory())
     .flatMap(({ name }) => entriesOf(join('results', name)).map((run) => ({ plan: name, run: run.name })))

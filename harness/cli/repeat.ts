@@ -2,10 +2,11 @@
 import chalk from 'chalk';
 import { execa } from 'execa';
 import { createHash } from 'node:crypto';
-import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { runChunks } from '../../history/chunks.ts';
 import { builtModule } from '../built.ts';
 import { stringifyPlan } from '../plan/index.ts';
 import { firstDivergence, type Divergence } from '../runner/divergence.ts';
@@ -56,10 +57,15 @@ export async function repeat(asked: string | undefined, options: RepeatOptions):
         return code;
       }
       const folder = new RunFolder(realpathSync(join(out, 'latest')));
-      const history = readFileSync(folder.history);
-      const sha256 = createHash('sha256').update(history).digest('hex');
-      runs.push({ sha256, bytes: history.length, trace: folder.trace, history: folder.history });
-      stderr.line(`run ${n + 1} of ${times}: ${count(history.length)} bytes, sha256 ${sha256}`);
+      const hash = createHash('sha256');
+      let bytes = 0;
+      for (const chunk of runChunks(folder.history)) {
+        hash.update(chunk);
+        bytes += chunk.length;
+      }
+      const sha256 = hash.digest('hex');
+      runs.push({ sha256, bytes, trace: folder.trace, history: folder.history });
+      stderr.line(`run ${n + 1} of ${times}: ${count(bytes)} bytes, sha256 ${sha256}`);
     }
     const [first, ...others] = runs as [Repetition, ...Repetition[]];
     const other = others.find(({ sha256 }) => sha256 !== first.sha256);

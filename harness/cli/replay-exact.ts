@@ -2,9 +2,10 @@
  * A simulated run again: the same plan, seeds and version give the same history, byte for byte. So it is run
  * and compared, and any difference is a fault of Faultline's, unless another version made the recording.
  */
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { relative } from 'node:path';
 import type { Plan } from '../plan/index.ts';
+import { firstDivergence } from '../runner/divergence.ts';
 import { version } from '../runner/environment.ts';
 import { runPlan } from '../runner/run.ts';
 import { RunFolder } from '../store/run-folder.ts';
@@ -33,7 +34,8 @@ interface Difference {
 
 export async function replayExactly(run: RunFolder, plan: Plan, options: ExactOptions): Promise<ExitCode> {
   const { out, signal, json, write } = options;
-  const recorded = readFileSync(run.history);
+  // `run` may be the link `latest`, which the new run moves.
+  const recorded = realpathSync(run.history);
   const { folder, verdict } = await runPlan(plan, {
     out,
     signal,
@@ -41,10 +43,7 @@ export async function replayExactly(run: RunFolder, plan: Plan, options: ExactOp
     reproduce: (folder) => [`faultline replay ${shellWord(relative(process.cwd(), folder) || '.')}`],
   });
   if (signal.aborted) return EXIT.interrupted;
-  const again = readFileSync(new RunFolder(folder).history);
-  const difference = recorded.equals(again)
-    ? null
-    : firstDifference(recorded.toString('utf8'), again.toString('utf8'));
+  const difference = await firstDifference(recorded, new RunFolder(folder).history);
   const [made, now] = [madeBy(run), version()];
   if (json) {
     stdout.json({ folder, identical: difference === null, difference, madeBy: made, verdict });
@@ -69,12 +68,9 @@ export async function replayExactly(run: RunFolder, plan: Plan, options: ExactOp
   return EXIT.harness;
 }
 
-function firstDifference(recorded: string, now: string): Difference | null {
-  const [before, after] = [recorded.split('\n'), now.split('\n')];
-  for (let i = 0; i < Math.max(before.length, after.length); i++) {
-    if (before[i] !== after[i]) return { line: i + 1, recorded: before[i] ?? null, now: after[i] ?? null };
-  }
-  return null;
+async function firstDifference(recorded: string, now: string): Promise<Difference | null> {
+  const found = await firstDivergence(recorded, now);
+  return found ? { line: found.line, recorded: found.first ?? null, now: found.second ?? null } : null;
 }
 
 /** The version that recorded a run, where it says so. */

@@ -1,6 +1,7 @@
 /** `faultline run PLAN...` */
 import { relative } from 'node:path';
 import { has, shardName, type Shard } from '../campaigns/shard.ts';
+import { needsOf, availableAt } from '../judge/needs.ts';
 import { runPlan } from '../runner/run.ts';
 import { EXIT, worstExit, type ExitCode } from './exit-codes.ts';
 import { interruption } from './interruption.ts';
@@ -64,6 +65,8 @@ export async function runLoaded(plans: readonly LoadedPlan[], options: RunCliOpt
   if (!haveSeeds(plans, shard)) return EXIT.usage;
   const out = besideJson(options.json);
   const write = out.line;
+  for (const { file, plan } of options.job === true ? [] : plans)
+    for (const line of needsOf(plan, availableAt(options.out))?.lines ?? []) stderr.line(`${file}: ${line}`);
   let view: RunView | undefined;
   const interrupt = interruption((line) => (view ? view.say(line) : write(line)));
 

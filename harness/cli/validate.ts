@@ -1,5 +1,6 @@
 /** `faultline validate PLAN...`: checks plans without running them. */
 import { chalkStderr } from 'chalk';
+import { needsOf, availableAt } from '../judge/needs.ts';
 import { formatProblems, loadCatalogue, loadPlan, stringifyPlan } from '../plan/index.ts';
 import { EXIT, type ExitCode } from './exit-codes.ts';
 import { overridesOf, type OverrideOptions } from './overrides.ts';
@@ -18,7 +19,11 @@ export async function validate(asked: readonly string[], options: ValidateCliOpt
   }
   const overrides = overridesOf(options);
   const catalogue = await loadCatalogue(files, overrides);
-  const loaded = files.map((file) => ({ file, ...loadPlan(file, overrides, catalogue) }));
+  const loaded = files.map((file) => {
+    const result = loadPlan(file, overrides, catalogue);
+    const needs = 'plan' in result ? needsOf(result.plan, availableAt('.')) : undefined;
+    return { file, ...result, ...(needs && { needs }) };
+  });
   const problems = loaded.flatMap((one) => ('problems' in one ? one.problems : []));
   if (options.json) stdout.json(loaded);
   else {
@@ -26,6 +31,7 @@ export async function validate(asked: readonly string[], options: ValidateCliOpt
       if (!('plan' in one)) continue;
       if (options.resolved) stdout.block(stringifyPlan(one.plan));
       else stdout.line(`${one.file}: ok${one.remark === undefined ? '' : `; ${one.remark}`}`);
+      for (const line of one.needs?.lines ?? []) (options.resolved ? stderr : stdout).line(`  ${line}`);
     }
     if (problems.length > 0) stderr.block(formatProblems(problems, chalkStderr));
   }

@@ -10,6 +10,7 @@ import type { CheckResult } from '../../checkers/types.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { readMeant, type Reading } from '../judge/read-meant.ts';
 import { actOf } from './act.ts';
+import { Excerpt } from './excerpt.ts';
 import { LostExplainer } from './lost/index.ts';
 import { LostUpdates } from './lost/updates.ts';
 import { familyOf, whereAndWhen } from './families.ts';
@@ -119,6 +120,8 @@ export async function explainFile(
 ): Promise<Explanation | undefined> {
   const explainer = Explainer.of(checks, options) ?? LostExplainer.of(checks) ?? LostUpdates.of(checks);
   if (explainer === undefined) return undefined;
-  await readMeant(file, (op) => explainer.push(op), reading);
+  const excerpt = Excerpt.of(checks);
+  await readMeant(file, (op) => (excerpt ?? explainer).push(op), reading);
+  for (const op of excerpt?.ops() ?? []) explainer.push(op);
   return explainer.finish(file);
 }

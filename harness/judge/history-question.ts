@@ -23,6 +23,8 @@ import { Unclear } from './unclear.ts';
 export interface Wishes extends Said {
   /** Milliseconds. */
   readonly timeout: number;
+  /** See `Question`. */
+  readonly isTimeoutDefault?: boolean;
   /** Bytes. */
   readonly memory: number;
   readonly algorithm?: NonNullable<Question['linearizable']>['algorithm'];
@@ -73,6 +75,7 @@ export async function prepare(
     isSure: found.isWhole,
     question: (progress) => ({
       ...asked,
+      isTimeoutDefault: wishes.isTimeoutDefault === true,
       linearizable: {
         ...asked.linearizable,
         memory,

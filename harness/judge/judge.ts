@@ -8,6 +8,7 @@ import { checkersByName, type CheckerName } from '../../checkers/catalogue.ts';
 import { CheckerSet } from '../../checkers/compose.ts';
 import type { SystemInvariants } from '../../checkers/invariants/invariants.ts';
 import type { LinearizableOptions } from '../../checkers/linearizable/linearizable.ts';
+import type { LongOptions } from '../../checkers/linearizable/long/long-linearizable.ts';
 import type { LogLines } from '../../checkers/run/log-pattern.ts';
 import { GoalsMet, type Goals } from '../../checkers/run/goals.ts';
 import { Nodes } from '../../checkers/run/nodes.ts';
@@ -18,6 +19,8 @@ import { NotChecked } from '../../checkers/not-checked.ts';
 import { composeVerdicts, type Checker } from '../../checkers/types.ts';
 import { builtModule } from '../built.ts';
 import { logsBeside } from './logs.ts';
+import { canSegment, LongHistory, looksLong } from './long-history.ts';
+import { LONG_HISTORY_BYTES } from '../../history/long.ts';
 import { threadPool } from '../thread-pool.ts';
 import type { Workload } from '../../workloads/types.ts';
 import { isClientOp, type Op } from '../../history/op.ts';
@@ -50,6 +53,8 @@ export interface Question {
   readonly level?: Level;
   /** How long checking may take, ms. */
   readonly timeout: number;
+  /** Set if the user chose no timeout. A history that is checked in segments then gets time in proportion to its size. */
+  readonly isTimeoutDefault?: boolean;
   /** Whether it is also measured how long operations took, and what was served under faults. True unless told. */
   readonly measured?: boolean;
   /** Further options of the check `linearizable`. */
@@ -69,17 +74,55 @@ export interface Judged extends Pick<RunVerdict, 'verdict' | 'ops' | 'checks'> {
   readonly changes: readonly string[];
 }
 
-/** Throws `HistoryFormatError` where the file is no history. */
+/** Throws `HistoryFormatError` if the file is not a history. */
 export async function judge(file: string, question: Question): Promise<Judged> {
-  const judgement = new Judgement({ logs: () => logsBeside(file), ...question });
-  let torn: TornLine | undefined;
-  const changes: string[] = [];
+  const asked = { logs: () => logsBeside(file), ...question };
+  // A witness lists every operation, so it cannot be built in bounded memory.
+  const maySegment = canSegment(asked.checks, asked.workload.model) && !asked.linearizable?.witness;
+  if (maySegment && looksLong(file)) return judgeInSegments(file, asked);
+  const judgement = new Judgement(asked);
+  const notes = new ReadingNotes();
+  let isLong = false;
   const format = await readMeant(file, (op) => judgement.push(op), {
-    ...question.reading,
-    onTorn: (line) => (torn = line),
-    onChange: (change) => changes.push(change),
+    ...asked.reading,
+    ...notes.listeners,
+    onProgress: (bytes) => {
+      isLong = maySegment && bytes > LONG_HISTORY_BYTES;
+      return isLong ? 'stop' : asked.reading?.onProgress?.(bytes);
+    },
   });
-  return { ...(await judgement.finish()), torn, format, changes };
+  if (isLong) return judgeInSegments(file, asked);
+  return { ...(await judgement.finish()), torn: notes.torn, format, changes: notes.changes };
+}
+
+async function judgeInSegments(file: string, question: Question): Promise<Judged> {
+  const { reading = {}, timeout, isTimeoutDefault = false } = question;
+  const long = new LongHistory(file, reading, timeout, isTimeoutDefault);
+  const judgement = new Judgement(question, long);
+  const notes = new ReadingNotes();
+  let isLate = false;
+  const format = await long.reread(
+    (op) => judgement.push(op),
+    () => (isLate = long.isLate),
+    notes.listeners,
+  );
+  const judged = { ...(await judgement.finish()), torn: notes.torn, format, changes: notes.changes };
+  if (!isLate) return judged;
+  // No check has seen the whole history.
+  const seconds = long.timeLimit() / 1000;
+  const summary = `no verdict within ${seconds} s: ${judged.ops} operations were read; allow more with faultline check --timeout`;
+  const checks = [{ checker: 'linearizable', verdict: 'unknown' as const, summary, details: null }];
+  return { ...judged, verdict: 'unknown', checks };
+}
+
+/** Collects what the reader reports about the file. */
+class ReadingNotes {
+  torn: TornLine | undefined;
+  readonly changes: string[] = [];
+  readonly listeners: Pick<Reading, 'onTorn' | 'onChange'> = {
+    onTorn: (line) => (this.torn = line),
+    onChange: (change) => this.changes.push(change),
+  };
 }
 
 /** Judges a history that is shown to it op by op, in order. */
@@ -87,8 +130,8 @@ export class Judgement {
   readonly #checkers: CheckerSet;
   #ops = 0;
 
-  constructor(question: Omit<Question, 'reading'>) {
-    this.#checkers = new CheckerSet(checkersFor(question));
+  constructor(question: Omit<Question, 'reading'>, long?: LongOptions) {
+    this.#checkers = new CheckerSet(checkersFor(question, long));
   }
 
   push(op: Op): void {
@@ -107,20 +150,23 @@ export class Judgement {
 }
 
 /** In the order in which results are shown. */
-function checkersFor({
-  workload,
-  invariants,
-  checks,
-  require,
-  goals,
-  expect,
-  logPattern,
-  logs,
-  timeout,
-  level,
-  measured = true,
-  linearizable,
-}: Omit<Question, 'reading'>): Record<string, Checker> {
+function checkersFor(
+  {
+    workload,
+    invariants,
+    checks,
+    require,
+    goals,
+    expect,
+    logPattern,
+    logs,
+    timeout,
+    level,
+    measured = true,
+    linearizable,
+  }: Omit<Question, 'reading'>,
+  long: LongOptions | undefined,
+): Record<string, Checker> {
   return {
     ...Object.fromEntries(
       checks
@@ -136,6 +182,7 @@ function checkersFor({
                 logPattern,
                 logs,
                 timeout,
+                long,
                 ...(level && { level }),
                 startThreads: (threads, memory) => threadPool(PARTITION_WORKER, threads, memory),
               }),

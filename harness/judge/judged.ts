@@ -29,7 +29,12 @@ export async function judgePrepared(
       question.reading,
     );
     const other = await otherChoice(prepared.meaning, judged, async (said) => {
-      const again = { ...wishes, ...said, timeout: Math.min(wishes.timeout, PATIENCE_MS) };
+      const again = {
+        ...wishes,
+        ...said,
+        timeout: Math.min(wishes.timeout, PATIENCE_MS),
+        isTimeoutDefault: false,
+      };
       const { linearizable, ...asked } = (await prepare(prepared.history, again, false, progress)).question(
         progress,
       );

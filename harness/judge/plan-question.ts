@@ -25,7 +25,8 @@ export function questionOf(
     expect: plan.expect,
     logPattern: plan.logPattern,
     ...(plan.isolation && { level: plan.isolation }),
-    timeout: CHECK_TIMEOUT_MS,
+    timeout: plan.checkTimeout ?? CHECK_TIMEOUT_MS,
+    isTimeoutDefault: plan.checkTimeout === undefined,
   };
 }
 

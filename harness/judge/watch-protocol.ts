@@ -21,11 +21,6 @@ export interface WatchOptions {
   readonly leaderRole?: string;
 }
 
-/** How long the history is, in whole lines. */
-export interface Grown {
-  readonly bytes: number;
-}
-
 export type { FoundViolation as SeenViolation } from '../../checkers/linearizable/online.ts';
 export type { OnlineProgress as WatchProgress } from '../../checkers/linearizable/online.ts';
 

@@ -7,9 +7,10 @@
  * Any other error in it is one of the harness, and ends the run as such.
  */
 import { Worker } from 'node:worker_threads';
+import type { Appended } from '../../history/history-file.ts';
 import { builtModule } from '../built.ts';
 import type { Explanation } from '../explain/index.ts';
-import type { Grown, SeenViolation, WatchNews, WatchOptions, WatchProgress } from './watch-protocol.ts';
+import type { SeenViolation, WatchNews, WatchOptions, WatchProgress } from './watch-protocol.ts';
 
 /** Of one that needs more, the run goes on unwatched. */
 const MAX_HEAP_MB = 1024;
@@ -52,8 +53,8 @@ export class Watch {
     });
   }
 
-  grown(bytes: number): void {
-    this.#worker.postMessage({ bytes } satisfies Grown);
+  grown(appended: Appended): void {
+    this.#worker.postMessage(appended);
   }
 
   async close(): Promise<void> {

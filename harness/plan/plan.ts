@@ -41,6 +41,8 @@ export interface Plan {
   readonly time: number;
   /** Time allowed for the final reads after all faults are healed, in ms. Defaults to `SETTLE_MS`. */
   readonly settle?: number | undefined;
+  /** Time limit for checking the history after the run, ms. */
+  readonly checkTimeout?: number | undefined;
   /** Determines operations, faults, targets and times. */
   readonly seed: number;
   /** Overrides `seed` for individual sources of randomness. */

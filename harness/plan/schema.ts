@@ -166,6 +166,11 @@ export const planSchema = fields({
     .describe(
       'Properties to check. The default depends on the workload. `{ transactions: LEVEL }` also sets `isolation`.',
     ),
+  checkTimeout: duration({ positive: true })
+    .optional()
+    .describe(
+      'Time limit for checking the history, after which the verdict is unknown. Defaults to 2m, or 2m per 256 MB of a history that is checked in segments.',
+    ),
   isolation: z
     .enum(LEVELS)
     .optional()

@@ -51,6 +51,7 @@ export function stringifyPlan(plan: Plan, folder?: string): string {
     seed: plan.seed,
     seeds: { ...plan.seeds },
     checks: [...plan.checks],
+    ...(plan.checkTimeout !== undefined && { checkTimeout: plan.checkTimeout }),
     ...(plan.isolation !== undefined && { isolation: plan.isolation }),
     ...(plan.logPattern !== undefined && { logPattern: plan.logPattern }),
     require: {

@@ -2,8 +2,9 @@
  * Where two traces of what should have been the same simulation part: the first event or draw that
  * differs. Everything after it only follows from it.
  */
-import { createReadStream } from 'node:fs';
 import { createInterface } from 'node:readline';
+import { Readable } from 'node:stream';
+import { runChunks } from '../../history/chunks.ts';
 
 export interface Divergence {
   /** From 1. */
@@ -36,9 +37,14 @@ export async function firstDivergence(one: string, two: string): Promise<Diverge
 }
 
 function linesOf(file: string): AsyncIterator<string, undefined> {
-  return createInterface({ input: createReadStream(file), crlfDelay: Infinity })[
+  return createInterface({ input: Readable.from(copiesOf(file)), crlfDelay: Infinity })[
     Symbol.asyncIterator
   ]() as AsyncIterator<string, undefined>;
+}
+
+/** A stream reads ahead, and each chunk is overwritten by the next. */
+function* copiesOf(file: string): Generator<Buffer> {
+  for (const chunk of runChunks(file)) yield Buffer.from(chunk);
 }
 
 async function next(lines: AsyncIterator<string, undefined>): Promise<string | undefined> {

@@ -53,7 +53,7 @@ export async function realRun(
     folder.history,
     () => Math.round(timeline.now() * 1e6),
     fail,
-    (bytes) => watch?.grown(bytes),
+    (appended) => watch?.grown(appended),
   );
   // Whatever ends the harness, the folder keeps what was recorded.
   const keep = (): void => history.flush();

@@ -32,8 +32,10 @@ export class RunFolder {
   get plan(): string {
     return join(this.path, 'plan.yaml');
   }
+  /** `history.jsonl`, or `history.jsonl.gz` if the run was long enough to be compressed. */
   get history(): string {
-    return join(this.path, 'history.jsonl');
+    const plain = join(this.path, 'history.jsonl');
+    return !existsSync(plain) && existsSync(`${plain}.gz`) ? `${plain}.gz` : plain;
   }
   get schedule(): string {
     return join(this.path, 'schedule.json');

@@ -70,7 +70,8 @@ Exit codes: 0 valid, 1 invalid, 2 unknown, 254 invalid arguments or unreadable h
     .action(async (files: string[], options: CheckCliOptions) => {
       const { inLargerHeap } = await import('../larger-heap.ts');
       const elsewhere = await inLargerHeap(files);
-      process.exitCode = elsewhere ?? (await (await import('../check.ts')).check(files, options));
+      const wishes = { ...options, isTimeoutDefault: command.getOptionValueSource('timeout') === 'default' };
+      process.exitCode = elsewhere ?? (await (await import('../check.ts')).check(files, wishes));
     });
 }
 

@@ -6,8 +6,9 @@
  * The first piece is gone through at once, so there is something to show; the rest in slices that give way
  * to keys. A file that grows meanwhile is shown as long as it was when it was opened.
  */
-import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+import { closeSync, openSync } from 'node:fs';
 import { setImmediate as turn } from 'node:timers/promises';
+import { contentOf, type Content } from '../../../history/blocks.ts';
 import { Activity, type Ending } from './activity.ts';
 import type { Counts, HistorySource } from './history-source.ts';
 import { Faults } from './windows.ts';
@@ -37,6 +38,7 @@ export class LineHistory implements HistorySource {
   readonly faults = new Faults();
   readonly activity = new Activity();
   readonly #fd: number;
+  readonly #content: Content;
   readonly #size: number;
   readonly #reader = new RowReader();
   /** Of each 64th row: where it begins, and when it was, ns. */
@@ -50,7 +52,8 @@ export class LineHistory implements HistorySource {
   constructor(file: string) {
     this.file = file;
     this.#fd = openSync(file, 'r');
-    this.#size = fstatSync(this.#fd).size;
+    this.#content = contentOf(this.#fd);
+    this.#size = this.#content.size;
     this.#pass = this.#indexing();
     this.#step();
   }
@@ -197,7 +200,7 @@ export class LineHistory implements HistorySource {
     let [before, held] = [start, 0];
     for (;;) {
       const room = Math.min(buffer.length - held, this.#size - before - held);
-      const read = room > 0 ? readSync(this.#fd, buffer, held, room, before + held) : 0;
+      const read = room > 0 ? this.#content.read(buffer, held, room, before + held) : 0;
       held += read;
       const isOver = read === 0;
       const filled = buffer.subarray(0, held);

@@ -159,7 +159,14 @@ function named(checks: Findings['checks']): readonly number[] {
 }
 
 /** Files of a run's folder that stand for the run when they are named. */
-const OF_A_RUN = ['history.jsonl', 'verdict.json', 'plan.yaml', 'schedule.json', 'report.html'];
+const OF_A_RUN = [
+  'history.jsonl',
+  'history.jsonl.gz',
+  'verdict.json',
+  'plan.yaml',
+  'schedule.json',
+  'report.html',
+];
 
 /**
  * `said`: what the history means, as options of `check`; then it is judged anew, whatever its run said. Throws

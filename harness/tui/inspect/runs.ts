@@ -1,4 +1,5 @@
 /** The runs below a folder, newest first, and what their verdicts say in a line. */
+import { isRunHistory } from '../../../history/long.ts';
 import { lstatSync, readdirSync, readFileSync, realpathSync, statSync, type Dirent } from 'node:fs';
 import { basename, join, relative, resolve } from 'node:path';
 import { z } from 'zod';
@@ -88,7 +89,7 @@ function below(folder: string, depth: number): readonly string[] {
   } catch {
     return [];
   }
-  if (depth > 0 && entries.some((entry) => entry.name === 'history.jsonl' && entry.isFile())) return [folder];
+  if (depth > 0 && entries.some((entry) => isRunHistory(entry.name) && entry.isFile())) return [folder];
   if (depth === MAX_DEPTH) return [];
   return entries
     .filter((entry) => entry.isDirectory() && entry.name !== 'node_modules')

@@ -1,0 +1,176 @@
+/** The result of the `linearizable` check: its details and its summary, in terms of the history. */
+import type {
+  CheckedPartition,
+  Counterexample,
+  FinalConfiguration,
+  Model,
+  UnknownReason,
+} from 'porcupine-ts';
+import { withoutTags } from '../../history/notation.ts';
+import type { Json, ProcessId } from '../../history/op.ts';
+import { counted } from '../listed.ts';
+import type { CheckResult, Verdict } from '../types.ts';
+import type { RecordedOperations } from './recorded-operations.ts';
+
+export type LinearizableDetails = {
+  readonly model: string;
+  /** The initial state, as the model describes it. */
+  readonly initial?: string;
+  readonly operations: number;
+  /** Invalid keys come first, earliest violation first, followed by keys without a verdict. */
+  readonly keys: readonly KeyDetails[];
+  /** Milliseconds. */
+  readonly elapsed: number;
+  /** Set if the history was checked in segments, because it was too long to hold in memory. */
+  readonly segmented?: true;
+};
+
+export type KeyDetails = {
+  readonly key: string;
+  readonly verdict: Verdict;
+  readonly operations: number;
+  /** The algorithm that decided the key, and why it was chosen. */
+  readonly algorithm: CheckedPartition['algorithm'];
+  readonly elapsed: number;
+  /** Invocation indices in linearization order. Present on request, for a valid key. */
+  readonly witness?: readonly number[];
+  /** The same order for the longest linearizable prefix of a key that is not valid. */
+  readonly longest?: readonly number[];
+  readonly reason?: UnknownReason;
+  readonly counterexample?: CounterexampleDetails;
+  /** The operation that cannot be linearized, if a segmented check found no counterexample for it. */
+  readonly unexplained?: { readonly invoke: number; readonly description: string };
+};
+
+/** A subset of a key's operations that is invalid on its own. */
+export type CounterexampleDetails = {
+  readonly operations: readonly OperationDetails[];
+  /** Invocation index of the operation that cannot be linearized. */
+  readonly blocked: number;
+  /** The possible states when the blocked operation completes. Operations are given by invocation index. */
+  readonly configurations: readonly FinalConfiguration[];
+  readonly more: boolean;
+  readonly minimal: boolean;
+  readonly confirmed: boolean;
+};
+
+export type OperationDetails = {
+  readonly invoke: number;
+  /** Null if the operation never completed. */
+  readonly complete: number | null;
+  readonly process: ProcessId;
+  /** Null if the operation has no key. Absent in verdicts of older versions. */
+  readonly key?: string | null;
+  readonly f: string;
+  readonly value: Json;
+  /** The returned value, or null if there was none. */
+  readonly result: Json;
+  /** `unknown` if the outcome was not known at the time of the violation. The operation may have completed later. */
+  readonly outcome: 'known' | 'unknown';
+  /** False if the counterexample is also invalid without this operation. Absent in verdicts of older versions. */
+  readonly needed?: boolean;
+  readonly description: string;
+  /** Nanoseconds. */
+  readonly invoked: number;
+  readonly completed: number | null;
+  readonly node: string | null;
+};
+
+export function withoutVerdict(summary: string): CheckResult {
+  return { checker: 'linearizable', verdict: 'unknown', summary, details: null };
+}
+
+/** `found.keys` must not be empty. */
+export function resultOf(model: Model, found: Omit<LinearizableDetails, 'model' | 'initial'>): CheckResult {
+  const details: LinearizableDetails = {
+    model: model.name,
+    ...(model.describeState && { initial: model.describeState(model.init()) }),
+    ...found,
+    keys: found.keys.toSorted(worstFirst),
+  };
+  const { verdict } = details.keys[0]!;
+  // Optional members are omitted rather than undefined, so the details are JSON.
+  return {
+    checker: 'linearizable',
+    verdict,
+    summary: summaryOf(details),
+    details: details as unknown as Json,
+  };
+}
+
+const ORDER: readonly Verdict[] = ['invalid', 'unknown', 'valid'];
+
+function worstFirst(a: KeyDetails, b: KeyDetails): number {
+  const first = (key: KeyDetails): number =>
+    key.counterexample?.blocked ?? key.unexplained?.invoke ?? Infinity;
+  return ORDER.indexOf(a.verdict) - ORDER.indexOf(b.verdict) || Math.sign(first(a) - first(b)) || 0;
+}
+
+export function keyDetails(
+  partition: CheckedPartition,
+  operations: RecordedOperations,
+  model: Model,
+): KeyDetails {
+  const { label, blocked, counterexample, ...rest } = partition;
+  if (!counterexample || blocked === undefined) return { key: label, ...rest };
+  return {
+    key: label,
+    ...rest,
+    counterexample: counterexampleDetails(counterexample, blocked, operations, model),
+  };
+}
+
+function counterexampleDetails(
+  { operations, configurations, more, minimal, confirmed }: Counterexample,
+  blocked: number,
+  all: RecordedOperations,
+  model: Model,
+): CounterexampleDetails {
+  const details = operations.map(({ id, outcome, needed, description }): OperationDetails => {
+    const { process, input, output, call, return: returned, invoked, completed, node } = all.find(id);
+    return {
+      invoke: call,
+      complete: returned === Infinity ? null : returned,
+      process,
+      key: input.key ?? null,
+      f: input.f,
+      value: input.value ?? null,
+      result: output?.ok ?? output?.value ?? null,
+      outcome,
+      needed,
+      // A result that arrived after the violation is not part of the proof, but readers look for it.
+      description: withoutTags(
+        outcome === 'unknown' && output !== undefined
+          ? (model.describeOperation?.(input, output) ?? description)
+          : description,
+      ),
+      invoked,
+      completed,
+      node,
+    };
+  });
+  const shown = configurations.map((one) => ({ ...one, state: withoutTags(one.state) }));
+  return { operations: details, blocked, configurations: shown, more, minimal, confirmed };
+}
+
+function summaryOf({ keys, operations, segmented }: LinearizableDetails): string {
+  const { key, verdict, reason, counterexample, unexplained } = keys[0]!;
+  const named = key === '' ? '' : ` on key ${JSON.stringify(key)}`;
+  switch (verdict) {
+    case 'valid':
+      return `${counted(operations, 'operation')} on ${counted(keys.length, 'key')} ${operations === 1 ? 'is' : 'are'} linearizable${segmented ? ' (checked in segments)' : ''}`;
+    case 'invalid': {
+      const others = keys.filter((other) => other.verdict === 'invalid').length - 1;
+      const more = others > 0 ? `, and ${others} more ${others === 1 ? 'key' : 'keys'}` : '';
+      if (unexplained !== undefined)
+        return `not linearizable${named}: nothing explains ${unexplained.description} (op ${unexplained.invoke})${more}`;
+      if (counterexample === undefined) return `not linearizable${named}${more}`;
+      const last = counterexample.operations.find(({ invoke }) => invoke === counterexample.blocked);
+      return `not linearizable${named}: nothing explains ${last?.description ?? 'an answer'} (op ${counterexample.blocked})${more}`;
+    }
+    case 'unknown': {
+      const { message, explained, completions } = reason!;
+      return `no verdict${named}: ${message.split('\n')[0]}; ${explained} of ${completions} completions explained`;
+    }
+  }
+}

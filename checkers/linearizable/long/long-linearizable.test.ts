@@ -1,0 +1,136 @@
+import fc from 'fast-check';
+import { kv, register, type Model } from 'porcupine-ts';
+import { expect, test } from 'vitest';
+import { simulate, type Traffic } from '../../../bench/check/simulate.ts';
+import { withStaleRead } from '../../../bench/check/stale-read.ts';
+import type { Op } from '../../../history/op.ts';
+import { draws } from '../../../same-draws.ts';
+import { judge } from '../../testing/judge.ts';
+import { ops } from '../../testing/ops.ts';
+import { Linearizable, type LinearizableDetails } from '../linearizable.ts';
+import { LongLinearizable } from './long-linearizable.ts';
+
+const KV = kv() as Model;
+
+interface Outcome extends LinearizableDetails {
+  readonly verdict: string;
+  readonly summary: string;
+  /** How often the history was read again. */
+  readonly passes: number;
+}
+
+async function inSegments(history: readonly Op[], size: number, model = KV, ms = Infinity): Promise<Outcome> {
+  let passes = 0;
+  const reread = (push: (op: Op) => void): Promise<void> => {
+    passes++;
+    history.forEach(push);
+    return Promise.resolve();
+  };
+  const checker = new LongLinearizable(model, {}, { reread, size, timeLimit: () => ms });
+  const { verdict, summary, details } = await judge(checker, history);
+  return { ...(details as unknown as LinearizableDetails), verdict, summary, passes };
+}
+
+const SOAK: Traffic = {
+  seed: 1,
+  operations: 4000,
+  clients: 10,
+  keys: 2,
+  values: 'unique',
+  unknown: 0.01,
+  weights: { get: 5, put: 2, append: 1, cas: 2 },
+};
+
+/** Operations of process 9 that overwrite `x` and read it back. */
+function traffic(count: number): string {
+  const pair = (n: number): string =>
+    `1 9 invoke put x "v${n}"\n1 9 ok put x\n1 9 invoke get x\n1 9 ok get x "v${n}"`;
+  return Array.from({ length: count }, (_, n) => pair(n)).join('\n');
+}
+
+test('a valid history with unique values takes one pass', async () => {
+  expect(await inSegments([...simulate(SOAK)], 500)).toMatchObject({ verdict: 'valid', passes: 0 });
+});
+
+test('a stale read near the end gets the same counterexample as in memory', async () => {
+  const history = [...withStaleRead(simulate(SOAK), 7600)];
+  const whole = await judge(new Linearizable(KV), history);
+  const { summary, keys, passes } = await inSegments(history, 500);
+  expect(whole.verdict).toBe('invalid');
+  expect([summary, passes]).toEqual([whole.summary, 1]);
+  expect(keys[0]!.counterexample).toEqual(
+    (whole.details as unknown as LinearizableDetails).keys[0]!.counterexample,
+  );
+});
+
+test('a value from the first segment that comes back is shown with its write', async () => {
+  const { verdict, keys } = await inSegments(ops(`${traffic(200)}\n2 0 invoke get x\n2 0 ok get x "v0"`), 20);
+  expect(verdict).toBe('invalid');
+  expect(keys[0]!.counterexample!.operations.map(({ invoke }) => invoke)).toContain(0);
+});
+
+test('a timed-out write may take effect many segments later, but only once', async () => {
+  const lost = '0 0 invoke put x "late"\n0 0 info put x';
+  const seen = '1 1 invoke get x\n1 1 ok get x "late"';
+  expect((await inSegments(ops([lost, traffic(200), seen].join('\n')), 20)).verdict).toBe('valid');
+  expect((await inSegments(ops([lost, seen, traffic(200), seen].join('\n')), 20)).summary).toBe(
+    'not linearizable on key "x": nothing explains get x → "late" (op 804)',
+  );
+});
+
+test('a write that was read and fails many segments later is a violation', async () => {
+  const history = (end: string): Op[] =>
+    ops(`0 0 invoke put x "a"\n0 1 invoke get x\n0 1 ok get x "a"\n${traffic(200)}\n2 0 ${end} put x`);
+  expect((await inSegments(history('fail'), 20)).verdict).toBe('invalid');
+  for (const end of ['ok', 'info']) expect((await inSegments(history(end), 20)).verdict).toBe('valid');
+});
+
+test('without time there is no verdict', async () => {
+  const { verdict, summary } = await inSegments([...simulate(SOAK)], 500, KV, 0);
+  expect(verdict).toBe('unknown');
+  expect(summary).toContain('no verdict within 0 s');
+});
+
+test('every key gets the verdict that it gets in memory', { tags: ['drawn'] }, async () => {
+  const drawn = fc.record({
+    seed: fc.nat(),
+    clients: fc.integer({ min: 1, max: 5 }),
+    keys: fc.integer({ min: 1, max: 3 }),
+    values: fc.constantFrom<Traffic['values']>('unique', 3, 12),
+    unknown: fc.constantFrom(0, 0.02, 0.1),
+    weights: fc.constantFrom<Traffic['weights']>(
+      SOAK.weights,
+      { read: 2, write: 1, cas: 1 },
+      { read: 1, cas: 2 },
+    ),
+    size: fc.integer({ min: 1, max: 30 }),
+    // Each change gives a completion the value of an earlier one, turns it into a failure, or removes it.
+    changes: fc.array(fc.tuple(fc.nat(399), fc.nat(150), fc.constantFrom('value', 'value', 'fail', 'open')), {
+      maxLength: 3,
+    }),
+  });
+  const verdicts = ({ keys }: LinearizableDetails): object =>
+    Object.fromEntries(keys.map(({ key, verdict, operations }) => [key, [verdict, operations]]));
+  const agrees = fc.asyncProperty(drawn, async ({ size, changes, ...rest }) => {
+    let history = [...simulate({ ...rest, operations: 200 })];
+    for (const [from, back, change] of changes) {
+      const op = history.find(({ index, type }) => index >= from && (type === 'ok' || type === 'info'));
+      if (op === undefined) continue;
+      const earlier = history.findLast(
+        ({ index, type, f }) => index < from - back && type === 'ok' && f === op.f,
+      );
+      const changed: Op =
+        change === 'fail' ? { ...op, type: 'fail' } : { ...op, value: earlier?.value ?? null };
+      history =
+        change === 'open'
+          ? history.filter(({ index, process }) => index < op.index || process !== op.process)
+          : history.with(history.indexOf(op), changed);
+    }
+    const model = 'get' in rest.weights ? KV : (register() as Model);
+    const whole = await judge(new Linearizable(model, { explain: false }), history);
+    expect(verdicts(await inSegments(history, size, model))).toEqual(
+      verdicts(whole.details as unknown as LinearizableDetails),
+    );
+  });
+  await fc.assert(agrees, { numRuns: draws(600) });
+});

@@ -1,0 +1,121 @@
+/**
+ * The `linearizable` check in bounded memory, for histories that are too long to hold. `segments.ts` proves keys
+ * valid in one pass, and `recheck.ts` decides the keys that the first pass could not prove.
+ *
+ * `details`: `LinearizableDetails`, with `segmented` set.
+ */
+import type { Model, UnknownReason } from 'porcupine-ts';
+import type { Op } from '../../../history/op.ts';
+import { MalformedHistoryError } from '../../pairing.ts';
+import type { Checker, CheckResult } from '../../types.ts';
+import { keyDetails, resultOf, withoutVerdict, type KeyDetails } from '../details.ts';
+import type { LinearizableOptions } from '../linearizable.ts';
+import { checkOnline, checkWindows, type OnlineResult, type RecheckOptions, type Reread } from './recheck.ts';
+import { Segments, type KeyProgress } from './segments.ts';
+
+export interface LongOptions {
+  readonly reread: Reread;
+  /** Returns the time limit in milliseconds, which may grow while the history is read. Replaces `timeout`. */
+  readonly timeLimit: () => number;
+  /** Operations per segment. Defaults to 50,000. */
+  readonly size?: number;
+}
+
+const SEGMENT_SIZE = 50_000;
+
+export class LongLinearizable implements Checker {
+  readonly #model: Model;
+  readonly #timeLimit: () => number;
+  readonly #options: RecheckOptions;
+  readonly #segments: Segments;
+  readonly #start = performance.now();
+  #malformed: MalformedHistoryError | undefined;
+
+  /** The time limit starts now, because searching and reading alternate. */
+  constructor(
+    model: Model,
+    { timeout: _, explain = true, ...options }: LinearizableOptions,
+    { reread, timeLimit, size = SEGMENT_SIZE }: LongOptions,
+  ) {
+    const timeLeft = (): number => Math.max(0, timeLimit() - (performance.now() - this.#start));
+    const { memory, algorithm, signal, modelOptions } = options;
+    this.#model = model;
+    this.#timeLimit = timeLimit;
+    this.#options = { ...options, counterexample: explain, reread, size, timeLeft };
+    this.#segments = new Segments(model, {
+      size,
+      timeLeft,
+      nullReads: modelOptions?.nullReads,
+      ...(memory !== undefined && { memory }),
+      ...(algorithm && { algorithm }),
+      ...(signal && { signal }),
+    });
+  }
+
+  push(op: Op): void {
+    if (this.#malformed) return;
+    try {
+      this.#segments.push(op);
+    } catch (error) {
+      if (!(error instanceof MalformedHistoryError)) throw error;
+      this.#malformed = error;
+    }
+  }
+
+  async finish(): Promise<CheckResult> {
+    if (this.#malformed) return withoutVerdict(`malformed history: ${this.#malformed.message}`);
+    const keys = this.#segments.finish();
+    if (keys.length === 0) return withoutVerdict('no operation to check');
+    const rechecked = await this.#recheck(keys.filter(({ failure }) => failure !== undefined));
+    return resultOf(this.#model, {
+      operations: keys.reduce((sum, { operations }) => sum + operations, 0),
+      keys: keys.map((key) => rechecked.get(key.label) ?? this.#details(key, key.reason, key.explained)),
+      elapsed: performance.now() - this.#start,
+      segmented: true,
+    });
+  }
+
+  async #recheck(keys: readonly KeyProgress[]): Promise<ReadonlyMap<string, KeyDetails>> {
+    const results = new Map<string, KeyDetails>();
+    if (keys.length === 0) return results;
+    const byLabel = new Map(keys.map((key) => [key.label, key]));
+    const { decided, operations } = await checkWindows(this.#model, keys, this.#options);
+    // `longest` would cover only the window.
+    for (const { longest: _, ...partition } of decided) {
+      const key = byLabel.get(partition.label)!;
+      const details = keyDetails({ ...partition, operations: key.operations }, operations, this.#model);
+      const { reason } = partition;
+      results.set(key.label, reason ? this.#details(key, reason, reason.explained) : details);
+    }
+    const rest = keys.filter(({ label }) => !results.has(label));
+    if (rest.length === 0) return results;
+    for (const result of await checkOnline(this.#model, rest, this.#options))
+      results.set(result.key, this.#fromOnline(byLabel.get(result.key)!, result));
+    return results;
+  }
+
+  #fromOnline(key: KeyProgress, result: OnlineResult): KeyDetails {
+    const { verdict, reason, explained, blocked, description } = result;
+    if (verdict === 'valid') return this.#details(key, undefined, explained);
+    if (verdict === 'invalid') {
+      const unexplained = { invoke: blocked!, description: description! };
+      return { ...this.#details(key, undefined, explained), verdict, unexplained };
+    }
+    const kind = verdict === 'timeout' ? 'timeout' : 'memory';
+    return this.#details(key, { kind, message: reason?.message ?? '', costly: [] }, explained);
+  }
+
+  #details(
+    { label: key, operations, completions, algorithm, elapsed }: KeyProgress,
+    reason: Omit<UnknownReason, 'explained' | 'completions'> | undefined,
+    explained: number,
+  ): KeyDetails {
+    if (reason === undefined) return { key, verdict: 'valid', operations, algorithm, elapsed };
+    const message =
+      reason.kind === 'timeout'
+        ? `no verdict within ${Math.round(this.#timeLimit()) / 1000} s`
+        : reason.message;
+    const why = { ...reason, message, explained, completions };
+    return { key, verdict: 'unknown', operations, algorithm, elapsed, reason: why };
+  }
+}

@@ -1,0 +1,134 @@
+/**
+ * Decides the keys whose linearization the first pass could not extend, by reading the history again.
+ *
+ * A window before the failure (`window.ts`) nearly always proves the violation and gives its counterexample. The
+ * remaining keys go through the online checker, which is exact and bounded in memory, but slower.
+ */
+import { online, type CheckedPartition, type Model, type OnlineKeyVerdict } from 'porcupine-ts';
+import { isClientOp, type Op } from '../../../history/op.ts';
+import { Pairing } from '../../pairing.ts';
+import { OperationReader } from '../operations.ts';
+import { checkInParallel, type ParallelOptions } from '../parallel.ts';
+import { RecordedOperations } from '../recorded-operations.ts';
+import type { KeyProgress } from './segments.ts';
+import type { KeyModel } from './tail.ts';
+import { Window } from './window.ts';
+
+/** Passes the history's ops to `push` again, in order. May stop early once `isDone` returns true. */
+export type Reread = (push: (op: Op) => void, isDone: () => boolean) => Promise<unknown>;
+
+export interface RecheckOptions extends Omit<ParallelOptions, 'timeout'> {
+  readonly reread: Reread;
+  /** Operations that the windows of all keys hold together, approximately. */
+  readonly size: number;
+  readonly timeLeft: () => number;
+}
+
+export interface CheckedWindows {
+  /** The results that hold for the whole history of their key. */
+  readonly decided: readonly CheckedPartition[];
+  /** The operations that their counterexamples refer to. */
+  readonly operations: RecordedOperations;
+}
+
+interface Filling {
+  readonly window: Window;
+  /** Index of the last op that belongs in the window. */
+  readonly until: number;
+  readonly open: Set<Op>;
+}
+
+const MIN_WINDOW = 16;
+
+export async function checkWindows(
+  model: Model,
+  keys: readonly KeyProgress[],
+  { reread, size, timeLeft, ...options }: RecheckOptions,
+): Promise<CheckedWindows> {
+  const reader = new OperationReader(model, options.modelOptions?.nullReads);
+  const share = Math.max(MIN_WINDOW, Math.floor(size / keys.length));
+  const whole = new Set(keys.filter(({ operations }) => operations <= 2 * share).map(({ label }) => label));
+  const windows = new Map<string, Window>();
+  const filling = new Map<string, Filling>();
+  for (const { label, failure } of keys) {
+    const until = whole.has(label) ? Infinity : failure?.blocked?.return;
+    if (until === undefined) continue;
+    const window = new Window(model as KeyModel, reader, share, failure?.blocked);
+    windows.set(label, window);
+    filling.set(label, { window, until, open: new Set() });
+  }
+  const pairing = new Pairing();
+  const push = (op: Op): void => {
+    const invocation = pairing.push(op)?.invocation;
+    if (invocation === undefined) return;
+    const label = invocation.key ?? '';
+    const key = filling.get(label);
+    if (key === undefined || invocation.index > key.until) return;
+    if (op === invocation) return void key.open.add(op);
+    key.open.delete(invocation);
+    // A result after the end of the window may depend on later operations, but a failure still counts.
+    const outcome = reader.outcomeOf(invocation, op);
+    const output = outcome.kind === 'known' && op.index <= key.until ? outcome.output : undefined;
+    if (outcome.kind !== 'none') key.window.add({ invocation, completion: op, output });
+    if (op.index >= key.until && key.open.size === 0) filling.delete(label);
+  };
+  let isLate = false;
+  if (filling.size > 0) await reread(push, () => filling.size === 0 || (isLate = timeLeft() <= 0));
+  for (const [label, { window, open }] of filling) {
+    if (isLate) windows.delete(label);
+    for (const invocation of open) window.add({ invocation, completion: undefined, output: undefined });
+  }
+  const operations = new RecordedOperations(reader, model as KeyModel);
+  for (const window of windows.values())
+    for (const { invocation, completion, output } of window.entries())
+      operations.add(invocation, completion, output);
+  const { partitions } = await checkInParallel(operations.recording, { ...options, timeout: timeLeft() });
+  return {
+    decided: partitions.filter(({ label, verdict }) => verdict === 'invalid' || whole.has(label)),
+    operations,
+  };
+}
+
+export interface OnlineResult extends Omit<OnlineKeyVerdict, 'verdict'> {
+  /** `timeout` if the time limit ended the pass before the key was decided. */
+  readonly verdict: OnlineKeyVerdict['verdict'] | 'timeout';
+  /** Describes the operation that cannot be linearized. */
+  readonly description: string | undefined;
+}
+
+export async function checkOnline(
+  model: Model,
+  keys: readonly KeyProgress[],
+  { reread, timeLeft, modelOptions }: RecheckOptions,
+): Promise<readonly OnlineResult[]> {
+  const reader = new OperationReader(model, modelOptions?.nullReads);
+  const checker = online(model);
+  const pairing = new Pairing();
+  const undecided = new Set(keys.map(({ label }) => label));
+  const descriptions = new Map<string, string>();
+  const push = (op: Op): void => {
+    const invocation = isClientOp(op) ? pairing.push(op)!.invocation : undefined;
+    if (invocation === undefined || !undecided.has(invocation.key ?? '')) return;
+    const { index: id, process } = invocation;
+    const input = reader.inputOf(invocation);
+    if (op === invocation) return void checker.push({ kind: 'call', id, process, input });
+    const outcome = reader.outcomeOf(invocation, op);
+    const violation =
+      outcome.kind === 'known'
+        ? checker.push({ kind: 'return', id, output: outcome.output })
+        : checker.push({ kind: outcome.kind === 'unknown' ? 'unknown' : 'fail', id });
+    if (violation === undefined) return;
+    undecided.delete(violation.key);
+    const output = outcome.kind === 'known' ? outcome.output : undefined;
+    const description = model.describeOperation?.(input, output) ?? invocation.f;
+    descriptions.set(violation.key, outcome.kind === 'none' ? `the failure of ${invocation.f}` : description);
+  };
+  let isLate = false;
+  await reread(push, () => undecided.size === 0 || (isLate = timeLeft() <= 0));
+  const verdicts = new Map(checker.verdict().keys.map((verdict) => [verdict.key, verdict]));
+  return keys.map(({ label }) => {
+    const found = verdicts.get(label) ?? { key: label, verdict: 'valid', explained: 0 };
+    const verdict = isLate && found.verdict === 'valid' ? 'timeout' : found.verdict;
+    return { ...found, verdict, description: descriptions.get(label) };
+  });
+}

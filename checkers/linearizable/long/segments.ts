@@ -1,0 +1,161 @@
+/**
+ * First pass over a long history: checks every key after each segment of operations and keeps only its tail
+ * (`tail.ts`). Memory depends on the segment size and the number of keys, not on the length of the history.
+ */
+import type { CheckOptions, ChosenAlgorithm, Model, UnknownReason } from 'porcupine-ts';
+import type { Op } from '../../../history/op.ts';
+import { Pairing } from '../../pairing.ts';
+import { OperationReader, type NullReads, type Output } from '../operations.ts';
+import { Tail, type KeyModel, type Pending } from './tail.ts';
+
+export interface SegmentOptions extends Pick<CheckOptions, 'memory' | 'algorithm' | 'signal'> {
+  /** Operations per segment. */
+  readonly size: number;
+  readonly nullReads: NullReads | undefined;
+  /** Returns the milliseconds that are left for searching. */
+  readonly timeLeft: () => number;
+}
+
+/** What the first pass knows about a key. The key is valid if it has neither `failure` nor `reason`. */
+export interface KeyProgress {
+  readonly label: string;
+  operations: number;
+  /** Operations of known outcome, and how many of them have been linearized. */
+  completions: number;
+  explained: number;
+  elapsed: number;
+  algorithm: ChosenAlgorithm;
+  /** Set if the linearization could not be extended; `blocked` is the operation that did not fit, if known. */
+  failure: { readonly blocked: Pending | undefined } | undefined;
+  /** Set if a search ran out of time or memory. */
+  reason: UnknownReason | undefined;
+}
+
+interface Key extends KeyProgress {
+  readonly tail: Tail;
+  hasChanged: boolean;
+}
+
+const UNCHECKED: ChosenAlgorithm = { name: 'zones', why: 'it is tried first' };
+const MAX_MARGIN = 32;
+const MIN_UNKNOWNS = 16;
+/** An invocation delays the discarding of its key's prefix for at most this many segments. */
+const PATIENCE = 3;
+
+export class Segments {
+  readonly #model: KeyModel;
+  readonly #options: SegmentOptions;
+  readonly #reader: OperationReader;
+  readonly #pairing = new Pairing();
+  readonly #keys = new Map<string, Key>();
+  /** Open invocations that a discarded prefix assumes to have taken effect, by index. */
+  readonly #consumed = new Set<number>();
+  #changed: Key[] = [];
+  #added = 0;
+
+  constructor(model: Model, options: SegmentOptions) {
+    this.#model = model as KeyModel;
+    this.#options = options;
+    this.#reader = new OperationReader(model, options.nullReads);
+  }
+
+  /** Throws `MalformedHistoryError`. */
+  push(op: Op): void {
+    const paired = this.#pairing.push(op);
+    if (paired?.kind !== 'completed') return;
+    const { invocation } = paired;
+    const outcome = this.#reader.outcomeOf(invocation, op);
+    if (this.#consumed.size > 0 && this.#consumed.has(invocation.index) && outcome.kind !== 'unknown')
+      this.#keyOf(invocation).failure ??= { blocked: undefined };
+    if (outcome.kind === 'known') this.#add(invocation, outcome.output, op.index);
+    else if (outcome.kind === 'unknown') this.#add(invocation, undefined, Infinity);
+    if (this.#added >= this.#options.size) this.#check([...this.#pairing.open()], op.index);
+  }
+
+  /** Checks the last segment, in which open invocations have an unknown outcome. Call once. */
+  finish(): readonly KeyProgress[] {
+    for (const invocation of this.#pairing.open()) this.#add(invocation, undefined, Infinity);
+    this.#check([], Infinity);
+    return [...this.#keys.values()];
+  }
+
+  #add(invocation: Op, output: Output | undefined, end: number): void {
+    const operation = this.#pending(invocation, output, end);
+    if (operation === undefined) return;
+    const key = this.#keyOf(invocation);
+    key.operations++;
+    if (output !== undefined) key.completions++;
+    if (this.#consumed.size > 0 && this.#consumed.delete(invocation.index)) return;
+    if (key.failure !== undefined || key.reason !== undefined) return;
+    key.tail.add(operation);
+    this.#added++;
+    if (!key.hasChanged) this.#changed.push(key);
+    key.hasChanged = true;
+  }
+
+  /** Returns undefined for a read of unknown outcome, which carries no information. */
+  #pending(invocation: Op, output: Output | undefined, end: number): Pending | undefined {
+    const input = this.#reader.inputOf(invocation);
+    if (output === undefined && this.#reader.isPure(input)) return undefined;
+    return { id: 0, process: invocation.process, input, output, call: invocation.index, return: end };
+  }
+
+  #keyOf({ key: label = '' }: Op): Key {
+    let key = this.#keys.get(label);
+    if (key !== undefined) return key;
+    key = {
+      label,
+      operations: 0,
+      completions: 0,
+      explained: 0,
+      elapsed: 0,
+      algorithm: UNCHECKED,
+      failure: undefined,
+      reason: undefined,
+      tail: new Tail(this.#model.init()),
+      hasChanged: false,
+    };
+    this.#keys.set(label, key);
+    return key;
+  }
+
+  #check(open: readonly Op[], now: number): void {
+    const openByKey = new Map<string, Op[]>();
+    for (const invocation of open) {
+      if (this.#consumed.has(invocation.index)) continue;
+      const label = invocation.key ?? '';
+      if (openByKey.get(label)?.push(invocation) === undefined) openByKey.set(label, [invocation]);
+    }
+    for (const key of this.#changed) {
+      key.hasChanged = false;
+      if (key.failure === undefined) this.#advance(key, openByKey.get(key.label) ?? [], now);
+    }
+    this.#changed = [];
+    this.#added = 0;
+  }
+
+  #advance(key: Key, open: readonly Op[], now: number): void {
+    const { size, timeLeft, nullReads: _, ...options } = this.#options;
+    const share = Math.floor(size / this.#keys.size);
+    // An operation has two indices.
+    const expected = open.filter(({ index }) => now - index < 2 * PATIENCE * size);
+    const { result, blocked, consumed } = key.tail.advance(
+      this.#model,
+      open.flatMap((invocation) => this.#pending(invocation, undefined, Infinity) ?? []),
+      {
+        horizon: expected.reduce((oldest, { index }) => Math.min(oldest, index), Infinity),
+        margin: Math.min(MAX_MARGIN, share >> 3),
+        unknowns: Math.max(MIN_UNKNOWNS, share),
+      },
+      // One hard key must leave time for the others.
+      { ...options, timeout: timeLeft() / (this.#keys.size > 1 ? 2 : 1) },
+    );
+    for (const { call } of consumed) this.#consumed.add(call);
+    key.elapsed += result.elapsed;
+    if (result.algorithm.name !== key.algorithm.name || key.algorithm === UNCHECKED)
+      key.algorithm = result.algorithm;
+    if (result.verdict === 'valid') key.explained = key.completions;
+    else if (result.verdict === 'invalid') key.failure = { blocked };
+    else key.reason = result.reason;
+  }
+}

@@ -1,0 +1,82 @@
+/**
+ * The operations of one key that lead up to a suspected violation, in bounded memory.
+ *
+ * If all operations fit, the window is the key's history. Otherwise the window starts at a completed write, which
+ * makes the earlier state irrelevant. An operation that overlaps that write may have taken effect before it, so
+ * the window treats its outcome as unknown. Every earlier operation of unknown outcome is kept. Any
+ * linearization of the history therefore yields one of the window, and a violation in the window is real.
+ */
+import type { Op } from '../../../history/op.ts';
+import type { OperationReader, Output } from '../operations.ts';
+import type { KeyModel, Pending } from './tail.ts';
+
+export interface Entry {
+  readonly invocation: Op;
+  readonly completion: Op | undefined;
+  /** Undefined if the outcome is unknown. */
+  readonly output: Output | undefined;
+}
+
+export class Window {
+  readonly #model: KeyModel;
+  readonly #reader: OperationReader;
+  readonly #size: number;
+  /** The state that the blocked operation observed, if it observed one. */
+  readonly #observed: { readonly state: unknown } | undefined;
+  readonly #unknown: Entry[] = [];
+  /** Operations of known outcome, in order of completion. */
+  #known: Entry[] = [];
+  /** Index of the last completion that was discarded. */
+  #discarded = -1;
+  /** The last discarded write of the observed state, which shows where a stale value came from. */
+  #origin: Entry | undefined;
+
+  /** Keeps between `size` and twice `size` operations of known outcome. */
+  constructor(model: KeyModel, reader: OperationReader, size: number, blocked: Pending | undefined) {
+    this.#model = model;
+    this.#reader = reader;
+    this.#size = size;
+    const effect = blocked && model.effect?.(blocked.input, blocked.output);
+    if (effect?.kind === 'read') this.#observed = { state: effect.state };
+    else if (effect?.kind === 'cas') this.#observed = { state: effect.from };
+  }
+
+  add(entry: Entry): void {
+    if (entry.output === undefined) {
+      if (!this.#reader.isPure(this.#reader.inputOf(entry.invocation))) this.#unknown.push(entry);
+      return;
+    }
+    if (this.#known.length >= 2 * this.#size) this.#discard(this.#known.length - this.#size);
+    this.#known.push(entry);
+  }
+
+  /** Returns no entries if operations were discarded and none of the remaining ones is a write to start from. */
+  entries(): readonly Entry[] {
+    if (this.#discarded < 0) return [...this.#known, ...this.#unknown];
+    const start = this.#known.find(
+      (entry) => entry.invocation.index > this.#discarded && this.#effectOf(entry)?.kind === 'write',
+    );
+    if (start === undefined) return [];
+    this.#discard(this.#known.findIndex(({ completion }) => completion!.index > start.invocation.index));
+    const known = this.#known.flatMap((entry): Entry[] => {
+      const kind = this.#effectOf(entry)?.kind;
+      if (entry.invocation.index > start.completion!.index || kind === 'write') return [entry];
+      return kind === 'read' || kind === 'reject' ? [] : [{ ...entry, output: undefined }];
+    });
+    return [...(this.#origin ? [this.#origin] : []), ...known, ...this.#unknown];
+  }
+
+  #discard(count: number): void {
+    const equal = this.#model.equal ?? Object.is;
+    for (const entry of this.#known.slice(0, count)) {
+      this.#discarded = entry.completion!.index;
+      const effect = this.#observed && this.#effectOf(entry);
+      if (effect?.kind === 'write' && equal(effect.state, this.#observed!.state)) this.#origin = entry;
+    }
+    this.#known = this.#known.slice(count);
+  }
+
+  #effectOf({ invocation, output }: Entry): ReturnType<NonNullable<KeyModel['effect']>> {
+    return this.#model.effect?.(this.#reader.inputOf(invocation), output);
+  }
+}

@@ -1,0 +1,125 @@
+/**
+ * Selects the ops that an explanation needs from a history that is too long to hold: the operations on the
+ * violated key around the violation, earlier operations that could have written a value in the counterexample,
+ * and what the harness recorded.
+ */
+import type { CounterexampleDetails, LinearizableDetails } from '../../checkers/linearizable/linearizable.ts';
+import type { CheckResult } from '../../checkers/types.ts';
+import { isList } from '../../history/json.ts';
+import { isClientOp, type Json, type Op, type ProcessId } from '../../history/op.ts';
+
+interface Kept {
+  readonly invocation: Op;
+  completion?: Op;
+}
+
+/** Operations kept on each side of the violation. */
+const AROUND = 20_000;
+/** Earlier operations kept of each kind: possible writers, and operations of unknown outcome. */
+const EARLIER = 10_000;
+/** A node's status is kept if it was recorded at most this long before the violation; nanoseconds. */
+const STATUS_AGE = 2e9;
+
+export class Excerpt {
+  readonly #key: string;
+  readonly #blocked: number;
+  readonly #time: number;
+  readonly #members: ReadonlySet<number>;
+  /** The values that the counterexample's operations observed. */
+  readonly #values: readonly Json[];
+  readonly #around: number;
+  readonly #others: Op[] = [];
+  readonly #open = new Map<ProcessId, Kept>();
+  readonly #required: Kept[] = [];
+  #writers: Kept[] = [];
+  #unknown: Kept[] = [];
+  #recent: Kept[] = [];
+  #after = 0;
+  #elsewhere = 0;
+
+  constructor(key: string, { operations, blocked }: CounterexampleDetails, around: number) {
+    const last = operations.find(({ invoke }) => invoke === blocked)!;
+    this.#key = key;
+    this.#blocked = last.complete ?? blocked;
+    this.#time = last.completed ?? last.invoked;
+    this.#members = new Set(operations.map(({ invoke }) => invoke));
+    this.#values = operations.map(({ f, value, result }) =>
+      f === 'cas' && isList(value) ? value[0]! : result,
+    );
+    this.#around = around;
+  }
+
+  /** Returns undefined unless a segmented check found a counterexample. */
+  static of(checks: readonly CheckResult[], around = AROUND): Excerpt | undefined {
+    const found = checks.find(({ checker }) => checker === 'linearizable');
+    const details = found?.details as unknown as LinearizableDetails | null | undefined;
+    const first = details?.segmented && details.keys[0];
+    return first?.counterexample && new Excerpt(first.key, first.counterexample, around);
+  }
+
+  push(op: Op): void {
+    if (!isClientOp(op)) {
+      if (op.f !== 'node.status' || Math.abs(op.time - this.#time) <= STATUS_AGE) this.#others.push(op);
+    } else if (op.type !== 'invoke') {
+      const kept = this.#open.get(op.process);
+      if (kept === undefined) return;
+      kept.completion = op;
+      this.#open.delete(op.process);
+    } else if ((op.key ?? '') === this.#key) this.#invoked(op);
+    else if (this.#elsewhere < EARLIER && this.#values.includes(writtenBy(op) ?? NaN)) {
+      this.#elsewhere++;
+      this.#others.push(op);
+    }
+  }
+
+  /** In history order. */
+  ops(): readonly Op[] {
+    return [this.#required, this.#writers, this.#unknown, this.#recent]
+      .flat()
+      .flatMap(({ invocation, completion }) => (completion ? [invocation, completion] : [invocation]))
+      .concat(this.#others)
+      .sort((a, b) => a.index - b.index);
+  }
+
+  #invoked(invocation: Op): void {
+    const kept = { invocation };
+    if (invocation.index < this.#blocked) {
+      if (this.#recent.length >= 2 * this.#around) this.#thinOut();
+    } else if (this.#after++ >= this.#around) {
+      // Keeping later reads would leave a gap, in which an explanation could miss a read that contradicts it.
+      if (!this.#mayHaveWritten(invocation) || this.#required.length >= EARLIER) return;
+      this.#required.push(kept);
+      this.#open.set(invocation.process, kept);
+      return;
+    }
+    this.#recent.push(kept);
+    this.#open.set(invocation.process, kept);
+  }
+
+  #thinOut(): void {
+    for (const kept of this.#recent.splice(0, this.#around)) {
+      if (this.#members.has(kept.invocation.index)) this.#required.push(kept);
+      else if (this.#mayHaveWritten(kept.invocation)) this.#writers.push(kept);
+      else if ((kept.completion?.type ?? 'info') === 'info') this.#unknown.push(kept);
+    }
+    this.#writers = this.#writers.slice(-EARLIER);
+    this.#unknown = this.#unknown.slice(-EARLIER);
+  }
+
+  /** A text that was built by appends contains the argument of each. */
+  #mayHaveWritten(invocation: Op): boolean {
+    const written = invocation.f === 'delete' ? null : writtenBy(invocation);
+    if (written === undefined) return false;
+    return this.#values.some((value) =>
+      typeof value === 'string' && typeof written === 'string'
+        ? value.includes(written)
+        : value === written ||
+          (typeof value === 'object' && JSON.stringify(value) === JSON.stringify(written)),
+    );
+  }
+}
+
+function writtenBy({ f, value }: Op): Json | undefined {
+  if (f === 'read' || f === 'get') return undefined;
+  return f === 'cas' && isList(value) ? value[1] : value;
+}

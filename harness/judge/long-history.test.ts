@@ -1,0 +1,58 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { kv, type Model } from 'porcupine-ts';
+import { afterAll, expect, test } from 'vitest';
+import { simulate } from '../../bench/check/simulate.ts';
+import { withStaleRead } from '../../bench/check/stale-read.ts';
+import { writeHistory } from '../../bench/check/write-history.ts';
+import type { CheckResult } from '../../checkers/types.ts';
+import { Excerpt } from '../explain/excerpt.ts';
+import { Explainer, explainFile } from '../explain/index.ts';
+import { Judgement, judge, type Question } from './judge.ts';
+import { LongHistory } from './long-history.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'long-history-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const question: Question = {
+  workload: { model: kv() as Model },
+  checks: ['linearizable'],
+  require: undefined,
+  timeout: Infinity,
+};
+const traffic = {
+  seed: 3,
+  operations: 3000,
+  clients: 5,
+  keys: 2,
+  unknown: 0.01,
+  weights: { get: 2, put: 1 },
+};
+const correct = [...simulate({ ...traffic, values: 'unique' })];
+const reads = correct.filter(({ type, f, value }) => type === 'ok' && f === 'get' && value !== null);
+const late = reads.at(-200)!;
+const answering = (value: string): typeof correct => correct.with(late.index, { ...late, value });
+const firstPut = (isSameKey: boolean): string =>
+  correct.find(({ f, key }) => f === 'put' && (key === late.key) === isSameKey)!.value as string;
+
+test.each([
+  ['a stale read', [...withStaleRead(correct, 5000)]],
+  ['a value from the beginning', answering(firstPut(true))],
+  ['a value of another key', answering(firstPut(false))],
+])('%s is explained in segments as it is in memory', async (_, history) => {
+  const file = join(folder, 'history.jsonl');
+  writeHistory(file, history);
+  const expected = await explainFile(file, (await judge(file, question)).checks as CheckResult[]);
+  const { reread, timeLimit } = new LongHistory(file, {}, Infinity, false);
+  const judgement = new Judgement(question, { reread, timeLimit, size: 100 });
+  for (const op of history) judgement.push(op);
+  const checks = (await judgement.finish()).checks as CheckResult[];
+  const excerpt = Excerpt.of(checks, 20)!;
+  for (const op of history) excerpt.push(op);
+  const explainer = Explainer.of(checks)!;
+  for (const op of excerpt.ops()) explainer.push(op);
+  expect(excerpt.ops().length).toBeLessThan(history.length / 5);
+  expect(explainer.finish()).toEqual(expected);
+  expect(expected).toBeDefined();
+});

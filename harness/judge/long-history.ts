@@ -1,0 +1,64 @@
+/** Decides when a history is checked in segments, and gives the check its time limit and further passes. */
+import { statSync } from 'node:fs';
+import type { Model } from 'porcupine-ts';
+import type { CheckerName } from '../../checkers/catalogue.ts';
+import type { LongOptions } from '../../checkers/linearizable/long/long-linearizable.ts';
+import { SEGMENTED_MODELS } from '../../checkers/linearizable/long/supported.ts';
+import { isUserModel } from '../../checkers/user-model/user-model.ts';
+import { LONG_HISTORY_BYTES } from '../../history/long.ts';
+import type { Op } from '../../history/op.ts';
+import { readMeant, type Reading } from './read-meant.ts';
+
+/** Whether `linearizable` is among the checks and can work in segments with this model. */
+export function canSegment(checks: readonly CheckerName[], model: Model | undefined): boolean {
+  if (model === undefined || isUserModel(model)) return false;
+  return checks.includes('linearizable') && SEGMENTED_MODELS.includes((model as Model).name);
+}
+
+/** A compressed file or a pipe can turn out to be long while it is read. */
+export function looksLong(file: string): boolean {
+  const size = statSync(file, { throwIfNoEntry: false })?.size ?? 0;
+  return size * (/\.(?:gz|zst)$/.test(file) ? 4 : 1) > LONG_HISTORY_BYTES;
+}
+
+/** The passes over a long history. They share one time limit. */
+export class LongHistory implements LongOptions {
+  readonly #file: string;
+  readonly #reading: Reading;
+  readonly #timeout: number;
+  readonly #grows: boolean;
+  readonly #start = performance.now();
+  /** Bytes read so far, in all passes. */
+  #bytes = 0;
+
+  /** If `grows` is set, `timeout` is granted anew for every `LONG_HISTORY_BYTES` that are read. */
+  constructor(file: string, reading: Reading, timeout: number, grows: boolean) {
+    this.#file = file;
+    this.#reading = reading;
+    this.#timeout = timeout;
+    this.#grows = grows;
+  }
+
+  readonly timeLimit = (): number =>
+    this.#timeout * (this.#grows ? Math.max(1, Math.ceil(this.#bytes / LONG_HISTORY_BYTES)) : 1);
+
+  get isLate(): boolean {
+    return performance.now() - this.#start >= this.timeLimit();
+  }
+
+  readonly reread = (
+    push: (op: Op) => void,
+    isDone: () => boolean,
+    listeners: Pick<Reading, 'onTorn' | 'onChange'> = {},
+  ): ReturnType<typeof readMeant> => {
+    const before = this.#bytes;
+    return readMeant(this.#file, push, {
+      ...this.#reading,
+      ...listeners,
+      onProgress: (bytes) => {
+        this.#bytes = before + bytes;
+        return this.#reading.onProgress?.(bytes) ?? (isDone() ? 'stop' : undefined);
+      },
+    });
+  };
+}

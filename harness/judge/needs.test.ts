@@ -1,0 +1,34 @@
+import { fileURLToPath } from 'node:url';
+import { expect, test } from 'vitest';
+import { loadCatalogue, loadPlan } from '../plan/index.ts';
+import { needsOf, type Available, type Needs } from './needs.ts';
+
+const GB = 2 ** 30;
+const FILE = fileURLToPath(new URL('../../plans/raft-kv.yaml', import.meta.url));
+const SOAK = ['time=8h', 'workload.rate=5000/s'];
+
+async function needs(set: readonly string[], available: Partial<Available> = {}): Promise<Needs | undefined> {
+  const loaded = loadPlan(FILE, { set }, await loadCatalogue([FILE], { set }));
+  if (!('plan' in loaded)) throw new Error(JSON.stringify(loaded.problems));
+  return needsOf(loaded.plan, () => ({ disk: 100 * GB, memory: 16 * GB, heap: 4 * GB, ...available }));
+}
+
+test('a short run has no special needs', async () => {
+  expect(await needs([])).toBeUndefined();
+});
+
+test('a soak of kv needs disk space, but bounded memory', async () => {
+  expect(await needs(SOAK)).toMatchObject({ operations: 144e6, bounded: true, fits: true });
+  expect((await needs(SOAK, { disk: GB }))!.lines.at(-1)).toMatch(/^warning: .* disk, which has 1.0 GB free/);
+});
+
+test('a check that holds the history is compared with the memory and the heap', async () => {
+  const held = [...SOAK, 'checks=[linearizable,sequential]'];
+  const { lines, fits } = (await needs(held))!;
+  expect(fits).toBe(false);
+  expect(lines[1]).toBe(
+    'the check sequential of workload kv holds the whole history, in about 53.6 GB of memory',
+  );
+  expect(lines[2]).toContain("will not fit in this machine's 16.0 GB");
+  expect((await needs(held, { memory: 128 * GB }))!.lines[2]).toContain('--max-old-space-size=54932');
+});

@@ -1,0 +1,112 @@
+/** Estimates the disk space and memory that a long run needs, so that the user learns of a shortage in advance. */
+import { existsSync, statfsSync } from 'node:fs';
+import { totalmem } from 'node:os';
+import { dirname, resolve } from 'node:path';
+import { getHeapStatistics } from 'node:v8';
+import type { CheckerName } from '../../checkers/catalogue.ts';
+import { SEGMENTED_MODELS } from '../../checkers/linearizable/long/supported.ts';
+import { LONG_HISTORY_BYTES } from '../../history/long.ts';
+import { workloadOf } from '../../workloads/index.ts';
+import { isSystemPath } from '../hosts/system.ts';
+import type { Plan } from '../plan/index.ts';
+import { count } from '../words/text.ts';
+
+/** What the machine offers, in bytes. */
+export interface Available {
+  readonly disk: number;
+  readonly memory: number;
+  /** The heap limit of this process. */
+  readonly heap: number;
+}
+
+export interface Needs {
+  readonly operations: number;
+  /** Bytes. */
+  readonly disk: number;
+  readonly memory: number;
+  /** False if the history must be held in memory to be checked. */
+  readonly bounded: boolean;
+  readonly fits: boolean;
+  /** The same for people. */
+  readonly lines: readonly string[];
+}
+
+/** Bytes per operation, measured with `kv`: in a plain history, in a compressed one, and in a check of the whole. */
+const PLAIN_BYTES = 208;
+const COMPRESSED_BYTES = 40;
+const HELD_BYTES = 400;
+/** About this share of what a check holds is on the JavaScript heap. */
+const HEAP_SHARE = 0.5;
+const SEGMENTED_MEMORY = 2 ** 30;
+/** Operations per second that are assumed for `rate: max`. */
+const ASSUMED_RATE = 10_000;
+/** Checks that keep nothing for each operation. */
+const STREAMING: readonly CheckerName[] = ['log-pattern', 'answers', 'invariants'];
+
+/** Returns undefined for a run that is not long. Loads no module of the user's. */
+export function needsOf(plan: Plan, available: () => Available): Needs | undefined {
+  const { workload, time, checks } = plan;
+  const rate = workload.rate === Infinity ? ASSUMED_RATE : workload.rate;
+  const operations = workload.operations?.length ?? Math.round((rate * time) / 1000);
+  if (operations * PLAIN_BYTES <= LONG_HISTORY_BYTES) return undefined;
+  const model = isSystemPath(workload.name) && !workload.own ? undefined : workloadOf(workload).model;
+  const isSegmented = model !== undefined && SEGMENTED_MODELS.includes(model.name);
+  const holding = checks.filter(
+    (name) => !STREAMING.includes(name) && !(name === 'linearizable' && isSegmented),
+  );
+  const bounded = holding.length === 0;
+  // The plain file exists until its compressed copy is complete.
+  const disk = 2 * LONG_HISTORY_BYTES + operations * COMPRESSED_BYTES;
+  const memory = bounded ? SEGMENTED_MEMORY : operations * HELD_BYTES;
+  const warnings = shortages({ disk, memory, bounded }, available());
+  const amount =
+    workload.rate === Infinity
+      ? `${count(operations)} operations if the system serves ${count(rate)} per second`
+      : `up to ${count(operations)} operations`;
+  const lines = [
+    `a long run: ${amount}, and a history of about ${size(operations * COMPRESSED_BYTES)} (compressed)`,
+    bounded
+      ? 'the history is checked in segments, in less than 1 GB of memory'
+      : `the check ${holding.join(' and ')} of workload ${workload.name} holds the whole history, in about ${size(memory)} of memory`,
+    ...warnings.map((warning) => `warning: ${warning}`),
+  ];
+  return { operations, disk, memory, bounded, fits: warnings.length === 0, lines };
+}
+
+function shortages(needs: Pick<Needs, 'disk' | 'memory' | 'bounded'>, available: Available): string[] {
+  const warnings: string[] = [];
+  if (needs.disk > available.disk) {
+    warnings.push(
+      `the history will not fit on the disk, which has ${size(available.disk)} free; lower time or workload.rate, or choose another disk with --out`,
+    );
+  }
+  if (needs.bounded) return warnings;
+  if (needs.memory > available.memory) {
+    warnings.push(
+      `the check will not fit in this machine's ${size(available.memory)} of memory, so the run would end without a verdict; lower time or workload.rate, and use --repeat for several shorter runs`,
+    );
+  } else if (needs.memory * HEAP_SHARE > available.heap) {
+    warnings.push(
+      `the check will not fit in Node's heap of ${size(available.heap)}; set NODE_OPTIONS=--max-old-space-size=${Math.ceil(needs.memory / 2 ** 20)}`,
+    );
+  }
+  return warnings;
+}
+
+/** What is available to a run whose folder is created under `out`, which need not exist yet. */
+export function availableAt(out: string): () => Available {
+  return () => {
+    let folder = resolve(out);
+    while (!existsSync(folder)) folder = dirname(folder);
+    const { bavail, bsize } = statfsSync(folder);
+    return {
+      disk: bavail * bsize,
+      memory: Math.min(totalmem(), process.constrainedMemory() || Infinity),
+      heap: getHeapStatistics().heap_size_limit,
+    };
+  };
+}
+
+function size(bytes: number): string {
+  return bytes < 2 ** 30 ? `${Math.round(bytes / 2 ** 20)} MB` : `${(bytes / 2 ** 30).toFixed(1)} GB`;
+}

@@ -1,0 +1,93 @@
+/**
+ * The compressed form of a run's history: a series of gzip members, called blocks, of whole lines. Any gzip tool
+ * reads it. As in BGZF, each header has an extra field with the block's length, so a reader can find any
+ * position without decompressing what precedes it.
+ */
+import { fstatSync, readSync } from 'node:fs';
+
+/** Magic number, deflate, FEXTRA, no time, unknown system; then 8 extra bytes: the subfield `FL` of 4 bytes. */
+const SIGNATURE = Buffer.from('1f8b08040000000000ff0800464c0400', 'hex');
+const HEADER_BYTES = SIGNATURE.length + 4;
+const PLAIN_HEADER_BYTES = 10;
+
+/** Loaded on first use, because most histories are not compressed. */
+const zlib = (): typeof import('node:zlib') => process.getBuiltinModule('node:zlib');
+
+export function toBlock(lines: Buffer): Buffer {
+  const body = zlib().gzipSync(lines, { level: 1 }).subarray(PLAIN_HEADER_BYTES);
+  const block = Buffer.concat([SIGNATURE, Buffer.alloc(4), body]);
+  block.writeUInt32LE(block.length, SIGNATURE.length);
+  return block;
+}
+
+export function fromBlocks(blocks: Buffer): Buffer {
+  return zlib().gunzipSync(blocks);
+}
+
+/** Random access to the uncompressed bytes of a file. */
+export interface Content {
+  readonly size: number;
+  /** As `readSync`; may read fewer bytes than requested. */
+  read(buffer: Buffer, offset: number, length: number, position: number): number;
+}
+
+/** The content of an open file, as long as the file is now. Only a file of blocks is decompressed. */
+export function contentOf(fd: number): Content {
+  const { size } = fstatSync(fd);
+  const head = Buffer.alloc(SIGNATURE.length);
+  readSync(fd, head, 0, head.length, 0);
+  if (head.equals(SIGNATURE)) return new Blocks(fd, size);
+  return { size, read: (buffer, offset, length, position) => readSync(fd, buffer, offset, length, position) };
+}
+
+class Blocks implements Content {
+  readonly size: number;
+  readonly #fd: number;
+  /** Where each block starts in the file and in the content. The last entries mark the end. */
+  readonly #offsets = [0];
+  readonly #positions = [0];
+  #cached: { readonly block: number; readonly bytes: Buffer } | undefined;
+
+  /** Ignores an incomplete last block, which a killed writer may leave. */
+  constructor(fd: number, fileSize: number) {
+    this.#fd = fd;
+    // One read covers a block's last field, its uncompressed size, and the next header.
+    const edge = Buffer.alloc(4 + HEADER_BYTES);
+    let [offset, position] = [0, 0];
+    readSync(fd, edge, 4, HEADER_BYTES, 0);
+    while (offset + HEADER_BYTES <= fileSize) {
+      const length = edge.readUInt32LE(HEADER_BYTES);
+      if (SIGNATURE.compare(edge, 4, HEADER_BYTES) !== 0 || length < HEADER_BYTES)
+        throw new Error(`the compressed history is damaged at byte ${offset}`);
+      offset += length;
+      if (offset > fileSize) break;
+      readSync(fd, edge, 0, edge.length, offset - 4);
+      position += edge.readUInt32LE(0);
+      this.#offsets.push(offset);
+      this.#positions.push(position);
+    }
+    this.size = position;
+  }
+
+  read(buffer: Buffer, offset: number, length: number, position: number): number {
+    if (position >= this.size) return 0;
+    const block = this.#blockAt(position);
+    if (this.#cached?.block !== block) {
+      const compressed = Buffer.allocUnsafe(this.#offsets[block + 1]! - this.#offsets[block]!);
+      readSync(this.#fd, compressed, 0, compressed.length, this.#offsets[block]!);
+      this.#cached = { block, bytes: fromBlocks(compressed) };
+    }
+    const start = position - this.#positions[block]!;
+    return this.#cached.bytes.subarray(start, start + length).copy(buffer, offset);
+  }
+
+  #blockAt(position: number): number {
+    let [low, high] = [0, this.#positions.length - 1];
+    while (high - low > 1) {
+      const middle = (low + high) >> 1;
+      if (this.#positions[middle]! <= position) low = middle;
+      else high = middle;
+    }
+    return low;
+  }
+}

@@ -1,0 +1,69 @@
+import { mkdtempSync, readdirSync, readFileSync, rmSync, truncateSync, statSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { historyAt } from './find.ts';
+import { AppendedLines, HistoryFile } from './history-file.ts';
+import { isLineByLine, readHistory, readOps } from './reader.ts';
+
+let folder: string;
+let path: string;
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'history-file-'));
+  path = join(folder, 'history.jsonl');
+});
+afterEach(() => rmSync(folder, { recursive: true }));
+
+const LINES = 100;
+const line = (index: number): string =>
+  JSON.stringify({ index, time: index, process: 'host', type: 'info', f: 'note', value: 'é'.repeat(500) });
+const linesOf = (batch: number): string[] => Array.from({ length: LINES }, (_, i) => line(batch * LINES + i));
+const batchOf = (batch: number): Buffer => Buffer.from(`${linesOf(batch).join('\n')}\n`);
+
+test('a short history stays plain', () => {
+  const file = new HistoryFile(path, 1e6);
+  file.append(batchOf(0));
+  file.close();
+  expect(readdirSync(folder)).toEqual(['history.jsonl']);
+});
+
+test('before, during and after compression, the folder and a follower have every line', () => {
+  const file = new HistoryFile(path, 1e6);
+  const follower = new AppendedLines(path);
+  const listings = new Set<string>();
+  for (let batch = 0; batch < 20; batch++) {
+    expect(follower.read(file.append(batchOf(batch)))).toEqual(linesOf(batch));
+    expect([...readHistory(historyAt(folder))]).toHaveLength((batch + 1) * LINES);
+    listings.add(readdirSync(folder).join(' '));
+  }
+  file.close();
+  expect([...listings]).toEqual([
+    'history.jsonl',
+    'history.jsonl history.jsonl.gz.draft',
+    'history.jsonl.gz',
+  ]);
+  const all = Buffer.concat(Array.from({ length: 20 }, (_, batch) => batchOf(batch)));
+  expect(gunzipSync(readFileSync(`${path}.gz`)).equals(all)).toBe(true);
+  expect(isLineByLine(`${path}.gz`)).toBe(true);
+});
+
+test('closing finishes a compression that has begun', () => {
+  const file = new HistoryFile(path, 1e6);
+  for (let batch = 0; batch < 10; batch++) file.append(batchOf(batch));
+  file.close();
+  expect(readdirSync(folder)).toEqual(['history.jsonl.gz']);
+  expect([...readHistory(`${path}.gz`)]).toHaveLength(10 * LINES);
+});
+
+test('an incomplete last block leaves the blocks before it readable', async () => {
+  const file = new HistoryFile(path, 0);
+  for (let batch = 0; batch < 3; batch++) file.append(batchOf(batch));
+  file.close();
+  truncateSync(`${path}.gz`, statSync(`${path}.gz`).size - 200);
+  expect([...readHistory(`${path}.gz`)]).toHaveLength(2 * LINES);
+  let [ops, torn] = [0, 0];
+  await readOps(`${path}.gz`, () => ops++, { onTorn: () => torn++ });
+  expect(ops).toBeGreaterThanOrEqual(2 * LINES);
+  expect(torn).toBe(1);
+});
