@@ -2,7 +2,8 @@
  * Cuts links between nodes, or between clients and nodes.
  *
  * Observed by counters: no byte may reach the far end of a cut link from the moment the cut has settled
- * (what was in flight before that may) until just before it is healed.
+ * (what was in flight before that may) until just before it is healed. A cut of links that carried nothing
+ * before it and were offered nothing during it is idle: the traffic may take another path.
  */
 import { z } from 'zod';
 import { MODES, type Direction, type PartitionShape, type Target, type Timing } from './entry.ts';
@@ -58,7 +59,9 @@ export const partition: Fault<PartitionEntry, z.infer<typeof effect>> = {
   needs: ['cut', 'heal', 'counters'],
   effect,
   recorded: ({ shape, direction, mode, target }) => ({
-    ...{ shape, direction, mode },
+    shape,
+    direction,
+    mode,
     ...(target !== undefined && { target: targetText(target) }),
   }),
 
@@ -120,8 +123,14 @@ function compare(
     if (sent === 0) idle++;
     if (got > 0) leaks.push(linkText(link));
   }
-  return {
-    observed: delivered === 0,
-    evidence: { links: links.length, carried, idle, offered, delivered, ...(leaks.length > 0 && { leaks }) },
+  const evidence = {
+    links: links.length,
+    carried,
+    idle,
+    offered,
+    delivered,
+    ...(leaks.length > 0 && { leaks }),
   };
+  if (carried === 0 && offered === 0 && delivered === 0) return { observed: false, idle: true, evidence };
+  return { observed: delivered === 0, evidence };
 }

@@ -105,3 +105,18 @@ test('a named node, the trigger, and their absence', async () => {
   expect(await resolve('trigger')).toEqual({ skipped: 'no node reached a mark' });
   expect(await scene(2).resolve('minority')).toEqual({ skipped: 'no minority among 2 nodes' });
 });
+
+test('finds a role that only a slow node reports, and names nodes that never answer', async () => {
+  const { clock, host, resolve } = scene(2);
+  host.status = async (node, timeout = 0) => {
+    const isAnswered = node === 'n1' && clock.now() + timeout >= 3000;
+    await clock.sleep(timeout);
+    return isAnswered
+      ? { role: 'volume', term: 0, leader: null, logEnd: 0, commit: 0, applied: 0 }
+      : undefined;
+  };
+  expect(await resolve({ role: 'volume' })).toEqual({ nodes: ['n1'] });
+  expect(await resolve({ role: 'filer' })).toEqual({
+    skipped: 'no node is filer among those that answered; n2 reported no status in time',
+  });
+});

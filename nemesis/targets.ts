@@ -21,10 +21,12 @@ export const targets: Readonly<Record<NamedTarget, string>> = {
   trigger: 'the node that reached the mark the fault waits for',
 };
 
-/** How long to look for a leader, how often to ask, and how long a node may take to answer; ms. */
-const LEADER_LIMIT = 2000;
-const LEADER_INTERVAL = 100;
-const STATUS_LIMIT = 300;
+/** How long to look for a role, in ms; longer while a running node has not reported any status. */
+const SEARCH_TIMEOUT = 2000;
+const SLOW_SEARCH_TIMEOUT = 6000;
+const SEARCH_INTERVAL = 100;
+/** How long one round waits for a status. A host may answer a later round with the same request. */
+const STATUS_TIMEOUT = 300;
 /** Fractions are drawn on a grid this fine. */
 const GRID = 2 ** 30;
 
@@ -64,8 +66,9 @@ export async function resolveTarget(target: Target, options: TargetOptions): Pro
       return trigger === undefined ? { skipped: 'no node reached a mark' } : { nodes: [trigger] };
     case 'leader':
     case 'followers': {
-      const leader = await findLeader(options);
-      if (leader === undefined) return { skipped: 'no node leads' };
+      const search = await findLeader(options);
+      const [leader] = search.found;
+      if (leader === undefined) return skipped('no node leads', search);
       if (target === 'leader') return { nodes: [leader] };
       return orNone(
         nodes.filter((node) => node !== leader),
@@ -87,47 +90,61 @@ async function inRole(role: string, options: TargetOptions): Promise<Resolved> {
   const { random } = options;
   // Always drawn: what is drawn after it depends on the seed, not on the moment.
   const place = random.int(GRID) / GRID;
-  const found = await lookFor((_, status) => status.role === role, options);
-  if (found.length === 0) return { skipped: `no node is ${role}` };
+  const search = await lookFor((_, status) => status.role === role, options);
+  const { found } = search;
+  if (found.length === 0) return skipped(`no node is ${role}`, search);
   return { nodes: [found[Math.floor(place * found.length)]!] };
 }
 
-/**
- * The node that leads, by its own word; of several (one that was cut off does not know that it was
- * replaced) the first with the highest term.
- */
-async function findLeader(options: TargetOptions): Promise<NodeId | undefined> {
-  const [leader] = await lookFor((node, status) => leads(node, status, options.leaderRole), options);
-  return leader;
+async function findLeader(options: TargetOptions): Promise<Search> {
+  return await lookFor((node, status) => leads(node, status, options.leaderRole), options);
+}
+
+interface Search {
+  /** The matching nodes with the highest term, in the host's order. */
+  readonly found: readonly NodeId[];
+  /** Running nodes that never reported a status. */
+  readonly silent: readonly NodeId[];
 }
 
 /**
- * The nodes whose status is as wanted, of those the ones with the highest term. Asks again until there is
- * one, for `LEADER_LIMIT` ms; none after that.
+ * Asks all running nodes for their status until one matches. Only the highest term counts, because a leader that was
+ * cut off does not know that it was replaced.
  */
 async function lookFor(
-  wanted: (node: NodeId, status: ProgramStatus) => boolean,
+  matches: (node: NodeId, status: ProgramStatus) => boolean,
   { host, clock, signal }: TargetOptions,
-): Promise<readonly NodeId[]> {
-  const deadline = clock.now() + LEADER_LIMIT;
+): Promise<Search> {
+  const start = clock.now();
+  const answered = new Set<NodeId>();
   for (;;) {
+    // Measured from the start of the round, so that a slow answer cannot arrive unseen between two rounds.
+    const next = clock.now() + SEARCH_INTERVAL;
     const asked = host.nodes.filter((node) => host.state(node) === 'up');
-    const statuses = await Promise.all(asked.map((node) => host.status(node, STATUS_LIMIT)));
+    const statuses = await Promise.all(asked.map((node) => host.status(node, STATUS_TIMEOUT)));
     let found: NodeId[] = [];
     let highest = -Infinity;
     for (const [index, node] of asked.entries()) {
       const status = statuses[index];
-      if (status === undefined || !wanted(node, status)) continue;
-      const { term = 0 } = status; // a program that tells none: all that say so are alike
-      if (term < highest) continue;
+      if (status === undefined) continue;
+      answered.add(node);
+      const { term = 0 } = status;
+      if (!matches(node, status) || term < highest) continue;
       if (term > highest) found = [];
       highest = term;
       found.push(node);
     }
-    if (found.length > 0) return found;
-    if (signal.aborted || clock.now() + LEADER_INTERVAL > deadline) return [];
-    await clock.sleepUntil(clock.now() + LEADER_INTERVAL, signal);
+    const silent = asked.filter((node) => !answered.has(node));
+    const deadline = start + (silent.length > 0 ? SLOW_SEARCH_TIMEOUT : SEARCH_TIMEOUT);
+    if (found.length > 0 || signal.aborted || Math.max(next, clock.now()) > deadline)
+      return { found, silent };
+    if (clock.now() < next) await clock.sleepUntil(next, signal);
   }
+}
+
+function skipped(reason: string, { silent }: Search): Resolved {
+  if (silent.length === 0) return { skipped: reason };
+  return { skipped: `${reason} among those that answered; ${silent.join(', ')} reported no status in time` };
 }
 
 function leads(node: NodeId, { role, leader }: ProgramStatus, leaderRole: string): boolean {

@@ -94,6 +94,8 @@ export interface Program {
   settle?(env: ProgramEnv, runOn: RunOn, options: OptionValues): Promise<void>;
   /** Asked until it is true, at the start of all nodes. A rejection counts as false. */
   ready(env: ProgramEnv, nodes: readonly NodeId[], runOn: RunOn): Promise<boolean>;
+  /** Whether a restarted node must pass `ready` on its own, in addition to answering `status`. */
+  readonly isReadyAfterRestart?: boolean;
   /** What a line of its output says, besides, once it serves; a regular expression. */
   readonly says?: string;
   /** How long that may take at the start, ms; two minutes unless told. */

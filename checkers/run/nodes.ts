@@ -1,86 +1,98 @@
 /**
- * Did every node live until it was told to end? A node that ended by itself (a crash of its own, a halt
- * because of its data) is not by itself a broken promise of consistency, but a run with fewer nodes than
- * the plan says proves less than it says: `unknown`.
+ * Checks that no node ended by itself.
  *
- * Some faults give a node every reason to halt, and name the nodes (`mayHalt`): while its disk fails, and
- * for good once its data is damaged. Such a halt is what the node should do, if the fault brought the node
- * back as it ended, or could not. That a node *exits* is never what it should do.
+ * - A node that cannot restart on its own data is a violation (`restarts.ts`).
+ * - A node may halt while its disk fails, if the fault restarts it afterwards, and at any time after its data was
+ *   corrupted. The fault lists such nodes in `mayHalt`.
+ * - Any other end breaks no promise of consistency, but the run had fewer nodes than planned, so it is `unknown`.
  */
 import type { Op } from '../../history/op.ts';
-import { FaultLog, isOurs, type Fault } from './faults.ts';
 import type { Checker, CheckResult } from '../types.ts';
+import { FaultLog, isOurs, type Fault } from './faults.ts';
+import { Restarts, type FailedRestart } from './restarts.ts';
 
-interface Ended {
+export type NodeEnd = {
   readonly node: string;
+  /** `halted` or `exited`. */
   readonly how: string;
   readonly time: number;
   readonly reason: string;
-}
+  readonly failedRestart?: FailedRestart;
+};
 
-/** Faults that nothing undoes: what they made of a node stays. */
-const FOR_GOOD = ['flip'];
+export type NodesDetails = {
+  /** `because` names the fault that excuses the end. */
+  readonly ended: readonly (NodeEnd & { readonly because: string | null })[];
+};
+
+/** Faults whose effect is never undone. */
+const PERMANENT = ['flip'];
 
 export class Nodes implements Checker {
   readonly #faults = new FaultLog();
-  readonly #ended: Ended[] = [];
-  /** Whether our harness wrote the history; others do not say what became of the nodes. */
+  readonly #restarts = new Restarts();
+  readonly #ended: NodeEnd[] = [];
+  /** Histories of other tools do not record the ends of nodes. */
   #isOurs = false;
 
   push(op: Op): void {
-    this.#faults.push(op);
+    this.#restarts.push(op, this.#faults.push(op));
     this.#isOurs ||= isOurs(op);
     if (op.process !== 'host' || (op.f !== 'node.halted' && op.f !== 'node.exited')) return;
+    const failedRestart = this.#restarts.failedRestart(op, this.#faults.faults);
     this.#ended.push({
       node: op.node ?? '',
       how: op.f.slice('node.'.length),
       time: op.time,
       reason: op.error ?? '',
+      ...(failedRestart && { failedRestart }),
     });
   }
 
   finish(): CheckResult {
-    const ended = this.#ended.map((end) => ({ ...end, because: this.#reasonFor(end) }));
-    const unasked = ended.filter(({ because }) => because === null);
-    const details = { ended };
-    const [first] = unasked;
-    if (first === undefined) {
-      return {
-        checker: 'nodes',
-        verdict: 'valid',
-        summary: this.#isOurs
-          ? `no node ended by itself${asTheyMay(ended)}`
-          : 'the history does not say whether a node ended',
-        details,
-      };
-    }
-    const more = unasked.length > 1 ? `, and ${unasked.length - 1} more` : '';
-    const reason = first.reason.split('\n')[0]!;
-    // An exception's stack is in there, on every host.
-    const where = first.how === 'exited' ? `; see nodes/${first.node}/node.log` : '';
-    return {
+    const ended = this.#ended.map((end) => ({ ...end, because: this.#excuse(end) }));
+    const details: NodesDetails = { ended };
+    const result = (verdict: CheckResult['verdict'], summary: string): CheckResult => ({
       checker: 'nodes',
-      verdict: 'unknown',
-      summary: `${first.node} ${first.how} by itself at ${(first.time / 1e9).toFixed(1)} s: ${reason}${where}${more}`,
+      verdict,
+      summary,
       details,
-    };
+    });
+    const unexcused = ended.filter(({ because }) => because === null);
+    const first = unexcused.find(({ failedRestart }) => failedRestart !== undefined) ?? unexcused[0];
+    if (first === undefined) {
+      if (!this.#isOurs) return result('valid', 'the history does not say whether a node ended');
+      return result('valid', `no node ended by itself${describeExcused(ended)}`);
+    }
+    const { node, how, time, reason, failedRestart } = first;
+    const log = how === 'exited' ? `; see nodes/${node}/node.log` : '';
+    const more = unexcused.length > 1 ? `, and ${unexcused.length - 1} more` : '';
+    const rest = `at ${(time / 1e9).toFixed(1)} s: ${reasonLine(reason)}${log}${more}`;
+    return failedRestart === undefined
+      ? result('unknown', `${node} ${how} by itself ${rest}`)
+      : result('invalid', `${node} could not restart on its own data ${rest}`);
   }
 
-  /** The fault that gave it every reason; null when none did. */
-  #reasonFor(end: Ended): string | null {
-    if (end.how !== 'halted') return null;
+  #excuse(end: NodeEnd): string | null {
+    if (end.how !== 'halted' || end.failedRestart !== undefined) return null;
     return this.#faults.faults.find((fault) => excuses(fault, end))?.name ?? null;
   }
 }
 
-function excuses({ name, mayHalt, from, until, outcome, undone }: Fault, { node, time }: Ended): boolean {
+/** Returns `reason` as one line: without an exception's stack, but with the output that older histories append. */
+export function reasonLine(reason: string): string {
+  const [first = '', ...rest] = reason.split('\n');
+  return first.endsWith(':') ? `${first} ${rest.map((line) => line.trim()).join(' | ')}` : first;
+}
+
+function excuses({ name, mayHalt, from, until, outcome, undone }: Fault, { node, time }: NodeEnd): boolean {
   if (!mayHalt.includes(node) || time < from) return false;
-  if (FOR_GOOD.includes(name)) return true;
+  if (PERMANENT.includes(name)) return true;
   return outcome === 'on' || (undone && until !== undefined && time <= until);
 }
 
-function asTheyMay(ended: readonly { readonly node: string; readonly because: string | null }[]): string {
+function describeExcused(ended: NodesDetails['ended']): string {
   if (ended.length === 0) return '';
-  const told = new Set(ended.map(({ node, because }) => `${node} (${because})`));
-  return ` but ${ended.length} that halted for a fault, as they should: ${[...told].join(', ')}`;
+  const nodes = new Set(ended.map(({ node, because }) => `${node} (${because})`));
+  return ` but ${ended.length} that halted for a fault, as they should: ${[...nodes].join(', ')}`;
 }

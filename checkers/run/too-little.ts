@@ -21,6 +21,7 @@ function onNothing(name: string): string {
   const nothing: { readonly [name: string]: string } = {
     disk: 'no node wrote to its disk',
     packet: 'no message was hit',
+    partition: 'the cut links carried no traffic before it or',
     clock: 'no node that was aimed at told its time',
     flip: 'nothing was stored yet',
   };

@@ -11,6 +11,7 @@ import type { Json, Op } from '../../history/op.ts';
 import { readMeant, type Reading } from '../judge/read-meant.ts';
 import { actOf } from './act.ts';
 import { Excerpt } from './excerpt.ts';
+import { explainFailedRestart } from './failed-restart.ts';
 import { LostExplainer } from './lost/index.ts';
 import { LostUpdates } from './lost/updates.ts';
 import { familyOf, whereAndWhen } from './families.ts';
@@ -119,7 +120,7 @@ export async function explainFile(
   options: ExplainOptions = {},
 ): Promise<Explanation | undefined> {
   const explainer = Explainer.of(checks, options) ?? LostExplainer.of(checks) ?? LostUpdates.of(checks);
-  if (explainer === undefined) return undefined;
+  if (explainer === undefined) return explainFailedRestart(checks);
   const excerpt = Excerpt.of(checks);
   await readMeant(file, (op) => (excerpt ?? explainer).push(op), reading);
   for (const op of excerpt?.ops() ?? []) explainer.push(op);

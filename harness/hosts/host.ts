@@ -22,6 +22,8 @@ export interface HostOptions {
   readonly onMark?: (mark: string, node: NodeId) => void;
   /** A connection to `node`, or to a link to it, that is not of this run was closed. */
   readonly onStranger?: (node: NodeId) => void;
+  /** Fires when the run is interrupted; the host then stops waiting for nodes to become ready. */
+  readonly signal?: AbortSignal;
   /** ms since the start of the run. */
   readonly now?: () => number;
   /** A node did what its protocol does not know; the first time of its kind. */
@@ -33,6 +35,8 @@ export interface HostEvent {
   readonly state: NodeState;
   /** What the node or the operating system said of it. */
   readonly reason: string;
+  /** Whether the node ended before a restart was complete. Undefined if the host does not know. */
+  readonly isRestarting?: boolean;
 }
 
 /** What became of a message. `down`: the receiver was down. */

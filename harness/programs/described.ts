@@ -126,6 +126,7 @@ function programOf(described: Described): Program {
         },
       ]),
     ),
+    isReadyAfterRestart: ready !== undefined,
     ...(ready?.log && { says: ready.log }),
     ...(ready?.within && { within: ready.within }),
     ready: async (env, nodes, runOn) => {

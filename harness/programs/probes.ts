@@ -2,6 +2,7 @@
 import { connect } from 'node:net';
 import type { Json, NodeId, ProgramStatus } from '../../systems/contract.ts';
 import type { Address, ProgramEnv, RunOn } from '../../systems/program.ts';
+import { elided } from '../words/text.ts';
 import type { ProgramFields } from './fields.ts';
 import { memberAt } from './http-client.ts';
 import { ask, newAgent } from './http-request.ts';
@@ -11,6 +12,7 @@ const PATIENCE = 3000;
 
 type Probe = Pick<NonNullable<ProgramFields['status']>, 'http' | 'command'>;
 
+/** Rejects with the reason if the node is not ready. */
 export async function isReady(
   { ready, status, client }: ProgramFields,
   env: ProgramEnv,
@@ -19,10 +21,10 @@ export async function isReady(
 ): Promise<boolean> {
   if (ready?.port !== undefined) return takesConnections(env.reach(node, ready.port));
   if (ready?.http !== undefined || ready?.command !== undefined) {
-    return (await answerTo(ready, env, node, runOn)) !== undefined;
+    return answerTo(ready, env, node, runOn).then(() => true);
   }
   if (ready?.log !== undefined) return true;
-  if (status !== undefined) return (await answerTo(status, env, node, runOn)) !== undefined;
+  if (status !== undefined) return answerTo(status, env, node, runOn).then(() => true);
   return client?.http === undefined || takesConnections(env.reach(node, client.http));
 }
 
@@ -32,8 +34,8 @@ export async function statusOf(
   node: NodeId,
   runOn: RunOn,
 ): Promise<ProgramStatus | undefined> {
-  const answer = status && (await answerTo(status, env, node, runOn));
-  if (status === undefined || answer === undefined) return undefined;
+  if (status === undefined) return undefined;
+  const answer = await answerTo(status, env, node, runOn);
   const json = JSON.parse(answer) as Json;
   const read = (field: string | undefined): Json | undefined =>
     field === undefined ? undefined : memberAt(json, field.split('.'));
@@ -53,36 +55,36 @@ export async function statusOf(
 /** Has a node do something; rejects when it does not say that it did. */
 export async function actOn(action: Probe, env: ProgramEnv, node: NodeId, runOn: RunOn): Promise<Json> {
   if (action.command !== undefined) return (await runOn(node, { argv: action.command })).trim();
-  const answer = await answerTo(action, env, node, runOn);
-  if (answer === undefined) throw new Error(`${node} did not answer ${action.http} with success`);
-  return answer;
+  return answerTo(action, env, node, runOn);
 }
 
-/** What a node answers; undefined when it does not, or not that all is well. */
+/** Returns the node's answer. Rejects with the reason if the command or request fails. */
 async function answerTo(
   { http, command }: Probe,
   env: ProgramEnv,
   node: NodeId,
   runOn: RunOn,
-): Promise<string | undefined> {
-  if (command !== undefined) return runOn(node, { argv: command }).catch(() => undefined);
+): Promise<string> {
+  if (command !== undefined) return runOn(node, { argv: command });
   const [, method = '', port = '', path = ''] = /^(\w+) :(\d+)(.*)$/.exec(http ?? '') ?? [];
   const agent = newAgent();
   const answer = await ask(env.reach(node, Number(port)), { method, path }, { agent, timeout: PATIENCE });
   agent.destroy();
-  return answer.kind === 'answer' && answer.status >= 200 && answer.status < 300 ? answer.body : undefined;
+  if (answer.kind !== 'answer') throw new Error(`${http} on ${node}: ${answer.why}`);
+  if (answer.status >= 200 && answer.status < 300) return answer.body;
+  throw new Error(`${http} on ${node}: status ${answer.status} ${elided(answer.body.trim())}`.trimEnd());
 }
 
-function takesConnections(address: Address): Promise<boolean> {
-  return new Promise((resolve) => {
-    const socket = connect({ ...address, timeout: PATIENCE });
-    const end = (isOpen: boolean): void => {
+function takesConnections(address: Address): Promise<true> {
+  return new Promise((resolve, reject) => {
+    const socket = connect({ ...address, timeout: PATIENCE }, () => {
       socket.destroy();
-      resolve(isOpen);
-    };
-    socket.once('connect', () => end(true));
-    socket.once('error', () => end(false));
-    socket.once('timeout', () => end(false));
+      resolve(true);
+    });
+    socket.once('error', reject);
+    socket.once('timeout', () =>
+      socket.destroy(new Error(`connect to ${address.host}:${address.port} timed out`)),
+    );
   });
 }
 

@@ -60,8 +60,9 @@ interface Reporting {
 const ignore = (): void => {};
 
 /** What a host tells of a node that ended by itself, as the history has it. */
-export function hostEntry({ node, state, reason }: HostEvent): Entry {
-  return { process: 'host', type: 'info', f: `node.${state}`, node, error: reason };
+export function hostEntry({ node, state, reason, isRestarting }: HostEvent): Entry {
+  const value = isRestarting !== undefined && { value: { restarting: isRestarting } };
+  return { process: 'host', type: 'info', f: `node.${state}`, node, error: reason, ...value };
 }
 
 /** Resolves with the faults as they happened. */
@@ -100,7 +101,8 @@ export async function experiment(
     );
     live?.onHandle(handleOn(stage, load, () => hand, early, onEvent));
     const [happened] = await Promise.all([breaking, timeline.sleepUntil(start + plan.time, sooner)]);
-    if (!signal.aborted) {
+    // In a simulation the wait costs nothing, and shows that the system is stuck.
+    if (!signal.aborted && (timeline.isVirtual || !haveAllEnded(host))) {
       await untilAborted(load.drain(), signal, timeline);
       host.calm?.();
       const traffic = host.traffic?.();
@@ -127,6 +129,10 @@ export async function experiment(
     load.close();
     await asking.catch(() => undefined);
   }
+}
+
+function haveAllEnded(host: Host): boolean {
+  return host.nodes.every((node) => ['halted', 'exited'].includes(host.state(node)));
 }
 
 /** The faults, from the plan or from a recorded schedule; resolves when all is healed. */

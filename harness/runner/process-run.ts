@@ -82,6 +82,7 @@ export async function realRun(
       )
     : undefined;
   let strangers = 0;
+  const exited = new Set<string>();
   let host: Host | undefined;
   try {
     const hostOptions: HostOptions = {
@@ -94,7 +95,11 @@ export async function realRun(
       onEvent: (event) => {
         history.record(hostEntry(event));
         onEvent({ kind: 'host', event, ms: ms() });
+        // Nothing restarts a node that exited by itself, so nothing is left to test.
+        if (event.state === 'exited') exited.add(event.node);
+        if (exited.size === plan.system.nodes) stop.abort();
       },
+      signal: options.signal,
       marks: plan.require.marks ?? [],
       onMark: (mark, node) => recordReached(history, mark, node),
       onStranger: () => strangers++,
@@ -117,7 +122,8 @@ export async function realRun(
       folder.write(folder.schedule, `${JSON.stringify(happened, null, 2)}\n`);
     }
   } catch (error) {
-    fail(error);
+    const wasStartInterrupted = host === undefined && options.signal.aborted;
+    if (!wasStartInterrupted) fail(error);
   } finally {
     await keepMessages(host, folder, timeline).catch(fail);
     await host?.stop();

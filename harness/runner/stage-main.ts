@@ -34,10 +34,17 @@ function startHost(
       ? new Proxies({ nodes, seed, onStranger, ports: system.program.ports ?? [] })
       : new Namespaces({
           nodes,
-          needed: [directory, process.cwd(), process.execPath, import.meta.dirname],
+          needed: pathsUsedBy(plan, directory),
           isShaped: faults.has('delay') || faults.has('packet'),
         });
   return startProgramHost(ground, { ...options, system, args, executable: program, faults });
+}
+
+/** Returns the paths that the sandbox must not hide. */
+function pathsUsedBy({ system, workload }: Plan, directory: string): readonly string[] {
+  const named = [system.name, system.program, system.described?.folder, workload.name];
+  const own = [directory, process.cwd(), process.execPath, import.meta.dirname];
+  return [...own, ...named.flatMap((path) => path ?? [])];
 }
 
 process.on('message', (raw) => {

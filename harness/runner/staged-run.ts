@@ -6,32 +6,39 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { appendFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { builtModule } from '../built.ts';
-import { beside, intoStage, STAGE_STDIO, stageEnvironment } from '../hosts/netns/enter.ts';
+import { beside, intoStage, LIFELINE, STAGE_STDIO, stageEnvironment } from '../hosts/netns/enter.ts';
+import { withoutRedirections } from '../hosts/netns/environment.ts';
+import { MAX_OUTPUT } from '../hosts/netns/output-limit.ts';
 import { tryStage } from '../hosts/netns/trial.ts';
 import { Unprepared } from '../hosts/prepare.ts';
+import { isSystemPath } from '../hosts/system.ts';
+import { describeFailure } from '../words/failure-cause.ts';
 import type { RunHandle } from './live.ts';
 import type { Ending, Running } from './running.ts';
 import type { Failure, FromStage, ToStage } from './stage-protocol.ts';
 
 const MAIN = fileURLToPath(builtModule(import.meta.url, 'stage-main'));
-/** Of what a stage said that ended without a word, so much is told. */
-const LAST_WORDS = 2000;
+/** How many characters of the sandbox's output are kept to explain a crash. */
+const OUTPUT_TAIL = 20_000;
+/** How long the sandbox may take to end after an interrupt, in ms. A client module in an endless loop never would. */
+const END_TIMEOUT = 15_000;
 
 export const inStage: Running = async (plan, folder, options) => {
   const { live, signal, schedule, onEvent } = options;
   const enter = plan.host === 'proxies' ? beside : intoStage;
   const [program = '', ...args] = enter([process.execPath, MAIN]);
+  const isShipped = plan.system.described === undefined && !isSystemPath(plan.system.name);
   const stage = spawn(program, args, {
     // In a session of its own: a terminal's Ctrl-C is for the harness, which ends the run in order.
     detached: true,
     stdio: [...STAGE_STDIO, 'ipc'],
     serialization: 'advanced',
-    env: stageEnvironment(),
+    env: withoutRedirections(stageEnvironment(), { isShipped }),
   });
   const tell = (message: ToStage): void => {
     if (stage.connected) stage.send(message, () => undefined);
   };
-  const said = lastWords(stage, folder.clientLog);
+  const output = captureOutput(stage, folder.clientLog);
   const handle = new Handle(tell);
   let ending: Ending | undefined;
   let failure: Failure | undefined;
@@ -54,12 +61,22 @@ export const inStage: Running = async (plan, folder, options) => {
         return;
     }
   });
-  const end = (): void => tell({ kind: 'end' });
+  let endTimer: NodeJS.Timeout | undefined;
+  const end = (): void => {
+    tell({ kind: 'end' });
+    endTimer = setTimeout(() => {
+      ending ??= { interrupted: true, seen: undefined };
+      stage.stdio[LIFELINE]?.destroy();
+    }, END_TIMEOUT);
+  };
   signal.addEventListener('abort', end, { once: true });
   tell({
     kind: 'run',
-    ...{ plan, schedule, folder: folder.path },
-    ...{ looksOn: live !== undefined, asks: live?.mayEnd !== undefined },
+    plan,
+    schedule,
+    folder: folder.path,
+    looksOn: live !== undefined,
+    asks: live?.mayEnd !== undefined,
   });
   if (signal.aborted) end();
   // Everything that was in the stage is gone when its first process is.
@@ -68,12 +85,13 @@ export const inStage: Running = async (plan, folder, options) => {
     stage.once('close', (code, killed) => resolve(killed ?? `exit code ${code}`));
   });
   signal.removeEventListener('abort', end);
+  clearTimeout(endTimer);
   if (failure !== undefined) throw errorFrom(failure);
   if (ending !== undefined) return { ...ending, interrupted: signal.aborted };
   const { works, why, hint } = await tryStage();
   if (!works && plan.host === 'netns')
     throw new Unprepared(`this machine gives a run no namespaces of its own: ${why}\n  ${hint}`);
-  throw new Error(`the run's own namespaces ended without a word (${how})${said() && `: ${said()}`}`);
+  throw new Error(describeFailure(`the sandbox ended unexpectedly (${how})`, output()));
 };
 
 /** The run in the stage, as who looks on here can ask of it. */
@@ -105,16 +123,19 @@ class Handle implements RunHandle {
   }
 }
 
-/** What the stage prints is mostly of client programs: it goes to a file of the run, if there is any. */
-function lastWords({ stdout, stderr }: ChildProcess, file: string): () => string {
-  let text = '';
+/** Appends the sandbox's output, mostly that of client programs, to `file`. Returns a function that gives its last lines. */
+function captureOutput({ stdout, stderr }: ChildProcess, file: string): () => readonly string[] {
+  let tail = '';
+  let size = 0;
   for (const stream of [stdout, stderr]) {
     stream?.setEncoding('utf8').on('data', (chunk: string) => {
-      text = (text + chunk).slice(-LAST_WORDS);
-      appendFileSync(file, chunk);
+      tail = (tail + chunk).slice(-OUTPUT_TAIL);
+      if (size > MAX_OUTPUT) return;
+      size += Buffer.byteLength(chunk);
+      appendFileSync(file, size > MAX_OUTPUT ? '\n[faultline: output beyond 64 MiB is not kept]\n' : chunk);
     });
   }
-  return () => text.trim();
+  return () => tail.split('\n');
 }
 
 function errorFrom({ name, message, stack, code }: Failure): Error {

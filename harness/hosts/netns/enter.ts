@@ -1,5 +1,5 @@
 /**
- * How a command gets into a stage: namespaces of its own for network, mounts and processes. Nothing in there
+ * How a command gets into a stage: namespaces of its own for network, mounts, IPC and processes. Nothing in there
  * outlives the process that started it: the stage's first process reads a pipe whose other end only the starter holds, and
  * when that closes, however the starter ended, it ends, and the kernel kills everything else in the stage and
  * drops its network, mounts and rules.
@@ -8,7 +8,7 @@ import type { StdioOptions } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 
 /** The pipe's place among the descriptors of the stage's first process. */
-const LIFELINE = 3;
+export const LIFELINE = 3;
 
 /**
  * The first process: a shell, because it has to go on when the command hangs. What it starts in the background has
@@ -20,16 +20,15 @@ wait $main; code=$?
 kill -9 $watch
 exit $code`;
 
+const NAMESPACES = ['--net', '--mount', '--ipc', '--pid', '--fork', '--kill-child', '--mount-proc'];
+
 /** `stdio` of the process that is started with `intoStage`; more descriptors may follow. */
 export const STAGE_STDIO = ['ignore', 'pipe', 'pipe', 'pipe'] as const satisfies StdioOptions;
 
 /** The words to start for `argv` to run in a stage. An ordinary user is in a user namespace of its own besides. */
 export function intoStage(argv: readonly string[]): readonly string[] {
   const asUser = process.getuid?.() === 0 ? [] : ['--user', '--map-current-user', '--keep-caps'];
-  return [
-    ...['unshare', ...asUser, '--net', '--mount', '--pid', '--fork', '--kill-child', '--mount-proc'],
-    ...beside(argv),
-  ];
+  return ['unshare', ...asUser, ...NAMESPACES, ...beside(argv)];
 }
 
 /** To be asked before mounts and routes are changed: elsewhere they would be the machine's own. */

@@ -4,8 +4,7 @@
  */
 import type { FaultName } from '../../../nemesis/faults.ts';
 import { mkdirSync } from 'node:fs';
-import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { join, resolve } from 'node:path';
 import { errorText } from '../../../nemesis/holds.ts';
 import {
   type CutMode,
@@ -31,13 +30,8 @@ import { stageEnvironment } from './enter.ts';
 import type { Ground } from './ground.ts';
 import { Marks } from './marks.ts';
 import { ProgramNode } from './program-node.ts';
+import { Readiness } from './readiness.ts';
 import { userFor } from './user.ts';
-
-/** How long a system may take until it serves: a set-up of RabbitMQ takes a minute on a busy machine; ms. */
-const READY_LIMIT = 120_000;
-/** How long a restarted node may take to answer before it is left to itself: it may be cut off from the others. */
-const RESTART_LIMIT = 10_000;
-const ASK_AGAIN = 50;
 
 export interface ProgramHostOptions extends Omit<HostOptions, 'system' | 'bugs'> {
   readonly system: ProgramSystem;
@@ -68,14 +62,25 @@ class ProgramHost implements Host {
   readonly #nodes = new Map<NodeId, ProgramNode>();
   readonly #marks: Marks;
   readonly #ended = new AbortController();
+  readonly #signal: AbortSignal;
+  readonly #readiness: Readiness;
   /** Questions that were not answered yet; a silent node is not asked again. */
   readonly #asking = new Map<NodeId, Promise<ProgramStatus | undefined>>();
+  readonly #restarting = new Set<NodeId>();
   #isUp = false;
 
   constructor(ground: Ground, options: ProgramHostOptions) {
     this.#ground = ground;
     this.nodes = options.nodes;
     this.#options = options;
+    this.#signal = AbortSignal.any([this.#ended.signal, ...(options.signal ? [options.signal] : [])]);
+    this.#readiness = new Readiness({
+      system: options.system,
+      env: this.#env(0, 'harness'),
+      runOn: this.#runOn,
+      hasStatus: async (node, timeout) => (await this.status(node, timeout)) !== undefined,
+      signal: this.#signal,
+    });
     this.#marks = new Marks(options.system.program.shows ?? {});
     for (const mark of options.marks ?? []) {
       void this.#marks.next(mark, this.#ended.signal).then((node) => {
@@ -104,7 +109,11 @@ class ProgramHost implements Host {
       const node = new ProgramNode({
         program,
         about: {
-          ...{ id, nodes, ...this.#ground.addresses(id), data, options },
+          id,
+          nodes,
+          ...this.#ground.addresses(id),
+          data,
+          options,
           pathOf: (name) => executables.get(name) ?? name,
         },
         args,
@@ -112,32 +121,36 @@ class ProgramHost implements Host {
         place: this.#ground.place(id),
         user,
         disk,
+        backingFolder: resolve(logs, 'data'),
         logs,
         onLine: (line) => this.#marks.look(line, id),
         // Before all serve it is the start that fails, and says why.
-        onEnd: (state, reason) => this.#isUp && onEvent({ node: id, state, reason }),
+        onEnd: (event) =>
+          this.#isUp && onEvent(this.#restarting.has(id) ? { ...event, isRestarting: true } : event),
       });
       this.#nodes.set(id, node);
     }
-    if (program.inTurn === true) {
-      for (const [index, id] of nodes.entries()) {
-        const node = this.#node(id);
-        await node.setUp();
-        await node.start();
-        await this.#untilReady(nodes.slice(0, index + 1));
-      }
-    } else {
-      await Promise.all(
-        [...this.#nodes.values()].map(async (node) => {
-          await node.setUp();
-          await node.start();
-        }),
-      );
-    }
-    await program.settle?.(this.#env(0, 'harness'), this.#runOn, options);
-    await this.#untilReady(nodes);
+    await untilAborted(this.#startNodes(), this.#signal);
     await Promise.all([...this.#nodes.values()].map(({ clockAndDisk }) => clockAndDisk.settle()));
     this.#isUp = true;
+  }
+
+  async #startNodes(): Promise<void> {
+    const { system, options } = this.#options;
+    const { program } = system;
+    const nodes = [...this.#nodes.values()];
+    const start = async (node: ProgramNode): Promise<void> => {
+      await node.setUp();
+      await node.start();
+    };
+    if (program.inTurn === true) {
+      for (const [index, node] of nodes.entries()) {
+        await start(node);
+        await this.#readiness.atStart(nodes.slice(0, index + 1));
+      }
+    } else await Promise.all(nodes.map(start));
+    await prepared(Promise.resolve(program.settle?.(this.#env(0, 'harness'), this.#runOn, options)));
+    await this.#readiness.atStart(nodes);
   }
 
   /** Clients are spread evenly: a node without one could answer what it likes. */
@@ -180,10 +193,9 @@ class ProgramHost implements Host {
   async restart(id: NodeId): Promise<void> {
     const node = this.#node(id);
     await node.start();
-    const deadline = performance.now() + RESTART_LIMIT;
-    while (performance.now() < deadline && node.state === 'up' && !(await this.#answers(id))) {
-      await sleep(ASK_AGAIN);
-    }
+    this.#restarting.add(id);
+    await this.#readiness.afterRestart(node);
+    this.#restarting.delete(id);
     if (node.reason !== undefined) throw new Error(`${id} ended when it was started again: ${node.reason}`);
   }
 
@@ -257,38 +269,6 @@ class ProgramHost implements Host {
     };
   }
 
-  /** Rejects when a node ends, and when it takes too long. */
-  async #untilReady(nodes: readonly NodeId[]): Promise<void> {
-    const { system } = this.#options;
-    const env = this.#env(0, 'harness');
-    const { program } = system;
-    const limit = program.within ?? READY_LIMIT;
-    const deadline = performance.now() + limit;
-    for (;;) {
-      for (const id of nodes) {
-        const { reason } = this.#node(id);
-        if (reason !== undefined) throw new Unprepared(`${id} ended at its start: ${reason}`);
-      }
-      const left = deadline - performance.now();
-      const isReady = await within(
-        left,
-        program.ready(env, nodes, this.#runOn).catch(() => false),
-      );
-      if (isReady === true && nodes.every((id) => this.#node(id).hasSaidSo)) return;
-      if (performance.now() > deadline) break;
-      await sleep(ASK_AGAIN);
-    }
-    const words = nodes.map((id) => `${id}: ${this.#node(id).lastWords || 'it printed nothing'}`);
-    throw new Unprepared(`${system.name} did not serve after ${limit / 1000} s\n${words.join('\n')}`);
-  }
-
-  async #answers(node: NodeId): Promise<boolean> {
-    const { program } = this.#options.system;
-    if (program.status !== undefined) return (await this.status(node, RESTART_LIMIT)) !== undefined;
-    const question = program.ready(this.#env(0, 'harness'), [node], this.#runOn).catch(() => false);
-    return (await within(RESTART_LIMIT, question)) === true && this.#node(node).hasSaidSo;
-  }
-
   #node(id: NodeId): ProgramNode {
     const node = this.#nodes.get(id);
     if (node === undefined) throw new Error(`no node is named ${JSON.stringify(id)}`);
@@ -296,7 +276,16 @@ class ProgramHost implements Host {
   }
 }
 
-/** What a fault of the plan needs must be there before anything starts. */
+/** Rejects as soon as `signal` fires, without waiting for `work`. */
+function untilAborted(work: Promise<void>, signal: AbortSignal): Promise<void> {
+  return new Promise((resolve, reject) => {
+    work.then(resolve, reject);
+    if (signal.aborted) reject(signal.reason);
+    signal.addEventListener('abort', () => reject(signal.reason), { once: true });
+  });
+}
+
+/** Reports a failure as a problem of the plan or the machine, not as an internal error. */
 async function prepared<T>(part: Promise<T>): Promise<T> {
   try {
     return await part;

@@ -15,7 +15,7 @@ import type { Ground, Place } from './ground.ts';
 import { Network } from './network.ts';
 import { Processes, processesIn } from './processes.ts';
 import { Shaper } from './shaper.ts';
-import { bind, nameNodes, ownFolder } from './stage.ts';
+import { bind, nameNodes, ownFolder, ownSharedMemory } from './stage.ts';
 
 /** What all of this is made with. */
 const TOOLS = [
@@ -48,7 +48,7 @@ export class Namespaces implements Ground {
     locate(TOOLS, stageEnvironment()['PATH'] ?? '');
     this.#folder = await ownFolder(needed);
     this.#network = new Network(nodes, this.#folder);
-    await Promise.all([nameNodes(nodes, this.#folder), this.#network.up()]);
+    await Promise.all([nameNodes(nodes, this.#folder), ownSharedMemory(needed), this.#network.up()]);
     if (isShaped) await this.#startShaper();
   }
 

@@ -26,9 +26,14 @@ type SetOf = (typeof SETS)[keyof typeof SETS];
 
 const PAIRS = 'type ipv4_addr . ipv4_addr';
 /**
- * What the clients and the nodes say to themselves is no link. Counted before and behind what cuts. A marked packet
- * goes to the shaper (`shaper.ts`) first, and is judged when it comes back.
+ * Packets are counted before and after the cut. A marked packet goes through the shaper (`shaper.ts`) first.
+ *
+ * On a link that is cut by reset, resets pass uncounted in both directions: the kernel's own answer to a rejected
+ * packet travels on the reverse link, and would otherwise be rejected too. A new connection is also refused if only its
+ * replies would cross the cut.
  */
+const PASS_RESETS = `tcp flags & rst == rst ip saddr . ip daddr @${SETS.reset} accept
+    tcp flags & rst == rst ip daddr . ip saddr @${SETS.reset} accept`;
 const RULES = `table ${TABLE} {
   set offered { ${PAIRS}; size 65535; flags dynamic; counter; }
   set delivered { ${PAIRS}; size 65535; flags dynamic; counter; }
@@ -36,12 +41,15 @@ const RULES = `table ${TABLE} {
   set ${SETS.reset} { ${PAIRS}; }
   chain link {
     ip daddr 127.0.0.0/8 return
+    ${PASS_RESETS}
     update @offered { ip saddr . ip daddr }
     meta mark ${MARK} return
     goto passage
   }
   chain passage {
+    ${PASS_RESETS}
     ip saddr . ip daddr @${SETS.stall} drop
+    tcp flags & (syn | ack) == syn ip daddr . ip saddr @${SETS.reset} reject with tcp reset
     ip saddr . ip daddr @${SETS.reset} meta l4proto tcp reject with tcp reset
     ip saddr . ip daddr @${SETS.reset} drop
     update @delivered { ip saddr . ip daddr }

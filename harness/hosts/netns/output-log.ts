@@ -1,91 +1,151 @@
 /**
- * What a program prints goes to a file of its own, as it is, so that a slow harness never holds it up. Each line
- * is read from there as it comes: for the node's log, with its time, and for the marks that it shows.
+ * Follows a program's `output.log`. The program writes to the file directly, so a slow harness never blocks it. Each
+ * line is copied to `node.log` with a timestamp and passed to a callback that looks for marks.
+ *
+ * This runs on the thread that drives clients and faults, so it reads a bounded amount per turn and skips output
+ * when it falls too far behind.
  */
-import { closeSync, openSync, readSync, watch, type FSWatcher } from 'node:fs';
+import { closeSync, fstatSync, openSync, readSync, watch, type FSWatcher } from 'node:fs';
 import { stripVTControlCharacters } from 'node:util';
+import { count } from '../../words/text.ts';
 import { EndOfTurn } from '../process/end-of-turn.ts';
 import { NodeLog } from '../process/node-log.ts';
+import { cutOutput, KEPT_OUTPUT, MAX_OUTPUT } from './output-limit.ts';
 
-const CHUNK = 64 * 1024;
-/** Of a longer line the rest is in the program's own output. */
+const CHUNK = 32 * 1024;
+/** The pause between two chunks while behind, in ms. */
+const PAUSE = 20;
+/** With more unread bytes than this, all but the last chunk are skipped. */
+const MAX_BACKLOG = 8 * 1024 * 1024;
+/** `read` cannot yield, so it reads only this many of the last bytes. */
+const MAX_READ = 1024 * 1024;
+/** Longer lines are complete only in `output.log`. */
 const MAX_LINE = 2000;
-/** So many of the latest lines tell why a program ended. */
 const LAST_LINES = 5;
 /** Enough lines to reach back over a dump of all threads to the panic before it. */
 const RECENT_LINES = 5000;
 
-interface LogPlace {
+interface OutputLogOptions {
+  /** The offset at which this incarnation's output starts. */
   readonly from: number;
+  /** The path of `node.log`. */
   readonly log: string;
   readonly incarnation: number;
-  /** ms since 1970; the machine's unless told. */
+  /** Returns ms since 1970. Defaults to the machine's clock. */
   readonly now?: (() => number) | undefined;
 }
 
 export class OutputLog {
+  readonly #file: string;
   readonly #fd: number;
   readonly #log: NodeLog;
-  readonly #watcher: FSWatcher;
   readonly #onLine: (line: string) => void;
   readonly #buffer = Buffer.allocUnsafe(CHUNK);
   readonly #decoder = new TextDecoder();
-  readonly #last: string[] = [];
-  #rest = '';
-  #at: number;
+  readonly #recent: string[] = [];
+  #watcher: FSWatcher | undefined;
+  #timer: NodeJS.Timeout;
+  #partialLine = '';
+  /** Whether the next bytes are the rest of a line whose start was skipped. */
+  #isMidLine = false;
+  #offset: number;
   #closed = false;
 
-  /** `file`: exists, and is read from `from` on. `log`: where the node's log goes. */
-  constructor(file: string, { from, log, incarnation, now }: LogPlace, onLine: (line: string) => void) {
+  /** `file` must exist. */
+  constructor(
+    file: string,
+    { from, log, incarnation, now }: OutputLogOptions,
+    onLine: (line: string) => void,
+  ) {
+    this.#file = file;
     this.#fd = openSync(file, 'r');
-    this.#at = from;
+    this.#offset = from;
     this.#onLine = onLine;
     this.#log = new NodeLog(log, incarnation, new EndOfTurn(), now);
-    this.#watcher = watch(file, () => this.read());
-    // What was said before that, by a program that is quick and then silent.
-    setImmediate(() => this.read());
+    this.#timer = setTimeout(() => this.#follow(), 0);
   }
 
-  /** The latest lines that it said, in one text. */
+  /** The last few lines, joined. */
   get lastWords(): string {
-    return this.#last.slice(-LAST_LINES).join('\n');
+    return this.#recent.slice(-LAST_LINES).join('\n');
   }
 
   /** The most recent lines, oldest first, for `describeFailure`. */
   get recentLines(): readonly string[] {
-    return this.#last.slice(-RECENT_LINES);
+    return this.#recent.slice(-RECENT_LINES);
   }
 
-  /** All that is there by now. */
+  /** Reads the output that exists now, but not what the program adds meanwhile. */
   read(): void {
-    while (!this.#closed) {
-      const bytes = readSync(this.#fd, this.#buffer, 0, CHUNK, this.#at);
-      if (bytes === 0) return;
-      this.#at += bytes;
-      this.#take(this.#decoder.decode(this.#buffer.subarray(0, bytes), { stream: true }));
-    }
+    if (!this.#closed) this.#readLast(MAX_READ);
   }
 
-  /** The program has ended: nothing comes after what is there now. */
+  /** Call after the program has ended. */
   close(): void {
     if (this.#closed) return;
     this.read();
-    if (this.#rest !== '') this.#take('\n');
+    if (this.#partialLine !== '') this.#split('\n');
+    this.#limitFile();
     this.#closed = true;
-    this.#watcher.close();
+    clearTimeout(this.#timer);
+    this.#watcher?.close();
     this.#log.flush();
     closeSync(this.#fd);
   }
 
-  #take(text: string): void {
-    const lines = (this.#rest + text).split('\n');
-    this.#rest = lines.pop()!.slice(0, MAX_LINE);
+  /** Waits for change events when up to date, and polls while behind, when such events would flood the event loop. */
+  #follow(): void {
+    if (this.#closed) return;
+    this.#watcher ??= watch(this.#file, () => this.#follow());
+    const isBehind = this.#readChunk() === CHUNK;
+    this.#limitFile();
+    if (!isBehind) return;
+    this.#watcher.close();
+    this.#watcher = undefined;
+    const { size } = fstatSync(this.#fd);
+    if (size - this.#offset > MAX_BACKLOG) this.#skipTo(size - CHUNK);
+    this.#timer = setTimeout(() => this.#follow(), PAUSE);
+  }
+
+  #limitFile(): void {
+    if (this.#offset <= MAX_OUTPUT) return;
+    this.#readLast(CHUNK);
+    this.#offset = KEPT_OUTPUT;
+    cutOutput(this.#file);
+  }
+
+  #readLast(bytes: number): void {
+    const { size } = fstatSync(this.#fd);
+    this.#skipTo(size - bytes);
+    while (this.#offset < size && this.#readChunk() > 0);
+  }
+
+  #skipTo(offset: number): void {
+    const skipped = offset - this.#offset;
+    if (skipped <= 0) return;
+    this.#log.write(`[faultline: skipped ${count(skipped)} bytes of output that came too fast to follow]`);
+    this.#offset += skipped;
+    this.#partialLine = '';
+    this.#isMidLine = true;
+  }
+
+  /** Returns the number of bytes read. */
+  #readChunk(): number {
+    const bytes = readSync(this.#fd, this.#buffer, 0, CHUNK, this.#offset);
+    this.#offset += bytes;
+    this.#split(this.#decoder.decode(this.#buffer.subarray(0, bytes), { stream: true }));
+    return bytes;
+  }
+
+  #split(text: string): void {
+    const lines = (this.#partialLine + text).split('\n');
+    this.#partialLine = lines.pop()!.slice(0, MAX_LINE);
+    if (this.#isMidLine) this.#isMidLine = lines.shift() === undefined;
     for (const raw of lines) {
       const line = stripVTControlCharacters(raw).trimEnd().slice(0, MAX_LINE);
       if (line === '') continue;
       this.#log.write(line);
-      this.#last.push(line);
-      if (this.#last.length === 2 * RECENT_LINES) this.#last.splice(0, RECENT_LINES);
+      if (this.#recent.push(line) === 2 * RECENT_LINES) this.#recent.splice(0, RECENT_LINES);
       this.#onLine(line);
     }
   }

@@ -2,9 +2,12 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve, sep } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { errorText } from '../../../nemesis/holds.ts';
 import type { DiskTrouble, Ending, NodeState } from '../../../nemesis/host.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Command, Program, ProgramNode as Described } from '../../../systems/program.ts';
+import type { HostEvent } from '../host.ts';
+import { Unprepared } from '../prepare.ts';
 import { ClockAndDisk } from './clock-and-disk.ts';
 import type { Disk } from './disk/disk.ts';
 import { ProgramProcess } from './program-process.ts';
@@ -18,6 +21,8 @@ const SETUP_LIMIT = 120_000;
 const SHUTDOWN_LIMIT = 10_000;
 /** A program that ends because its disk has failed does so within this, ms. */
 const HALT_LIMIT = 1000;
+/** A program that ends within this many ms of its start has failed to start, even if a weak readiness check passed. */
+const STARTUP_PERIOD = 2000;
 
 export interface ProgramNodeOptions {
   readonly program: Program;
@@ -29,11 +34,13 @@ export interface ProgramNodeOptions {
   readonly user: User | undefined;
   /** Mounted over its folder, in runs with faults of disks. */
   readonly disk: Disk | undefined;
+  /** The absolute path of the data folder, bypassing `disk`. */
+  readonly backingFolder: string;
   /** Where its logs go. */
   readonly logs: string;
   readonly onLine: (line: string) => void;
   /** It ended, and the host did not ask for that. */
-  readonly onEnd: (state: 'halted' | 'exited', reason: string) => void;
+  readonly onEnd: (event: HostEvent) => void;
 }
 
 export class ProgramNode {
@@ -45,6 +52,7 @@ export class ProgramNode {
   #state: NodeState = 'down';
   #reason: string | undefined;
   #incarnation = 0;
+  #startedAt = 0;
   #changes: Promise<unknown> = Promise.resolve();
   #stopped = false;
   readonly #says: RegExp | undefined;
@@ -69,7 +77,7 @@ export class ProgramNode {
   }
 
   /** Whether it has printed, since its last start, that it serves; true where it need not. */
-  get hasSaidSo(): boolean {
+  get hasLoggedReady(): boolean {
     return this.#says === undefined || this.#hasSaid;
   }
 
@@ -78,13 +86,17 @@ export class ProgramNode {
     return this.#reason;
   }
 
-  get lastWords(): string {
-    return this.#process?.lastWords ?? '';
+  get recentOutput(): readonly string[] {
+    return this.#process?.recentOutput ?? [];
   }
 
   async setUp(): Promise<void> {
     const { program, about } = this.#options;
-    await program.setup?.({ ...about, restarted: false }, (command) => this.run(command));
+    try {
+      await program.setup?.({ ...about, restarted: false }, (command) => this.run(command));
+    } catch (error) {
+      throw new Unprepared(`the setup of ${this.id} failed: ${errorText(error)}`);
+    }
   }
 
   /** Starts its program; whether that serves, only its description knows. */
@@ -93,11 +105,13 @@ export class ProgramNode {
       if (this.#process !== undefined) throw new Error(`${this.id} is ${this.state}, so it can't be started`);
       const { program, about, args, logs, place, onLine } = this.#options;
       const node = { ...about, restarted: this.#incarnation > 0 };
-      await this.clockAndDisk.beforeStart();
       await this.#writeFiles(program.files?.(node) ?? {});
+      await this.clockAndDisk.beforeStart();
+      if (this.#stopped) throw new Error('the host was stopped');
       const { argv, env = {} } = program.command(node);
       this.#reason = undefined;
       this.#hasSaid = false;
+      this.#startedAt = performance.now();
       this.#process = new ProgramProcess({
         node: this.id,
         incarnation: this.#incarnation++,
@@ -158,9 +172,15 @@ export class ProgramNode {
   }
 
   /** Runs a command to its end beside the program: in its place and folder, as its user. */
-  run(command: Command): Promise<string> {
+  async run(command: Command): Promise<string> {
+    if (this.#stopped) throw new Error('the host was stopped');
     const { argv, env = {} } = this.#inNode(command);
-    return runCommand(argv, { cwd: this.#options.about.data, env, timeout: SETUP_LIMIT });
+    return runCommand(argv, {
+      cwd: this.#options.about.data,
+      env,
+      timeout: SETUP_LIMIT,
+      shownAs: command.argv,
+    });
   }
 
   #inNode({ argv, env = {} }: Command): Command {
@@ -172,15 +192,17 @@ export class ProgramNode {
     };
   }
 
+  /** Writes below the mounted disk, so that disk faults neither fail these writes nor undo them. */
   async #writeFiles(files: { readonly [path: string]: string }): Promise<void> {
-    const { about, user } = this.#options;
+    const { backingFolder, user } = this.#options;
     for (const [path, text] of Object.entries(files)) {
-      const file = resolve(about.data, path);
-      if (!file.startsWith(about.data + sep)) throw new Error(`${path} is not in the node's folder`);
+      const file = resolve(backingFolder, path);
+      if (!file.startsWith(backingFolder + sep))
+        throw new Unprepared(`the file ${path} is outside the node's folder`);
       mkdirSync(dirname(file), { recursive: true });
       writeFileSync(file, text);
     }
-    const made = [...new Set(Object.keys(files).map((path) => join(about.data, path.split(sep)[0]!)))];
+    const made = [...new Set(Object.keys(files).map((path) => join(backingFolder, path.split(sep)[0]!)))];
     if (user !== undefined && made.length > 0) await user.own(made);
   }
 
@@ -203,7 +225,9 @@ export class ProgramNode {
     const state = this.#endedBy();
     this.#state = reason === undefined ? 'down' : state;
     this.#reason = reason;
-    if (reason !== undefined && !this.#stopped) this.#options.onEnd(state, reason);
+    if (reason === undefined || this.#stopped) return;
+    const isRestarting = this.#incarnation > 1 && performance.now() - this.#startedAt < STARTUP_PERIOD;
+    this.#options.onEnd({ node: this.id, state, reason, isRestarting });
   }
 
   /** What a program is that ended by itself. */

@@ -5,6 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Ending } from '../../../nemesis/host.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Command } from '../../../systems/program.ts';
+import { describeFailure } from '../../words/failure-cause.ts';
 import { stateOf } from '../process/process-table.ts';
 import { stageEnvironment } from './enter.ts';
 import type { Place } from './ground.ts';
@@ -71,9 +72,9 @@ export class ProgramProcess {
     });
   }
 
-  get lastWords(): string {
+  get recentOutput(): readonly string[] {
     this.#output.read();
-    return this.#output.lastWords;
+    return this.#output.recentLines;
   }
 
   /** What the operating system says of its main process. */
@@ -117,7 +118,6 @@ export class ProgramProcess {
       how.endsWith('code 0') && left > 0
         ? ' and left processes in the background; start the program in the foreground'
         : '';
-    const said = this.#output.lastWords;
-    return `${how}${background}${said === '' ? '' : `; its last lines:\n${said}`}`;
+    return describeFailure(`${how}${background}`, this.#output.recentLines);
   }
 }

@@ -1,21 +1,23 @@
-/** Runs a program to its end and gives its output; rejects with what it said. */
 import { execa } from 'execa';
+import { describeFailure } from '../../words/failure-cause.ts';
+import { shellWord } from '../../words/shell-words.ts';
+import { elided } from '../../words/text.ts';
 import { stageEnvironment } from './enter.ts';
 
-/** Of what a program that failed said, so many of the last lines are told. */
-const LAST_LINES = 5;
-
-export interface Running {
+export interface CommandOptions {
   readonly cwd?: string;
   readonly env?: { readonly [name: string]: string };
   readonly input?: string;
-  /** ms */
+  /** In ms. */
   readonly timeout?: number;
+  /** The command as an error shows it, without wrappers such as `nsenter`. Defaults to `argv`. */
+  readonly shownAs?: readonly string[];
 }
 
-export async function runCommand(argv: readonly string[], options: Running = {}): Promise<string> {
+/** Runs a command and returns its stdout. Rejects with the command and the likely cause if it fails. */
+export async function runCommand(argv: readonly string[], options: CommandOptions = {}): Promise<string> {
   const [file = '', ...args] = argv;
-  const { env, input, cwd, timeout } = options;
+  const { env, input, cwd, timeout, shownAs = argv } = options;
   const { failed, stdout, stderr, exitCode, signal, timedOut, code } = await execa(file, args, {
     reject: false,
     env: { ...stageEnvironment(), ...env },
@@ -25,13 +27,13 @@ export async function runCommand(argv: readonly string[], options: Running = {})
     ...(input === undefined ? { stdin: 'ignore' as const } : { input }),
   });
   if (!failed) return stdout;
-  const said = `${stderr}\n${stdout}`.trim().split('\n').slice(-LAST_LINES).join('\n');
   const how = timedOut
-    ? `it was not over after ${timeout} ms`
+    ? `timed out after ${(timeout ?? 0) / 1000} s`
     : code === 'ENOENT'
-      ? 'there is no such program'
+      ? 'was not found'
       : signal === undefined
-        ? `exit code ${exitCode}`
-        : `killed by ${signal}`;
-  throw new Error(`${argv.slice(0, 3).join(' ')} failed, ${how}${said === '' ? '' : `: ${said}`}`);
+        ? `exited with code ${exitCode}`
+        : `was killed by ${signal}`;
+  const command = elided(shownAs.map(shellWord).join(' '));
+  throw new Error(describeFailure(`\`${command}\` ${how}`, `${stdout}\n${stderr}`.split('\n')));
 }

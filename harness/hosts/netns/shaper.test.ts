@@ -5,6 +5,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 
 import type { Link, Shape } from '../../../nemesis/host.ts';
 import { Shaper } from './shaper.ts';
 import { Stage, worksInStage } from './testing/stage.ts';
+import { tryStage } from './trial.ts';
 
 const ADDRESSES = { n1: '10.9.0.1', n2: '10.9.0.2', clients: '10.9.0.254' };
 const canShape = worksInStage(
@@ -145,6 +146,7 @@ test('what is missing for it is said', async () => {
   );
 });
 
-test.runIf(!canShape)('slow links are not tested here: they need nft, ip, perl and /dev/net/tun', () => {
-  expect(canShape).toBe(false);
+test('these tests are skipped only on a machine that cannot shape links', async () => {
+  const { works, can } = await tryStage();
+  expect(works && canShape).toBe(works && can.includes('links'));
 });

@@ -10,17 +10,26 @@ import { runCommand } from './run-command.ts';
  * services, which a program under test has no business with.
  */
 const PLACES = ['/run', '/media', '/srv', '/mnt'];
+const SHARED_MEMORY = '/dev/shm';
 
 /** Makes the stage's own folder. `needed`: paths that must stay visible. */
 export async function ownFolder(needed: readonly string[]): Promise<string> {
-  const place = PLACES.find(
-    (folder) => existsSync(folder) && !needed.some((path) => `${path}${sep}`.startsWith(`${folder}${sep}`)),
-  );
+  const place = PLACES.find((folder) => mayHide(folder, needed));
   if (place === undefined) throw new Error(`none of ${PLACES.join(', ')} is there to be used`);
   await runCommand(['mount', '-t', 'tmpfs', '-o', 'mode=755', 'faultline', place]);
   const folder = join(place, 'faultline');
   mkdirSync(folder);
   return folder;
+}
+
+/** Gives the sandbox its own `/dev/shm`, so that the shared memory of a killed program ends with the run. */
+export async function ownSharedMemory(needed: readonly string[]): Promise<void> {
+  if (!mayHide(SHARED_MEMORY, needed)) return;
+  await runCommand(['mount', '-t', 'tmpfs', '-o', 'mode=1777,nosuid,nodev', 'faultline', SHARED_MEMORY]);
+}
+
+function mayHide(folder: string, needed: readonly string[]): boolean {
+  return existsSync(folder) && !needed.some((path) => `${path}${sep}`.startsWith(`${folder}${sep}`));
 }
 
 /** Makes the nodes' names and `clients` resolve, for every program in the stage. */

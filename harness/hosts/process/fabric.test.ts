@@ -514,11 +514,16 @@ describe('shape', () => {
 
   test('a delayed link that is cut delivers nothing until the heal, also when the time is over', async () => {
     const { near, far } = await connected();
-    await shape(ab, 300, 0);
+    const other = await connected('a', 'c');
+    await shape(ab, 3_600_000, 0);
     near.send('x');
     await offered(ab, sizeOf('hello', 'x'));
     await cut([ab], 'stall');
-    await new Promise((resolve) => setTimeout(resolve, 400));
+    // Ending the delay makes the message due at once; a later message on another link shows that its time has passed.
+    await fabric.ask({ kind: 'shape', links: [ab], shape: null });
+    await shape({ from: 'a', to: 'c' }, 20, 0);
+    other.near.send('later');
+    await expect.poll(() => other.far.frames).toEqual(['hello', 'later']);
     expect((await counters(ab)).delivered).toBe(sizeOf('hello'));
     await heal([ab]);
     await expect.poll(() => far.frames).toEqual(['hello', 'x']);

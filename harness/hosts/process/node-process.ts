@@ -7,6 +7,8 @@ import { createWriteStream, mkdirSync, openSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { builtModule } from '../../built.ts';
+import { describeFailure } from '../../words/failure-cause.ts';
+import { limitOutput, readOutputTail } from '../netns/output-limit.ts';
 import type { Address, FromNode, NodeConfig, ToNode } from './control.ts';
 import { deferred } from './deferred.ts';
 import { ProcessGroup } from './process-group.ts';
@@ -31,6 +33,8 @@ export interface NodeProcessOptions {
 /** A loaded machine may take long; a node that needs more than this is not going to come. */
 const START_TIMEOUT = 30_000;
 const LAST_WORDS = 200;
+/** How often the size of the node's output is checked, in ms. */
+const LIMIT_INTERVAL = 500;
 
 export class NodeProcess {
   /** Resolves with the address it listens at; rejects when it ends before. */
@@ -73,16 +77,21 @@ export class NodeProcess {
       else if (message.kind === 'failed') this.#lastWord = { state: 'exited', reason: message.reason };
       else onMessage(message);
     });
+    const output = outputFile(config);
+    const limiter = setInterval(() => limitOutput(output), LIMIT_INTERVAL).unref();
     const heard = new Promise((resolve) => child.once('disconnect', resolve));
     child.once('exit', async (code, signal) => {
       this.#ended = true;
+      clearInterval(limiter);
       this.#group.ended();
       supervisor.unregister(pid);
       // Its last words can still be in the channel.
       const killed = this.#killed;
       if (!killed && child.connected) await Promise.race([heard, sleep(LAST_WORDS)]);
       const ended = signal === null ? `it exited with code ${code}` : `it was killed by ${signal}`;
-      const end = killed ? undefined : (this.#lastWord ?? { state: 'exited', reason: ended });
+      const end = killed
+        ? undefined
+        : (this.#lastWord ?? { state: 'exited', reason: describeFailure(ended, readOutputTail(output)) });
       const error = new Error(`${config.id} ended at its start: ${end?.reason ?? 'it was killed'}`);
       listening.reject(error);
       started.reject(error);
@@ -123,10 +132,14 @@ export class NodeProcess {
   }
 }
 
+function outputFile({ directory }: NodeConfig): string {
+  return `${directory}/output.log`;
+}
+
 function launch(config: NodeConfig, secret: string) {
   mkdirSync(config.directory, { recursive: true });
   // A stream only for execa's types: the child gets the file itself, and we write nothing.
-  const path = `${config.directory}/output.log`;
+  const path = outputFile(config);
   const output = createWriteStream(path, { fd: openSync(path, 'a') });
   try {
     return execaNode(fileURLToPath(builtModule(import.meta.url, 'node-main')), [JSON.stringify(config)], {

@@ -13,6 +13,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { isAlive, withArgument } from '../../process/fixtures/proc.ts';
 import { Stage, worksInStage } from '../testing/stage.ts';
+import { tryStage } from '../trial.ts';
 import { Disk } from './disk.ts';
 
 const canMount = worksInStage('[ -c /dev/fuse ]; exec 3<>/dev/fuse');
@@ -155,6 +156,7 @@ print(open('mapped', 'rb').read()[4095:4100])`;
   });
 });
 
-test.runIf(!canMount)('disks are not tested here: /dev/fuse can’t be opened in namespaces of our own', () => {
-  expect(canMount).toBe(false);
+test('these tests are skipped only on a machine that cannot run disk faults', async () => {
+  const { works, can } = await tryStage();
+  expect(works && canMount).toBe(works && can.includes('disks'));
 });

@@ -2,12 +2,16 @@
  * One node's disk, seen from the host: a process of its own that mounts a file system over the node's folder.
  * It has to run in a mount namespace of the run's own, with which everything of it ends.
  */
+import { closeSync, openSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { errorText } from '../../../../nemesis/holds.ts';
 import type { DiskCounters, DiskTrouble } from '../../../../nemesis/host.ts';
 import { builtModule } from '../../../built.ts';
 import { Helper } from '../helper.ts';
 import type { DiskQuestions } from './control.ts';
 import type { Flipped } from './flip.ts';
+
+const DEVICE = '/dev/fuse';
 
 export class Disk {
   readonly #helper: Helper<DiskQuestions>;
@@ -18,6 +22,12 @@ export class Disk {
 
   /** Mounts it over `folder`, which goes on holding the files. `within` is put before the command that does it. */
   static async mount(folder: string, within: readonly string[] = []): Promise<Disk> {
+    try {
+      closeSync(openSync(DEVICE, 'r+'));
+    } catch (error) {
+      const advice = `run as root, or allow access with \`sudo chmod 666 ${DEVICE}\`; in a container, add \`--device ${DEVICE}\``;
+      throw new Error(`disk faults need ${DEVICE} (${errorText(error)}): ${advice}`, { cause: error });
+    }
     const main = fileURLToPath(builtModule(import.meta.url, 'disk-main'));
     return new Disk(
       await Helper.start<DiskQuestions>(`the disk at ${folder}`, [...within, process.execPath, main, folder]),

@@ -1,0 +1,84 @@
+import { expect, test } from 'vitest';
+import type { Op } from '../../history/op.ts';
+import { explainFailedRestart } from '../../harness/explain/failed-restart.ts';
+import { Nodes } from './nodes.ts';
+
+type Line = Omit<Op, 'index' | 'time'>;
+
+function check(lines: readonly Line[]): ReturnType<Nodes['finish']> {
+  const nodes = new Nodes();
+  lines.forEach((line, index) => nodes.push({ ...line, index, time: index * 1e9 }));
+  return nodes.finish();
+}
+
+function fault(lane: number, name: string, targets: string[], mayHalt: string[] = []) {
+  const process = `nemesis-${lane}`;
+  const start: Line[] = [
+    { process, type: 'invoke', f: `${name}.start` },
+    { process, type: 'ok', f: `${name}.start`, value: { targets, mayHalt } },
+  ];
+  const stopping: Line = { process, type: 'invoke', f: `${name}.stop` };
+  const stopped: Line = { process, type: 'ok', f: `${name}.stop`, value: { observed: true } };
+  return { start, stopping, stopped, all: [...start, stopping, stopped] };
+}
+
+const error = 'it exited with code 2: panic: bad checksum';
+const exited: Line = { process: 'host', type: 'info', f: 'node.exited', node: 'n1', error };
+const halted: Line = { ...exited, f: 'node.halted' };
+const served: Line = { process: 0, type: 'ok', f: 'get', node: 'n1' };
+const crash = fault(0, 'crash', ['n1']);
+const failing = fault(1, 'disk', ['n1'], ['n1']);
+const restart = [...crash.start, crash.stopping];
+
+test.each<[string, string, readonly Line[]]>([
+  ['during its restart', 'invalid', [...restart, exited, crash.stopped]],
+  [
+    'just after a weak readiness check',
+    'invalid',
+    [...crash.all, { ...exited, value: { restarting: true } }],
+  ],
+  ['during its restart on a slow disk', 'invalid', [...fault(1, 'disk', ['n1']).start, ...restart, exited]],
+  ['during its restart after a partition', 'invalid', [...fault(1, 'partition', []).all, ...restart, exited]],
+  ['again once its disk is healthy', 'invalid', [...failing.start, halted, failing.stopping, exited]],
+  [
+    'while another node’s disk fails',
+    'invalid',
+    [...fault(1, 'disk', ['n2'], ['n2']).start, ...restart, exited],
+  ],
+  ['later', 'unknown', [...crash.all, exited]],
+  ['after it was ready', 'unknown', [...restart, { ...exited, value: { restarting: false } }]],
+  ['after it served', 'unknown', [...restart, served, exited]],
+  ['while another node restarts', 'unknown', [...restart, { ...exited, node: 'n2' }]],
+  ['while it may be cut off', 'unknown', [...fault(1, 'partition', []).start, ...restart, exited]],
+  ['while a peer is down', 'unknown', [...fault(1, 'crash', ['n2']).start, ...restart, exited]],
+  [
+    'after an action while it was down',
+    'unknown',
+    [...crash.start, ...fault(1, 'do', ['n2']).all, crash.stopping, exited],
+  ],
+  [
+    'because its port is taken',
+    'unknown',
+    [...restart, { ...exited, error: 'bind: address already in use' }],
+  ],
+  ['on a failing disk', 'valid', [...failing.start, ...restart, halted]],
+  ['on a flipped bit', 'valid', [...fault(1, 'flip', ['n1'], ['n1']).all, ...restart, halted]],
+])('a node that ends %s: %s', (_name, verdict, lines) => {
+  expect(check(lines).verdict).toBe(verdict);
+});
+
+test('a failed restart is summarized and explained with its cause', () => {
+  const result = check([...restart, exited]);
+  expect(result.summary).toBe(
+    `n1 could not restart on its own data at 3.0 s: ${error}; see nodes/n1/node.log`,
+  );
+  expect(explainFailedRestart([result])?.sentences.slice(0, 2)).toEqual([
+    'n1 was stopped by a crash that was requested at 0.000 s, and its restart was requested at 2.000 s.',
+    `It ended by itself at 3.000 s: ${error}`,
+  ]);
+});
+
+test('the summary keeps the output that an older history has on further lines', () => {
+  const { summary } = check([{ ...exited, error: 'it exited with code 1; its last lines:\none\ntwo' }]);
+  expect(summary).toContain('its last lines: one | two;');
+});

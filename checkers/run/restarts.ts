@@ -1,0 +1,74 @@
+/**
+ * Decides whether a node that ended by itself failed to restart on its own data. That is a violation only if nothing
+ * else can explain it: the disk was healthy, no bit was flipped, and no other fault hid the node's peers.
+ */
+import { memberOf } from '../../history/json.ts';
+import { isClientOp, type Op } from '../../history/op.ts';
+import { wasOn, type Fault } from './faults.ts';
+
+export type FailedRestart = {
+  /** The fault that brought the node down. */
+  readonly fault: string;
+  /** When that fault was requested, and when the restart was, in ns. */
+  readonly faultTime: number;
+  readonly restartTime: number;
+};
+
+interface Restart {
+  readonly fault: Fault;
+  readonly time: number;
+}
+
+const STOPPING = ['crash', 'power-loss', 'shutdown'];
+/** The machine, not the node's data, is the likely cause of these. */
+const EXTERNAL =
+  /killed by SIGKILL|could not be started|already in use|EADDRINUSE|no space left|ENOSPC|not up after/i;
+
+export class Restarts {
+  /** The latest restart of each node that has not answered a client since. */
+  readonly #latest = new Map<string, Restart>();
+  readonly #lastHalt = new Map<string, number>();
+
+  /** `fault` is the fault that `op` belongs to, if any. */
+  push(op: Op, fault: Fault | undefined): void {
+    if (isClientOp(op)) {
+      if (op.type === 'ok' && op.node !== undefined) this.#latest.delete(op.node);
+    } else if (fault !== undefined && op.type === 'invoke' && op.f.endsWith('.stop')) {
+      for (const node of targetsOf(fault)) {
+        const hasHalted = fault.mayHalt.includes(node) && (this.#lastHalt.get(node) ?? -1) >= fault.from;
+        if (STOPPING.includes(fault.name) || hasHalted) this.#latest.set(node, { fault, time: op.time });
+      }
+    }
+  }
+
+  /** Takes a `node.halted` or `node.exited` entry and all faults so far. */
+  failedRestart(end: Op, faults: readonly Fault[]): FailedRestart | undefined {
+    const node = end.node ?? '';
+    const restart = this.#latest.get(node);
+    this.#latest.delete(node);
+    if (end.f === 'node.halted') this.#lastHalt.set(node, end.time);
+    if (restart === undefined || EXTERNAL.test(end.error ?? '')) return undefined;
+    const { fault, time } = restart;
+    // Hosts of programs record it; on the others a restart lasts until the fault's stop completes.
+    const isRestarting = memberOf(end.value ?? null, 'restarting') ?? end.time <= (fault.until ?? Infinity);
+    if (isRestarting !== true) return undefined;
+    if (faults.some((other) => mayExplain(other, node, restart))) return undefined;
+    return { fault: fault.name, faultTime: fault.from, restartTime: time };
+  }
+}
+
+function mayExplain(other: Fault, node: string, restart: Restart): boolean {
+  if (!wasOn(other) && other.outcome !== 'starting') return false;
+  const isHit = other.outcome === 'starting' || targetsOf(other).includes(node);
+  if (other.name === 'flip') return isHit;
+  if (other === restart.fault) return false;
+  // An action may have removed the node from its cluster while it was down.
+  const since = other.name === 'do' ? restart.fault.from : restart.time;
+  if ((other.until ?? Infinity) < since || other.name === 'delay' || other.name === 'quiet') return false;
+  if (other.name === 'disk') return other.outcome === 'starting' || other.mayHalt.includes(node);
+  return other.name !== 'clock' || isHit;
+}
+
+function targetsOf({ targets }: Fault): readonly string[] {
+  return Array.isArray(targets) ? targets.filter((node) => typeof node === 'string') : [];
+}

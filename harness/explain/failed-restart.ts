@@ -1,0 +1,29 @@
+/** Explains a node that could not restart on its own data, from the details of the `nodes` check. */
+import { reasonLine, type NodesDetails } from '../../checkers/run/nodes.ts';
+import type { CheckResult } from '../../checkers/types.ts';
+import { moment } from '../words/text.ts';
+import type { Finding } from './say.ts';
+
+const CAUSES: Readonly<Record<string, string>> = {
+  crash: 'a crash',
+  'power-loss': 'a power loss',
+  shutdown: 'a shutdown',
+  disk: 'a disk fault',
+};
+
+export function explainFailedRestart(checks: readonly CheckResult[]): Finding | undefined {
+  const check = checks.find(({ checker, verdict }) => checker === 'nodes' && verdict === 'invalid');
+  const end = (check?.details as NodesDetails | undefined)?.ended.find(({ failedRestart }) => failedRestart);
+  if (end?.failedRestart === undefined) return undefined;
+  const { node, time, reason } = end;
+  const { fault, faultTime, restartTime } = end.failedRestart;
+  const at = (ns: number): string => moment(ns / 1e6);
+  return {
+    pattern: 'failed restart',
+    sentences: [
+      `${node} was stopped by ${CAUSES[fault] ?? fault} that was requested at ${at(faultTime)}, and its restart was requested at ${at(restartTime)}.`,
+      `It ended by itself at ${at(time)}: ${reasonLine(reason)}`,
+      `No fault made its disk fail during the restart, and no bit was flipped in its files. Its data is in nodes/${node}/data.`,
+    ],
+  };
+}

@@ -1,0 +1,14 @@
+import { expect, test } from 'vitest';
+import { withoutRedirections } from './environment.ts';
+
+const kept = { PATH: '/bin', LANG: 'C', ETCD_SNAPSHOT_COUNT: '5' };
+const vendor = { PGHOST: 'db', PGSSLMODE: 'require', ETCD_DATA_DIR: '/d', RABBITMQ_NODE_PORT: '1' };
+const env = { ...kept, ...vendor, HTTP_PROXY: 'p', https_proxy: 'p', ALL_PROXY: 'p' };
+
+test('a shipped system inherits neither proxies nor the addresses of other servers', () => {
+  expect(withoutRedirections(env, { isShipped: true })).toEqual(kept);
+});
+
+test('a program of the user’s own inherits everything except proxies', () => {
+  expect(withoutRedirections(env, { isShipped: false })).toEqual({ ...kept, ...vendor });
+});

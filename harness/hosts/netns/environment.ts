@@ -1,0 +1,23 @@
+/** Environment variables of the user's shell that would point nodes or clients somewhere other than the run's nodes. */
+
+/** Nodes would dial each other through a proxy that the sandbox cannot reach. */
+const PROXY = /^((https?|all|ftp|grpc|socks|no)_proxy|NODE_USE_ENV_PROXY|NOTIFY_SOCKET)$/i;
+
+/** Addresses, folders and credentials that the shipped systems and their drivers read. */
+const VENDOR = [
+  /^ETCD_(\w+_URLS|\w+_DIR|\w*CERT\w*|\w*KEY_FILE|CONFIG_FILE|DISCOVERY\w*|INITIAL_\w+|NAME|PROXY\w*)$/,
+  /^PG[A-Z_]+$/,
+  /^(MYSQL|MARIADB)_(HOME|HOST|PWD|TCP_PORT|UNIX_PORT)$/,
+  /^(REDISCLI|RABBITMQ|ERL_EPMD)_/,
+];
+
+/** Returns `env` without those variables. A program of the user's own may rely on the vendor variables, and keeps them. */
+export function withoutRedirections(
+  env: Readonly<Record<string, string>>,
+  { isShipped }: { readonly isShipped: boolean },
+): Record<string, string> {
+  const patterns = isShipped ? [PROXY, ...VENDOR] : [PROXY];
+  return Object.fromEntries(
+    Object.entries(env).filter(([name]) => !patterns.some((each) => each.test(name))),
+  );
+}

@@ -1,0 +1,44 @@
+/** Bounds a file that a node's process appends to directly. */
+import { closeSync, ftruncateSync, openSync, readSync, statSync, writeSync } from 'node:fs';
+
+export const MAX_OUTPUT = 64 * 1024 * 1024;
+/** The start of the output usually shows the configuration, so a cut keeps it. */
+export const KEPT_OUTPUT = 16 * 1024 * 1024;
+const NOTICE =
+  '\n[faultline: this file exceeded 64 MiB; the output between its first 16 MiB and here was removed]\n';
+
+const TAIL = 64 * 1024;
+
+/** Cuts `file` if it is too large. For output that no `OutputLog` follows. */
+export function limitOutput(file: string): void {
+  if (sizeOf(file) > MAX_OUTPUT) cutOutput(file);
+}
+
+/** Returns the last lines of `file`. */
+export function readOutputTail(file: string): readonly string[] {
+  const size = sizeOf(file);
+  if (size === 0) return [];
+  const tail = Buffer.alloc(Math.min(size, TAIL));
+  const fd = openSync(file, 'r');
+  try {
+    return tail.toString('utf8', 0, readSync(fd, tail, 0, tail.length, size - tail.length)).split('\n');
+  } finally {
+    closeSync(fd);
+  }
+}
+
+function sizeOf(file: string): number {
+  return statSync(file, { throwIfNoEntry: false })?.size ?? 0;
+}
+
+/** Truncates `file` to `KEPT_OUTPUT` bytes. A process that opened it for appending continues at the new end. */
+export function cutOutput(file: string): void {
+  const fd = openSync(file, 'r+');
+  try {
+    // The notice overwrites the end of the kept part, because appending it would race with the process.
+    writeSync(fd, NOTICE, KEPT_OUTPUT - NOTICE.length);
+    ftruncateSync(fd, KEPT_OUTPUT);
+  } finally {
+    closeSync(fd);
+  }
+}

@@ -1,0 +1,44 @@
+import { appendFileSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { KEPT_OUTPUT, MAX_OUTPUT } from './output-limit.ts';
+import { OutputLog } from './output-log.ts';
+
+const NOISE = `${'x'.repeat(99)}\n`;
+
+function follow(
+  output: string,
+  onLine: (line: string) => void,
+): { file: string; log: string; follower: OutputLog } {
+  const folder = mkdtempSync(join(tmpdir(), 'faultline-output-'));
+  const [file, log] = [join(folder, 'output.log'), join(folder, 'node.log')];
+  writeFileSync(file, output);
+  const follower = new OutputLog(file, { from: 0, log, incarnation: 0 }, onLine);
+  onTestFinished(() => {
+    follower.close();
+    rmSync(folder, { recursive: true });
+  });
+  return { file, log, follower };
+}
+
+test('reads a burst completely, and yields to other work meanwhile', async () => {
+  let lines = 0;
+  const linesAtFirstYield = await new Promise<number>((resolve) => {
+    follow(NOISE.repeat(5000), () => lines++ === 0 && setImmediate(() => resolve(lines)));
+  });
+  expect(linesAtFirstYield).toBeLessThan(1000);
+  await expect.poll(() => lines, { timeout: 60_000 }).toBe(5000);
+});
+
+test('skips the middle of a flood, bounds the file, and follows what comes after', async () => {
+  const lines = new Set<string>();
+  const flood = NOISE.repeat(MAX_OUTPUT / NOISE.length + 1000);
+  const { file, log, follower } = follow(`first\n${flood}last\n`, (line) => lines.add(line));
+  await expect.poll(() => statSync(file).size, { timeout: 60_000 }).toBe(KEPT_OUTPUT);
+  appendFileSync(file, 'later\n');
+  await expect.poll(() => [...lines], { timeout: 60_000 }).toEqual(['first', NOISE.trim(), 'last', 'later']);
+  follower.close();
+  expect(readFileSync(file, 'utf8').slice(-100)).toMatch(/was removed]\nlater\n$/);
+  expect(readFileSync(log, 'utf8')).toMatch(/skipped [\d,]+ bytes of output/);
+});

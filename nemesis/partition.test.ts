@@ -1,0 +1,16 @@
+import { expect, test } from 'vitest';
+import type { LinkCounters } from './host.ts';
+import { clockTiming, cut, Scene } from './testing/scene.ts';
+
+/** The cut is on from 1 s to 2 s. */
+test.each<[string, (now: number) => LinkCounters, object]>([
+  ['no traffic at all is idle', () => ({ offered: 0, delivered: 0 }), { observed: false, idle: true }],
+  ['traffic only before it is observed', () => ({ offered: 9, delivered: 9 }), { observed: true }],
+  ['traffic only during it is observed', (now) => ({ offered: now, delivered: 0 }), { observed: true }],
+  ['traffic through it is not observed', (now) => ({ offered: now, delivered: now }), { observed: false }],
+])('a cut with %s', async (_name, counters, outcome) => {
+  const scene = new Scene(3000, 3);
+  scene.host.counters = async (links) => links.map(() => counters(scene.clock.now()));
+  await scene.run([cut(clockTiming(9999, 1000, 1000))]);
+  expect(scene.of('ok', 'partition.stop')[0]?.value).toEqual({ ...outcome, evidence: expect.anything() });
+});
