@@ -1,10 +1,8 @@
 #!/usr/bin/env bash
-# A campaign on a queue: a worker is killed in mid-batch, then the one that asked, then Redis, and the seeds add up to what
-# one machine finds without any of it. Then a seeded bug, found by one worker and by two: the ratio is printed.
+# Runs a campaign on a queue and kills a worker, the client and Redis in turn; the totals must equal those of one machine.
+# Then one worker and two workers must find a seeded bug at the same seed.
 set -u
 cd "$(dirname "$0")/.." || exit 1
-command -v redis-server >/dev/null ||
-  { apt-get update && apt-get install -y --no-install-recommends redis-server; } >/dev/null 2>&1
 main=$PWD/dist/harness/cli/main.js
 plans=$PWD/plans
 out=$(mktemp -d)
@@ -51,7 +49,7 @@ started+=("$asker")
 until_known 30 "$asker"
 kill -9 "${workers[0]}" && echo "a worker is killed, $(known) seeds are known"
 until_known 70 "$asker"
-kill -9 "$asker" && echo "the one that asked is killed, $(known) seeds are known"
+kill -9 "$asker" && echo "the client is killed, $(known) seeds are known"
 wait "$asker" 2>/dev/null
 worker
 asked --resume &
@@ -68,18 +66,16 @@ echo "the campaign: $(sums asked.json)"
 [ "$code" -eq 0 ] && [ "$(sums alone.json)" = "$(sums asked.json)" ] && [ "$(known)" -eq 201 ] ||
   { bad=1 && echo "exit $code, $(known) lines: the seeds do not add up" && tail -n 20 alone.log asked.log workers.log; }
 
-# The same seeds until the same one fails, by one worker and by two.
 find_bug() {
-  node "$main" explore "$plans/explore/raft-kv.yaml" --set 'system.bugs=[vote-not-persisted]' --set 'checks=[linearizable]' \
+  node "$main" explore "$plans/explore/raft-kv.yaml" --set 'system.bugs=[stale-read]' --set 'checks=[linearizable]' \
     --set expect=invalid --seed 1 --seeds 5000 --no-shrink --json --out "found-$1" >"found-$1.json" 2>>asked.log || bad=1
-  node -e 'const { elapsed, failures: [{ failures: [{ seed, plan }] }], recorded: [{ folder }] } = JSON.parse(require("fs").readFileSync(process.argv[1], "utf8"));
-    console.log(Math.round(elapsed), seed, plan, folder)' "found-$1.json"
+  node -e 'const { failures: [{ failures: [{ seed, plan }] }], recorded: [{ folder }] } = JSON.parse(require("fs").readFileSync(process.argv[1], "utf8"));
+    console.log(seed, plan, folder)' "found-$1.json"
 }
-# Each worker compiles for some ten seconds, so a shorter search would time only that.
-read -r two again plan folder < <(find_bug two)
+read -r again plan folder < <(find_bug two)
 kill "${workers[2]}" && wait "${workers[2]}"
-read -r one seed _ _ < <(find_bug one)
-echo "a seeded bug, seed $seed: $one ms by one worker, $two ms by two: $(node -p "($one / $two).toFixed(2)") times as fast"
+read -r seed _ _ < <(find_bug one)
+echo "a seeded bug was found at seed $seed"
 [ -n "$seed" ] && [ "$seed" = "$again" ] || { bad=1 && echo "one worker found seed $seed, two found $again"; }
 node "$main" run "$plan" --out again >/dev/null 2>&1
 cmp again/latest/history.jsonl "$folder/history.jsonl" && echo "faultline run repeats it byte for byte" || bad=1

@@ -1,17 +1,17 @@
-/** A person's shell in which `faultline` is this checkout's build, as after an installation. */
+/** Creates an environment in which the command `faultline` runs this checkout's build. */
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const main = fileURLToPath(new URL('../dist/harness/cli/main.js', import.meta.url));
 
-/** `folder` gets a folder `bin`. */
+/** Writes a wrapper script to `folder/bin` and returns the environment variables. */
 export function faultlineOnPath(folder) {
   const bin = join(folder, 'bin');
   mkdirSync(bin);
   writeFileSync(join(bin, 'faultline'), `#!/bin/sh\nexec "${process.execPath}" "${main}" "$@"\n`);
   chmodSync(join(bin, 'faultline'), 0o755);
-  // Under CI several plans are told more briefly, and some servers ask for colours.
+  // `CI` shortens the output and `FORCE_COLOR` colours it; the pages show neither.
   const { CI: _, FORCE_COLOR: __, ...inherited } = process.env;
   return { ...inherited, NO_COLOR: '1', PATH: `${bin}${delimiter}${process.env.PATH}` };
 }

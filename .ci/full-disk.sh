@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Results on a disk that fills up while the run goes on: a clear error, exit 255, every node stopped.
-# Needs root for the small file system; elsewhere it says so and passes.
+# Fills the disk for results during a run: the harness must print a clear error, exit with 255 and stop every node.
+# Mounting the small file system needs root; without root the check is skipped.
 set -u
 mount=$1
 mkdir -p "$mount"

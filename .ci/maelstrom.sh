@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Of two nodes for each of Maelstrom's workloads, the correct one is valid and the one with a bug is found.
-# maelstrom.sh FOLDER: holds WORKLOAD.mjs, which has its bug when it is started with `wrong`.
+# Runs a correct and a buggy node for each of Maelstrom's workloads.
+#
+#   .ci/maelstrom.sh FOLDER    FOLDER holds WORKLOAD.mjs, which enables its bug if started with the argument `wrong`
 set -u
 nodes=$1
 out=$(mktemp -d)
@@ -11,7 +12,7 @@ try() {
   local workload=$1 code said
   shift
   for want in 0 1; do
-    # A bug that is a race does not show in every run; a correct node is never tried again.
+    # A race does not show in every run, so a buggy node is retried. A correct node never is.
     for _ in 1 2 3; do
       said=$(node dist/harness/cli/main.js maelstrom test -w "$workload" --bin "$nodes/$workload.mjs" "$@" \
         --time-limit 4 --settle 5 --out "$out" --plain -- $([ $want = 1 ] && echo wrong) 2>&1)

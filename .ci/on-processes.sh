@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
-# Plans on real processes, two at a time, each until its run says what the plan expects, TRIES times at most,
-# from a seed drawn anew each time: a busy machine may leave a run with too little to prove anything, and the
-# same bug does not show in every run. What is never tried again is a correct system that was found in violation.
+# Runs plans on real processes, two at a time. A run that proves too little or misses its seeded bug is retried with a
+# new seed, up to TRIES times. A violation in a correct system is never retried.
 #
 #   .ci/on-processes.sh TRIES OUT PLAN... [-- option of faultline run...]
 set -u
@@ -13,15 +12,14 @@ plans=()
 while [ $# -gt 0 ] && [ "$1" != -- ]; do plans+=("$1"); shift; done
 [ "${1:-}" = -- ] && shift
 
-# One plan; the rest are options of its runs.
-settle() {
+# run_plan PLAN [OPTION...]
+run_plan() {
   local plan=$1 log begin=$SECONDS try seed code said
   shift
   log=$(mktemp)
   for try in $(seq 1 "$tries"); do
     seed=$((RANDOM * 32768 + RANDOM))
-    # A folder of its own: `latest` there is this plan's run.
-    node dist/harness/cli/main.js run "$plan" --host process --seed "$seed" --out "$out/$(basename "$plan" .yaml)" "$@" >"$log" 2>&1
+    node dist/harness/cli/main.js run "$plan" --host process --seed "$seed" --out "$out/$BASHPID" "$@" >"$log" 2>&1
     code=$?
     case $code in
       0) said="as expected with seed $seed, try $try"; break ;;
@@ -45,7 +43,7 @@ for plan in "${plans[@]}"; do
     wait -n || bad=1
     running=1
   fi
-  settle "$plan" "$@" &
+  run_plan "$plan" "$@" &
   running=$((running + 1))
 done
 while [ "$running" -gt 0 ]; do

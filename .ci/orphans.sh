@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Ends a run in the middle, with nodes paused, in three ways; within 2 s no process of it may be left, no
-# port may listen, and the history recorded so far must check.
+# Ends a run with SIGINT, SIGTERM and SIGKILL while a node is paused. After 2 s no process or listening port of the run
+# may remain, and the partial history must be readable.
 set -u
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
@@ -10,8 +10,8 @@ for signal in INT TERM KILL; do
   out=$scratch/$signal
   setsid node dist/harness/cli/main.js run plans/raft-kv-pause.yaml --out "$out" >"$scratch/$signal.log" 2>&1 &
   harness=$!
-  # Until a node is seen paused by the operating system, not for a time.
-  for _ in $(seq 1 300); do
+  # Waits until the operating system reports a stopped node.
+  for _ in $(seq 1 1200); do
     nodes=$(pgrep -f "$out" | grep -v "^$harness$")
     paused=$(for pid in $nodes; do awk '{ print $3 }' "/proc/$pid/stat" 2>/dev/null; done | grep -c T)
     [ "$paused" -gt 0 ] && break
@@ -27,7 +27,7 @@ for signal in INT TERM KILL; do
   node dist/harness/cli/main.js check "$out/latest" >"$scratch/check.log" 2>&1
   checked=$?
   echo "SIG$signal with $paused paused, $(wc -w <<<"$ports") ports: exit $code, left: $left processes, $open ports; check of its history: exit $checked"
-  # 1 would be a violation, 254 a history that can't be read; 2 is a run that ended too early to prove much.
+  # Exit 2 is expected for a run that ended early; 1 is a violation and 254 an unreadable history.
   if [ "$paused" -eq 0 ] || [ "$left" -ne 0 ] || [ "$open" -ne 0 ] || { [ "$checked" -ne 0 ] && [ "$checked" -ne 2 ]; }; then
     bad=1
     cat "$scratch/$signal.log" "$scratch/check.log"

@@ -1,8 +1,7 @@
 #!/usr/bin/env node
 /**
- * Runs every `faultline …` that a page shows, in a folder with the shipped plans, a recorded violation and a small history
- * in each format, so that no page shows a command that does not work. Long ones are cut short. A command may find a
- * violation or come to no verdict; it must not be refused, fail or be unknown to the shell.
+ * Runs every `faultline` command in the given pages, in a folder with the shipped plans, a recorded violation and sample
+ * histories. Long commands are shortened. Any verdict is accepted; a usage error or a crash is not.
  *
  *   node .ci/pages.mjs README.md docs/*.md
  */
@@ -19,7 +18,7 @@ const scratch = mkdtempSync(join(tmpdir(), 'faultline-pages-'));
 process.on('exit', () => rmSync(scratch, { recursive: true, force: true }));
 const env = { ...faultlineOnPath(scratch), CI: 'true' };
 
-/** What stays within a second or two of a command that a page shows in full length. */
+/** Replacements that shorten a command to a few seconds. */
 const SHORTER = [
   [/--for \S+/, '--for 3s'],
   [/--time-limit \d+/, '--time-limit 2 --settle 1'],
@@ -30,7 +29,7 @@ const SHORTER = [
   // The folder of another run.
   [/results\/\S*\d{4}-\d\d-\d\dT[\w-]+/, 'results/latest'],
 ];
-/** Written for a reader to fill in: `faultline run PLAN...`, or an ellipsis. */
+/** Matches commands with placeholders, such as `faultline run PLAN...`. */
 const PLACEHOLDER = /\b[A-Z]{3,}\b(?!=)|…|\.\.\.|<\(/;
 
 const edn = (...ops) => ops.map((op) => `${op}\n`).join('');
@@ -54,7 +53,7 @@ const samples = {
 samples['c10-bad.txt'] = samples['c10-ok.txt'];
 for (const [name, text] of Object.entries(samples)) writeFileSync(join(scratch, name), text);
 symlinkSync(join(root, 'plans'), join(scratch, 'plans'));
-/** `./node`: a reader of the page on Maelstrom has one. This knows no other nodes. */
+/** A single-node broadcast server for the commands that run `./node`. */
 const node = `#!/usr/bin/env node
 const messages = [];
 require('readline').createInterface({ input: process.stdin }).on('line', (line) => {
@@ -69,7 +68,7 @@ let problems = 0;
 let run = 0;
 const at = (folder, command, place) => {
   const short = SHORTER.reduce((text, [long, shorter]) => text.replace(long, shorter), command);
-  // All plans on real processes take minutes; what they find is tested elsewhere.
+  // Running every plan on processes takes minutes, and other steps cover it.
   const shown = /run plans\/\*/.test(short) ? `${short} --host sim` : short;
   const { status, stdout, stderr } = spawnSync('bash', ['-c', shown], {
     cwd: folder,

@@ -1,6 +1,8 @@
 #!/usr/bin/env bash
-# Kills the harness in the middle of runs of a program with daemons of its own, with a node paused, links cut and disks
-# mounted; after 2 s no process, mount, namespace or rule of the run may be left. `real-orphans.sh TIMES [HOST]`.
+# Kills the harness while a program with daemons runs under a pause, a partition and a disk fault. After 2 s no process,
+# mount, namespace or firewall rule of the run may remain.
+#
+#   .ci/real-orphans.sh TIMES [HOST]
 set -u
 cd "$(dirname "$0")/.." || exit 1
 scratch=$(mktemp -d)
@@ -24,10 +26,10 @@ nemesis:
   $disk
 time: 55s
 END
-# Whatever has the run's folder in its command, and the daemons.
+# The daemons, and processes whose command line names the run's folder.
 processes() { pgrep -f "$scratch/|sleep $daemon"; }
 networks() { for pid in $1; do readlink "/proc/$pid/ns/net"; done 2>/dev/null | sort -u; }
-# On the machine itself there is nothing of a run at any time.
+# A run must never add mounts or rules outside its namespaces.
 traces() { echo "$(grep -c faultline /proc/mounts) mounts, $(nft list tables 2>/dev/null | grep -c faultline) rules"; }
 bad=0
 for round in $(seq "$1"); do

@@ -1,11 +1,10 @@
 #!/usr/bin/env bash
-# Programs that are not ours: installs them, and runs what must stay valid and what must be found. As root, and the
-# server of `faultline init --program` as an ordinary user too.
+# Runs plans of plans/real against the installed servers, then the project of `faultline init --program` as root and
+# as an ordinary user.
+#
+#   .ci/real.sh PLAN...    for example: .ci/real.sh etcd violations/redis-sentinel
 set -u
 cd "$(dirname "$0")/.." || exit 1
-packages='etcd-server redis-server redis-sentinel postgresql-15 nftables iproute2'
-# shellcheck disable=SC2086 # a word each
-{ apt-get install -y --no-install-recommends $packages || { apt-get update && apt-get install -y --no-install-recommends $packages; }; } >/dev/null 2>&1
 out=$(mktemp -d)
 trap 'rm -rf "$out"' EXIT
 main=$PWD/dist/harness/cli/main.js
@@ -13,7 +12,7 @@ bad=0
 try() {
   local name=$1
   shift
-  # A busy machine may leave a run with too little to prove anything: exit 2.
+  # Retries a run that proves too little (exit 2) or misses a race. A false violation is never retried.
   for _ in 1 2 3; do
     "$@" >"$out/log" 2>&1
     code=$?
@@ -23,8 +22,7 @@ try() {
   echo "$name: exit $code, $(grep -m1 -E '^(IN)?VALID|^UNKNOWN|^faultline:' "$out/log")"
   [ "$code" -eq 0 ] || { bad=1; tail -30 "$out/log"; }
 }
-# One of each kind for each program; the others take as long again.
-for plan in etcd redis redis-cluster postgres kvd violations/kvd-copies violations/etcd-serializable violations/redis-sentinel violations/postgres-async; do
+for plan in "$@"; do
   try "$plan" node "$main" run "plans/real/$plan.yaml" --out "$out/results"
 done
 chmod 755 "$out"

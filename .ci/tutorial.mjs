@@ -1,9 +1,8 @@
 #!/usr/bin/env node
 /**
- * Runs the commands of a document, so that it can't rot: each block ```sh, in order, in one folder of its own,
- * must end with the exit code that its fence says (`sh exit=1`; 0 when it says nothing), and print the lines of
- * the block ```text after it. Numbers may be others; lines with an ellipsis stand for what is left out. A block
- * ```yaml FILE is written to that file.
+ * Runs the `sh` blocks of a document in order, in a temporary folder. Each must exit with the code in its fence
+ * (`sh exit=1`; defaults to 0) and print the lines of the following `text` block. Numbers may differ, and lines with an
+ * ellipsis are ignored. A block `yaml FILE` or `js FILE` is written to that file.
  *
  *   node .ci/tutorial.mjs docs/tutorial.md
  */
@@ -25,7 +24,7 @@ const shape = (line) =>
     .replaceAll(/\d[\d,.TZ-]*/g, '#')
     .replaceAll(/\b(ns|ms|µs)\b/g, 's')
     .replaceAll(/\s+/g, ' ')
-    // What a busy machine adds.
+    // Printed only on a busy machine.
     .replace(', #/s where #/s were asked for', '')
     .trim();
 
@@ -50,7 +49,7 @@ for (const [, fence, body] of readFileSync(document, 'utf8').matchAll(/^```(\S[^
   blocks++;
   const expected = Number(/exit=(\d+)/.exec(fence)?.[1] ?? 0);
   console.log(`$ ${body.trim()}`);
-  // The folder that it ends in is where the next one starts.
+  // The next block starts in this block's final working directory.
   const ran = spawnSync('bash', ['-c', `${body}\ncode=$?\npwd >"${scratch}/pwd"\nexit $code`], {
     cwd: folder,
     env,
@@ -63,5 +62,5 @@ for (const [, fence, body] of readFileSync(document, 'utf8').matchAll(/^```(\S[^
   console.log(output);
 }
 for (const problem of problems) console.log(`${document}: ${problem}`);
-console.log(`${document}: ${blocks} blocks run, ${checked} lines of output held against what was printed`);
+console.log(`${document}: ${blocks} blocks run, ${checked} lines of output compared`);
 process.exitCode = problems.length === 0 && blocks > 0 ? 0 : 1;

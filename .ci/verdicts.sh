@@ -1,13 +1,12 @@
 #!/usr/bin/env bash
-# Histories with known verdicts, in FOLDER with its verdicts.tsv (file, verdict, model), through the real
-# command line: how many come out right. Exit 1 on any that does not.
+# Checks the histories that FOLDER/verdicts.tsv lists (file, verdict, model). Exits with 1 if any verdict differs.
 #
 #   .ci/verdicts.sh FOLDER [option of faultline check...]
 set -u
 folder=${1:?the folder with verdicts.tsv}
 shift
 cd "$(dirname "$0")/.." || exit 1
-# A verdict's model by our name, where we have one by that name; else it is found by looking.
+# A model that Faultline does not know by that name is detected from the history.
 models=$(node dist/harness/cli/main.js list models | awk '{ print $1 }')
 total=0
 right=0

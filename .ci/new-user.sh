@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# What a new user does in empty folders; packed.sh starts it beside faultline.git and faultline-VERSION.tgz.
+# First steps in empty projects. packed.sh runs this script beside faultline.git and faultline-VERSION.tgz.
 set -euo pipefail
-# A project with the package from `$2`, without a word of warning.
+# install FOLDER SOURCE: creates a project and installs the package; fails on any npm warning.
 install() {
   mkdir "$1"
   cd "$1"
