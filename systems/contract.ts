@@ -229,6 +229,8 @@ export interface Completion {
 export interface Client {
   /** Calls `done` exactly once, at the latest `timeout` ms from now (give or take timer precision). */
   invoke(invocation: Invocation, timeout: number, done: (completion: Completion) => void): void;
+  /** For a client that gives each request of an operation its own `timeout`: the age of the pending request, ms. */
+  waited?(): number;
   close(): void;
 }
 

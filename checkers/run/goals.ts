@@ -1,7 +1,6 @@
 /**
- * How many messages nodes needed, and how soon what was added was everywhere: against what was asked for, `invalid`
- * where that was missed. Looks at `traffic`, which a host records that knows a message from another, just before the
- * final reads. `details`: `GoalsDetails`.
+ * Compares message counts, propagation times and availability with the plan's goals. A missed goal is `invalid`. The message
+ * counts come from the `traffic` entry that the host records before the final reads. `details`: `GoalsDetails`.
  */
 import { isClientOp, type Json, type Op } from '../../history/op.ts';
 import { Everywhere, type EverywhereDetails } from '../objects/everywhere.ts';
@@ -9,9 +8,9 @@ import type { Quantiles } from '../objects/quantiles.ts';
 import type { Checker, CheckResult } from '../types.ts';
 
 export interface Goals {
-  /** Messages between nodes for each operation of a client, reads too. */
+  /** Messages between nodes per client operation, including reads. */
   readonly messagesPerOp?: number | undefined;
-  /** From when an element was acknowledged until every read had it, ms. */
+  /** The time from an element's acknowledgement until every read contains it, ms. */
   readonly stable?: { readonly p50?: number | undefined; readonly max?: number | undefined } | undefined;
   /** The share of all operations that must have succeeded. */
   readonly availability?: number | undefined;
@@ -19,7 +18,7 @@ export interface Goals {
 
 export type GoalsDetails = {
   readonly messagesPerOp: number | null;
-  /** The same by the type of the message. */
+  /** Messages per operation, by message type. */
   readonly types: { readonly [type: string]: number };
   readonly stable: Quantiles | null;
   readonly availability: number | null;
@@ -32,6 +31,7 @@ export class GoalsMet implements Checker {
   #traffic: Json | undefined;
   #isFinal = false;
   #operations = 0;
+  #completed = 0;
   #succeeded = 0;
 
   constructor(goals: Goals) {
@@ -45,6 +45,7 @@ export class GoalsMet implements Checker {
     if (op.process === 'host' && op.f === 'traffic') this.#traffic = op.value;
     if (!isClientOp(op) || this.#isFinal) return;
     if (op.type === 'invoke') this.#operations++;
+    else this.#completed++;
     if (op.type === 'ok') this.#succeeded++;
   }
 
@@ -59,7 +60,8 @@ export class GoalsMet implements Checker {
       messagesPerOp: traffic ? each(traffic.messages) : null,
       types,
       stable: reached?.latency ?? null,
-      availability: this.#operations === 0 ? null : this.#succeeded / this.#operations,
+      // Operations that an early end cut off have neither succeeded nor failed.
+      availability: this.#completed === 0 ? null : this.#succeeded / this.#completed,
     };
     const { messagesPerOp, stable, availability } = this.#goals;
     const lines = [
@@ -88,7 +90,7 @@ interface Line {
   readonly isKnown: boolean;
 }
 
-/** Undefined where nothing is known and nothing asked. */
+/** Returns undefined if there is neither a measurement nor a goal. */
 function atMost(
   what: string,
   found: number | null | undefined,

@@ -73,7 +73,13 @@ class Telling {
     const who = found < 0 ? 'A read' : this.#name(found);
     switch (name) {
       case 'garbage read':
-        return [`${who} returned ${what} from ${at}, which no transaction ${wrote}.`];
+        return [
+          `${who} returned ${what} from ${at}, which no transaction ${wrote}.`,
+          // A lookup in a Go map or a default dictionary yields such a value for a missing key.
+          ...(isOfRegisters && ['0', '-1', '""', '[]'].includes(what)
+            ? ['A key that was never written reads `null`.']
+            : []),
+        ];
       case 'duplicate element':
         return [
           `${who} returned ${what} from ${at} twice, and ${this.#name(this.#recording.writers.at(element))} appended it once.`,

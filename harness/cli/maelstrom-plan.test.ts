@@ -88,6 +88,15 @@ test('short transactions on fresh keys', async () => {
   ]);
 });
 
+test.each([
+  [undefined, '5000ms'],
+  [12, '12000ms'],
+])('a nemesis interval of %s in a run of 20 s', (nemesisInterval, length) => {
+  const { nemesisInterval: _, ...options } = { ...usual, nemesis: 'partition' };
+  const plan = planOf({ ...options, ...(nemesisInterval && { nemesisInterval }) }, []);
+  expect(plan).toMatchObject({ nemesis: [{ after: length, for: length }] });
+});
+
 test('a share of requests that must succeed', () => {
   expect(planOf({ ...usual, availability: 1 }, [])).toMatchObject({ require: { availability: 1 } });
 });

@@ -18,7 +18,7 @@ export interface MaelstromOptions {
   readonly latencyDist: string;
   readonly nemesis?: string;
   /** Seconds. */
-  readonly nemesisInterval: number;
+  readonly nemesisInterval?: number;
   readonly topology?: string;
   readonly keyCount?: number;
   readonly maxTxnLength?: number;
@@ -42,7 +42,7 @@ const PATIENCE = 5000;
 /** `args`: what follows `--` on the command line. */
 export function planOf(options: MaelstromOptions, args: readonly string[]): object {
   const { workload, nodeCount, latency, latencyDist, rate, timeLimit, topology, keyCount } = options;
-  const names = options.nodes?.split(',') ?? (nodeCount === undefined ? USUAL_NAMES : undefined);
+  const names = options.nodes?.trim().split(/\s*,\s*/) ?? (nodeCount === undefined ? USUAL_NAMES : undefined);
   const count = names?.length ?? nodeCount!;
   const clients = clientsIn(options.concurrency, count);
   const keys = keyCount ?? keysFor(workload, clients / count);
@@ -110,11 +110,14 @@ const NEMESES: { readonly [name: string]: object } = {
   pause: { fault: 'pause', target: 'random' },
 };
 
-/** On and off for one interval each; in a short run sooner, so that there is a fault at all. */
+/** Maelstrom's default, in seconds. */
+const NEMESIS_INTERVAL = 10;
+
+/** A fault is on and off for one interval each. A short run has a shorter default, so that a fault occurs. */
 function nemesisOf(fault: string, { nemesisInterval, timeLimit }: MaelstromOptions): object[] {
   const entry = NEMESES[fault];
   if (entry === undefined) return [];
-  const interval = Math.round(1000 * Math.min(nemesisInterval, timeLimit / 4));
+  const interval = Math.round(1000 * (nemesisInterval ?? Math.min(NEMESIS_INTERVAL, timeLimit / 4)));
   return [{ ...entry, after: `${interval}ms`, every: `${2 * interval}ms`, for: `${interval}ms` }];
 }
 

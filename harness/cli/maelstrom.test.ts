@@ -17,6 +17,7 @@ const NODE = `#!/usr/bin/env node
 import { createInterface } from 'node:readline';
 const [, , mode] = process.argv;
 const seen = new Set();
+console.error('started with ' + JSON.stringify(mode));
 let id, greeting, near = [];
 const send = (dest, body) => console.log(JSON.stringify({ src: id, dest, body }));
 createInterface({ input: process.stdin }).on('line', (line) => {
@@ -28,6 +29,10 @@ createInterface({ input: process.stdin }).on('line', (line) => {
     return send('lin-kv', { type: 'read', key: 'luck', msg_id: 1 });
   }
   if (type === 'error') return send(greeting.src, { type: 'init_ok', in_reply_to: greeting.msg_id });
+  if (type === 'topology' && mode === 'panic') {
+    console.error('panic: nil map\\n\\ngoroutine 1 [running]:' + '\\nmain.main()\\n\\tmain.go:7'.repeat(9));
+    process.exit(2);
+  }
   if (type === 'topology') near = body.topology[id];
   if (type === 'broadcast' && !seen.has(message)) {
     seen.add(message);
@@ -75,6 +80,40 @@ describe('a node that speaks the protocol', () => {
     expect(echo.stdout, echo.stderr).toContain('VALID, as expected');
     expect(echo.exitCode).toBe(0);
     expect(echo.stdout).toContain('each what was said');
+    expect(echo.stdout).toMatch(/n0 started with "x"/);
+    expect(readFileSync(join(folder, 'results/latest/nodes/n0/node.log'), 'utf8')).toBe('started with "x"\n');
+  });
+
+  test('is reported with its panic if it ends before it is ready', async () => {
+    const run = await start(
+      'maelstrom',
+      'test',
+      '-w',
+      'broadcast',
+      '--bin',
+      'node.mjs',
+      '--node-count',
+      '1',
+      'panic',
+    );
+    expect(run.stderr).toContain('n0 ended at its start: it exited with code 2: panic: nil map');
+    expect(run.exitCode).toBe(254);
+  });
+
+  test.each([
+    ['-w echo --key-count 3', '--key-count has no effect on the workload echo'],
+    ['-w g-set --topology line', '--topology has no effect on the workload g-set'],
+    ['-w kafka --max-txn-length 2', '--max-txn-length has no effect'],
+    ['-w lin-kv --consistency-models serializable', '--consistency-models has no effect'],
+    ['--nemesis-interval 2', 'no effect without --nemesis'],
+    ['--nemesis kill --nemesis-interval 9 --time-limit 5', 'the first fault would begin after'],
+    ['--latency-dist uniform', 'no effect without --latency'],
+    ['--nodes a,b --node-count 3', 'cannot be used together'],
+    ['--plan --test-count 3', '--test-count has no effect with --plan'],
+  ])('refuses %s', async (options, message) => {
+    const run = await faultlineIn(folder, 'maelstrom', '--bin', 'node.mjs', ...options.split(' '));
+    expect(run.stderr).toContain(message);
+    expect(run.exitCode).toBe(254);
   });
 
   test(

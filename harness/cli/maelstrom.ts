@@ -16,23 +16,23 @@ export interface MaelstromCliOptions extends MaelstromOptions {
   readonly plan?: boolean;
   readonly json?: boolean;
   readonly plain?: boolean;
+  readonly logStderr?: boolean;
+  readonly logNetSend?: boolean;
+  readonly logNetRecv?: boolean;
   readonly reporter: readonly Reporter[];
 }
 
 export async function maelstrom(words: readonly string[], options: MaelstromCliOptions): Promise<ExitCode> {
   const given = process.argv.slice(2);
   const end = given.indexOf('--');
-  const args = end < 0 ? [] : given.slice(end + 1);
-  const own = words.slice(0, words.length - args.length);
-  if (own.length > 1 || (own.length === 1 && own[0] !== 'test')) {
-    complain(`only tests are run here, not \`${own.join(' ')}\`; what is for the node goes after --`);
+  const escaped = end < 0 ? 0 : given.length - end - 1;
+  const [verb] = words.slice(0, words.length - escaped);
+  if (verb !== undefined && verb !== 'test') {
+    complain(`unknown command \`${verb}\`; arguments for the node go after \`test\` or --`);
     return EXIT.usage;
   }
-  const text = stringify(planOf(options, args), { lineWidth: 0 });
-  if (options.plan) {
-    stdout.block(text);
-    return EXIT.met;
-  }
+  const plan = planOf(options, words.slice(verb === undefined ? 0 : 1));
+  const text = stringify(plan, { lineWidth: 0 });
   const file = `maelstrom -w ${options.workload}`;
   const overrides = { set: [], ...(options.seed !== undefined && { seed: options.seed }) };
   const result = resolvePlan(text, file, overrides, await loadCatalogue());
@@ -40,15 +40,26 @@ export async function maelstrom(words: readonly string[], options: MaelstromCliO
     stderr.block(formatProblems(result.problems, chalkStderr));
     return EXIT.usage;
   }
-  const { out, json, plain, reporter, testCount: repeat } = options;
+  if (options.plan) {
+    const printed = options.seed === undefined ? plan : { ...plan, seed: result.plan.seed };
+    if (options.json) stdout.json(printed);
+    else stdout.block(stringify(printed, { lineWidth: 0 }));
+    return EXIT.met;
+  }
+  const { out, json = false, plain = false, reporter, testCount: repeat } = options;
+  const sources = { stderr: options.logStderr, send: options.logNetSend, recv: options.logNetRecv };
+  const log = (['stderr', 'send', 'recv'] as const).filter((source) => sources[source]);
   return runLoaded([{ file, plan: result.plan }], {
     out,
     reporter,
     repeat,
     jobs: 1,
     budget: Infinity,
-    ...(json !== undefined && { json }),
-    ...(plain !== undefined && { plain }),
+    json,
+    log,
+    // Neither the dashboard nor the quiet view prints log lines.
+    plain: plain || log.length > 0,
+    ...(log.length > 0 && { quiet: false }),
     again: (seed) => `faultline ${withSeed(given, seed).map(shellWord).join(' ')}`,
   });
 }

@@ -45,6 +45,9 @@ export function plainPrinter(write: (line: string) => void): (event: RunEvent) =
       case 'misfit':
         write(at(event.ms, chalk.yellow(printableLine(`! ${event.node}: ${event.what}`))));
         return;
+      case 'log':
+        write(`${' '.repeat(12)}${chalk.dim(printableLine(event.source))} ${printableLine(event.line)}`);
+        return;
       case 'violation': {
         const { checker, key, index, description } = event.violation;
         const named = key === '' ? '' : ` on key ${JSON.stringify(key)}`;

@@ -2,6 +2,7 @@
 import { relative } from 'node:path';
 import { has, shardName, type Shard } from '../campaigns/shard.ts';
 import { needsOf, availableAt } from '../judge/needs.ts';
+import type { LogSource } from '../runner/events.ts';
 import { runPlan } from '../runner/run.ts';
 import { EXIT, worstExit, type ExitCode } from './exit-codes.ts';
 import { interruption } from './interruption.ts';
@@ -36,6 +37,7 @@ export interface RunCliOptions extends OverrideOptions {
   readonly budget: number;
   readonly reporter: readonly Reporter[];
   readonly shard?: Shard;
+  readonly log?: readonly LogSource[];
   /** The command that makes a run with this seed, where it is not `faultline run` with its plan's file. */
   readonly again?: (seed: number) => string;
 }
@@ -155,6 +157,7 @@ async function runOne(
       onEvent: rememberingFolder(view.onEvent),
       ...(view.live && { live: view.live }),
       trace: options.trace === true,
+      log: options.log ?? [],
       reproduce: (folder) => [
         `faultline replay ${shellWord(relative(process.cwd(), folder) || '.')}`,
         options.again?.(plan.seed) ??

@@ -10,6 +10,7 @@ import type { SystemInvariants } from '../../checkers/invariants/invariants.ts';
 import type { LinearizableOptions } from '../../checkers/linearizable/linearizable.ts';
 import type { LongOptions } from '../../checkers/linearizable/long/long-linearizable.ts';
 import type { LogLines } from '../../checkers/run/log-pattern.ts';
+import { afterEarlyEnd } from '../../checkers/run/early-end.ts';
 import { GoalsMet, type Goals } from '../../checkers/run/goals.ts';
 import { Nodes } from '../../checkers/run/nodes.ts';
 import { NonVacuity, type Requirements } from '../../checkers/run/non-vacuity.ts';
@@ -129,18 +130,23 @@ class ReadingNotes {
 export class Judgement {
   readonly #checkers: CheckerSet;
   #ops = 0;
+  /** Whether this is the history of a run that has not reached its final reads. */
+  #endedEarly: boolean;
 
   constructor(question: Omit<Question, 'reading'>, long?: LongOptions) {
     this.#checkers = new CheckerSet(checkersFor(question, long));
+    this.#endedEarly = question.require !== undefined;
   }
 
   push(op: Op): void {
     if (isClientOp(op) && op.type === 'invoke') this.#ops++;
+    else if (op.process === 'runner' && op.f === 'final-reads') this.#endedEarly = false;
     this.#checkers.push(op);
   }
 
   async finish(): Promise<Pick<RunVerdict, 'verdict' | 'ops' | 'checks'>> {
-    const checks = await this.#checkers.finish();
+    const results = await this.#checkers.finish();
+    const checks = this.#endedEarly ? afterEarlyEnd(results) : results;
     return {
       verdict: composeVerdicts(checks.map((check) => check.verdict)),
       ops: this.#ops,

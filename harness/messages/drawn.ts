@@ -1,6 +1,7 @@
 /** The way of an operation as a sequence diagram in characters: a lane for each that took part, a line for each message. */
 import { identity } from '../../checkers/identity.ts';
 import { isObject } from '../../history/json.ts';
+import { jsonText } from '../../history/numbers.ts';
 import type { Json } from '../../history/op.ts';
 import { milliseconds, moment, plural } from '../words/text.ts';
 import { leaves } from './carried.ts';
@@ -120,7 +121,7 @@ function endOf({ sent, at, fate, again, message }: Hop): string {
 
 /** Of what kind it is, then what has to do with the operation, then the rest. */
 export function bodyText(body: Json, words: ReadonlySet<number | string> = new Set()): string {
-  if (!isObject(body)) return JSON.stringify(body);
+  if (!isObject(body)) return jsonText(body);
   const { msg_id: _, in_reply_to: __, ...said } = body;
   const kind = ['type', 'f'].find((name) => typeof said[name] === 'string');
   const isAbout = (value: Json): boolean =>
@@ -134,5 +135,5 @@ export function bodyText(body: Json, words: ReadonlySet<number | string> = new S
 }
 
 function textOf(value: Json): string {
-  return typeof value === 'string' ? value : JSON.stringify(value);
+  return typeof value === 'string' ? value : jsonText(value);
 }

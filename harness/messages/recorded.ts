@@ -3,6 +3,7 @@ import { createReadStream, existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Json } from '../../history/op.ts';
+import { parseExact } from '../hosts/stdio/exact-json.ts';
 import { MESSAGES } from '../store/run-folder.ts';
 
 export interface RecordedMessage {
@@ -36,7 +37,7 @@ export async function* readMessages(
     const sent = Number(SENT.exec(line)?.[1]);
     if (sent < from || sent > until) continue;
     try {
-      yield JSON.parse(line) as RecordedMessage;
+      yield parseExact(line) as unknown as RecordedMessage;
     } catch {
       return; // half a line, of a harness that was killed
     }

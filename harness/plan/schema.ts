@@ -123,7 +123,7 @@ export const planSchema = fields({
     writesPerKey: count(1, 10_000)
       .optional()
       .describe(
-        'Number of writes after which transactions move to a new key. Defaults to 32, or 16 for Maelstrom workloads.',
+        'Number of writes after which transactions or `kafka` move to a new key. Defaults to 32, or 16 for Maelstrom workloads.',
       ),
     operations: z
       .array(operationSchema, { error: 'a list of operations' })

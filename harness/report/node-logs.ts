@@ -1,6 +1,7 @@
 /** What nodes logged around a moment, from the logs in a run's folder. A log that can't be read is left out. */
 import { closeSync, existsSync, openSync, readSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { timedLogIn } from '../store/node-logs.ts';
 import type { LogLine } from './page/data.ts';
 
 /** Lines of one node, and characters of one line. */
@@ -23,7 +24,7 @@ export function logsAround(
   const found = readdirSync(folder)
     .sort()
     .flatMap((node) => {
-      const file = join(folder, node, 'node.log');
+      const file = timedLogIn(join(folder, node));
       if (!existsSync(file)) return [];
       const lines = linesOf(file, epoch ?? 0).filter(({ time }) => time >= from && time <= until);
       return [[node, lines.slice(-MAX_LINES)] as const];

@@ -9,6 +9,9 @@ import type { RunVerdict } from '../store/verdict.ts';
 import type { NodeLook, NodeOnHost } from './statuses.ts';
 import type { SeenViolation, WatchProgress } from '../judge/watch-protocol.ts';
 
+/** A Maelstrom node's stderr, or messages as they are sent or received. */
+export type LogSource = 'stderr' | 'send' | 'recv';
+
 export type RunEvent =
   | {
       readonly kind: 'started';
@@ -26,6 +29,8 @@ export type RunEvent =
   | { readonly kind: 'host'; readonly event: HostEvent; readonly ms: number }
   /** A node did what its protocol does not know. */
   | { readonly kind: 'misfit'; readonly node: NodeId; readonly what: string; readonly ms: number }
+  /** Only for the sources in `RunOptions.log`. `source` is the node's name, `send` or `recv`. */
+  | { readonly kind: 'log'; readonly source: string; readonly line: string }
   /** No order of the operations so far explains an answer. `stops`: the run ends for it. */
   | {
       readonly kind: 'violation';

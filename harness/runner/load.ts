@@ -285,7 +285,9 @@ export class Load {
     const now = this.#options.timeline.now();
     for (const worker of this.#workers) {
       const pending = worker.current;
-      if (pending === undefined || now - pending.startedAt < this.#options.opTimeout + GRACE_MS) continue;
+      if (pending === undefined) continue;
+      if ((worker.connection.waited?.() ?? now - pending.startedAt) < this.#options.opTimeout + GRACE_MS)
+        continue;
       const { f, key, value } = pending.invocation;
       const completion: Completion = { type: 'info', error: 'client-gave-no-answer' };
       this.#options.history.record({

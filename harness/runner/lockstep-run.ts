@@ -13,19 +13,19 @@ import { hostEntry } from './experiment.ts';
 import type { Ending, RunOptions } from './running.ts';
 import { seedOf } from './seeds.ts';
 import { virtually, watched, type SimulationEnding, type SimulationOptions } from './simulation.ts';
-import { stdioOptions, type OnFate } from './stdio-options.ts';
+import { stdioOptions, type StdioListeners } from './stdio-options.ts';
 
 export interface LockstepOptions extends Omit<SimulationOptions, 'onLog' | 'onFate' | 'trace' | 'onOver'> {
   /** Where the nodes have their folders. */
   readonly directory: string;
-  readonly onFate?: OnFate;
+  readonly listeners?: StdioListeners;
 }
 
 export async function inLockstep(
   plan: Plan,
   options: LockstepOptions,
 ): Promise<Omit<SimulationEnding, 'marks' | 'events'>> {
-  const { directory, onEvent, onFate } = options;
+  const { directory, onEvent, listeners, signal } = options;
   const system = await systemOf(plan.system);
   await prepareSystem(system, plan.system);
   const workload = await workloadNamed(plan.workload);
@@ -34,7 +34,9 @@ export async function inLockstep(
   const { history, ...watching } = watched(plan, { system, workload, timeline }, options);
   const ms = (): number => timeline.now();
   const host = await startStdioHost({
-    ...stdioOptions(plan, onFate),
+    ...stdioOptions(plan),
+    ...listeners,
+    signal,
     nodes: nodeNames(plan),
     directory,
     seed: seedOf(plan, 'nodes', 'nodes'),
@@ -62,7 +64,7 @@ export async function recordedInLockstep(
   plan: Plan,
   folder: RunFolder,
   { signal, onEvent, schedule }: RunOptions,
-  onFate: OnFate,
+  listeners: StdioListeners,
 ): Promise<Ending> {
   const stop = new AbortController();
   let failure: unknown;
@@ -76,7 +78,10 @@ export async function recordedInLockstep(
       recorder: (now) => (history = new HistoryWriter(folder.history, now, fail)),
       watched: true,
       signal: AbortSignal.any([signal, stop.signal]),
-      ...{ onEvent, schedule, onFate, directory: folder.nodes },
+      onEvent,
+      schedule,
+      listeners,
+      directory: folder.nodes,
     });
     folder.write(folder.schedule, `${JSON.stringify(ending.schedule, null, 2)}\n`);
     return { interrupted: signal.aborted, seen: ending.seen };

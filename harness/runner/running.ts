@@ -2,7 +2,7 @@
 import type { RecordedFault } from '../../nemesis/index.ts';
 import type { Plan } from '../plan/index.ts';
 import type { RunFolder } from '../store/run-folder.ts';
-import type { RunEvent } from './events.ts';
+import type { LogSource, RunEvent } from './events.ts';
 import type { Live } from './live.ts';
 import type { SeenViolation } from '../judge/watch-protocol.ts';
 
@@ -18,6 +18,8 @@ export interface RunOptions {
   readonly trace?: boolean;
   /** For a live observer such as the dashboard: more events, and control of the run. Not in a simulation, which is over too soon. */
   readonly live?: Live;
+  /** Which output of Maelstrom nodes to report as `log` events. */
+  readonly log?: readonly LogSource[];
   /** Commands that show the run again, given its folder. */
   readonly reproduce: (folder: string) => readonly string[];
 }

@@ -1,25 +1,33 @@
-/** The running half where nodes speak Maelstrom's protocol over stdin and stdout. */
+/** Runs a plan whose nodes speak Maelstrom's protocol over stdin and stdout. */
 import { startStdioHost } from '../hosts/stdio/host.ts';
 import { LineFile } from './line-file.ts';
 import { recordedInLockstep } from './lockstep-run.ts';
 import { messageLine } from './message-line.ts';
 import { realRun } from './process-run.ts';
 import type { Running } from './running.ts';
-import { stdioOptions, type OnFate } from './stdio-options.ts';
+import { stdioOptions, type StdioListeners } from './stdio-options.ts';
 
-/** Characters of messages that are kept. */
+/** The size limit of `messages.jsonl`, in characters. */
 const MAX_MESSAGES = 256 * 1024 * 1024;
 
 export const onStdio: Running = async (plan, folder, options) => {
   let failure: unknown;
   const messages = new LineFile(folder.messages, MAX_MESSAGES, (error) => (failure = error));
-  const onFate: OnFate = (fate, sent, at, _message, line) =>
-    messages.write(messageLine(fate, nanoseconds(sent), nanoseconds(at), line));
+  const { log = [], signal } = options;
+  const print = (source: string, line: string): void => options.onEvent({ kind: 'log', source, line });
+  const listeners: StdioListeners = {
+    onFate(fate, sent, at, _message, line) {
+      messages.write(messageLine(fate, nanoseconds(sent), nanoseconds(at), line));
+      if (fate === 'ok' && log.includes('recv')) print('recv', line);
+    },
+    onSend: log.includes('send') ? (line) => print('send', line) : undefined,
+    onOutput: log.includes('stderr') ? print : undefined,
+  };
   try {
-    if (plan.network?.lockstep === true) return await recordedInLockstep(plan, folder, options, onFate);
+    if (plan.network?.lockstep === true) return await recordedInLockstep(plan, folder, options, listeners);
     return await realRun(
       (_system, { now = () => performance.now(), ...host }) =>
-        startStdioHost({ ...host, now, ...stdioOptions(plan, onFate) }),
+        startStdioHost({ ...host, now, signal, ...stdioOptions(plan), ...listeners }),
       plan,
       folder,
       options,

@@ -1,8 +1,9 @@
 /**
- * Maelstrom's `kafka`: logs by key. Clients send messages, poll from where they are, commit how far they came, and go
- * on from what was committed.
+ * Maelstrom's `kafka` workload: one log per key. Clients send messages, poll, commit their positions and resume from the
+ * committed offsets. A key is replaced by a new one after `writesPerKey` sends, so logs stay short.
  */
-import { isList } from '../../history/json.ts';
+import { identity } from '../../checkers/identity.ts';
+import { isList, isObject, listAt } from '../../history/json.ts';
 import type { Completion, Invocation, Json } from '../../systems/contract.ts';
 import { keyName } from '../objects.ts';
 import type { Generator, Random, Workload, WorkloadOptions } from '../types.ts';
@@ -10,6 +11,8 @@ import { Weights } from '../weights.ts';
 import { wording } from './wording.ts';
 
 const FUNCTIONS = { send: 10, poll: 9, commit: 2, assign: 1, 'poll-all': 0 };
+/** Maelstrom's default for `--max-writes-per-key`. */
+const WRITES_PER_KEY = 16;
 
 export const kafka: Workload = {
   name: 'kafka',
@@ -21,46 +24,92 @@ export const kafka: Workload = {
   generator: (options, random) => new LogGenerator(options, random),
 };
 
+interface Consumer {
+  readonly keys: readonly string[];
+  /** Whether a poll has returned messages since the `assign`. Maelstrom never sends an empty commit. */
+  hasMessages: boolean;
+  /** Whether the consumer has polled since all its keys were replaced. */
+  isDone: boolean;
+}
+
 class LogGenerator implements Generator {
   readonly takesTurns = true;
   readonly #weights: Weights;
   readonly #random: Random;
-  readonly #keys: readonly string[];
-  /** Those that know from where to poll. */
-  readonly #assigned = new Set<number>();
-  readonly #acknowledged: (readonly [key: string, offset: number])[] = [];
+  readonly #writesPerKey: number;
+  /** The keys that receive sends now. */
+  readonly #active: { readonly key: string; sends: number }[];
+  /** By process. */
+  readonly #consumers = new Map<number, Consumer>();
+  readonly #processOf = new WeakMap<Invocation, number>();
+  /** The acknowledged offsets of every key that was sent to. */
+  readonly #offsets = new Map<string, Json[]>();
+  #keys = 0;
   #sent = 0;
 
-  constructor({ keys, ops }: WorkloadOptions, random: Random) {
+  constructor({ keys, ops, writesPerKey = WRITES_PER_KEY }: WorkloadOptions, random: Random) {
     this.#weights = new Weights(ops, Object.keys(FUNCTIONS));
     this.#random = random;
-    this.#keys = Array.from({ length: keys }, (_, index) => keyName(index + 1));
+    this.#writesPerKey = writesPerKey;
+    this.#active = Array.from({ length: keys }, () => ({ key: keyName(++this.#keys), sends: 0 }));
   }
 
   next(process: number): Invocation {
     const f = this.#weights.draw(this.#random);
-    const key = this.#keys[this.#random.int(this.#keys.length)]!;
-    if (f === 'send') return { f, key, value: ++this.#sent };
-    if (f !== 'assign' && this.#assigned.has(process)) return { f };
-    this.#assigned.add(process);
-    return { f: 'assign', value: this.#keys };
+    const invocation = f === 'send' ? this.#send() : this.#consume(f, this.#consumers.get(process));
+    this.#processOf.set(invocation, process);
+    return invocation;
   }
 
-  completed({ f, key }: Invocation, { type, value }: Completion): void {
-    if (f === 'send' && type === 'ok' && key !== undefined && isList(value) && typeof value[0] === 'number')
-      this.#acknowledged.push([key, value[0]]);
+  listed({ f, key }: Invocation): void {
+    if (f === 'send' && key !== undefined && !this.#offsets.has(key)) this.#offsets.set(key, []);
   }
 
+  completed(invocation: Invocation, { type, value }: Completion): void {
+    const { f, key = '' } = invocation;
+    if (type !== 'ok') return;
+    if (f === 'send' && isList(value)) this.#offsets.get(key)?.push(value[0] ?? null);
+    const process = this.#processOf.get(invocation);
+    if (process === undefined) return;
+    if (f === 'assign')
+      this.#consumers.set(process, { keys: invocation.value as string[], hasMessages: false, isDone: false });
+    const consumer = this.#consumers.get(process);
+    if (f === 'poll' && consumer !== undefined && isObject(value))
+      consumer.hasMessages ||= Object.keys(value).some((polled) => listAt(value, polled).length > 0);
+  }
+
+  /** One read per key keeps responses short: Maelstrom's Go library cannot read lines above 64 KB. */
   final(): readonly Invocation[] {
-    return [{ f: 'poll-all', value: this.#keys }];
+    const keys = this.#offsets.size > 0 ? [...this.#offsets.keys()] : this.#activeKeys();
+    return keys.map((key) => ({ f: 'poll-all', value: [key] }));
   }
 
-  isSettled(_: Invocation, { value }: Completion): boolean {
-    const there = new Set(
-      Object.entries((value ?? {}) as { readonly [key: string]: readonly Json[] }).flatMap(
-        ([key, messages]) => messages.map((message) => `${key} ${String((message as readonly Json[])[0])}`),
-      ),
-    );
-    return this.#acknowledged.every(([key, offset]) => there.has(`${key} ${offset}`));
+  isSettled({ value: keys }: Invocation, { value }: Completion): boolean {
+    return (keys as readonly string[]).every((key) => {
+      const polled = new Set(listAt(value, key).map((pair) => identity((pair as readonly Json[])[0]!)));
+      return (this.#offsets.get(key) ?? []).every((offset) => polled.has(identity(offset)));
+    });
+  }
+
+  #send(): Invocation {
+    const at = this.#random.int(this.#active.length);
+    const log = this.#active[at]!;
+    if (++log.sends === this.#writesPerKey) this.#active[at] = { key: keyName(++this.#keys), sends: 0 };
+    const invocation = { f: 'send', key: log.key, value: ++this.#sent };
+    this.listed(invocation);
+    return invocation;
+  }
+
+  #consume(f: string, consumer: Consumer | undefined): Invocation {
+    const keys = this.#activeKeys();
+    if (f === 'poll-all') return { f, value: keys };
+    if (f === 'commit' && consumer?.hasMessages === true) return { f };
+    if (f === 'assign' || consumer === undefined || consumer.isDone) return { f: 'assign', value: keys };
+    consumer.isDone = !consumer.keys.some((key) => keys.includes(key));
+    return { f: 'poll' };
+  }
+
+  #activeKeys(): readonly string[] {
+    return this.#active.map(({ key }) => key);
   }
 }

@@ -3,6 +3,7 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import { SPREADS } from '../../hosts/stdio/settings.ts';
 import { TOPOLOGIES } from '../../hosts/stdio/topologies.ts';
 import { CHALLENGES } from '../challenges.ts';
+import { ignoredOption } from '../maelstrom-options.ts';
 import type { MaelstromCliOptions } from '../maelstrom.ts';
 import { reporterOption } from './run.ts';
 
@@ -24,7 +25,10 @@ const NEMESES = ['partition', 'kill', 'pause'];
 export function maelstromCommand(): Command {
   return new Command('maelstrom')
     .description('test a Maelstrom node, using the same options as Maelstrom')
-    .argument('[words...]', 'the optional word `test`; arguments after `--` are passed to the node')
+    .argument(
+      '[words...]',
+      'the optional word `test`; arguments after it, or after `--`, are passed to the node',
+    )
     .addOption(new Option('-w, --workload <name>', 'workload to run').choices(WORKLOADS).default('lin-kv'))
     .requiredOption('--bin <path>', 'node executable')
     .addOption(
@@ -45,9 +49,8 @@ export function maelstromCommand(): Command {
     .option('--nemesis <faults>', `faults to inject: ${NEMESES.join(', ')}`, nemeses)
     .option(
       '--nemesis-interval <seconds>',
-      'duration of each fault and of the gap between faults',
+      'duration of each fault and of the gap between faults; defaults to 10, or a quarter of a short time limit',
       amount,
-      10,
     )
     .addOption(
       new Option('--topology <name>', 'topology that the broadcast workload sends to the nodes').choices(
@@ -56,11 +59,7 @@ export function maelstromCommand(): Command {
     )
     .option('--key-count <n>', 'number of keys', whole(1))
     .option('--max-txn-length <n>', 'maximum number of steps in a transaction', whole(1))
-    .option(
-      '--max-writes-per-key <n>',
-      'number of writes after which transactions move to a new key',
-      whole(1),
-    )
+    .option('--max-writes-per-key <n>', 'number of writes after which a new key replaces a key', whole(1))
     .option('--consistency-models <names>', 'required isolation level; defaults to strict-serializable')
     .option(
       '--availability <share>',
@@ -78,11 +77,9 @@ export function maelstromCommand(): Command {
       'deliver one message at a time, which makes runs reproducible for nodes that use no timers',
     )
     .option('--test-count <n>', 'number of runs, with consecutive seeds', whole(1), 1)
-    .addOption(
-      new Option('--log-stderr', 'ignored; node output is always saved in the run folder').hideHelp(),
-    )
-    .addOption(new Option('--log-net-send', 'ignored; messages are always recorded').hideHelp())
-    .addOption(new Option('--log-net-recv', 'ignored; messages are always recorded').hideHelp())
+    .option('--log-stderr', 'print the stderr of the nodes')
+    .option('--log-net-send', 'print each message when it is sent')
+    .option('--log-net-recv', 'print each message when it is received')
     .option('--seed <number>', 'seed for requests, faults, latencies and message loss; random by default')
     .option('--out <dir>', 'directory for run folders', 'results')
     .option('--plan', 'print the equivalent plan and exit')
@@ -102,6 +99,8 @@ Examples:
     )
     .action(async (words: string[], given: GivenOptions, command: Command) => {
       const options = { ...given, ...challengeIn(given, command) };
+      const ignored = ignoredOption(options, (name) => command.getOptionValueSource(name) === 'cli');
+      if (ignored !== undefined) command.error(`error: ${ignored}`);
       const { maelstrom } = await import('../maelstrom.ts');
       process.exitCode = await maelstrom(words, options);
     });

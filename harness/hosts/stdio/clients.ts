@@ -1,11 +1,11 @@
-/** The clients' half of the network: each is a name of its own, and knows its answers by `in_reply_to`. */
+/** Connects clients to the network. Each client has its own name and matches responses by `in_reply_to`. */
 import type { Answer, ClientEnv, Json, Message as Asked, NodeId } from '../../../systems/contract.ts';
 import { uniform } from '../process/random.ts';
 import { setTimer } from '../process/timer.ts';
 import type { Body } from './message.ts';
 import { GREETER, type Network } from './network.ts';
 
-/** ms. */
+/** Times are in ms. */
 export interface ClientTime {
   now(): number;
   after(ms: number, fire: () => void): () => void;
@@ -17,6 +17,7 @@ export class Clients {
   readonly #nodes: readonly NodeId[];
   readonly #network: Network;
   readonly #time: ClientTime;
+  readonly #timeouts = new Set<() => void>();
   #names = 0;
 
   constructor(nodes: readonly NodeId[], network: Network, time = REAL) {
@@ -25,34 +26,40 @@ export class Clients {
     this.#time = time;
   }
 
-  /** `number`: of the client, from 0: it keeps to one node, as others do that have the same remainder. */
+  /** Client `number`, counted from 0, always talks to the same node. */
   env(seed: number, number: number): ClientEnv {
     const draw = uniform(seed);
-    const ask = this.#asker(this.#time);
+    const request = this.#connect(this.#time);
     return {
       nodes: this.#nodes,
       home: this.#nodes[number % this.#nodes.length]!,
       now: () => this.#time.now(),
       after: (ms, fire) => this.#time.after(ms, fire),
       random: () => draw(),
-      request: ask,
+      request,
     };
   }
 
-  /** Who greets nodes, which takes real time, whatever clients live by. */
+  /** Returns the client that initializes nodes. It uses real time even in lock step. */
   greeter(): ClientEnv['request'] {
-    return this.#asker(REAL, GREETER);
+    return this.#connect(REAL, GREETER);
   }
 
-  /** A new client: what it asks is answered by a reply's body, or by nothing in time. */
-  #asker(time: ClientTime, known?: string): ClientEnv['request'] {
+  /** Cancels pending timeouts, which would keep the process alive. */
+  close(): void {
+    for (const cancel of this.#timeouts) cancel();
+    this.#timeouts.clear();
+  }
+
+  /** Returns the request function of a new client. */
+  #connect(time: ClientTime, known?: string): ClientEnv['request'] {
     const waiting = new Map<Json | undefined, (answer: Answer) => void>();
     let name: string | undefined;
     let last = 0;
     const join = (): string => {
       const joined = known ?? `c${++this.#names}`;
       this.#network.attach(joined, ({ body }) => {
-        // Who has given up hears no more of it.
+        // A response after the timeout is dropped.
         waiting.get(body['in_reply_to'])?.({ kind: 'reply', body });
         return true;
       });
@@ -64,10 +71,12 @@ export class Clients {
       const answer = (given: Answer): void => {
         if (!waiting.delete(id)) return;
         cancel();
+        this.#timeouts.delete(cancel);
         done(given);
       };
       waiting.set(id, answer);
       const cancel = time.after(timeout, () => answer({ kind: 'no-answer', why: 'timeout' }));
+      this.#timeouts.add(cancel);
       this.#network.send({ src: name, dest: node, body: { ...(body as Body), msg_id: id } });
     };
   }

@@ -1,12 +1,15 @@
 /**
- * Nodes that speak Maelstrom's protocol over stdin and stdout, each a process, and the network between them
- * (`network.ts`). Nothing of it outlives the harness, as on the process host.
+ * Runs nodes that speak Maelstrom's protocol over stdin and stdout, one process each, and routes their messages
+ * (`network.ts`). No process outlives the harness.
  */
+import { setMaxListeners } from 'node:events';
 import { join } from 'node:path';
+import { jsonText } from '../../../history/numbers.ts';
 import type { CutMode, Link, LinkCounters, NodeState, Shape } from '../../../nemesis/host.ts';
 import { subSeed } from '../../../nemesis/random.ts';
 import type { ClientEnv, Json, NodeId } from '../../../systems/contract.ts';
 import type { Command } from '../../../systems/program.ts';
+import { describeFailure } from '../../words/failure-cause.ts';
 import type { Host, HostOptions } from '../host.ts';
 import { Unprepared } from '../prepare.ts';
 import { EndOfTurn } from '../process/end-of-turn.ts';
@@ -14,16 +17,16 @@ import { uniform } from '../process/random.ts';
 import { Supervisor } from '../process/supervisor.ts';
 import { Clients } from './clients.ts';
 import type { Lockstep } from './lockstep.ts';
-import type { Body, Message } from './message.ts';
+import { verbatimMessage, withId, type Body, type Message } from './message.ts';
 import { GREETER, Network, type NetworkOptions } from './network.ts';
 import { Node } from './node.ts';
 import { services } from './services.ts';
 import type { NetworkSettings } from './settings.ts';
 import { topology, type TopologyName } from './topologies.ts';
 
-/** How long a node may take to answer `init`: an interpreter on a busy machine is slow to start; ms. */
+/** The timeout for `init` in ms, generous because interpreters start slowly on a busy machine. */
 const INIT_LIMIT = 30_000;
-/** One that has no use for it may not answer at all; ms. */
+/** The timeout for `topology` in ms. A node that ignores it still runs. */
 const TOPOLOGY_LIMIT = 5000;
 
 export interface StdioHostOptions extends Pick<
@@ -32,15 +35,20 @@ export interface StdioHostOptions extends Pick<
 > {
   readonly command: Command;
   readonly network: NetworkSettings;
-  /** Told to the nodes after their start; undefined where the workload has none. */
+  /** Sent to each node after `init`. Undefined if the workload has no topology. */
   readonly topology: TopologyName | undefined;
   readonly now: NetworkOptions['now'];
   readonly onFate?: NetworkOptions['onFate'];
-  /** Undefined: in real time. */
+  readonly onSend?: NetworkOptions['onSend'];
+  /** Called for each line that a node prints to stderr. */
+  readonly onOutput?: ((node: NodeId, line: string) => void) | undefined;
+  /** Stops waiting for nodes to start. */
+  readonly signal?: AbortSignal | undefined;
+  /** Undefined for a run in real time. */
   readonly lockstep?: Lockstep;
 }
 
-/** Starts every node; resolves when all have answered `init`. Leaves nothing when it rejects. */
+/** Starts every node and resolves when all have answered `init`. Stops them all before it rejects. */
 export async function startStdioHost(options: StdioHostOptions): Promise<Host> {
   const host = new StdioHost(options);
   try {
@@ -59,31 +67,50 @@ class StdioHost implements Host {
   readonly #supervisor = new Supervisor();
   readonly #network: Network;
   readonly #clients: Clients;
-  /** Who greets the nodes. */
+  /** Sends `init` and `topology`. */
   readonly #ask: ClientEnv['request'];
-  /** Complaints that were made, by node and kind. */
-  readonly #told = new Set<string>();
-  /** Why a node ended, since it was last started. */
+  /** The protocol errors that were reported, by node and kind. */
+  readonly #reported = new Set<string>();
+  /** Why each node exited since its last start. */
   readonly #failures = new Map<NodeId, string>();
-  /** Who waits for an answer of a node that may end before. */
+  /** Callbacks that stop waiting for a node's response to `init` or `topology`. */
   readonly #greeting = new Map<NodeId, () => void>();
-  /** They start in real time, whatever they live in, and may need others for it. */
+  /** Nodes that are starting. Their messages bypass lock step, because a start takes real time. */
   readonly #starting = new Set<NodeId>();
   #isUp = false;
-  /** The last thing a harness that ends in order does; any other end is the supervisor's. */
+  #delivered = 0;
+  /** Runs at a normal exit. The supervisor handles every other end of the harness. */
   readonly #onExit = (): void => {
     for (const node of this.#nodes.values()) node.killNow();
   };
 
   constructor(options: StdioHostOptions) {
-    const { nodes, network: settings, seed, now, onFate, directory, command, lockstep } = options;
+    const {
+      nodes,
+      network: settings,
+      seed,
+      now,
+      onFate,
+      onSend,
+      onOutput,
+      directory,
+      command,
+      lockstep,
+    } = options;
     this.nodes = nodes;
     this.#options = options;
     const schedule =
       lockstep && ((time: number, arrive: () => void) => void lockstep.queue.at(time, 'message', arrive));
     const isAtOnce = (name: string): boolean => name === GREETER || this.#starting.has(name);
     this.#network = new Network({
-      ...{ nodes, settings, seed: subSeed(seed, 'network'), now, schedule, isAtOnce, onFate },
+      nodes,
+      settings,
+      seed: subSeed(seed, 'network'),
+      now,
+      schedule,
+      isAtOnce,
+      onFate,
+      onSend,
     });
     this.#clients = new Clients(nodes, this.#network, lockstep?.timeline);
     this.#ask = this.#clients.greeter();
@@ -91,14 +118,13 @@ class StdioHost implements Host {
     const turn = new EndOfTurn();
     for (const id of nodes) {
       const node = new Node({
-        ...{
-          id,
-          command,
-          directory: join(directory, id),
-          supervisor: this.#supervisor,
-          turn,
-          now: lockstep?.wallTime,
-        },
+        id,
+        command,
+        directory: join(directory, id),
+        supervisor: this.#supervisor,
+        turn,
+        now: lockstep?.wallTime,
+        onOutput: onOutput && ((line) => onOutput(id, line)),
         onMessage: (message, line) => {
           if (lockstep === undefined || isAtOnce(id) || isAtOnce(message.dest))
             this.#carry(id, message, line);
@@ -108,18 +134,21 @@ class StdioHost implements Host {
         onEnd: (reason) => this.#ended(id, reason),
       });
       this.#nodes.set(id, node);
-      this.#network.attach(id, (_, line) => {
+      this.#network.attach(id, (message, line) => {
         lockstep?.woke(node);
-        return node.give(line);
+        return node.give(withId(this.#delivered++, message, line));
       });
     }
     for (const [name, service] of services((name) => uniform(subSeed(seed, name)))) {
-      this.#network.attach(name, ({ src, body }) => {
+      this.#network.attach(name, (_, line) => {
+        const { src, body } = verbatimMessage(line);
         const answer = { ...service(src, body), in_reply_to: body['msg_id'] ?? null };
         this.#network.send({ src: name, dest: src, body: answer });
         return true;
       });
     }
+    // Every starting node listens to the signal.
+    if (options.signal !== undefined) setMaxListeners(0, options.signal);
     process.on('exit', this.#onExit);
   }
 
@@ -131,6 +160,7 @@ class StdioHost implements Host {
     }
     await Promise.all(this.nodes.map((node) => this.#greet(node)));
     await Promise.all(this.nodes.map((node) => this.#introduce(node)));
+    for (const node of this.nodes) this.#checkAlive(node);
     this.#starting.clear();
     this.#isUp = true;
   }
@@ -192,7 +222,7 @@ class StdioHost implements Host {
     return this.#node(node).state;
   }
 
-  /** The protocol has no question for it. */
+  /** The protocol has no status request. */
   status(): Promise<undefined> {
     return Promise.resolve(undefined);
   }
@@ -215,6 +245,7 @@ class StdioHost implements Host {
 
   async stop(): Promise<void> {
     this.#isUp = false;
+    this.#clients.close();
     await Promise.allSettled([...this.#nodes.values()].map((node) => node.kill()));
     this.#network.close();
     await this.#supervisor.stop();
@@ -225,52 +256,62 @@ class StdioHost implements Host {
   async #greet(id: NodeId): Promise<void> {
     const body = { type: 'init', node_id: id, node_ids: this.nodes };
     const answer = await this.#answer(id, body, INIT_LIMIT);
-    if (answer?.['type'] === 'init_ok') return;
-    const node = this.#node(id);
-    const failure = this.#failures.get(id);
-    if (failure !== undefined) throw new Unprepared(`${id} ended at its start: ${failure}`);
-    const said = node.lastWords === '' ? 'it printed nothing' : `it printed:\n${node.lastWords}`;
+    if (answer?.['type'] === 'init_ok' || this.#options.signal?.aborted === true) return;
+    this.#checkAlive(id);
     const how =
       answer === undefined
-        ? `did not answer \`init\` within ${INIT_LIMIT / 1000} s`
-        : `answered \`init\` with ${JSON.stringify(answer)}, not with {"type":"init_ok",…}`;
-    throw new Unprepared(`${id} ${how}; ${said}`);
+        ? `did not answer \`init\` within ${INIT_LIMIT / 1000} s (is stdout flushed after each message?)`
+        : `answered \`init\` with ${jsonText(answer)}, not with {"type":"init_ok",…}`;
+    throw new Unprepared(describeFailure(`${id} ${how}`, this.#node(id).recentLines));
   }
 
-  /** Tells it its neighbours. */
+  #checkAlive(id: NodeId): void {
+    const failure = this.#failures.get(id);
+    if (failure !== undefined) throw new Unprepared(`${id} ended at its start: ${failure}`);
+  }
+
+  /** Sends the topology. */
   async #introduce(id: NodeId): Promise<void> {
     const { topology: name } = this.#options;
     if (name === undefined) return;
     const body = { type: 'topology', topology: topology(name, this.nodes) };
     const answer = await this.#answer(id, body, TOPOLOGY_LIMIT);
-    if (answer === undefined && this.#node(id).state === 'up')
+    if (answer === undefined && this.#node(id).state === 'up' && this.#options.signal?.aborted !== true)
       this.#complain(id, 'topology', 'it did not answer `topology`');
   }
 
-  /** Undefined where there was none in time, or the node has ended. */
+  /** Resolves with undefined on a timeout, if the node has exited, or if the run is interrupted. */
   #answer(node: NodeId, body: Body, timeout: number): Promise<Body | undefined> {
+    const { signal } = this.#options;
+    if (this.#failures.has(node) || signal?.aborted === true) return Promise.resolve(undefined);
     return new Promise((resolve) => {
-      this.#greeting.set(node, () => resolve(undefined));
+      const abort = (): void => finish();
+      const finish = (response?: Body): void => {
+        signal?.removeEventListener('abort', abort);
+        resolve(response);
+      };
+      signal?.addEventListener('abort', abort);
+      this.#greeting.set(node, finish);
       this.#ask(node, body, timeout, (answer) =>
-        resolve(answer.kind === 'reply' ? (answer.body as Body) : undefined),
+        finish(answer.kind === 'reply' ? (answer.body as Body) : undefined),
       );
     });
   }
 
   #carry(from: NodeId, message: Message, line: string): void {
     const { src, dest } = message;
-    // Who passes a client's request on may do so in the client's name, so that the answer goes there.
+    // A node may forward a request under the client's name, so that the response goes to the client.
     if (src !== from && !/^c\d+$/.test(src))
       this.#complain(from, 'src', `it sends messages as "${shortened(src)}", not by its own name`);
-    // A client that is gone is no mistake of the node's.
+    // A message to a client that has closed is not the node's error.
     if (this.#network.knows(dest) || /^c\d+$/.test(dest)) this.#network.send(message, line);
     else this.#complain(from, 'dest', `it sent to "${shortened(dest)}", and there is no node of that name`);
   }
 
   #complain(node: NodeId, kind: string, what: string): void {
     const key = `${node} ${kind}`;
-    if (this.#told.has(key)) return;
-    this.#told.add(key);
+    if (this.#reported.has(key)) return;
+    this.#reported.add(key);
     this.#options.onMisfit?.(node, what);
   }
 

@@ -1,33 +1,63 @@
 /**
- * What nodes say to each other in Maelstrom's protocol: a line of JSON with `src`, `dest` and `body`. A body may carry
- * `type`, `msg_id` (it wants an answer) and `in_reply_to` (it is one).
+ * A message of Maelstrom's protocol: one line of JSON with `src`, `dest` and `body`. The body may have a `type`, a `msg_id`
+ * (in a request) and `in_reply_to` (in a response).
  */
+import { isObject } from '../../../history/json.ts';
+import { jsonText } from '../../../history/numbers.ts';
 import type { Json } from '../../../systems/contract.ts';
+import { parseExact, parseVerbatim } from './exact-json.ts';
 
 export type Body = { readonly [member: string]: Json };
 
-export interface Message {
+export type Message = {
   readonly src: string;
   readonly dest: string;
   readonly body: Body;
-}
+};
 
-/** A line that a node printed; a text says what keeps it from being a message. */
+/** Returns the message, or a string that says why `line` is not one. */
 export function readMessage(line: string): Message | string {
-  let said: unknown;
+  let parsed: Json;
   try {
-    said = JSON.parse(line);
+    parsed = parseExact(line);
   } catch {
     return 'it is no JSON; what is for people goes to stderr';
   }
-  if (!isMapping(said)) return 'it is JSON, but no message: { "src": …, "dest": …, "body": { … } }';
-  const { src, dest, body } = said;
-  if (typeof src !== 'string') return 'it has no "src", the name of the node that sends it';
-  if (typeof dest !== 'string') return 'it has no "dest", the name of who should get it';
-  if (!isMapping(body)) return 'its "body" is no JSON object';
-  return said as unknown as Message;
+  if (!isObject(parsed)) return 'it is JSON, but not a message: { "src": …, "dest": …, "body": { … } }';
+  const { src, dest, body } = parsed;
+  if (typeof src !== 'string') return 'it has no "src", the name of the sender';
+  if (typeof dest !== 'string') return 'it has no "dest", the name of the receiver';
+  if (!isObject(body)) return 'its "body" is not a JSON object';
+  return parsed as Message;
 }
 
-function isMapping(value: unknown): value is { readonly [member: string]: unknown } {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
+/** Parses a line that `readMessage` accepted, keeping the spelling of its numbers. */
+export function verbatimMessage(line: string): Message {
+  return parseVerbatim(line) as Message;
+}
+
+/** Returns the line that a node receives: Maelstrom gives every message an `id` that is unique in the run. */
+export function withId(id: number, message: Message, line: string): string {
+  if (!Object.hasOwn(message, 'id')) return `{"id":${id},${line.slice(1)}`;
+  const { src, dest, body } = verbatimMessage(line);
+  return jsonText({ id, src, dest, body });
+}
+
+const STRING_OR_BRACE = /"[^"\\]*(?:\\.[^"\\]*)*"|[{}]/g;
+
+/**
+ * Splits a line after each top-level object. Two threads that print a message and its newline separately can produce such a
+ * line, and Maelstrom tolerates it.
+ */
+export function splitObjects(line: string): readonly string[] {
+  if (!line.startsWith('{')) return [line];
+  const parts: string[] = [];
+  let [start, depth] = [0, 0];
+  for (const { 0: token, index } of line.matchAll(STRING_OR_BRACE)) {
+    if (token === '{') depth++;
+    if (token !== '}' || --depth !== 0) continue;
+    parts.push(line.slice(start, index + 1).trim());
+    start = index + 1;
+  }
+  return start === line.length ? parts : [...parts, line.slice(start).trim()];
 }

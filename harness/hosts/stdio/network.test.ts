@@ -72,7 +72,7 @@ describe('the network between nodes', () => {
 test('says what keeps a line from being a message', () => {
   expect(readMessage('{"src":"n0","dest":"n1","body":{"type":"x"}}')).toMatchObject({ dest: 'n1' });
   expect(readMessage('got 17')).toContain('no JSON');
-  expect(readMessage('17')).toContain('no message');
+  expect(readMessage('17')).toContain('not a message');
   expect(readMessage('{"src":"n0","body":{}}')).toContain('"dest"');
   expect(readMessage('{"src":"n0","dest":"n1","body":[]}')).toContain('"body"');
 });

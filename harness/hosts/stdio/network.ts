@@ -1,6 +1,6 @@
 /**
- * The network between nodes that speak over stdin and stdout: takes each message to its `dest`, when and if the link
- * between the two lets it. Clients are near: their messages take no time, and are only cut off where a fault says so.
+ * Delivers each message to its `dest`, subject to the state of the link. Messages to and from clients have no latency and are
+ * lost only through a fault.
  */
 import {
   CLIENTS,
@@ -10,6 +10,7 @@ import {
   type Link as Ends,
   type Shape,
 } from '../../../nemesis/host.ts';
+import { jsonText } from '../../../history/numbers.ts';
 import { subSeed } from '../../../nemesis/random.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Fate } from '../host.ts';
@@ -19,10 +20,10 @@ import { Link } from './link.ts';
 import type { Message } from './message.ts';
 import { PERFECT, type NetworkSettings } from './settings.ts';
 
-/** Takes a message, whose text is `line`; false where the receiver is down. */
+/** Receives a message and its text. Returns false if the receiver is down. */
 export type Inbox = (message: Message, line: string) => boolean;
 
-/** Asks nodes at their start. */
+/** The client that sends `init` and `topology`. */
 export const GREETER = 'c0';
 
 export interface NetworkOptions {
@@ -31,18 +32,20 @@ export interface NetworkOptions {
   readonly seed: number;
   /** ms. */
   readonly now: () => number;
-  /** Lets each message arrive, one after another; `time`: ms. Without it the network does, those that take no time at once. */
+  /** Schedules a delivery at `time`, ms. By default the network uses real timers. */
   readonly schedule?: ((time: number, arrive: () => void) => void) | undefined;
-  /** Whose messages don't wait for that, from or to them. */
+  /** Returns whether messages from or to `name` bypass `schedule`. */
   readonly isAtOnce?: ((name: string) => boolean) | undefined;
-  /** Hears of each message once it has arrived or is lost for good; when it was sent and when that was, ms. */
+  /** Called for each message that is sent. */
+  readonly onSend?: ((line: string) => void) | undefined;
+  /** Called when a message is delivered or finally lost. Times are in ms. */
   readonly onFate?:
     | ((fate: Fate, sent: number, at: number, message: Message, line: string) => void)
     | undefined;
 }
 
 export interface Traffic {
-  /** Messages that nodes and services sent to each other, also those that were lost. */
+  /** The number of messages between nodes and services, including lost ones. */
   readonly messages: number;
   readonly types: { readonly [type: string]: number };
 }
@@ -53,7 +56,7 @@ export class Network {
   readonly #inboxes = new Map<string, Inbox>();
   readonly #links = new Map<Endpoint, Map<Endpoint, Link>>();
   readonly #types = new Map<string, number>();
-  readonly #onTheirWay = new EventQueue();
+  readonly #inFlight = new EventQueue();
   #settings: NetworkSettings;
   #timer: NodeJS.Timeout | undefined;
   #wakesAt = Infinity;
@@ -64,7 +67,7 @@ export class Network {
     this.#nodes = new Set(options.nodes);
   }
 
-  /** From now on messages to `name` go there. */
+  /** Routes messages for `name` to `inbox`. */
   attach(name: string, inbox: Inbox): void {
     this.#inboxes.set(name, inbox);
   }
@@ -73,18 +76,19 @@ export class Network {
     this.#inboxes.delete(name);
   }
 
-  /** Whether there is, or ever was, anybody of this name. */
+  /** Returns whether a node, service or client has this name. */
   knows(name: string): boolean {
     return this.#nodes.has(name) || this.#inboxes.has(name);
   }
 
-  send(message: Message, line = JSON.stringify(message)): void {
+  send(message: Message, line = jsonText(message)): void {
     const { src, dest, body } = message;
     const isNear = this.#isClient(src) || this.#isClient(dest);
     if (!isNear) {
       const type = typeof body['type'] === 'string' ? body['type'] : '';
       this.#types.set(type, (this.#types.get(type) ?? 0) + 1);
     }
+    this.#options.onSend?.(line);
     const link = this.#link(src, dest);
     link.offered += line.length;
     const sent = this.#options.now();
@@ -124,7 +128,7 @@ export class Network {
     });
   }
 
-  /** From now on nothing is lost, doubled or held back by chance. */
+  /** Stops random loss, duplication and reordering. */
   calm(): void {
     const { latency, spread } = this.#settings;
     this.#settings = { ...PERFECT, latency, spread };
@@ -146,7 +150,7 @@ export class Network {
       return;
     }
     const isCut = link.mode !== 'open';
-    // Before the receiver does anything: a service answers at once.
+    // Read the time first, because a service responds synchronously.
     const at = this.#options.now();
     const isTaken = !isCut && this.#inboxes.get(message.dest)?.(message, line) === true;
     if (isTaken) link.delivered += line.length;
@@ -154,7 +158,7 @@ export class Network {
   }
 
   #later(time: number, arrive: () => void): void {
-    this.#onTheirWay.at(time, '', arrive);
+    this.#inFlight.at(time, '', arrive);
     if (time < this.#wakesAt) this.#wakeAt(time);
   }
 
@@ -165,8 +169,8 @@ export class Network {
     this.#timer = setTimeout(
       () => {
         this.#wakesAt = Infinity;
-        while (this.#onTheirWay.step(now()));
-        const { next } = this.#onTheirWay;
+        while (this.#inFlight.step(now()));
+        const { next } = this.#inFlight;
         if (next !== undefined) this.#wakeAt(next);
       },
       Math.max(0, Math.ceil(time - now())),

@@ -1,8 +1,11 @@
-/** One incarnation of a node that speaks over stdin and stdout, from its start to its end. */
+/** One process of a node that communicates over stdin and stdout. */
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
-import { appendFileSync, closeSync, fstatSync, openSync } from 'node:fs';
+import { appendFileSync, closeSync, fstatSync, linkSync, openSync, symlinkSync } from 'node:fs';
+import { basename } from 'node:path';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Command } from '../../../systems/program.ts';
+import { TIMED_OUTPUT } from '../../store/node-logs.ts';
+import { describeFailure } from '../../words/failure-cause.ts';
 import { stageEnvironment } from '../netns/enter.ts';
 import { OutputLog } from '../netns/output-log.ts';
 import type { EndOfTurn } from '../process/end-of-turn.ts';
@@ -11,14 +14,14 @@ import { ProcessGroup } from '../process/process-group.ts';
 import { threadStates } from '../process/process-table.ts';
 import type { Supervisor } from '../process/supervisor.ts';
 
-/** Characters that may wait for a node that does not read; what comes then is lost. */
+/** Messages to a node are dropped while more than this many characters wait on its stdin. */
 const MAX_WAITING = 64 * 1024 * 1024;
-/** A longer line is no message that a node means to send. */
+/** Longer lines on stdout are dropped. */
 const MAX_LINE = 64 * 1024 * 1024;
 
 export interface NodeProcessOptions {
   readonly node: NodeId;
-  /** Which start of the node this is, from 0. */
+  /** How many times the node was started before. */
   readonly incarnation: number;
   readonly command: Command;
   readonly cwd: string;
@@ -26,16 +29,18 @@ export interface NodeProcessOptions {
   readonly logs: string;
   readonly supervisor: Supervisor;
   readonly turn: EndOfTurn;
-  /** For its log: ms since 1970; the machine's unless told. */
+  /** The clock of its log, in ms since 1970. Defaults to the system clock. */
   readonly now?: (() => number) | undefined;
-  /** A line that it printed on stdout. */
+  /** Called for each line on stderr. */
+  readonly onOutput?: ((line: string) => void) | undefined;
+  /** Called for each line on stdout. */
   readonly onLine: (line: string) => void;
-  /** Once, when it is gone; `reason` is undefined when the host killed it. */
+  /** Called once when the process is gone. `reason` is undefined if the host killed it. */
   readonly onEnd: (reason: string | undefined) => void;
 }
 
 export class NodeProcess {
-  /** Resolves when it is gone. */
+  /** Resolves when the process is gone. */
   readonly gone: Promise<void>;
   readonly #child: ChildProcessWithoutNullStreams;
   readonly #group: ProcessGroup | undefined;
@@ -43,18 +48,19 @@ export class NodeProcess {
   readonly #file: string;
   readonly #turn: EndOfTurn;
   readonly #flush = (): void => this.#write();
-  /** Processes; those that there are once it has answered. */
+  /** The ids of the process and its descendants, listed once it has started. */
   #family: readonly number[] | undefined;
   #waiting: string[] = [];
   #rest = '';
   #killed = false;
 
   constructor(options: NodeProcessOptions) {
-    const { command, cwd, logs, incarnation, supervisor, turn, now, onLine, onEnd } = options;
+    const { command, cwd, logs, incarnation, supervisor, turn, now, onOutput, onLine, onEnd } = options;
     this.#turn = turn;
     this.#file = `${logs}/output.log`;
     const fd = openSync(this.#file, 'a');
-    const log = { from: fstatSync(fd).size, log: `${logs}/node.log`, incarnation, now };
+    if (incarnation === 0) linkLog(this.#file, `${logs}/node.log`);
+    const log = { from: fstatSync(fd).size, log: `${logs}/${TIMED_OUTPUT}`, incarnation, now };
     const [program = '', ...args] = command.argv;
     const child = spawn(program, args, {
       cwd,
@@ -69,18 +75,18 @@ export class NodeProcess {
       this.#group = new ProcessGroup(pid);
       supervisor.register(pid);
     }
-    this.#output = new OutputLog(this.#file, log, () => undefined);
-    child.stdin.on('error', () => undefined); // its end is seen below
+    this.#output = new OutputLog(this.#file, log, (line) => onOutput?.(line));
+    child.stdin.on('error', () => undefined); // The `close` handler reports the exit.
     child.stdout.setEncoding('utf8').on('data', (chunk: string) => this.#read(chunk, onLine));
     this.gone = new Promise((resolve) => {
       const ended = (how: string): void => {
         this.#output.close();
-        onEnd(this.#killed ? undefined : this.#reason(how));
+        onEnd(this.#killed ? undefined : describeFailure(how, this.#output.recentLines));
         resolve();
       };
       child.once('error', (error) => pid === undefined && ended(`it could not be started: ${error.message}`));
       child.once('exit', () => {
-        // What it started goes with it, and does not keep its output open.
+        // Kill its children too, or they would keep stdout open.
         this.#group?.kill();
         this.#group?.ended();
         supervisor.unregister(pid!);
@@ -92,13 +98,13 @@ export class NodeProcess {
     });
   }
 
-  /** The latest lines that it printed for people. */
-  get lastWords(): string {
+  /** The most recent lines on stderr. */
+  get recentLines(): readonly string[] {
     this.#output.read();
-    return this.#output.lastWords;
+    return this.#output.recentLines;
   }
 
-  /** Gives it a line on stdin, with all others of this turn; false where too much waits for it already. */
+  /** Queues a line for stdin until the end of this event-loop turn. Returns false if the buffer is full. */
   give(line: string): boolean {
     if (this.#child.stdin.writableLength > MAX_WAITING) return false;
     if (this.#waiting.length === 0) this.#turn.add(this.#flush);
@@ -106,7 +112,7 @@ export class NodeProcess {
     return true;
   }
 
-  /** Something that it printed on stdout and that is no message: it stands with what it printed for people. */
+  /** Appends a line from stdout that is not a message to the node's log. */
   keep(line: string): void {
     appendFileSync(this.#file, `${line}\n`);
   }
@@ -115,7 +121,7 @@ export class NodeProcess {
     return this.#group === undefined ? 'ended' : this.#group.observe();
   }
 
-  /** Whether no thread of it, or of what it started, has anything to do. */
+  /** Returns whether all threads of the process and its descendants are idle. */
   async isAtRest(): Promise<boolean> {
     this.#family ??= new Family().list([this.#child.pid ?? -1]);
     const states = await Promise.all(this.#family.map(threadStates));
@@ -149,9 +155,14 @@ export class NodeProcess {
     if (this.#rest.length > MAX_LINE) this.#rest = '';
     for (const line of lines) if (line !== '') onLine(line);
   }
+}
 
-  #reason(how: string): string {
-    const said = this.#output.lastWords;
-    return `${how}${said === '' ? '' : `; its last lines:\n${said}`}`;
+/** Maelstrom's users expect a node's log to hold exactly what the node printed. */
+function linkLog(output: string, log: string): void {
+  try {
+    linkSync(output, log);
+  } catch {
+    // Some file systems have no hard links.
+    symlinkSync(basename(output), log);
   }
 }

@@ -1,4 +1,4 @@
-/** One node over all its incarnations: what state it is in, and the changes of it that can be asked for. */
+/** The lifecycle of one node across restarts. */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { NodeState } from '../../../nemesis/host.ts';
@@ -6,20 +6,22 @@ import type { NodeId } from '../../../systems/contract.ts';
 import type { Command } from '../../../systems/program.ts';
 import type { EndOfTurn } from '../process/end-of-turn.ts';
 import type { Supervisor } from '../process/supervisor.ts';
-import { readMessage, type Message } from './message.ts';
+import { readMessage, splitObjects, type Message } from './message.ts';
 import { NodeProcess } from './node-process.ts';
 
 export interface NodeOptions {
   readonly id: NodeId;
   readonly command: Command;
-  /** Its own: its data is in `data/` there, and it runs there. */
+  /** The node's folder. The node runs in `data/` below it. */
   readonly directory: string;
   readonly supervisor: Supervisor;
   readonly turn: EndOfTurn;
   readonly now?: (() => number) | undefined;
   readonly onMessage: (message: Message, line: string) => void;
-  /** A line on stdout that can't be carried, and why. */
+  /** Called for a line on stdout that is not a message. */
   readonly onMisfit: (line: string, why: string) => void;
+  /** Called for each line on stderr. */
+  readonly onOutput?: ((line: string) => void) | undefined;
   readonly onEnd: (reason: string) => void;
 }
 
@@ -40,17 +42,25 @@ export class Node {
     return seen === 'stopped' ? 'paused' : seen === 'ended' ? 'exited' : this.#state;
   }
 
-  get lastWords(): string {
-    return this.#process?.lastWords ?? '';
+  get recentLines(): readonly string[] {
+    return this.#process?.recentLines ?? [];
   }
 
   start(): void {
-    const { id, command, directory, supervisor, turn, now, onEnd } = this.#options;
+    const { id, command, directory, supervisor, turn, now, onOutput, onEnd } = this.#options;
     const cwd = join(directory, 'data');
     mkdirSync(cwd, { recursive: true });
     const started = new NodeProcess({
-      ...{ node: id, incarnation: this.#incarnation++, command, cwd, logs: directory, supervisor, turn, now },
-      onLine: (line) => this.#hear(line),
+      node: id,
+      incarnation: this.#incarnation++,
+      command,
+      cwd,
+      logs: directory,
+      supervisor,
+      turn,
+      now,
+      onOutput,
+      onLine: (line) => this.#receive(line),
       onEnd: (reason) => {
         if (this.#process !== started) return;
         this.#process = undefined;
@@ -62,7 +72,7 @@ export class Node {
     this.#state = 'up';
   }
 
-  /** False where it is down. */
+  /** Writes a line to the node's stdin. Returns false if the node is down. */
   give(line: string): boolean {
     return this.#process?.give(line) ?? false;
   }
@@ -81,14 +91,14 @@ export class Node {
     this.#state = 'up';
   }
 
-  /** At once and without notice; resolves when it is gone. */
+  /** Sends SIGKILL and resolves when the process is gone. */
   async kill(): Promise<void> {
     const victim = this.#process;
     victim?.kill();
     await victim?.gone;
   }
 
-  /** For the end of the harness itself, which can't wait. */
+  /** Sends SIGKILL without waiting, for when the harness exits. */
   killNow(): void {
     this.#process?.kill();
   }
@@ -98,11 +108,13 @@ export class Node {
     throw new Error(`${this.#options.id} is ${this.#state}: nothing to ${aim}`);
   }
 
-  #hear(line: string): void {
+  #receive(line: string): void {
     const text = line.trim();
     if (text === '') return;
     const message = readMessage(text);
     if (typeof message !== 'string') return this.#options.onMessage(message, text);
+    const parts = splitObjects(text);
+    if (parts.length > 1) return parts.forEach((part) => this.#receive(part));
     this.#process?.keep(text);
     this.#options.onMisfit(text, message);
   }

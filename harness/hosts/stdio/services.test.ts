@@ -1,6 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { jsonText } from '../../../history/numbers.ts';
 import { uniform } from '../process/random.ts';
+import { parseVerbatim } from './exact-json.ts';
 import type { Body } from './message.ts';
 import { services } from './services.ts';
 
@@ -71,3 +73,17 @@ test('lin-tso counts from 0', () => {
   const tso = ask('lin-tso');
   expect([1, 2, 3].map(() => tso({ type: 'ts' })['ts'])).toEqual([0, 1, 2]);
 });
+
+test.each(['lin-kv', 'seq-kv'])(
+  '%s compares values, not their text, and returns numbers as written',
+  (name) => {
+    const service = ask(name);
+    const send = (text: string): string => jsonText(service(parseVerbatim(text) as Body));
+    send('{"type":"write","key":{"a":1,"b":2},"value":{"x":9007199254740993,"y":1.0}}');
+    const key = '"key":{"b":2,"a":1}';
+    expect(send(`{"type":"read",${key}}`)).toBe('{"type":"read_ok","value":{"x":9007199254740993,"y":1.0}}');
+    expect(send(`{"type":"cas",${key},"from":{"y":1,"x":9007199254740992},"to":0}`)).toContain('"code":22');
+    expect(send(`{"type":"cas",${key},"from":{"y":1,"x":9007199254740993},"to":0}`)).toContain('cas_ok');
+    expect(send(`{"type":"cas",${key},"from":"0","to":1}`)).toContain('"code":22');
+  },
+);

@@ -1,28 +1,32 @@
-/**
- * What Maelstrom offers to nodes beside each other: key-value stores with three promises, and a clock of numbers. Each
- * is asked like a node, and answers with the body of a message.
- */
+/** Maelstrom's services: key-value stores at three consistency levels, and a timestamp oracle. */
+import { identity } from '../../../checkers/identity.ts';
+import { jsonText } from '../../../history/numbers.ts';
 import type { Json } from '../../../systems/contract.ts';
+import { parseExact } from './exact-json.ts';
 import type { Body } from './message.ts';
 
-/** `from`: who asks. */
+/** Returns the body of the response to a request from the node `from`. */
 export type Service = (from: string, request: Body) => Body;
 
 const MISSING: Body = { type: 'error', code: 20, text: 'key does not exist' };
 
-/** Keys and values are compared by what they hold. */
-function textOf(value: Json | undefined): string {
-  return JSON.stringify(value ?? null);
+/** Returns equal strings for equal values, whatever the order of their members or the spelling of their numbers. */
+function canonical(value: Json = null): string {
+  return String(identity(typeof value === 'object' ? parseExact(jsonText(value)) : value));
+}
+
+function unsupported(type: Json = null): Body {
+  return { type: 'error', code: 10, text: `no such request: ${jsonText(type)}` };
 }
 
 interface Answered {
   readonly answer: Body;
-  /** What it makes of the key; undefined where it changes nothing. */
+  /** The key's new value, or undefined if the request changes nothing. */
   readonly change?: Json;
 }
 
-/** `held`: undefined where there is no such key. */
-function ask(
+/** Applies a request to a key. `held` is undefined if the key does not exist. */
+function apply(
   held: Json | undefined,
   { type, value, from, to, create_if_not_exists: creates }: Body,
 ): Answered {
@@ -32,56 +36,53 @@ function ask(
     case 'write':
       return { answer: { type: 'write_ok' }, change: value ?? null };
     case 'cas':
-      if (held === undefined && creates !== true) return { answer: MISSING };
-      if (held !== undefined && textOf(held) !== textOf(from)) {
-        const text = `current value ${textOf(held)} is not ${textOf(from)}`;
+      if (held === undefined && (creates ?? false) === false) return { answer: MISSING };
+      if (held !== undefined && canonical(held) !== canonical(from)) {
+        const text = `current value ${jsonText(held)} is not ${jsonText(from ?? null)}`;
         return { answer: { type: 'error', code: 22, text } };
       }
       return { answer: { type: 'cas_ok' }, change: to ?? null };
     default:
-      return { answer: { type: 'error', code: 10, text: `no such request: ${textOf(type)}` } };
+      return { answer: unsupported(type) };
   }
 }
 
 function linearizable(): Service {
   const values = new Map<string, Json>();
   return (_, request) => {
-    const key = textOf(request['key']);
-    const { answer, change } = ask(values.get(key), request);
+    const key = canonical(request['key']);
+    const { answer, change } = apply(values.get(key), request);
     if (change !== undefined) values.set(key, change);
     return answer;
   };
 }
 
-/** States of the past that may be seen. */
+/** The number of recent states that a read may see. */
 const PAST = 32;
 
-/**
- * What changes nothing may be answered from a past state, but no client goes back in time; what changes something happens
- * now, in one order for all.
- */
+/** Reads may see a past state, but never one older than the client has seen. Updates apply to the latest state. */
 function sequential(random: () => number): Service {
-  /** Of each key the values that it got, each with the number of the state that has it first. */
+  /** Each key's values, with the number of the first state that has the value. */
   const values = new Map<string, { readonly since: number; readonly value: Json }[]>();
-  /** The state that each asker has seen. */
+  /** The latest state that each client has seen. */
   const seen = new Map<string, number>();
   let now = 0;
   const valueAt = (key: string, state: number): Json | undefined =>
     values.get(key)?.findLast(({ since }) => since <= state)?.value;
   return (from, request) => {
-    const key = textOf(request['key']);
+    const key = canonical(request['key']);
     const earliest = Math.max(seen.get(from) ?? 0, now - PAST + 1, 0);
     const state = earliest + Math.floor(random() * (now - earliest + 1));
-    const past = ask(valueAt(key, state), request);
+    const past = apply(valueAt(key, state), request);
     if (past.change === undefined) {
       seen.set(from, state);
       return past.answer;
     }
-    const { answer, change } = ask(valueAt(key, now), request);
+    const { answer, change } = apply(valueAt(key, now), request);
     if (change !== undefined) {
       now++;
       const kept = values.get(key) ?? [];
-      // Of those that are out of sight only the last can still be seen.
+      // Of the values written before the oldest visible state, only the last is still visible.
       const first = kept.findLastIndex(({ since }) => since <= now - PAST + 1);
       values.set(key, [...kept.slice(Math.max(0, first)), { since: now, value: change }]);
     }
@@ -97,16 +98,16 @@ interface Replica {
 
 const REPLICAS = 5;
 
-/** Replicas that are asked, and now and then merged, at random; of two values of a key the later one stays. */
+/** Each request merges two random replicas and goes to a third. In a merge, the later write wins. */
 function lastWriteWins(random: () => number): Service {
   const replicas = Array.from({ length: REPLICAS }, (): Replica => ({ clock: 0, values: new Map() }));
   const any = (): Replica => replicas[Math.floor(random() * REPLICAS)]!;
   return (_, request) => {
     merge(any(), any());
     const replica = any();
-    const key = textOf(request['key']);
-    // It can't know whether there is a key elsewhere.
-    const { answer, change } = ask(replica.values.get(key)?.value, {
+    const key = canonical(request['key']);
+    // As in Maelstrom: a replica cannot know whether the key exists elsewhere.
+    const { answer, change } = apply(replica.values.get(key)?.value, {
       ...request,
       create_if_not_exists: false,
     });
@@ -122,7 +123,7 @@ function merge(from: Replica, into: Replica): void {
     const isLater =
       own === undefined ||
       other.at > own.at ||
-      (other.at === own.at && textOf(other.value) > textOf(own.value));
+      (other.at === own.at && canonical(other.value) > canonical(own.value));
     if (isLater) into.values.set(key, other);
   }
 }
@@ -131,11 +132,11 @@ function timestamps(): Service {
   let next = 0;
   return (_, { type }): Body => {
     if (type === 'ts') return { type: 'ts_ok', ts: next++ };
-    return { type: 'error', code: 10, text: `no such request: ${textOf(type)}` };
+    return unsupported(type);
   };
 }
 
-/** By the names that nodes send to. `random` gives each a stream of its own. */
+/** Returns the services by name. `random` returns a separate stream for each. */
 export function services(random: (name: string) => () => number): ReadonlyMap<string, Service> {
   return new Map([
     ['lin-kv', linearizable()],

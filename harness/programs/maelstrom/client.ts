@@ -1,12 +1,13 @@
 /** A client of nodes that speak Maelstrom's protocol: one request at a time, always to the same node. */
 import { WRONG_ANSWER } from '../../../checkers/run/answers.ts';
+import { jsonText } from '../../../history/numbers.ts';
 import { MISMATCH } from '../../../history/op.ts';
-import type { Answer, Client, ClientEnv, Completion, Invocation, Json } from '../../../systems/contract.ts';
+import type { Answer, Client, ClientEnv, Completion, Invocation } from '../../../systems/contract.ts';
 import type { Body } from '../../hosts/stdio/message.ts';
-import { LOG_FUNCTIONS, LogClient, type Ask } from './log-client.ts';
-import { isOf, REQUESTS, type Request } from './requests.ts';
+import { LOG_FUNCTIONS, LogClient, type Send } from './log-client.ts';
+import { REQUESTS, resultIn, type Expected } from './requests.ts';
 
-/** Those that say that it surely was not done, by their numbers; after any other it may have been. */
+/** Maelstrom's definite errors, by code. After any other error the operation may have taken effect. */
 const REFUSALS: { readonly [code: number]: string } = {
   1: 'node not found',
   10: 'not supported',
@@ -24,89 +25,77 @@ const [NO_KEY, OTHER_VALUE] = [20, 22];
 export class MaelstromClient implements Client {
   readonly #env: ClientEnv;
   readonly #logs = new LogClient();
+  #sentAt = 0;
 
   constructor(env: ClientEnv) {
     this.#env = env;
   }
 
   invoke(invocation: Invocation, timeout: number, done: (completion: Completion) => void): void {
+    const { f } = invocation;
     const { nodes, home, request } = this.#env;
     const node = invocation.node ?? home ?? nodes[0]!;
-    if (LOG_FUNCTIONS.includes(invocation.f)) {
-      const late = this.#env.now() + timeout;
-      const ask: Ask = (body, member, answered) => {
-        const [word, left] = [invocation.f, Math.max(1, late - this.#env.now())];
-        const asked = {
-          body: () => body,
-          ...(member !== undefined && { answer: { member, kind: 'any JSON' as const } }),
-        };
-        request(node, body, left, (answer) => answered(endOf(word, asked, invocation, body, answer)));
-      };
-      const isRead = invocation.f !== 'send' && invocation.f !== 'commit';
-      this.#logs.invoke(invocation, ask, (completion) => done({ ...harmless(completion, isRead), node }));
-      return;
-    }
-    const asked = REQUESTS[invocation.f];
-    if (asked === undefined) throw new RangeError(`the protocol has no request for ${invocation.f}`);
-    const body = asked.body(invocation);
-    request(node, body, timeout, (answer) => {
-      const completion = endOf(invocation.f, asked, invocation, body, answer);
-      done({ ...harmless(completion, asked.isRead === true), node });
-    });
+    const send: Send = (body, expected, answered) => {
+      this.#sentAt = this.#env.now();
+      request(node, body, timeout, (answer) => answered(completionOf(invocation, body, expected, answer)));
+    };
+    const finish = (isRead: boolean) => (completion: Completion) =>
+      // A read without a response has certainly had no effect.
+      done({ ...completion, type: isRead && completion.type === 'info' ? 'fail' : completion.type, node });
+    if (LOG_FUNCTIONS.includes(f))
+      return this.#logs.invoke(invocation, send, finish(f !== 'send' && f !== 'commit'));
+    const known = REQUESTS[f];
+    if (known === undefined) throw new RangeError(`the protocol has no request for ${f}`);
+    send(known.body(invocation), known.answer, finish(known.isRead === true));
+  }
+
+  waited(): number {
+    return this.#env.now() - this.#sentAt;
   }
 
   close(): void {
-    // Its name is not used again, and late answers to it are dropped.
+    // The client's name is never reused, so late responses are dropped.
   }
 }
 
-/** What changes nothing and was not answered certainly changed nothing. */
-function harmless(completion: Completion, isRead: boolean): Completion {
-  return isRead && completion.type === 'info' ? { ...completion, type: 'fail' } : completion;
-}
-
-function endOf(
-  word: string,
-  { answer, fits }: Request,
+function completionOf(
   invocation: Invocation,
   body: Body,
-  given: Answer,
+  expected: Expected | undefined,
+  answer: Answer,
 ): Completion {
-  if (given.kind !== 'reply') return { type: 'info', error: 'timeout' };
-  const reply = given.body as Body;
-  if (reply['type'] === 'error') return errorIn(word, reply);
-  const value = answer && reply[answer.member];
-  const isRight =
-    reply['type'] === `${String(body['type'])}_ok` &&
-    (answer === undefined ||
-      (value !== undefined && isOf(answer.kind, value) && fits?.(value, invocation) !== false));
-  if (isRight) return { type: 'ok', ...(value !== undefined && { value }) };
-  const member = answer === undefined ? '' : `, "${answer.member}": ${answer.kind}`;
-  const expected = `{ "type": "${String(body['type'])}_ok"${member} }`;
+  if (answer.kind !== 'reply') return { type: 'info', error: 'timeout' };
+  const response = answer.body as Body;
+  if (response['type'] === 'error') return errorIn(invocation.f, response);
+  const type = `${String(body['type'])}_ok`;
+  if (response['type'] === type) {
+    if (expected === undefined) return { type: 'ok' };
+    const value = resultIn(response, expected, invocation);
+    if (value !== undefined) return { type: 'ok', value };
+  }
+  const member = expected === undefined ? '' : `, "${expected.member}": ${expected.kind}`;
   return {
     type: 'info',
-    error: `${WRONG_ANSWER}answered ${shown(body)} with ${shown(reply)}; expected ${expected}`,
+    error: `${WRONG_ANSWER}answered ${shown(body)} with ${shown(response)}; expected { "type": "${type}"${member} }`,
   };
 }
 
 function errorIn(word: string, { code, text }: Body): Completion {
-  // A key that is not there, or has another value, was seen: that has to fit what others saw.
+  // A missing key or a mismatch is an observation, which must be linearizable too.
   if (word === 'read-key' && code === NO_KEY) return { type: 'ok', value: null };
   if (word === 'cas-key' && (code === NO_KEY || code === OTHER_VALUE))
     return { type: 'fail', error: MISMATCH };
   const number = Number(code);
   const name = REFUSALS[number] ?? DOUBTS[number];
   const said = typeof text === 'string' && text !== '' ? `: ${text}` : '';
-  const error = `error ${shown(code ?? null)}${name === undefined ? '' : ` (${name})`}${said}`;
+  const error = `error ${jsonText(code ?? null)}${name === undefined ? '' : ` (${name})`}${said}`;
   return { type: REFUSALS[number] === undefined ? 'info' : 'fail', error };
 }
 
 const SHOWN = 200;
 
-/** Without what only says which message it is. */
-function shown(value: Json): string {
-  const text = JSON.stringify(value, (name, inner: unknown) =>
-    name === 'msg_id' || name === 'in_reply_to' ? undefined : inner,
-  );
+/** Omits the message ids. */
+function shown({ msg_id: _, in_reply_to: __, ...body }: Body): string {
+  const text = jsonText(body);
   return text.length > SHOWN ? `${text.slice(0, SHOWN)}…` : text;
 }

@@ -1,106 +1,143 @@
 /**
- * What a client of Maelstrom's `kafka` keeps in mind: from where it polls each key. `assign` starts from what was
- * committed, a poll goes on behind what it got, and `poll-all` reads everything from the beginning.
+ * The consumer state of a client of Maelstrom's `kafka` workload. `assign` seeks to the committed offsets, `poll` continues
+ * after the last message received, and `poll-all` reads logs from offset 0 to the end.
  */
+import { pairsOf } from '../../../checkers/objects/logs.ts';
+import { integerJson, integerOf } from '../../../history/numbers.ts';
 import type { Completion, Invocation, Json } from '../../../systems/contract.ts';
 import type { Body } from '../../hosts/stdio/message.ts';
+import { keyNumber, type Expected } from './requests.ts';
 
-/** One request of the protocol, and how it ended; `member` is the answer's that counts. */
-export type Ask = (body: Body, member: string | undefined, done: (completion: Completion) => void) => void;
+type Callback = (completion: Completion) => void;
 
-type Offsets = { readonly [key: string]: number };
-type Messages = { readonly [key: string]: readonly (readonly [number, Json])[] };
+/** Sends one request. On success the completion's value is the `expected` member of the response. */
+export type Send = (body: Body, expected: Expected | undefined, done: Callback) => void;
+
+type Offsets = Map<string, bigint>;
+type Pair = readonly [offset: bigint, message: Json];
+type Messages = Map<string, readonly Pair[]>;
 
 export const LOG_FUNCTIONS = ['send', 'poll', 'commit', 'assign', 'poll-all'];
 
+/** Ends a `poll-all` of a node that invents messages without end. */
+const MAX_POLLS = 100_000;
+
 export class LogClient {
-  #next: Offsets = {};
+  /** The offset at which the next poll of each key begins. */
+  #next: Offsets = new Map();
+  /** Keys for which a poll has returned messages since the last `assign`. */
   readonly #polled = new Set<string>();
 
-  invoke({ f, key = '', value = null }: Invocation, ask: Ask, done: (completion: Completion) => void): void {
+  invoke({ f, key = '', value = null }: Invocation, send: Send, done: Callback): void {
     switch (f) {
       case 'send':
-        return ask({ type: 'send', key, msg: value }, 'offset', (completion) =>
-          done(completion.type === 'ok' ? { ...completion, value: [completion.value!, value] } : completion),
+        return send(
+          { type: 'send', key: wireKey(key), msg: value },
+          { member: 'offset', kind: 'an integer' },
+          onOk(done, (offset) => [offset, value]),
         );
       case 'assign':
-        return ask({ type: 'list_committed_offsets', keys: value }, 'offsets', (completion) => {
-          if (completion.type === 'ok') this.#assign(value as readonly string[], completion.value as Offsets);
-          done(completion.type === 'ok' ? { ...completion, value: this.#next } : completion);
-        });
+        return this.#assign(value as readonly string[], send, done);
       case 'poll':
-        return this.#poll(this.#next, ask, (completion) => {
-          if (completion.type === 'ok') this.#goOn(completion.value as Messages);
-          done(completion);
+        return poll(this.#next, send, done, (messages, completion) => {
+          for (const [polled, pairs] of messages) if (pairs.length > 0) this.#polled.add(polled);
+          advance(this.#next, messages);
+          done({ ...completion, value: messagesJson(messages) });
         });
       case 'commit': {
-        const offsets = Object.fromEntries(
-          [...this.#polled].map((polled) => [polled, this.#next[polled]! - 1]),
-        );
-        return ask({ type: 'commit_offsets', offsets }, undefined, (completion) =>
-          done({ ...completion, value: offsets }),
+        const offsets = new Map([...this.#polled].map((polled) => [polled, this.#next.get(polled)! - 1n]));
+        return send(
+          { type: 'commit_offsets', offsets: offsetsJson(offsets, wireKey) },
+          undefined,
+          (completion) => done({ ...completion, value: offsetsJson(offsets) }),
         );
       }
       default:
-        return this.#pollAll(
-          Object.fromEntries((value as readonly string[]).map((one) => [one, 0])),
-          {},
-          ask,
-          done,
-        );
+        return pollAll(value as readonly string[], send, done);
     }
   }
 
-  #assign(keys: readonly string[], committed: Offsets): void {
-    this.#polled.clear();
-    this.#next = Object.fromEntries(
-      keys.map((key) => [key, typeof committed[key] === 'number' ? committed[key] + 1 : 0]),
+  /** Seeks to the committed offset itself, because many nodes list 0 for a key that has no commit. */
+  #assign(keys: readonly string[], send: Send, done: Callback): void {
+    send(
+      { type: 'list_committed_offsets', keys: keys.map(wireKey) },
+      { member: 'offsets', kind: '{ "KEY": OFFSET }' },
+      onOk(done, (committed) => {
+        const start = (key: string): bigint => {
+          const offset = integerOf((committed as Body)[wireKey(key)]) ?? 0n;
+          return offset < 0n ? 0n : offset;
+        };
+        this.#polled.clear();
+        this.#next = new Map(keys.map((key) => [key, start(key)]));
+        return offsetsJson(this.#next);
+      }),
     );
   }
-
-  #goOn(messages: Messages): void {
-    for (const key of Object.keys(messages)) if (messages[key]!.length > 0) this.#polled.add(key);
-    this.#next = { ...this.#next, ...behind(messages) };
-  }
-
-  #poll(offsets: Offsets, ask: Ask, done: (completion: Completion) => void): void {
-    ask({ type: 'poll', offsets }, 'msgs', (completion) => {
-      const isRead = completion.type !== 'ok' || areMessages(completion.value ?? null);
-      if (isRead) return done(completion);
-      const error = `wrong answer: answered a poll with ${JSON.stringify(completion.value).slice(0, 200)}; expected { "KEY": [[OFFSET, MESSAGE], …] }`;
-      done({ type: 'fail', error });
-    });
-  }
-
-  /** Until nothing more comes. */
-  #pollAll(offsets: Offsets, before: Messages, ask: Ask, done: (completion: Completion) => void): void {
-    this.#poll(offsets, ask, (completion) => {
-      if (completion.type !== 'ok') return done(completion);
-      const messages = completion.value as Messages;
-      const all = { ...before };
-      for (const [key, more] of Object.entries(messages)) all[key] = [...(all[key] ?? []), ...more];
-      const next = behind(messages);
-      const isOver = Object.entries(next).every(([key, offset]) => offset <= (offsets[key] ?? 0));
-      if (isOver) return done({ ...completion, value: all });
-      this.#pollAll({ ...offsets, ...next }, all, ask, done);
-    });
-  }
 }
 
-/** Where to go on after these. */
-function behind(messages: Messages): Offsets {
+function poll(
+  offsets: Offsets,
+  send: Send,
+  onError: Callback,
+  onMessages: (messages: Messages, completion: Completion) => void,
+): void {
+  const expected: Expected = { member: 'msgs', kind: '{ "KEY": [[OFFSET, MESSAGE], …] }' };
+  send({ type: 'poll', offsets: offsetsJson(offsets, wireKey) }, expected, (completion) => {
+    if (completion.type !== 'ok') return onError(completion);
+    const entries = Object.entries(completion.value as Body);
+    onMessages(new Map(entries.map(([key, pairs]) => [historyKey(key), pairsOf(pairs)!])), completion);
+  });
+}
+
+function pollAll(keys: readonly string[], send: Send, done: Callback): void {
+  const offsets: Offsets = new Map(keys.map((key) => [key, 0n]));
+  const all = new Map<string, Pair[]>(keys.map((key) => [key, []]));
+  let polls = 0;
+  const onMessages = (messages: Messages, completion: Completion): void => {
+    const wanted = new Map([...messages].filter(([key]) => all.has(key)));
+    for (const [key, pairs] of wanted) for (const pair of pairs) all.get(key)!.push(pair);
+    if (advance(offsets, wanted) && ++polls < MAX_POLLS) poll(offsets, send, done, onMessages);
+    else done({ ...completion, value: messagesJson(all) });
+  };
+  poll(offsets, send, done, onMessages);
+}
+
+/** Moves `offsets` past `messages`, and returns whether any offset moved. */
+function advance(offsets: Offsets, messages: Messages): boolean {
+  let hasMoved = false;
+  for (const [key, pairs] of messages) {
+    for (const [offset] of pairs) {
+      if (offset < (offsets.get(key) ?? offset)) continue;
+      offsets.set(key, offset + 1n);
+      hasMoved = true;
+    }
+  }
+  return hasMoved;
+}
+
+function onOk(done: Callback, result: (value: Json) => Json): Callback {
+  return (completion) =>
+    done(completion.type === 'ok' ? { ...completion, value: result(completion.value!) } : completion);
+}
+
+/** Maelstrom's keys are numbers written as strings: `k3` in the history is `"3"` in a message. */
+function wireKey(key: string): string {
+  return String(keyNumber(key));
+}
+
+function historyKey(key: string): string {
+  return /^\d+$/.test(key) ? `k${key}` : key;
+}
+
+function offsetsJson(offsets: Offsets, name = (key: string): string => key): Json {
+  return Object.fromEntries([...offsets].map(([key, offset]) => [name(key), integerJson(offset)]));
+}
+
+function messagesJson(messages: Messages): Json {
   return Object.fromEntries(
-    Object.entries(messages).flatMap(([key, list]) =>
-      list.length === 0 ? [] : [[key, list.at(-1)![0] + 1]],
-    ),
-  );
-}
-
-function areMessages(value: Json): boolean {
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) return false;
-  return Object.values(value).every(
-    (list: Json) =>
-      Array.isArray(list) &&
-      list.every((one: Json) => Array.isArray(one) && one.length === 2 && Number.isInteger(one[0])),
+    [...messages].map(([key, pairs]) => [
+      key,
+      pairs.map(([offset, message]) => [integerJson(offset), message]),
+    ]),
   );
 }

@@ -1,33 +1,59 @@
-/** What clients ask of nodes in Maelstrom's protocol, by the words of the workloads, and how an answer is read. */
+/** The requests of Maelstrom's protocol, by workload function, and the responses that each accepts. */
+import { pairsOf } from '../../../checkers/objects/logs.ts';
+import { isList, isObject } from '../../../history/json.ts';
+import { integerOf } from '../../../history/numbers.ts';
 import type { Invocation, Json } from '../../../systems/contract.ts';
 import type { Body } from '../../hosts/stdio/message.ts';
 
 export interface Request {
-  /** The body to send, without `msg_id`. */
+  /** Returns the body to send, without `msg_id`. */
   readonly body: (invocation: Invocation) => Body;
-  /** The member of the answer that says what came of it, and what it has to be; undefined where `…_ok` says all. */
-  readonly answer?: { readonly member: string; readonly kind: Kind };
-  /** Whether that fits what was asked; where its kind does not say all. */
-  readonly fits?: (value: Json, invocation: Invocation) => boolean;
-  /** Whatever became of it, it changed nothing. */
+  /** Undefined if the response has no result besides its type. */
+  readonly answer?: Expected;
+  /** Whether the request never changes state. */
   readonly isRead?: boolean;
 }
 
-export type Kind = 'a list' | 'an integer' | 'any JSON' | 'the same steps, reads filled in';
-
-const KINDS: { readonly [kind in Kind]: (value: Json) => boolean } = {
-  'a list': (value) => Array.isArray(value),
-  'an integer': (value) => Number.isInteger(value),
-  'any JSON': () => true,
-  'the same steps, reads filled in': (value) => Array.isArray(value),
-};
-
-export function isOf(kind: Kind, value: Json): boolean {
-  return KINDS[kind](value);
+/** The member of a response that holds the result, and its required shape. */
+export interface Expected {
+  readonly member: string;
+  readonly kind: keyof typeof KINDS;
 }
 
-/** `k3` is the protocol's 3. */
-function keyOf({ key = '' }: Invocation): Json {
+/**
+ * Each reader returns the result, or undefined if the value has another shape. `null` is an empty list or map, as Go encodes
+ * nil slices and maps. The names appear in error messages.
+ */
+const KINDS = {
+  'any JSON': (value) => value,
+  'any JSON but null': (value) => value ?? undefined,
+  'a list': (value) => (value === null ? [] : isList(value) ? value : undefined),
+  'an integer': (value) => (integerOf(value) === undefined ? undefined : value),
+  'the sum, an integer': (value) => (Number.isInteger(value) ? value : undefined),
+  'the same steps, reads filled in': (value, asked) =>
+    areStepsOf(value ?? [], asked) ? (value ?? []) : undefined,
+  '{ "KEY": OFFSET }': (value) =>
+    mapOf(value, (offset) => offset === null || integerOf(offset) !== undefined),
+  '{ "KEY": [[OFFSET, MESSAGE], …] }': (value) => mapOf(value, (pairs) => pairsOf(pairs) !== undefined),
+} satisfies { readonly [kind: string]: (value: Json, invocation: Invocation) => Json | undefined };
+
+/** Returns the result in `response`, or undefined if it is missing or has another shape. */
+export function resultIn(
+  response: Body,
+  { member, kind }: Expected,
+  invocation: Invocation,
+): Json | undefined {
+  const value = response[member];
+  return value === undefined ? undefined : KINDS[kind](value, invocation);
+}
+
+function mapOf(value: Json, isEntry: (entry: Json) => boolean): Json | undefined {
+  if (value === null) return {};
+  return isObject(value) && Object.values(value).every(isEntry) ? value : undefined;
+}
+
+/** The key `k3` of a history is 3 in the protocol. */
+export function keyNumber(key = ''): string | number {
   const number = /^k(\d+)$/.exec(key)?.[1];
   return number === undefined ? key : Number(number);
 }
@@ -36,21 +62,22 @@ const with_ =
   (type: string, member: string) =>
   ({ value = null }: Invocation): Body => ({ type, [member]: value });
 
-const read = (member: string, kind: Kind): Request => ({
+const read = (member: string, kind: Expected['kind']): Request => ({
   body: () => ({ type: 'read' }),
   answer: { member, kind },
   isRead: true,
 });
 
-/** Of a transaction: each step as it was asked, but for what reads found. */
-function areStepsOf(answer: Json, { value }: Invocation): boolean {
-  const [given, asked] = [answer as readonly Json[], value as readonly (readonly Json[])[]];
+/** Returns whether `given` repeats the steps of the transaction, apart from the results of reads. */
+function areStepsOf(given: Json, { value }: Invocation): boolean {
+  const asked = value as readonly (readonly Json[])[];
   return (
+    isList(given) &&
     given.length === asked.length &&
     asked.every(([f, key, written], index) => {
       const step = given[index];
-      if (!Array.isArray(step) || step.length !== 3) return false;
-      const [theirs, where, what] = step as readonly Json[];
+      if (!isList(step) || step.length !== 3) return false;
+      const [theirs, where, what] = step;
       return theirs === f && where === key && (f === 'r' || JSON.stringify(what) === JSON.stringify(written));
     })
   );
@@ -58,30 +85,37 @@ function areStepsOf(answer: Json, { value }: Invocation): boolean {
 
 export const REQUESTS: { readonly [word: string]: Request } = {
   echo: { body: with_('echo', 'echo'), answer: { member: 'echo', kind: 'any JSON' }, isRead: true },
-  generate: { body: () => ({ type: 'generate' }), answer: { member: 'id', kind: 'any JSON' }, isRead: true },
+  generate: {
+    body: () => ({ type: 'generate' }),
+    answer: { member: 'id', kind: 'any JSON but null' },
+    isRead: true,
+  },
   broadcast: { body: with_('broadcast', 'message') },
   'read-messages': read('messages', 'a list'),
   'add-element': { body: with_('add', 'element') },
   'read-elements': read('value', 'a list'),
   'add-delta': { body: with_('add', 'delta') },
-  'read-sum': read('value', 'an integer'),
+  'read-sum': read('value', 'the sum, an integer'),
   'read-key': {
-    body: (invocation) => ({ type: 'read', key: keyOf(invocation) }),
+    body: (invocation) => ({ type: 'read', key: keyNumber(invocation.key) }),
     answer: { member: 'value', kind: 'any JSON' },
     isRead: true,
   },
   'write-key': {
-    body: (invocation) => ({ type: 'write', key: keyOf(invocation), value: invocation.value ?? null }),
+    body: (invocation) => ({
+      type: 'write',
+      key: keyNumber(invocation.key),
+      value: invocation.value ?? null,
+    }),
   },
   txn: {
     body: ({ value = null }) => ({ type: 'txn', txn: value }),
     answer: { member: 'txn', kind: 'the same steps, reads filled in' },
-    fits: areStepsOf,
   },
   'cas-key': {
     body(invocation) {
       const [from = null, to = null] = invocation.value as readonly Json[];
-      return { type: 'cas', key: keyOf(invocation), from, to };
+      return { type: 'cas', key: keyNumber(invocation.key), from, to };
     },
   },
 };

@@ -61,7 +61,10 @@ export function answerLines(run: RunVerdict, folder: string, room = roomOf()): r
     : run.met
       ? chalk.green('as expected')
       : chalk.red(`expected ${run.expect}`);
-  const against = (run.checks as readonly CheckResult[]).filter(({ verdict }) => verdict !== 'valid');
+  // A node that died usually explains the other findings, so it comes first.
+  const against = (run.checks as readonly CheckResult[])
+    .filter(({ verdict }) => verdict !== 'valid')
+    .sort((a, b) => Number(b.checker === 'nodes') - Number(a.checker === 'nodes'));
   return [
     `${said}, ${expected} · ${count(run.ops)} operations${tooSlow(run)}${run.interrupted ? chalk.yellow(' · interrupted') : ''}`,
     ...warningLines(run.checks as readonly CheckResult[], room),

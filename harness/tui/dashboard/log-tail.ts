@@ -4,6 +4,7 @@
  */
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { join } from 'node:path';
+import { timedLogIn } from '../../store/node-logs.ts';
 
 /** Bytes at the end that are read. */
 const TAIL = 64 * 1024;
@@ -23,7 +24,7 @@ export class LogTail {
   linesOf(node: string): readonly string[] {
     let fd: number;
     try {
-      fd = openSync(join(this.#folder, 'nodes', node, 'node.log'), 'r');
+      fd = openSync(timedLogIn(join(this.#folder, 'nodes', node)), 'r');
     } catch {
       return [];
     }

@@ -175,6 +175,8 @@ function changed(before: Picture, event: RunEvent): Picture {
         event.ms,
         'everything healed; final reads',
       );
+    case 'log':
+      return before;
     case 'judging':
       return { ...before, phase: 'judging' };
     case 'judged':

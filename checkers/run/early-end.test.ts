@@ -1,0 +1,17 @@
+import { expect, test } from 'vitest';
+import type { CheckResult, Verdict } from '../types.ts';
+import { afterEarlyEnd } from './early-end.ts';
+
+const results = (logs: Verdict): CheckResult[] => [
+  { checker: 'logs', verdict: logs, summary: '', details: null },
+  { checker: 'non-vacuity', verdict: 'unknown', summary: 'let it begin earlier', details: null },
+  { checker: 'goals', verdict: 'invalid', summary: '', details: null },
+];
+
+test('a run that ended at a violation has no goals and no advice on its faults', () => {
+  expect(afterEarlyEnd(results('invalid')).map(({ checker, summary }) => [checker, summary])).toEqual([
+    ['logs', ''],
+    ['non-vacuity', 'not judged: the run ended early'],
+  ]);
+  expect(afterEarlyEnd(results('valid'))).toEqual(results('valid'));
+});

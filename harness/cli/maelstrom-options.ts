@@ -1,0 +1,50 @@
+/** Finds options of `faultline maelstrom` that would have no effect, so that the command can refuse them. */
+import type { MaelstromCliOptions } from './maelstrom.ts';
+
+type Name = keyof MaelstromCliOptions;
+
+const TRANSACTIONS = ['txn-list-append', 'txn-rw-register'];
+
+/** Options that only some workloads use. */
+const USED_BY: readonly (readonly [Name, readonly string[]])[] = [
+  ['topology', ['broadcast']],
+  ['keyCount', ['lin-kv', 'kafka', ...TRANSACTIONS]],
+  ['maxWritesPerKey', ['kafka', ...TRANSACTIONS]],
+  ['maxTxnLength', TRANSACTIONS],
+  ['consistencyModels', TRANSACTIONS],
+];
+
+/** Options that affect a run but are not part of its plan. */
+const OF_RUNS: readonly Name[] = [
+  'testCount',
+  'out',
+  'reporter',
+  'plain',
+  'logStderr',
+  'logNetSend',
+  'logNetRecv',
+];
+
+/** Returns the error message for the first such option. `isGiven` returns whether an option was on the command line. */
+export function ignoredOption(
+  options: MaelstromCliOptions,
+  isGiven: (name: Name) => boolean,
+): string | undefined {
+  const { workload, nemesis = '', nemesisInterval = 0, timeLimit, latency, latencyDist } = options;
+  const [unused, workloads = []] =
+    USED_BY.find(([name, users]) => isGiven(name) && !users.includes(workload)) ?? [];
+  if (unused !== undefined)
+    return `${flag(unused)} has no effect on the workload ${workload}; it applies to ${workloads.join(', ')}`;
+  if (isGiven('nodes') && isGiven('nodeCount')) return '--nodes and --node-count cannot be used together';
+  if (isGiven('nemesisInterval') && nemesis.trim() === '')
+    return '--nemesis-interval has no effect without --nemesis';
+  if (nemesisInterval >= timeLimit)
+    return `the first fault would begin after --nemesis-interval ${nemesisInterval}, but --time-limit is ${timeLimit}`;
+  if (latencyDist !== 'constant' && latency === 0) return '--latency-dist has no effect without --latency';
+  const ofRun = options.plan === true ? OF_RUNS.find(isGiven) : undefined;
+  return ofRun && `${flag(ofRun)} has no effect with --plan, which runs nothing`;
+}
+
+function flag(name: Name): string {
+  return `--${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
+}

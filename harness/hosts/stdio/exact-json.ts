@@ -1,0 +1,53 @@
+/** Parses JSON without rounding numbers, which `JSON.parse` does above 2^53. `jsonText` writes the results back. */
+import type { Json } from '../../../history/op.ts';
+
+/** Text without a match contains only small integers. */
+const MAY_NEED_CARE = /\d{16}|\d[.eE]|-0/;
+const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/g;
+/** Numbers with a larger exponent stay in scientific notation. */
+const MAX_ZEROS = 400;
+
+/**
+ * Returns equal values for equal numbers, in the form that histories store: `1.0` is 1, and a number that a double cannot
+ * hold is `{"#int": "…"}` or `{"#decimal": "…"}`.
+ */
+export function parseExact(text: string): Json {
+  return parseWith(text, (token) => {
+    const digits = canonical(token);
+    const value = Number(token);
+    const isInteger = !/[.e]/.test(digits);
+    if (isInteger && Number.isSafeInteger(value)) return digits;
+    const isExact = Number.isFinite(value) && !Number.isInteger(value) && canonical(String(value)) === digits;
+    return isExact ? token : `{"${isInteger ? '#int' : '#decimal'}":"${digits}"}`;
+  });
+}
+
+/** Keeps the spelling of every number, so that a node that stores `1.0` reads a float back. */
+export function parseVerbatim(text: string): Json {
+  return parseWith(text, (token) => (String(Number(token)) === token ? token : `{"#decimal":"${token}"}`));
+}
+
+function parseWith(text: string, rewrite: (number: string) => string): Json {
+  if (!MAY_NEED_CARE.test(text)) return JSON.parse(text) as Json;
+  const rewritten = text.replace(STRING_OR_NUMBER, (token) =>
+    token.startsWith('"') || !MAY_NEED_CARE.test(token) ? token : rewrite(token),
+  );
+  return JSON.parse(rewritten) as Json;
+}
+
+/** Returns one spelling for each decimal number: positional, without redundant zeros. */
+function canonical(token: string): string {
+  const [, sign = '', whole = '', fraction = '', exponent = '0'] =
+    /^(-?)(\d+)(?:\.(\d+))?(?:[eE]([+-]?\d+))?$/.exec(token) ?? [];
+  const padded = `${whole}${fraction}`.replace(/^0+/, '');
+  let end = padded.length;
+  while (padded[end - 1] === '0') end--;
+  if (end === 0) return '0';
+  const digits = padded.slice(0, end);
+  const power = BigInt(exponent) + BigInt(padded.length - end - fraction.length);
+  const zeros = Number(power);
+  if (Math.abs(zeros) > MAX_ZEROS) return `${sign}${digits}e${power}`;
+  if (zeros >= 0) return `${sign}${digits}${'0'.repeat(zeros)}`;
+  const wide = digits.padStart(1 - zeros, '0');
+  return `${sign}${wide.slice(0, zeros)}.${wide.slice(zeros)}`;
+}
