@@ -95,7 +95,7 @@ test.each([
   ],
   ['one behind a colon', GOOD.replace('workload: ', 'workload:\u00a0'), 2, 10, /non-breaking space/],
   ['a quote from a word processor', `${GOOD}name: \u201cmine\u201d\n`, 3, 7, /typographic quote \(U\+201C\)/],
-  ['a merge key', `${GOOD}<<: { seed: 3 }\n`, 3, 1, /^merge keys \(`<<`\) are not allowed/],
+  ['a merge key', `${GOOD}<<: { seed: 3 }\n`, 3, 1, /^merge keys \(`<<`\) are not supported/],
 ])('%s is named as the cause', (_, text, line, column, message) => {
   const problem = problemOf(text);
   expect(problem).toMatchObject({ line, column });
