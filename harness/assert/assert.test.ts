@@ -62,7 +62,7 @@ describe('a history in a test', () => {
            op 0  process 1  write 1 → ok  0.0000 s – 0.0000 s
         ✗  op 2  process 2  read → null   0.0000 s – 0.0000 s
 
-      After these alone, when op 2 completed, the register could only have been:
+      After only these operations, when op 2 completed, the register could only have been:
         1 (after op 0)
 
       with --nil-reads unknown it is valid: if a read of nil says nothing; here it saw that the object holds nil

@@ -1,4 +1,4 @@
-/** The challenges of Gossip Glomers (https://fly.io/dist-sys), each as the options that it is judged with. */
+/** The options and goals of each Gossip Glomers challenge (https://fly.io/dist-sys). */
 import type { MaelstromOptions } from './maelstrom-plan.ts';
 
 type Challenge = Partial<Omit<MaelstromOptions, 'bin'>>;

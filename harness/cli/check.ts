@@ -1,4 +1,4 @@
-/** `faultline check HISTORY...`: judges histories, our own and those of others, offline. */
+/** Implements `faultline check`: checks recorded histories offline. */
 import chalk from 'chalk';
 import { writeFileSync } from 'node:fs';
 import type { KeyDetails, LinearizableDetails } from '../../checkers/linearizable/linearizable.ts';
@@ -22,7 +22,7 @@ export interface CheckCliOptions extends Wishes {
   readonly counterexample?: string;
 }
 
-/** All histories are read and understood before the first is judged. */
+/** Reads and validates all histories before checking the first, so that input errors are reported early. */
 export async function check(paths: readonly string[], options: CheckCliOptions): Promise<ExitCode> {
   const results: JudgedHistory[] = [];
   const progress = progressOf(stderr);
@@ -61,14 +61,14 @@ export async function check(paths: readonly string[], options: CheckCliOptions):
   );
 }
 
-/** A file that is not there or may not be read: the user's, as its arguments are. */
+/** Returns whether this is a file system error, such as a missing file. These count as usage errors. */
 function isSystemError(error: unknown): error is NodeJS.ErrnoException {
   return error instanceof Error && 'syscall' in error;
 }
 
 function keysOf({ checks }: Judged): readonly KeyDetails[] {
   const found = checks.find(({ checker }) => checker === 'linearizable')?.details;
-  // The checker `linearizable` documents its details so.
+  // The `linearizable` checker always returns `LinearizableDetails`.
   return (found as unknown as LinearizableDetails | null | undefined)?.keys ?? [];
 }
 
@@ -100,10 +100,7 @@ function tally(all: readonly Judged[]): string {
 function lines({ prepared, judged, explanation, otherChoice }: JudgedHistory): readonly string[] {
   const { history, about, meaning } = prepared;
   const { verdict, checks, torn, changes } = judged;
-  const cut =
-    torn === undefined
-      ? []
-      : [chalk.yellow(`line ${torn.line} was cut off while it was written; it is not part of the history`)];
+  const cut = torn === undefined ? [] : [chalk.yellow(`line ${torn.line} is truncated and was ignored`)];
   const title = `${chalk.bold(printableLine(history))} ${verdict}${chalk.dim(` · ${printableLine(about)}`)}`;
   const sources = chalk.dim(`  ${printableLine(sourcesOf(meaning))}`);
   const other =

@@ -1,6 +1,6 @@
 /**
- * Which words may come next at a Tab, in the lines that the scripts in `templates/completion` read. It is known
- * from the commands themselves, and from what is there: plan files, run folders, names of the catalogue.
+ * Computes shell completions, in the line format that the scripts in `templates/completion` read. Suggestions come from
+ * the command definitions, plan files, run folders and the catalogue.
  */
 import type { Argument, Command, Option } from 'commander';
 import { isRunHistory } from '../../history/long.ts';
@@ -9,19 +9,19 @@ import { dirname, join } from 'node:path';
 import { HOSTS } from '../plan/host-names.ts';
 import { planNames } from '../plan/plan-names.ts';
 
-/** Deeper, and more, than people keep plans and look through lists. */
+/** Search limits that keep completion fast in large directories. */
 const MAX_DEPTH = 4;
 const MAX_FILES = 500;
 const MAX_RUNS = 50;
 
-/** What a shell may do with other names once they are on its line is not ours to know. */
+/** Only names made of these characters are suggested, because a shell might interpret others. */
 const SAFE = /^[\p{L}\p{N}._@%+,=:-]+$/u;
 
-/** The last line of an answer: whether the names of files, which shells know themselves, may come next. */
+/** The last output line tells the script whether to fall back to the shell's own file name completion. */
 const FILES = [':0'];
 const NO_FILES = [':4'];
 
-/** A word and what is said of it; the last line of an answer is a word alone. */
+/** One output line: a completion and its description, or only the final directive. */
 type Line = readonly string[];
 
 interface Suggestion {
@@ -30,7 +30,7 @@ interface Suggestion {
 }
 type Suggest = () => readonly Suggestion[] | Promise<readonly Suggestion[]>;
 
-/** What may come after `words`, of which the last is the one being typed; of `--option=…` the value. */
+/** Returns the completions for the last of `words`. For `--option=…`, completes the value. */
 export async function answer(
   commands: (name: string | undefined) => Promise<readonly Command[]>,
   words: readonly string[],
@@ -45,7 +45,7 @@ export async function answer(
   const takesValue = (option: Option | undefined): option is Option =>
     option !== undefined && (option.required || option.optional);
 
-  // PowerShell drops empty arguments, so its script types a blank.
+  // PowerShell drops empty arguments, so its script passes a space instead.
   const typed = after.at(-1)!.trim();
   const [, flag, value] = /^(--[a-z-]+)=(.*)$/s.exec(typed) ?? [];
   const option = optionOf(flag ?? after.at(-2));
@@ -67,7 +67,7 @@ export async function answer(
   return lines(await forArgument(command.name(), argument, typed)(), typed);
 }
 
-/** `list bugs > notes.md --json`: where the output goes is no argument. */
+/** Removes shell redirections such as `> notes.md`, which are not arguments. */
 function withoutRedirections(words: readonly string[]): readonly string[] {
   const isOperator = (word: string | undefined): boolean => /^\d*[<>]+[&|]?$/.test(word ?? '');
   return words.filter((word, i) => !/^\d*[<>]/.test(word) && !isOperator(words[i - 1]));
@@ -117,7 +117,7 @@ function forOption({ long, argChoices = [] }: Option): Suggest {
     case '--workload':
     case '--checker':
     case '--level':
-      return () => toldMeanings(long);
+      return () => optionChoices(long);
     case '--host':
       return words(HOSTS);
     case '--set':
@@ -133,7 +133,7 @@ function forOption({ long, argChoices = [] }: Option): Suggest {
   }
 }
 
-async function toldMeanings(option: string): Promise<readonly Suggestion[]> {
+async function optionChoices(option: string): Promise<readonly Suggestion[]> {
   const { meaningNames } = await import('./meaning-names.ts');
   const { models, workloads, checkers, levels } = meaningNames;
   const known: { readonly [option: string]: readonly string[] } = {
@@ -172,10 +172,7 @@ async function settings(): Promise<readonly Suggestion[]> {
   ];
 }
 
-/**
- * YAML below the folder that is being typed, as paths that begin with what was typed; the names of plans that
- * ship where there is no such file.
- */
+/** Suggests YAML files under the directory being typed, or built-in plan names if no file matches. */
 function planFiles(typed: string): readonly Suggestion[] {
   const files = filesBelow(folderOf(typed), /\.ya?ml$/i);
   if (files.some(({ value }) => value.startsWith(typed))) return files;
@@ -190,7 +187,10 @@ function folderOf(typed: string): string {
   return typed.endsWith('/') ? typed : typed.includes('/') ? `${dirname(typed)}/` : '';
 }
 
-/** `prefix`: empty for here, else ends with `/`. Installed packages, results and hidden folders are left out. */
+/**
+ * Lists matching files recursively, skipping `node_modules`, `results` and hidden directories. `prefix` is empty or
+ * ends with `/`.
+ */
 function filesBelow(prefix: string, names: RegExp, depth = 0): readonly Suggestion[] {
   const found: Suggestion[] = [];
   for (const entry of entriesOf(prefix === '' ? '.' : prefix)) {
@@ -203,7 +203,7 @@ function filesBelow(prefix: string, names: RegExp, depth = 0): readonly Suggesti
   return found.slice(0, MAX_FILES);
 }
 
-/** Of the folder `results`, the newest first. */
+/** Suggests the run folders in `results`, newest first. */
 function runFolders(): readonly Suggestion[] {
   const isRun = (path: string): boolean => entriesOf(path).some(({ name }) => isRunHistory(name));
   const runs = entriesOf('results')
@@ -223,6 +223,6 @@ function entriesOf(folder: string) {
       .filter(({ name }) => SAFE.test(name))
       .sort((a, b) => (a.name < b.name ? -1 : 1));
   } catch {
-    return []; // there is nothing to complete
+    return []; // an unreadable directory has no completions
   }
 }

@@ -1,16 +1,18 @@
-/** A run as a dashboard, and what is to stay as plain lines once that is closed. */
+/** Shows a run in the live dashboard, and prints the important events as plain text after it closes. */
 import type { RunEvent } from '../runner/events.ts';
 import { openDashboard, type OpenDashboard } from '../tui/dashboard/open.ts';
 import { printableLine } from '../words/printable.ts';
 import { plainPrinter } from './plain.ts';
 import type { RunView, Write } from './run-view.ts';
+import type { VerboseOptions } from './verbose-option.ts';
 
-/** `turn` of `turns` runs, from 1. */
+/** `turn` is the 1-based number of this run out of `turns`. */
 export function dashboardView(
   { turn, turns }: { readonly turn: number; readonly turns: number },
   write: Write,
+  format: VerboseOptions,
 ): RunView {
-  const print = plainPrinter(write);
+  const print = plainPrinter(write, format);
   const kept: RunEvent[] = [];
   let open: OpenDashboard | undefined;
   const flush = (): void => {
@@ -20,9 +22,11 @@ export function dashboardView(
     open = undefined;
     flush();
     const reason = error instanceof Error ? (error.stack ?? error.message) : String(error);
-    write(printableLine(`the dashboard failed, plain lines from here; please report it: ${reason}`));
+    write(
+      printableLine(`the dashboard failed, so output continues as plain text; please report this: ${reason}`),
+    );
   };
-  // As if the terminal had said it itself, which in raw mode it does not.
+  // In raw mode the terminal does not turn Ctrl-C into SIGINT, so send the signal here.
   const onInterrupt = (): void => void process.kill(process.pid, 'SIGINT');
   const { dashboard } = (open = openDashboard({ turn, turns, onInterrupt }, broken));
   return {
@@ -42,5 +46,5 @@ export function dashboardView(
   };
 }
 
-/** What is printed when the dashboard is gone. */
+/** The events that are printed after the dashboard closes. */
 const STAYS: readonly RunEvent['kind'][] = ['started', 'host', 'violation', 'watch-lost', 'judged'];

@@ -1,4 +1,4 @@
-/** `faultline doctor`: what this machine can do, and how to get the rest. */
+/** Implements `faultline doctor`: reports which features work on this machine. */
 import chalk from 'chalk';
 import { looked, type Finding, type Section } from '../doctor/finding.ts';
 import { hosts } from '../doctor/hosts.ts';

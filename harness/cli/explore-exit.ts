@@ -1,11 +1,11 @@
-/** The exit code of an exploration. */
+/** Computes the exit code of an exploration. */
 import type { ExplorationReport } from '../explore/report.ts';
 import { EXIT, type ExitCode } from './exit-codes.ts';
 
 /**
- * Of a plan that expects a violation, one that was found, and that showed again, is success; that none was
- * found says something only where some seed was judged. Of any other plan a violation beats a harness that
- * failed, which beats seeds that never ended or that all were unknown.
+ * With `expect: invalid`, success requires a violation that reproduced when recorded, and finding none is a failure
+ * only if some seed was valid. Otherwise a violation takes precedence over an internal error, which takes precedence
+ * over seeds that hung or were all unknown.
  */
 export function exploreExit({
   tally: { valid, invalid, crashed, hung },

@@ -1,38 +1,53 @@
-/** The end of an exploration as lines for people; a view of its report. */
+/** Formats the report of an exploration for the terminal. */
 import chalk from 'chalk';
 import type { FailureGroup } from '../explore/failures.ts';
 import type { ExplorationReport } from '../explore/report.ts';
-import { neverMetLines } from './never-met.ts';
+import { neverMetLines, reachLines } from './never-met.ts';
 import { printableLine } from '../words/printable.ts';
 import { shellWord } from '../words/shell-words.ts';
 import { count, elided, milliseconds, plural } from '../words/text.ts';
+import type { VerboseOptions } from './verbose-option.ts';
 
-/** Of the seeds that failed in one way only so many are shown; all are in `report.json`. */
+/** Limits on what is printed. `report.json` has the full lists. */
 const MAX_SEEDS = 10;
 const MAX_GROUPS = 20;
 const MAX_REASONS = 5;
-/** Characters: room for a reason and the advice at its end. */
+/** Long enough to keep the advice at the end of a reason. */
 const REASON_LENGTH = 400;
 
-export function explorationLines(report: ExplorationReport, folder: string | undefined): readonly string[] {
+/** `verbose` adds throughput, the coverage tables and more seeds for each kind of failure. */
+export function explorationLines(
+  report: ExplorationReport,
+  folder: string | undefined,
+  { verbose = false }: VerboseOptions,
+): readonly string[] {
   const { failures, tally } = report;
   if (tally.seeds === 0) return [headline(report), chalk.yellow('no seed ran, so nothing was tested')];
+  const hasMarks = report.marks.length > 0 && report.host === 'sim';
+  const groups = failures.slice(0, MAX_GROUPS);
   return [
     headline(report),
-    speed(report),
+    ...(verbose ? [speed(report)] : []),
     ...unknownLines(report),
-    ...(report.marks.length > 0 && report.host === 'sim' ? ['', ...markLines(report)] : []),
-    ...neverMetLines(report),
-    ...failures.slice(0, MAX_GROUPS).flatMap((group) => ['', ...groupLines(group)]),
+    ...(verbose && hasMarks ? ['', ...markLines(report)] : []),
+    ...(verbose ? neverMetLines(report) : []),
+    ...(!verbose && hasMarks && failures.length === 0 ? [coverageLine(report)] : []),
+    ...(report.reach === undefined ? [] : ['', ...reachLines(report.reach)]),
+    ...groups.flatMap((group) => (verbose ? ['', ...groupLines(group, MAX_SEEDS)] : groupLines(group, 1))),
     ...(failures.length > MAX_GROUPS
       ? [
           '',
           chalk.dim(`… and ${plural(failures.length - MAX_GROUPS, 'more kind')} of failure, in report.json`),
         ]
       : []),
-    ...(failures.length > 0 ? ['', ...howToRepeat(report)] : []),
-    ...(folder === undefined ? [] : [chalk.dim(`everything:    ${printableLine(folder)}`)]),
+    ...(verbose && failures.length > 0 ? ['', ...howToRepeat(report)] : []),
+    ...(folder === undefined ? [] : [chalk.dim(`full report:   ${printableLine(folder)}`)]),
   ];
+}
+
+function coverageLine({ marks }: ExplorationReport): string {
+  const reached = marks.filter(({ seeds }) => seeds > 0).length;
+  return chalk.dim(`${reached} of ${plural(marks.length, 'mark')} reached; --verbose prints the coverage`);
 }
 
 function headline({ tally, expect, interrupted }: ExplorationReport): string {
@@ -59,7 +74,7 @@ function speed({
   peakMemory,
 }: ExplorationReport): string {
   return chalk.dim(
-    `${milliseconds(tally.virtual)} of virtual time, ${plural(tally.ops, 'operation')} in ${milliseconds(elapsed)} on ${plural(jobs, 'thread')}: ${seedsPerSecond.toFixed(1)} seeds/s, ${count(Math.round(virtualPerWall))} virtual seconds a second; ${(peakMemory / 2 ** 20).toFixed(0)} MiB`,
+    `simulated ${milliseconds(tally.virtual)} and ${plural(tally.ops, 'operation')} in ${milliseconds(elapsed)} on ${plural(jobs, 'thread')}: ${seedsPerSecond.toFixed(1)} seeds/s, ${count(Math.round(virtualPerWall))}× real time, ${(peakMemory / 2 ** 20).toFixed(0)} MiB`,
   );
 }
 
@@ -97,8 +112,11 @@ function markLines({ marks, tally }: ExplorationReport): readonly string[] {
   ];
 }
 
-function groupLines({ checker, summary, count: seeds, failures }: FailureGroup): readonly string[] {
-  const shown = failures.slice(0, MAX_SEEDS);
+function groupLines(
+  { checker, summary, count: seeds, failures }: FailureGroup,
+  maxSeeds: number,
+): readonly string[] {
+  const shown = failures.slice(0, maxSeeds);
   const more = seeds - shown.length;
   return [
     `${chalk.red('✗')} ${chalk.bold(printableLine(checker))}  ${printableLine(elided(summary))}  ${chalk.dim(`(${plural(seeds, 'seed')})`)}`,
@@ -116,8 +134,10 @@ function howToRepeat({ file, host, steered }: ExplorationReport): readonly strin
   const alone = `faultline explore ${printableLine(shellWord(file))} --no-steer --seeds 1 --seed SEED`;
   return steered
     ? [
-        chalk.dim('each saved plan repeats its seed exactly. The seed alone does so only with --no-steer,'),
-        chalk.dim('as half of the seeds here are mutations of others that reached rare marks.'),
+        chalk.dim(
+          'each saved plan reproduces its seed exactly. The seed number alone does so only with --no-steer,',
+        ),
+        chalk.dim('because half of the seeds are mutations of earlier seeds that reached rare marks.'),
       ]
-    : [chalk.dim(`each saved plan repeats its seed exactly, and so does ${alone}`)];
+    : [chalk.dim(`each saved plan reproduces its seed exactly, and so does ${alone}`)];
 }

@@ -1,4 +1,4 @@
-/** How far an exploration is: on a terminal a line that is written over, elsewhere a line every few seconds. */
+/** Progress output for an exploration: a line updated in place on a terminal, otherwise a line every few seconds. */
 import type { Explored } from '../explore/explore.ts';
 import { speedOf } from '../explore/report.ts';
 import { typeable } from '../words/own-name.ts';
@@ -6,9 +6,11 @@ import { count, plural } from '../words/text.ts';
 import type { Output } from './output.ts';
 
 export interface ExploreProgress {
-  /** `explored` is undefined before the first seed ends. `more`: who works on it, where that changes. */
+  /**
+   * Updates the progress line. `explored` is undefined until the first seed finishes; `more` is appended to the line.
+   */
   tell(explored: Explored | undefined, more?: string): void;
-  /** Before anything else is written. */
+  /** Erases the progress line. Call this before printing anything else. */
   clear(): void;
 }
 
@@ -16,9 +18,9 @@ const ON_TERMINAL_MS = 100;
 const ELSEWHERE_MS = 5000;
 
 export interface ProgressOptions {
-  /** One line that is written over. */
+  /** Whether to update a single line in place. */
   readonly live?: boolean;
-  /** Wall ms that the campaign ran before it was resumed. */
+  /** Wall-clock ms that the campaign ran before it was resumed. */
   readonly earlier?: number;
   readonly now?: () => number;
 }
@@ -51,7 +53,7 @@ export function exploreProgress(
   };
 }
 
-/** `elapsed` in wall ms. */
+/** `elapsed` is in wall-clock ms. */
 function progressText({ tally, coverage }: Explored, elapsed: number): string {
   const { seedsPerSecond, virtualPerWall } = speedOf(tally, elapsed);
   const { seeds, invalid, unknown, crashed, hung } = tally;

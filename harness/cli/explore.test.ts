@@ -68,7 +68,7 @@ describe('a correct system', () => {
   });
 
   test('for people: what was reached how often and what never', async () => {
-    const run = await faultline('explore', plan(), '--seeds', '2', '--set', 'explore.lanes=0');
+    const run = await faultline('explore', plan(), '--seeds', '2', '--set', 'explore.lanes=0', '--verbose');
     expect(run.exitCode).toBe(0);
     expect(run.stdout).toMatch(/^2 seeds, 0 violations, 2 valid$/m);
     expect(run.stdout).toMatch(/^ {2}leader +2 +\d+ +a node won an election$/m);

@@ -1,6 +1,6 @@
-/** `faultline explore PLAN`: many seeds in simulation, each with a variation of its own. */
+/** Implements `faultline explore`: runs random variations of a plan, then records and shrinks the failures. */
 import chalk from 'chalk';
-import { join, relative } from 'node:path';
+import { join, relative, resolve } from 'node:path';
 import { shardName, type Shard } from '../campaigns/shard.ts';
 import { ExplorationFolder } from '../explore/exploration-folder.ts';
 import { explore, type Explored } from '../explore/explore.ts';
@@ -12,7 +12,7 @@ import { whatReaches } from '../explore/reach.ts';
 import { spaceOf, Unexplorable, type ExploredHost, type Space } from '../explore/space.ts';
 import { shownSystem } from '../hosts/system.ts';
 import { formatProblems, loadPlan, type Catalogue, type Plan } from '../plan/index.ts';
-import { threadsHere, type Crew, type ShrinkRun } from './crew.ts';
+import { localExecutor, type Executor, type ShrinkRun } from './executor.ts';
 import { EXIT, type ExitCode } from './exit-codes.ts';
 import { exploreExit } from './explore-exit.ts';
 import { explorationLines } from './explore-lines.ts';
@@ -28,8 +28,9 @@ import { printableLine } from '../words/printable.ts';
 import { shellWord } from '../words/shell-words.ts';
 import { elided, plural } from '../words/text.ts';
 import { verdictLines } from '../report/terminal/verdict.ts';
+import type { VerboseOptions } from './verbose-option.ts';
 
-export interface ExploreCliOptions extends OverrideOptions {
+export interface ExploreCliOptions extends OverrideOptions, VerboseOptions {
   readonly seeds?: number;
   readonly for?: number;
   readonly jobs: number;
@@ -39,17 +40,17 @@ export interface ExploreCliOptions extends OverrideOptions {
   readonly out: string;
   readonly json?: boolean;
   readonly shard?: Shard;
-  /** Of the server that workers take the seeds from. */
+  /** URL of the Redis server from which workers take seeds. */
   readonly queue?: string;
   readonly resume?: boolean;
-  /** Look for what reaches marks that no seed reached. */
+  /** Whether to search for variations that reach the marks no seed reached. */
   readonly reach?: boolean;
-  /** The file that keeps a line for each campaign. */
+  /** File to which a coverage record is appended. */
   readonly trend?: string;
 }
 
 const DEFAULT_SEEDS = 1000;
-/** How often progress is shown and `--for` is checked even if no seed ends, ms. */
+/** Interval in ms for updating progress and checking `--for`, even if no seed finishes. */
 const TICK_MS = 1000;
 
 export async function exploreFile(
@@ -85,7 +86,7 @@ export async function exploreFile(
   const space = varied(file, plan, catalogue, host);
   if (space === undefined) return EXIT.usage;
   const out = besideJson(options.json);
-  // Seeds from before --resume count, so their time does too.
+  // Seeds from before --resume are counted, so their time must be too.
   const earlier = resumed?.journal.elapsed ?? 0;
   const progress = exploreProgress(stderr, { earlier });
   const write = (line: string): void => {
@@ -99,15 +100,15 @@ export async function exploreFile(
       ? new ExplorationFolder(options.out, plan.name, plan.seed, started)
       : ExplorationFolder.at(resumed.journal.folder);
   for (const line of header(plan, options)) write(line);
-  let crew: Crew | undefined;
+  let executor: Executor | undefined;
   let isOver = false;
   try {
-    crew =
+    executor =
       queue === undefined
-        ? threadsHere(options.jobs, options.limit, shrinkRun)
+        ? localExecutor(options.jobs, options.limit, shrinkRun)
         : await (
-            await import('./queue-crew.ts')
-          ).workersOn(plan, {
+            await import('./queue-executor.ts')
+          ).queueExecutor(plan, {
             ...options,
             queue,
             host,
@@ -116,11 +117,11 @@ export async function exploreFile(
             isShrunk: shrinkRun !== undefined,
             journal: resumed?.journal,
           });
-    const { told, broken, shrink, explain } = crew;
+    const { workerStatus, broken, shrink, explain } = executor;
     const signal = AbortSignal.any([interrupt.signal, broken]);
     let failures = 0;
     const kinds = new Set<string>();
-    // With --keep-going the report may be hours away.
+    // Prints each new kind of failure immediately, because with --keep-going the report may be hours away.
     const tellKinds = (groups: readonly FailureGroup[]): void => {
       for (const { checker, kind, summary, failures } of groups) {
         if (kinds.has(`${checker} ${kind}`)) continue;
@@ -130,10 +131,10 @@ export async function exploreFile(
         if (saved !== undefined && checker !== 'harness') explain?.(reload(saved, catalogue));
       }
     };
-    const { explored, elapsed, peakMemory } = await exploreWith(crew, space, options, catalogue, {
+    const { explored, elapsed, peakMemory } = await exploreWith(executor, space, options, catalogue, {
       signal,
       tell: (known) => {
-        progress.tell(known, told());
+        progress.tell(known, workerStatus());
         if (known === undefined) return;
         if (options.keepGoing && known.failures.count > failures) tellKinds(known.failures.groups);
         failures = known.failures.count;
@@ -142,15 +143,20 @@ export async function exploreFile(
     });
     progress.clear();
     broken.throwIfAborted();
+    const { verbose } = options;
+    // Unless the output is verbose, the verdict of a failing run is printed only if shrinking does not replace it.
+    const deferred = new Map<string, readonly string[]>();
     const recorded = await recordFailures(explored.failures.groups, {
       out: options.out,
       signal,
       onEvent: (event) => {
         if (event.kind !== 'judged') return;
-        for (const line of ['', ...verdictLines(event.verdict, event.folder), '']) write(line);
+        const lines = ['', ...verdictLines(event.verdict, event.folder, { verbose })];
+        if (verbose) for (const line of [...lines, '']) write(line);
+        else deferred.set(resolve(event.folder), lines);
       },
       planOf: (saved) => reload(saved, catalogue),
-      run: crew.record,
+      run: executor.record,
       reproduce: (run, saved) => [
         `faultline replay ${shellWord(relative(process.cwd(), run) || '.')}`,
         `faultline run ${shellWord(saved)}`,
@@ -160,10 +166,10 @@ export async function exploreFile(
     const missing = explored.coverage.marks.filter(({ seeds }) => seeds === 0).map(({ mark }) => mark);
     const reach =
       options.reach && host === 'sim' && missing.length > 0
-        ? await whatReaches(missing, plan, { runner: crew.trial, signal, catalogue })
+        ? await whatReaches(missing, plan, { runner: executor.trial, signal, catalogue })
         : undefined;
     const { steer } = options;
-    const jobs = crew.threads();
+    const jobs = executor.threads();
     const report = reportOf(explored, {
       plan,
       file,
@@ -179,7 +185,7 @@ export async function exploreFile(
     });
     for (const { seed, confirmed } of recorded) if (!confirmed) write(chalk.red(unconfirmed(seed)));
     folder.saveReport(report);
-    for (const line of explorationLines(report, relative(process.cwd(), folder.path!))) write(line);
+    for (const line of explorationLines(report, relative(process.cwd(), folder.path!), options)) write(line);
     const scope = { started, isWhole: !report.interrupted, ...(shard && { shard: shardName(shard) }) };
     for (const line of recordTrend(options.trend, report, scope)) write(line);
     if (options.json) stdout.json(report);
@@ -188,39 +194,41 @@ export async function exploreFile(
       const bounded = { ...options, seeds: seedsOf(options) };
       write(recordExploration(shard, first, report, bounded, over));
     }
-    if (shrink && !interrupt.signal.aborted) {
-      for (const { folder, confirmed } of recorded)
-        if (confirmed) await shrink(folder, { out: options.out, signal: interrupt.signal, write });
+    for (const { folder, confirmed } of recorded) {
+      const canShrink = shrink !== undefined && confirmed && !interrupt.signal.aborted;
+      const isShrunk =
+        canShrink && (await shrink(folder, { out: options.out, signal: interrupt.signal, write, verbose }));
+      if (!isShrunk) for (const line of deferred.get(resolve(folder)) ?? []) write(line);
     }
     isOver = !interrupt.signal.aborted;
-    if (!isOver && queue !== undefined) write(`to go on with it: the same command with --resume`);
+    if (!isOver && queue !== undefined) write('to continue, run the same command with --resume');
     return shard === undefined ? exploreExit(report) : shardExit(report, options);
   } catch (error) {
     if (!(error instanceof Error && error.name === 'QueueUnusable')) throw error;
     progress.clear();
     if (interrupt.signal.aborted) return EXIT.interrupted;
     complain(
-      crew === undefined
+      executor === undefined
         ? error.message
-        : `${error.message}; to go on once that is solved: the same command with --resume`,
+        : `${error.message}; once that is fixed, run the same command with --resume`,
     );
     return EXIT.harness;
   } finally {
-    await crew?.close(isOver);
+    await executor?.close(isOver);
     progress.clear();
     interrupt.dispose();
   }
 }
 
 function wrongHost({ host, queue, resume }: ExploreCliOptions): string | undefined {
-  if (queue === undefined && resume) return '--resume goes on with a campaign of --queue; name that too';
+  if (queue === undefined && resume) return '--resume requires --queue';
   if (host === undefined || host === 'sim' || (host === 'process' && queue !== undefined)) return undefined;
-  return `--host ${host}: seeds are explored in simulation; with --queue also on process, one at a time on each worker`;
+  return `--host ${host}: explore supports only sim, or process together with --queue`;
 }
 
 type Resumed = { readonly plan: LoadedPlan; readonly journal: Journal } | { readonly problem: string };
 
-/** The campaign of this plan that was begun and not ended. */
+/** Finds this plan's unfinished campaign for `--resume`. */
 async function unfinished(
   loaded: LoadedPlan,
   options: ExploreCliOptions,
@@ -228,16 +236,18 @@ async function unfinished(
 ): Promise<Resumed> {
   const parent = join(options.out, loaded.plan.name);
   const journal = Journal.unfinished(parent);
-  if (journal === undefined) return { problem: `${parent} has no campaign that was begun and not ended` };
-  // Where no seed was given, it was drawn for the campaign.
+  if (journal === undefined) return { problem: `${parent} has no unfinished campaign` };
+  // If no seed was given, reuse the random one that the campaign started with.
   const plan = loaded.isSeedDrawn ? { ...loaded.plan, seed: journal.head.seed } : loaded.plan;
-  const { whyOther } = await import('./queue-crew.ts');
-  const other = whyOther(journal, plan, { host, steer: options.steer, shard: options.shard });
+  const { campaignMismatch } = await import('./queue-executor.ts');
+  const other = campaignMismatch(journal, plan, { host, steer: options.steer, shard: options.shard });
   if (other === undefined) return { plan: { ...loaded, plan }, journal };
-  return { problem: `${journal.folder} is of another campaign: ${other}. Without --resume a new one begins` };
+  return {
+    problem: `${journal.folder} belongs to a different campaign: ${other}. Omit --resume to start a new one`,
+  };
 }
 
-/** What the plan varies; undefined after saying why it can't be explored. */
+/** Returns the plan's search space, or prints an error and returns undefined if it cannot be explored. */
 function varied(file: string, plan: Plan, catalogue: Catalogue, host: ExploredHost): Space | undefined {
   try {
     return spaceOf(plan, catalogue, host);
@@ -248,18 +258,18 @@ function varied(file: string, plan: Plan, catalogue: Catalogue, host: ExploredHo
   }
 }
 
-interface Ears {
+interface Callbacks {
   readonly signal: AbortSignal;
   readonly tell: (known: Explored | undefined) => void;
   readonly save: (plan: Plan) => string;
 }
 
 async function exploreWith(
-  { runner, jobs, withdraw }: Crew,
+  { runner, jobs, withdraw }: Executor,
   space: Space,
   options: ExploreCliOptions,
   catalogue: Catalogue,
-  { signal, tell, save }: Ears,
+  { signal, tell, save }: Callbacks,
 ): Promise<{ explored: Explored; elapsed: number; peakMemory: number }> {
   const { steer, keepGoing = false, for: duration = Infinity } = options;
   const begin = performance.now();
@@ -285,7 +295,7 @@ async function exploreWith(
     },
     save,
   }).finally(() => clearInterval(ticks));
-  // In KiB, of the process with all its threads.
+  // maxRSS is in KiB and includes all threads.
   return {
     explored,
     elapsed: performance.now() - begin,
@@ -293,14 +303,14 @@ async function exploreWith(
   };
 }
 
-/** How many at most, of all shards. */
+/** Returns the maximum number of seeds across all shards. */
 function seedsOf(options: Pick<ExploreCliOptions, 'seeds' | 'for'>): number {
   return options.seeds ?? (options.for === undefined ? DEFAULT_SEEDS : Infinity);
 }
 
 /**
- * A shard that has no seeds has nothing to answer for; and where a violation is expected, another one may have found
- * it: that is for `merge` to say.
+ * Returns the exit code of one shard. An empty shard passes. A shard that misses an expected violation is unknown,
+ * because another shard may have found it.
  */
 function shardExit(report: ExplorationReport, options: ExploreCliOptions): ExitCode {
   if (report.interrupted) return EXIT.interrupted;
@@ -309,7 +319,7 @@ function shardExit(report: ExplorationReport, options: ExploreCliOptions): ExitC
   return report.expect === 'invalid' && exit === EXIT.violated ? EXIT.unknown : exit;
 }
 
-/** A plan that we saved ourselves. */
+/** Loads a plan that this exploration saved. Throws if it is invalid. */
 function reload(file: string, catalogue: Catalogue): Plan {
   const loaded = loadPlan(file, {}, catalogue);
   if ('problems' in loaded) throw new Error(formatProblems(loaded.problems));
@@ -318,21 +328,20 @@ function reload(file: string, catalogue: Catalogue): Plan {
 
 function header(
   plan: Plan,
-  { seeds, for: time, jobs, steer, shard, queue }: ExploreCliOptions,
+  { seeds, for: time, jobs, steer, shard, queue, verbose }: ExploreCliOptions,
 ): readonly string[] {
   const { system, seed } = plan;
   const bugs = system.bugs.length > 0 ? chalk.yellow(` · seeded: ${system.bugs.join(', ')}`) : '';
+  const steering = steer
+    ? 'half of the seeds are mutations of seeds that reached rare marks; --no-steer turns this off'
+    : 'each variation is generated from its seed alone';
   const many = seeds ?? (time === undefined ? DEFAULT_SEEDS : undefined);
   return [
     `${chalk.bold(plan.name)} · ${shownSystem(system.name)} on host ${plan.host}${bugs} · ${many === undefined ? 'seeds' : plural(many, 'seed')} from ${chalk.bold(String(seed))}${shard === undefined ? '' : `, of them shard ${shardName(shard)}`} on ${queue === undefined ? plural(jobs, 'thread') : 'the workers of a queue'}`,
-    chalk.dim(
-      steer
-        ? 'half of the seeds follow those that reached rare marks; --no-steer draws each by its number alone'
-        : 'each seed is drawn by its number alone',
-    ),
+    ...(verbose ? [chalk.dim(steering)] : []),
   ];
 }
 
 function unconfirmed(seed: number): string {
-  return `seed ${seed} did not fail again when it was recorded: a fault of Faultline's, please report it`;
+  return `seed ${seed} did not fail again when it was recorded; this is a bug in Faultline, please report it`;
 }

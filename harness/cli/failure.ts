@@ -1,6 +1,6 @@
 /**
- * What went wrong in the harness itself, in one line that says what and what to do, and the exit code for it.
- * Nothing heavy is imported here: it must also work where a command can't be loaded.
+ * Converts an unexpected error to a one-line message with advice, and an exit code. This module has no heavy imports,
+ * so that it works even if a command fails to load.
  */
 import { relative } from 'node:path';
 import { getHeapStatistics } from 'node:v8';
@@ -11,7 +11,7 @@ import { shellWord } from '../words/shell-words.ts';
 import { EXIT, type ExitCode } from './exit-codes.ts';
 
 export interface Failure {
-  /** One line. */
+  /** The message to print. */
   readonly line: string;
   readonly exit: ExitCode;
 }
@@ -19,14 +19,16 @@ export interface Failure {
 const NO_SPACE = ['ENOSPC', 'EDQUOT'];
 const NO_PLACE = ['EACCES', 'EROFS', 'EPERM', 'ENOENT', 'ENOTDIR', 'EISDIR', 'ENXIO', 'EIO', 'ESTALE'];
 const NO_HANDLES = ['EMFILE', 'ENFILE'];
-/** Fewer than any system gives by itself. */
+/** A file descriptor limit below this is lower than any operating system's default. */
 const FEW_HANDLES = 256;
 const NO_PROCESS = ['EAGAIN', 'ENOMEM'];
 const FRAMES = 4;
 
 let folder: string | undefined;
 
-/** Listens as `onEvent` does; a failure from now on says where the run's folder is, which keeps what it has. */
+/**
+ * Wraps an event listener to remember the run folder, so that a later error message can point to the partial results.
+ */
 export function rememberingFolder(onEvent: (event: RunEvent) => void): (event: RunEvent) => void {
   return (event) => {
     if (event.kind === 'started') folder = relative(process.cwd(), event.folder) || '.';
@@ -34,7 +36,7 @@ export function rememberingFolder(onEvent: (event: RunEvent) => void): (event: R
   };
 }
 
-/** `Unprepared`: the user's plan names what can't be used. Everything else is the harness's. */
+/** Setup and model errors are the user's and exit with 254. Any other error is internal and exits with 255. */
 export function failureOf(error: unknown): Failure {
   if (error instanceof Error && (error.name === 'Unprepared' || error.name === 'ModelError')) {
     return { line: `faultline: ${inOneLine(error.message)}`, exit: EXIT.usage };
@@ -44,14 +46,14 @@ export function failureOf(error: unknown): Failure {
 }
 
 function explained(error: unknown): string {
-  if (!(error instanceof Error)) return `a failure of its own: ${inOneLine(String(error))}; please report it`;
+  if (!(error instanceof Error)) return `internal error: ${inOneLine(String(error))}; please report it`;
   const { code, syscall, path } = systemError(error) ?? {};
   const said = inOneLine(error.message);
-  if (code === undefined) return ofOurs(error);
+  if (code === undefined) return describeUnexpected(error);
   if (NO_SPACE.includes(code)) {
     return `no space left for results: ${said}; free some space, or choose another place with --out`;
   }
-  // Node takes a package whose package.json it could not open for one that is not there.
+  // Node reports a package as missing if it runs out of file descriptors while opening its package.json.
   if (NO_HANDLES.includes(code) || (code === 'ERR_MODULE_NOT_FOUND' && fileLimit() < FEW_HANDLES)) {
     return `too many files are open: ${said}; allow more with "ulimit -n 4096" and try again`;
   }
@@ -59,21 +61,21 @@ function explained(error: unknown): string {
     return `out of memory: ${said}; give Node more with NODE_OPTIONS=--max-old-space-size=${moreMemory()}, or ask for less`;
   }
   if (code === 'ERR_WORKER_INIT_FAILED' || (syscall?.startsWith('spawn') && NO_PROCESS.includes(code))) {
-    return `no further process or thread could be started: ${said}; end others, or allow more with "ulimit -u"`;
+    return `cannot start another process or thread: ${said}; stop other programs, or raise the limit with "ulimit -u"`;
   }
   if (code === 'ERR_MODULE_NOT_FOUND') {
-    return `this installation is not whole: ${said}; install it again ("npm ci" in a checkout)`;
+    return `this installation is incomplete: ${said}; reinstall it ("npm ci" in a checkout)`;
   }
   if (syscall === 'uv_cwd')
-    return 'the folder that this was started in is gone; go to another one and try again';
-  if (syscall === undefined || path === undefined) return ofOurs(error);
+    return 'the working directory no longer exists; change to another one and try again';
+  if (syscall === undefined || path === undefined) return describeUnexpected(error);
   if (NO_PLACE.includes(code)) {
     return `a file or folder can't be used: ${said}; choose another place, for run folders with --out`;
   }
-  return ofOurs(error);
+  return describeUnexpected(error);
 }
 
-/** How many files this process may have open. */
+/** Returns the soft limit on open files. */
 function fileLimit(): number {
   const { userLimits } = process.report.getReport() as {
     readonly userLimits?: { readonly open_files?: { readonly soft: number | 'unlimited' } };
@@ -82,23 +84,23 @@ function fileLimit(): number {
   return typeof soft === 'number' ? soft : Infinity;
 }
 
-/** MB. */
+/** Returns a heap size in MB to suggest after running out of memory. */
 function moreMemory(): number {
   return Math.max(8192, Math.ceil((2 * getHeapStatistics().heap_size_limit) / 2 ** 30) * 1024);
 }
 
-/** A node that does not start has said why; anything else is for us to mend, and its place goes with it. */
-function ofOurs(error: Error): string {
+/** Points to the logs if a node failed to start. Reports any other error as a bug, with its stack frames. */
+function describeUnexpected(error: Error): string {
   const said = inOneLine(error.message);
   if (/^\S+ ended at its start: /.test(said)) {
     return `${said}; see node.log and output.log in the run's folder nodes/${said.split(' ')[0]}`;
   }
   const frames = placesOf(error.stack ?? '');
   const at = frames.length === 0 ? '' : ` (${frames.join(' < ')})`;
-  return `a fault of its own, please report this line: ${error.name}: ${said}${at}`;
+  return `internal error (a fault of its own), please report this line: ${error.name}: ${said}${at}`;
 }
 
-/** The first line of a message that holds a stack, with the place that threw; any other as one line. */
+/** Joins a message into one line. An embedded stack trace is reduced to its top frame. */
 function inOneLine(text: string): string {
   const [place] = placesOf(text);
   if (place === undefined) return printableLine(text.trim().replace(/\s*\n\s*/g, '; '));
@@ -106,7 +108,7 @@ function inOneLine(text: string): string {
   return `${printableLine(said.replace(/\s*\n\s*/g, '; '))} (${place})`;
 }
 
-/** `harness/runner/load.js:12:5`, the innermost first; Node's own places are left out. */
+/** Returns stack locations such as `harness/runner/load.js:12:5`, innermost first, without Node's internal frames. */
 function placesOf(stack: string): readonly string[] {
   const places = [
     ...stack.matchAll(/^\s+at (?:.*\()?(?:file:\/\/)?((?:\/|[A-Za-z]:\\)[^()\n]+):(\d+):(\d+)\)?$/gm),
@@ -116,7 +118,7 @@ function placesOf(stack: string): readonly string[] {
     .map(([, file, line, column]) => printableLine(placeOf(file!, Number(line), Number(column))));
 }
 
-/** The operating system's or Node's, perhaps wrapped. */
+/** Returns the first error in the `cause` chain that has a `code`. */
 function systemError(error: unknown): NodeJS.ErrnoException | undefined {
   for (let at = error; at instanceof Error; at = at.cause) {
     if ('code' in at && typeof at.code === 'string') return at as NodeJS.ErrnoException;

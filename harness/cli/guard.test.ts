@@ -56,7 +56,7 @@ const failAt = (stage: string, how: 'in its listener' | 'in an event', failure =
 
 describe('an error in a stage of a run', () => {
   const ends = async (stage: string, how: 'in its listener' | 'in an event'): Promise<void> => {
-    const run = await faultline(failAt(stage, how), 'run', 'small.yaml');
+    const run = await faultline(failAt(stage, how), 'run', 'small.yaml', '--verbose');
     expect(run.exitCode, run.stdout).toBe(255);
     expect(run.stderr.split('\n')).toHaveLength(1);
     expect(run.stderr).toContain('please report this line: TypeError: thrown here');
@@ -70,7 +70,7 @@ describe('an error in a stage of a run', () => {
     ['all nodes up', 'in an event'],
     ['▼ partition', 'in its listener'],
     ['final reads', 'in an event'],
-    ['judging the history', 'in its listener'],
+    ['checking the history', 'in its listener'],
     ['see it again', 'in an event'],
   ] as const)('%s, %s', { tags: ['deep'] }, ends);
 
@@ -80,7 +80,7 @@ describe('an error in a stage of a run', () => {
       const hold = () => { for (let i = 0; i < 1e5; i++) held.push({ i, in: [i] }); setImmediate(hold); };
       hold();`;
     const preload = moduleOf(failAt('final reads', 'in an event', fill));
-    const args = ['--max-old-space-size=100', '--import', preload, program, 'run', 'small.yaml'];
+    const args = ['--max-old-space-size=100', '--import', preload, program, 'run', 'small.yaml', '--verbose'];
     const run = await node(args);
     expect(run.exitCode, run.stdout).toBe(255);
     expect(run.stderr).toMatch(/^faultline: out of memory: .*NODE_OPTIONS=.*; what was recorded stays: .*$/);
@@ -163,7 +163,7 @@ test('a folder that is gone', async () => {
   const gone = ['-c', 'mkdir gone; cd gone; rmdir ../gone; exec "$@"', 'sh', process.execPath, program];
   const run = await execa('sh', [...gone, 'run', join(folder, 'small.yaml')], { cwd: folder, reject: false });
   expect(run.exitCode).toBe(255);
-  expect(run.stderr).toMatch(/^faultline: the folder that this was started in is gone; .*$/);
+  expect(run.stderr).toMatch(/^faultline: the working directory no longer exists; .*$/);
 });
 
 test('a command that waits for what never comes', async () => {

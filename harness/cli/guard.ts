@@ -1,13 +1,13 @@
 /**
- * The one place that decides how the command line ends when the harness itself fails: exit code 255 and one
- * line, wherever it was thrown. An error of a thread comes here too, as nothing else catches it.
+ * The top-level error handler of the CLI. Any uncaught error, including one from a worker thread, is printed as one
+ * line and sets the exit code.
  */
 import { EXIT } from './exit-codes.ts';
 import { failureOf } from './failure.ts';
 import { onMemoryExhausted } from './memory.ts';
 import { complain, onUnwritten, stderr } from './output.ts';
 
-/** Runs `command`, which sets the process's exit code where it comes to its end. */
+/** Runs `command`, which sets `process.exitCode` itself when it completes normally. */
 export function guarded(command: () => Promise<void>): void {
   let isOver = false;
   let unwritten = false;
@@ -17,7 +17,7 @@ export function guarded(command: () => Promise<void>): void {
     process.exitCode = exit;
     stderr.line(line);
   };
-  // Nothing that goes on can be trusted: nodes are killed at the exit, and what was recorded stays.
+  // Exit immediately, since the process state cannot be trusted. Exit handlers kill the nodes; recorded files are kept.
   const failAtOnce = (error: unknown): never => {
     fail(error);
     process.exit();
@@ -26,7 +26,7 @@ export function guarded(command: () => Promise<void>): void {
   process.on('unhandledRejection', failAtOnce);
   onMemoryExhausted(failAtOnce);
 
-  // A run goes on to its end and its verdict.json; but the answer was not given.
+  // If stdout fails, let the run finish and write verdict.json, but exit with an error.
   onUnwritten(({ message }) => {
     unwritten = true;
     complain(

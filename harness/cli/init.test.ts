@@ -62,7 +62,7 @@ describe('init', () => {
     symlinkSync('nowhere', join(folder, 'link'));
     const init = await faultline('', 'init', 'link/demo');
     expect(init.exitCode, init.stdout).toBe(254);
-    expect(init.stderr).toMatch(/^faultline: link\/demo: can't be made: .*$/);
+    expect(init.stderr).toMatch(/^faultline: link\/demo: cannot be created: .*$/);
     expect(readdirSync(folder)).toEqual(['link']);
   });
 
@@ -75,7 +75,7 @@ describe('init', () => {
         const args = ['--set', `system.bugs=[${bug}]`, '--seed', '1', '--seeds', '60'];
         const explored = await faultline('demo', 'explore', 'explore.yaml', ...args);
         expect(explored.exitCode, bug + explored.stdout + explored.stderr).toBe(1);
-        expect(explored.stdout).toContain('nothing more can be taken away');
+        expect(explored.stdout).toContain('shrunk to 1 node');
       }
       const correct = await faultline('demo', 'explore', 'explore.yaml', '--seeds', '60', '--keep-going');
       expect(correct.exitCode, correct.stdout + correct.stderr).toBe(0);
@@ -113,8 +113,8 @@ describe('init', () => {
   });
 
   test.each([
-    ['demo', 'is there already'],
-    ['.', 'is there already'],
+    ['demo', 'already exists'],
+    ['.', 'already exists'],
     ['a b', 'expected a name'],
     ['latest', 'expected a name'],
   ])('refuses %s and writes nothing', async (name, why) => {
@@ -191,7 +191,7 @@ describe('invariants of a system of the user’s own', () => {
     const broken = /✗ invariants +same-log was broken at .*: n\d and n\d store different writes at place \d+/;
     const explored = await faultline('demo', 'explore', 'explore.yaml', '--seed', '1', '--seeds', '60');
     expect(explored.stdout, explored.stderr).toMatch(broken);
-    expect(explored.stdout).toContain('still invariants (same-log)');
+    expect(explored.stdout).toContain('shrunk to ');
     expect(explored.exitCode).toBe(1);
     const stored = 'writes.slice(this.#log.writes.length - at)';
     await faultline('', 'init', 'other');

@@ -1,6 +1,6 @@
 /**
- * `faultline init NAME`: a system of the user's own with its plans, from `templates/` of this package: written to
- * our contract, or a program of any kind. What is made imports nothing at run time, so it runs at once.
+ * Implements `faultline init`: copies a starter project from `templates/`. The project has no runtime dependencies, so
+ * it works without an install step.
  */
 import { existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
@@ -11,9 +11,9 @@ import { complain, stdout } from './output.ts';
 import { templateFolder } from './templates.ts';
 import { shellWord } from '../words/shell-words.ts';
 
-/** What stands for the name of the user's in the files of a template. */
+/** Replaced with the project name in template files. */
 const PLACEHOLDER = 'NAME';
-/** Kept under another name, as packing would leave out what it names. */
+/** Files stored under another name, because npm would apply a `.gitignore` instead of packing it. */
 const RENAMED: { readonly [name: string]: string } = { gitignore: '.gitignore' };
 
 export async function init(path: string, kind: InitKind): Promise<ExitCode> {
@@ -21,16 +21,16 @@ export async function init(path: string, kind: InitKind): Promise<ExitCode> {
   const folder = resolve(path);
   const name = basename(folder);
   if (!isPlanName(name)) {
-    return refuse(path, 'expected a name of letters, digits, ".", "_" and "-", such as demo');
+    return refuse(path, 'expected a name made of letters, digits, ".", "_" and "-", such as demo');
   }
-  if (existsSync(folder)) return refuse(path, 'is there already, and stays as it is; choose another name');
+  if (existsSync(folder)) return refuse(path, 'already exists; choose another name');
   const template = templateFolder(from);
   const files = filesIn(template);
   try {
     makeFolder(dirname(folder));
     mkdirSync(folder);
   } catch (error) {
-    return refuse(path, `can't be made: ${error instanceof Error ? error.message : String(error)}`);
+    return refuse(path, `cannot be created: ${error instanceof Error ? error.message : String(error)}`);
   }
   try {
     for (const file of files)
@@ -38,7 +38,7 @@ export async function init(path: string, kind: InitKind): Promise<ExitCode> {
     const schema = planJsonSchema(await loadCatalogue());
     writeFileSync(join(folder, 'plan.schema.json'), `${JSON.stringify(schema, null, 2)}\n`);
   } catch (error) {
-    rmSync(folder, { recursive: true, force: true }); // ours: it was not there
+    rmSync(folder, { recursive: true, force: true }); // safe, because this command created the directory
     throw error;
   }
   const shown = shellWord(relative(process.cwd(), folder));
@@ -49,52 +49,52 @@ export async function init(path: string, kind: InitKind): Promise<ExitCode> {
 export type InitKind = 'system' | 'program' | 'go-lab';
 
 interface Kind {
-  /** A folder of `templates/`. */
+  /** A directory in `templates/`. */
   readonly template: string;
-  /** What is said once it is made. */
+  /** Returns the instructions to print after the project is created. */
   readonly lines: (folder: string) => readonly string[];
 }
 
 const PROGRAM: Kind = {
   template: 'program',
   lines: (folder) => [
-    `made ${folder}: a replicated key-value server in Python, and plans for it`,
+    `created ${folder}: a replicated key-value server in Python, with test plans`,
     '',
     `  cd ${folder}`,
-    '  faultline run plan.yaml           three servers, broken on purpose: must be valid',
-    '  faultline run bug.yaml            a seeded bug: must be found, and is explained',
+    '  faultline run plan.yaml           # tests three servers under faults; should be valid',
+    '  faultline run bug.yaml            # finds and explains a seeded bug',
     '',
-    `${folder}/README.md says how to put your own program in its place`,
+    `See ${folder}/README.md to test your own program.`,
   ],
 };
 
 const SYSTEM: Kind = {
   template: 'primary-kv',
   lines: (folder) => [
-    `made ${folder}: a replicated key-value store in ${folder}/system, and plans for it`,
+    `created ${folder}: a replicated key-value store in ${folder}/system, with test plans`,
     '',
-    `  faultline run ${folder}/plan.yaml           real processes, broken on purpose: must be valid`,
-    `  faultline run ${folder}/bug.yaml            a seeded bug: must be found, and is explained`,
-    `  faultline explore ${folder}/explore.yaml    many variations in virtual time`,
+    `  faultline run ${folder}/plan.yaml           # tests real processes under faults; should be valid`,
+    `  faultline run ${folder}/bug.yaml            # finds and explains a seeded bug`,
+    `  faultline explore ${folder}/explore.yaml    # simulates many variations`,
     '',
-    `${folder}/README.md says what to try next`,
+    `See ${folder}/README.md for next steps.`,
   ],
 };
 
 const GO_LAB: Kind = {
   template: 'go-lab',
   lines: (folder) => [
-    `made ${folder}: the labs' RPC and persister for Go, a small server and clerk on them, and plans`,
+    `created ${folder}: Go packages for the labs' RPC and persister, an example server and clerk, and test plans`,
     '',
     `  cd ${folder} && go build -o server .`,
-    '  faultline run plan.yaml           messages are lost, servers cut off and killed: must be valid',
-    '  faultline run bug.yaml            a seeded bug: must be found, and is explained',
+    '  faultline run plan.yaml           # injects message loss, partitions and crashes; should be valid',
+    '  faultline run bug.yaml            # finds and explains a seeded bug',
     '',
-    `${folder}/README.md says how to put your own lab in its place`,
+    `See ${folder}/README.md to test your own lab.`,
   ],
 };
 
-/** A system written to our contract; a server in Python, tested from outside; lab code in Go. */
+/** The starter projects: a JavaScript system, a Python server, and Go lab code. */
 const KINDS: { readonly [kind in InitKind]: Kind } = { system: SYSTEM, program: PROGRAM, 'go-lab': GO_LAB };
 
 function refuse(path: string, why: string): ExitCode {
@@ -102,7 +102,7 @@ function refuse(path: string, why: string): ExitCode {
   return EXIT.usage;
 }
 
-/** Relative paths of all files, those in folders too. */
+/** Returns the relative paths of all files under `folder`. */
 function filesIn(folder: string): readonly string[] {
   return readdirSync(folder, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
@@ -112,6 +112,6 @@ function filesIn(folder: string): readonly string[] {
 
 function write(file: string, text: string, name: string): void {
   makeFolder(dirname(file));
-  // In code there is no such word.
+  // Only plans and READMEs contain the placeholder.
   writeFileSync(file, /\.(yaml|md)$/.test(file) ? text.replaceAll(PLACEHOLDER, name) : text);
 }

@@ -1,4 +1,4 @@
-/** What `faultline inspect` prints where there is no screen: lines for people, or JSON. */
+/** The non-interactive output of `faultline inspect`, as text or JSON. */
 import chalk from 'chalk';
 import { relative } from 'node:path';
 import { readOps } from '../../history/reader.ts';
@@ -27,9 +27,9 @@ import { count } from '../words/text.ts';
 import { shorterThan } from '../report/shorter.ts';
 import { verdictLines } from '../report/terminal/verdict.ts';
 
-/** Lines side by side need some width; a pipe has none of its own. */
+/** The width for side-by-side output, since a pipe has no width. */
 const WIDTH = 120;
-/** Ops are written so many at a time. */
+/** The number of operations written per batch. */
 const ROWS = 500;
 
 export function printRuns(root: string, json: boolean): void {
@@ -38,7 +38,8 @@ export function printRuns(root: string, json: boolean): void {
     stdout.json(runs);
     return;
   }
-  if (runs.length === 0) throw new NothingThereError(`no runs in ${root}: faultline run PLAN makes one`);
+  if (runs.length === 0)
+    throw new NothingThereError(`no runs in ${root}; start one with: faultline run PLAN`);
   for (const run of runs) {
     const folder = `  ${relative(process.cwd(), run.folder)}`;
     if ('problem' in run) {
@@ -59,7 +60,7 @@ export function printRuns(root: string, json: boolean): void {
   }
 }
 
-/** A history without a run is judged first. */
+/** Prints the summary of a run. A plain history file is checked first. */
 export async function printRun(run: Run, json: boolean): Promise<void> {
   if (run.folder === undefined) await run.judge();
   const answer = await describeRun(run);
@@ -67,11 +68,11 @@ export async function printRun(run: Run, json: boolean): Promise<void> {
   if (shorter !== undefined) complain(`${answer.history}: ${shorter}`);
   if (json) stdout.json(answer);
   else if (run.verdict !== undefined && run.folder !== undefined) {
-    stdout.lines(verdictLines(run.verdict, run.folder.path));
+    stdout.lines(verdictLines(run.verdict, run.folder.path, { verbose: true }));
   } else for (const one of summaryLines(run, WIDTH)) write(one);
 }
 
-/** As lines, or each op as it is in a history, so that what reads histories reads this. */
+/** Prints the matching operations. The JSON output uses the history format, so other commands can read it. */
 export async function printOps(run: Run, filter: string, json: boolean): Promise<void> {
   await run.history.load(() => undefined);
   const parsed = parseFilter(filter);
@@ -99,10 +100,12 @@ export async function printOps(run: Run, filter: string, json: boolean): Promise
   stderr.line(chalk.dim(`${count(matches)} of ${count(length)} ops`));
 }
 
-/** `written`: the number of one of the operation's ops. */
+/**
+ * Prints the messages of one operation. `written` is the index of its invocation or completion, as the user typed it.
+ */
 export async function printMessages(run: Run, written: string, json: boolean): Promise<void> {
   const index = /^#?(\d{1,15})$/.exec(written)?.[1];
-  if (index === undefined) throw new BadFilterError(`--messages: expected the number of an op, as 2630`);
+  if (index === undefined) throw new BadFilterError('--messages: expected the index of an op, such as 2630');
   const { file } = run.history;
   const messages = messagesBeside(file);
   if (messages === undefined) throw new NothingThereError(`${run.name} has no messages: ${whyNone(run)}`);
@@ -120,13 +123,13 @@ export async function printMessages(run: Run, written: string, json: boolean): P
   for (const { text, kind } of drawnWay(way, WIDTH)) write([span(text, WAY_STYLES[kind])]);
 }
 
-const KEPT_OF = 'a run keeps its last messages, one of Maelstrom nodes its first';
+const KEPT_OF = 'a run keeps only its most recent messages, and a Maelstrom run only its earliest';
 
 function whyNone({ folder, verdict }: Run): string {
-  if (folder === undefined) return 'they are kept in the folder of a run, beside its history';
+  if (folder === undefined) return 'messages are stored only in run folders';
   return verdict !== undefined && runsPrograms(verdict.host)
-    ? 'its nodes are programs, which have a protocol of their own that Faultline carries and does not read'
-    : 'it was recorded before they were kept, or ended before they were written';
+    ? 'its nodes are external programs, whose protocol Faultline forwards but does not parse'
+    : 'it was recorded by an older version, or ended before its messages were written';
 }
 
 export async function printComparison(one: Run, other: Run, json: boolean): Promise<void> {

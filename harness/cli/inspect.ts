@@ -1,4 +1,4 @@
-/** `faultline inspect [RUN|HISTORY]`: looks into runs, on a terminal with keys, elsewhere as text or JSON. */
+/** Implements `faultline inspect`: opens the interactive inspector on a terminal, and otherwise prints text or JSON. */
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { historyIn } from '../../history/find.ts';
@@ -37,14 +37,14 @@ export async function inspect(path: string | undefined, options: InspectCliOptio
     const signal = await openInspector((stage) => firstPane(path, filter, options, stage));
     return signal === undefined ? EXIT.met : EXIT.interrupted;
   } catch (error) {
-    if (!isOfTheUser(error)) throw error;
-    // A mistake in a filter is shown with its place, on lines of its own.
+    if (!isUsageError(error)) throw error;
+    // Filter errors span several lines, with a marker under the position.
     stderr.block(`faultline: ${error.message}`);
     return EXIT.usage;
   }
 }
 
-/** One run, on this terminal, until the inspector is left. Throws what keeps it from being shown. */
+/** Opens the inspector on one run and resolves when the user quits. Throws if the run cannot be opened. */
 export async function inspectRun(folder: string): Promise<void> {
   await openInspector((stage) => new RunPane(openRun(folder), stage));
 }
@@ -71,7 +71,7 @@ function firstPane(
 ): Pane {
   if (diff !== undefined) return new ComparePane(openRun(runAt(path, out)), openRun(diff), stage);
   const asked = filter === '' ? (path ?? out) : runAt(path, out);
-  // Without an argument an empty list says what to do; a folder that was named should be there.
+  // With no argument, show the run list even if it is empty. An explicit path must exist.
   if (!isFolderOfRuns(asked) && (path !== undefined || filter !== ''))
     return new RunPane(openRun(asked, saidBy(options)), stage, filter);
   return new RunsPane(asked, findRuns(asked), stage, {
@@ -80,13 +80,13 @@ function firstPane(
   });
 }
 
-/** `--key` is a filter here, so where keys are is `--keys`. */
+/** Returns the arguments for `check`. In `inspect`, `--key` is a filter, so `check --key` is spelled `--keys`. */
 function saidBy({ keys, ...options }: Omit<InspectCliOptions, 'out'>): readonly string[] {
   const { key: _, ...said } = options;
   return typedAgain({ ...said, ...(keys !== undefined && { key: keys }) });
 }
 
-/** What is asked of one run and names none is asked of the latest. */
+/** Defaults to the latest run. */
 function runAt(path: string | undefined, out: string): string {
   return path ?? join(out, 'latest');
 }
@@ -100,7 +100,7 @@ function hasScreen(): boolean {
   return stdout.isTerminal && process.stdin.isTTY && !CI && TERM !== 'dumb';
 }
 
-function isOfTheUser(error: unknown): error is Error {
+function isUsageError(error: unknown): error is Error {
   return (
     error instanceof NothingThereError ||
     error instanceof HistoryFormatError ||

@@ -1,6 +1,6 @@
 /**
- * Ctrl-C and `kill`: the first ends the run early and cleanly (nodes gone, history closed, judged as
- * far as it got); the second ends the harness at once, and the supervisor sees to the nodes.
+ * Signal handling. The first signal stops the run cleanly and checks the partial history. The second exits immediately,
+ * leaving the supervisor to kill the nodes.
  */
 import { constants } from 'node:os';
 
@@ -15,8 +15,8 @@ export function interruption(write: (line: string) => void): Interruption {
   const controller = new AbortController();
   const onSignal = (name: NodeJS.Signals): void => {
     if (controller.signal.aborted) process.exit(128 + constants.signals[name]);
-    write(''); // a terminal has put ^C there
-    write(`${name}: ending the run; again to end at once`);
+    write(''); // move past the ^C that the terminal echoed
+    write(`${name}: ending the run; repeat to exit immediately`);
     controller.abort();
   };
   for (const name of SIGNALS) process.on(name, onSignal);

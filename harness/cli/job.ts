@@ -1,10 +1,9 @@
 /**
- * A run as a job of another harness, for `--jobs`: a process of its own, so that several use several cores and
- * none shares its event loop, and with it its timing, with another. The job writes its progress to stderr and
- * its verdict to stdout; that is what `faultline run --json` does.
+ * Executes a run in a child process, for `--jobs`. Separate processes use separate cores and do not disturb each
+ * other's event loop timing. The child runs `faultline run --json`: progress on stderr, verdict on stdout.
  *
- * A job is in a process group of its own: a terminal's Ctrl-C would reach it twice, once from the terminal and
- * once from here, and the second one ends a harness at once. So it also has to notice when its parent is gone.
+ * The child has its own process group. Otherwise Ctrl-C would reach it twice, from the terminal and from the parent,
+ * and a second signal exits without cleanup. The child must therefore detect when its parent exits.
  */
 import { execa } from 'execa';
 import { createInterface } from 'node:readline';
@@ -14,13 +13,14 @@ import { builtModule } from '../built.ts';
 import { runVerdictSchema, type RunVerdict } from '../store/verdict.ts';
 import { EXIT, type ExitCode } from './exit-codes.ts';
 import type { OverrideOptions } from './overrides.ts';
-import type { Turn } from './turns.ts';
+import type { ScheduledRun } from './turns.ts';
+import type { VerboseOptions } from './verbose-option.ts';
 
 const MAIN = fileURLToPath(builtModule(import.meta.url, 'main'));
-/** Of a job that ended without a word, so many of its last lines are told. */
+/** The number of stderr lines to show if a job exits without a verdict. */
 const LAST_LINES = 10;
 
-export interface JobOptions extends OverrideOptions {
+export interface JobOptions extends OverrideOptions, VerboseOptions {
   readonly out: string;
   readonly trace?: boolean;
 }
@@ -38,13 +38,13 @@ const answerSchema = z.object({
   failure: z.string().optional(),
 });
 
-/** Never rejects. `signal` asks the job to end its run cleanly; it is judged as far as it got. */
+/** Never rejects. Aborting `signal` stops the run cleanly, and the partial history is still checked. */
 export async function runJob(
-  { file, plan }: Turn,
+  { file, plan }: ScheduledRun,
   options: JobOptions,
   { signal, onLine }: { readonly signal: AbortSignal; readonly onLine: (line: string) => void },
 ): Promise<JobOutcome> {
-  const { set = [], time, host, out, trace } = options;
+  const { set = [], time, host, out, trace, verbose } = options;
   const args = [
     'run',
     file,
@@ -58,6 +58,7 @@ export async function runJob(
     ...(time === undefined ? [] : ['--time', time]),
     ...(host === undefined ? [] : ['--host', host]),
     ...(trace ? ['--trace'] : []),
+    ...(verbose ? ['--verbose'] : []),
   ];
   const child = execa(process.execPath, [MAIN, ...args], {
     ipc: true,
@@ -89,10 +90,10 @@ export async function runJob(
   return { folder: undefined, verdict: undefined, failure, exit: exit === EXIT.met ? EXIT.harness : exit };
 }
 
-/** In a job: ends it as `kill` would, once the process that started it is gone. */
+/** Called in the child: sends it SIGTERM when the parent process exits. */
 export function endWithParent(): void {
   process.once('disconnect', () => process.kill(process.pid, 'SIGTERM'));
-  // To listen keeps the channel open, and with it a process that is done.
+  // The listener would otherwise keep the IPC channel, and so the process, alive.
   process.channel?.unref();
 }
 

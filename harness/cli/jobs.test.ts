@@ -48,6 +48,7 @@ test(
       ...files,
       '--jobs',
       '3',
+      '--verbose',
       '--set',
       'time=3s',
       '--reporter',
@@ -56,7 +57,7 @@ test(
     );
     expect(run.exitCode, run.stderr).toBe(1);
     for (const name of ['long', 'short', 'odd'])
-      expect(run.stderr).toContain(`[${name}] judging the history …`);
+      expect(run.stderr).toContain(`[${name}] checking the history …`);
     expect(run.stderr).toContain('2 of 3 as expected');
     const answers = JSON.parse(run.stdout) as { file: string; verdict: { plan: string; verdict: string } }[];
     expect(answers.map(({ file, verdict }) => [file, verdict.plan, verdict.verdict])).toEqual(

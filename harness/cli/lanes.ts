@@ -1,20 +1,17 @@
-/**
- * The runs of one command, so many at a time, begun in the order of their turns. Their outcomes come in that
- * order too, whichever was over first.
- */
-import type { Turn } from './turns.ts';
+/** Executes runs with limited concurrency. Runs start in order, and outcomes are returned in the same order. */
+import type { ScheduledRun } from './turns.ts';
 
 export interface LanesOptions<Outcome> {
   readonly jobs: number;
-  /** Why a turn is not to be begun, asked right before it would be; undefined where it is. */
-  readonly refusal: (turn: Turn) => string | undefined;
-  readonly run: (turn: Turn) => Promise<Outcome>;
-  readonly notRun: (turn: Turn, why: string) => Outcome;
+  /** Called just before a run starts. Returns a reason to skip it, or undefined to proceed. */
+  readonly refusal: (turn: ScheduledRun) => string | undefined;
+  readonly run: (turn: ScheduledRun) => Promise<Outcome>;
+  readonly notRun: (turn: ScheduledRun, why: string) => Outcome;
 }
 
-/** Rejects where `run` does, which it should not. */
+/** Rejects if `run` rejects. */
 export async function inLanes<Outcome>(
-  turns: readonly Turn[],
+  turns: readonly ScheduledRun[],
   { jobs, refusal, run, notRun }: LanesOptions<Outcome>,
 ): Promise<readonly Outcome[]> {
   const outcomes: Outcome[] = [];

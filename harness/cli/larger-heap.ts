@@ -1,7 +1,4 @@
-/**
- * Large histories take more memory than Node allows itself, whatever the machine has: such a command is done by
- * a process of its own that may use most of it.
- */
+/** Restarts the command with a larger V8 heap if a history is too large for Node's default limit. */
 import { execa } from 'execa';
 import { statSync } from 'node:fs';
 import { totalmem } from 'node:os';
@@ -10,28 +7,33 @@ import { clientReports } from '../../history/client-reports.ts';
 import { historyIn } from '../../history/find.ts';
 import { EXIT } from './exit-codes.ts';
 
-/** Memory by bytes of a history: with a key for every few operations it is the most. */
+/** Worst-case heap bytes per byte of history, reached when there are few operations per key. */
 const PER_BYTE = 5;
-/** By how much a packed history is smaller, about. */
+/** The typical compression ratio of a history. */
 const PACKED = 8;
-/** Of the machine's memory. */
+/** The fraction of the machine's memory to use at most. */
 const SHARE = 0.75;
 
-/** How many MB to allow for files of so many bytes; undefined where what there is will do, or is all there is. */
+/**
+ * Returns the heap size in MB for a history of `bytes`, or undefined if the current limit suffices or cannot be raised.
+ */
 export function heapFor(bytes: number, limit: number, memory: number): number | undefined {
   const most = SHARE * memory;
   return PER_BYTE * bytes > limit && most > 1.1 * limit ? Math.round(most / 2 ** 20) : undefined;
 }
 
-/** Does this command over again there, if these files ask for it: its exit code. */
+/**
+ * Reruns the command with a larger heap if `files` need one. Returns its exit code, or undefined if no restart was
+ * needed.
+ */
 export async function inLargerHeap(files: readonly string[]): Promise<number | undefined> {
-  // What the user allows is what there is.
+  // Respect a heap limit that the user has set.
   const isSaid = [...process.execArgv, process.env['NODE_OPTIONS'] ?? ''].some((text) =>
     /max[-_]old[-_]space[-_]size/.test(text),
   );
   if (isSaid) return undefined;
   const bytes = files.reduce((most, file) => Math.max(most, sizeOf(file)), 0);
-  // Of a container that may use less than the machine has; 0 or more than that where it has no limit.
+  // The container's memory limit. Without a limit, Node returns 0 or a value above the physical memory.
   const allowed = process.constrainedMemory() || Infinity;
   const heap = heapFor(bytes, getHeapStatistics().heap_size_limit, Math.min(totalmem(), allowed));
   if (heap === undefined) return undefined;

@@ -1,4 +1,4 @@
-/** What `faultline list` can list, in the order in which it does. */
+/** The categories of `faultline list`, in output order. */
 export const KINDS = [
   'plans',
   'systems',

@@ -1,4 +1,4 @@
-/** `faultline list [WHAT]`: what plans can name. */
+/** Implements `faultline list`. */
 import chalk from 'chalk';
 import { relative } from 'node:path';
 import { models } from 'porcupine-ts';
@@ -25,9 +25,9 @@ export interface ListCliOptions {
 interface Item {
   readonly name: string;
   readonly about: string;
-  /** A plan file that shows it. */
+  /** For a bug, the plan file that demonstrates it. */
   readonly plan?: string;
-  /** Of a plan. */
+  /** For a plan, its path. */
   readonly file?: string;
 }
 
@@ -51,7 +51,7 @@ export async function list(what: Kind | undefined, options: ListCliOptions): Pro
   return EXIT.met;
 }
 
-/** `none` after saying why it is none. */
+/** Loads a custom system. Prints an error and returns 'none' if it is invalid. */
 async function ownSystem(path: string): Promise<SystemTraits | 'none'> {
   try {
     const system = await systemNamed(absoluteSystem(`./${path}`.replace(/^\.\/(?=[./\\])/, ''), '.'));

@@ -1,4 +1,4 @@
-/** Maelstrom's options, as people have them on their command lines, as the fields of a plan. */
+/** Converts Maelstrom's command-line options to a plan. */
 import { resolve } from 'node:path';
 import { LEVELS, strongest } from '../../checkers/transactions/levels.ts';
 
@@ -9,11 +9,11 @@ export interface MaelstromOptions {
   readonly nodes?: string;
   /** Seconds. */
   readonly timeLimit: number;
-  /** Requests a second, all clients together. */
+  /** Total requests per second. */
   readonly rate: number;
-  /** `10`, or `4n` for so many a node. */
+  /** A client count such as `10`, or `4n` for four per node. */
   readonly concurrency: string;
-  /** ms. */
+  /** Milliseconds. */
   readonly latency: number;
   readonly latencyDist: string;
   readonly nemesis?: string;
@@ -24,29 +24,29 @@ export interface MaelstromOptions {
   readonly maxTxnLength?: number;
   readonly maxWritesPerKey?: number;
   readonly consistencyModels?: string;
-  /** 0 to 1. */
+  /** The fraction of requests that must succeed. */
   readonly availability?: number;
-  /** What else a plan's `require` may hold. */
+  /** Additional fields for the plan's `require` section. */
   readonly goals?: object;
   readonly lockstep?: boolean;
   /** Seconds. */
   readonly settle: number;
 }
 
-/** Maelstrom's own nodes where their number is not given. */
+/** Maelstrom's default node names. */
 const USUAL_NAMES = ['n1', 'n2', 'n3', 'n4', 'n5'];
 
-/** How long a client waits, ms. */
-const PATIENCE = 5000;
+/** Client timeout in ms. */
+const CLIENT_TIMEOUT_MS = 5000;
 
-/** `args`: what follows `--` on the command line. */
+/** `args` are the arguments after `--`, which are passed to the node. */
 export function planOf(options: MaelstromOptions, args: readonly string[]): object {
   const { workload, nodeCount, latency, latencyDist, rate, timeLimit, topology, keyCount } = options;
   const names = options.nodes?.trim().split(/\s*,\s*/) ?? (nodeCount === undefined ? USUAL_NAMES : undefined);
   const count = names?.length ?? nodeCount!;
   const clients = clientsIn(options.concurrency, count);
   const keys = keyCount ?? keysFor(workload, clients / count);
-  const patience = workload === 'lin-kv' ? Math.max(10 * latency, 1000) : PATIENCE;
+  const timeout = workload === 'lin-kv' ? Math.max(10 * latency, 1000) : CLIENT_TIMEOUT_MS;
   return {
     name: workload,
     system: {
@@ -60,7 +60,7 @@ export function planOf(options: MaelstromOptions, args: readonly string[]): obje
       name: workload,
       clients,
       rate: `${rate}/s`,
-      opTimeout: `${patience}ms`,
+      opTimeout: `${timeout}ms`,
       ...(keys !== undefined && { keys }),
       ...(options.maxTxnLength !== undefined && { txnLength: options.maxTxnLength }),
       ...(options.maxWritesPerKey !== undefined && { writesPerKey: options.maxWritesPerKey }),
@@ -78,22 +78,22 @@ export function planOf(options: MaelstromOptions, args: readonly string[]): obje
 }
 
 /**
- * As few keys at a time as Maelstrom has, for only operations on one key show a race; two at least, or a node that mixes them
- * up would pass. Undefined where the workload's own number will do.
+ * Returns a small key count, as Maelstrom uses, because races show only between operations on the same key. At least
+ * two keys are needed to catch a node that confuses them. Returns undefined to use the workload's default.
  */
 function keysFor(workload: string, clientsOfNode: number): number | undefined {
   if (workload.startsWith('txn-')) return 3;
   return ['lin-kv', 'kafka'].includes(workload) ? Math.max(2, Math.floor(clientsOfNode / 2)) : undefined;
 }
 
-/** Levels that have another name there. */
+/** Maps Maelstrom's names for isolation levels to Faultline's. */
 const LEVEL_NAMES: { readonly [name: string]: string } = {
   'strong-serializable': 'strict-serializable',
   'strong-session-serializable': 'session-serializable',
   'strong-session-snapshot-isolation': 'session-snapshot-isolation',
 };
 
-/** Of several, the one that implies the others; what is no level is for the plan to refuse. */
+/** Returns the strongest of the listed levels. Invalid input is passed through, so that plan validation reports it. */
 function isolationIn(models: string): string {
   const names = models.split(/[\s,]+/).filter((name) => name !== '');
   const asked = names.map((name) => LEVEL_NAMES[name] ?? name);
@@ -103,7 +103,7 @@ function isolationIn(models: string): string {
   return strong;
 }
 
-/** By the words that Maelstrom has for them. */
+/** Nemesis entries, keyed by Maelstrom's fault names. */
 const NEMESES: { readonly [name: string]: object } = {
   partition: { fault: 'partition', shape: 'random-halves' },
   kill: { fault: 'crash', target: 'random' },

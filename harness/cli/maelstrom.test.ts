@@ -120,7 +120,7 @@ describe('a node that speaks the protocol', () => {
     'that does not send again is found out, and what it prints for people does no harm',
     { tags: ['deep'] },
     async () => {
-      const run = await start('run', 'plan.yaml');
+      const run = await start('run', 'plan.yaml', '--verbose');
       expect(run.stdout, run.stderr).toMatch(/✗ everywhere +\d+ of \d+ elements lost: \d+ never reached n/);
       expect(run.exitCode).toBe(1);
       expect(run.stdout).toMatch(/! n0: got \d+: it is no JSON/);

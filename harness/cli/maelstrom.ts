@@ -1,4 +1,4 @@
-/** A run by Maelstrom's own command line (`commands/maelstrom.ts`). */
+/** Implements `faultline maelstrom`: builds a plan from Maelstrom's options and runs it. */
 import { chalkStderr } from 'chalk';
 import { stringify } from 'yaml';
 import { formatProblems, loadCatalogue, resolvePlan } from '../plan/index.ts';
@@ -8,8 +8,9 @@ import { planOf, type MaelstromOptions } from './maelstrom-plan.ts';
 import { complain, stderr, stdout } from './output.ts';
 import type { Reporter } from './reporters.ts';
 import { runLoaded } from './run.ts';
+import type { VerboseOptions } from './verbose-option.ts';
 
-export interface MaelstromCliOptions extends MaelstromOptions {
+export interface MaelstromCliOptions extends MaelstromOptions, VerboseOptions {
   readonly testCount: number;
   readonly seed?: string;
   readonly out: string;
@@ -54,6 +55,7 @@ export async function maelstrom(words: readonly string[], options: MaelstromCliO
     reporter,
     repeat,
     jobs: 1,
+    verbose: options.verbose,
     budget: Infinity,
     json,
     log,
@@ -64,7 +66,7 @@ export async function maelstrom(words: readonly string[], options: MaelstromCliO
   });
 }
 
-/** The same command line for this seed alone. */
+/** Returns the same arguments, changed to run only this seed. */
 function withSeed(given: readonly string[], seed: number): readonly string[] {
   const end = given.includes('--') ? given.indexOf('--') : given.length;
   const kept = given.slice(0, end).filter((word, index, words) => {

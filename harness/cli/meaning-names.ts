@@ -1,4 +1,4 @@
-/** What the options that say what a history means choose from: everything there is. */
+/** The valid values of `--model`, `--workload`, `--checker` and `--level`. */
 import { CHECKER_NAMES } from '../../checkers/catalogue.ts';
 import { LEVELS } from '../../checkers/transactions/levels.ts';
 import { workloads } from '../../workloads/index.ts';

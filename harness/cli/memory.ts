@@ -1,17 +1,17 @@
 /**
- * JavaScript that runs out of memory aborts the whole process, and no handler is asked. A debugger is: V8 pauses
- * for it, with a little memory to spare. So this process becomes its own debugger once it holds much; that takes
- * a tenth of a second, which short commands are spared.
+ * Reports out-of-memory errors. V8 normally aborts without running any handler, but it pauses for an attached debugger
+ * first. This module attaches an inspector session to its own process once the heap is large. Attaching takes about 100
+ * ms, so short commands skip it.
  */
 import { getHeapStatistics } from 'node:v8';
 
 const LOOK_EVERY_MS = 250;
-/** Bytes; short commands hold less. */
+/** The heap usage in bytes at which the debugger is attached. */
 const MUCH = 128 * 2 ** 20;
-/** Where it may not hold much more than that: this part of it. */
+/** With a small heap limit, attach at this fraction of the limit instead. */
 const PART = 0.25;
 
-/** Calls `listener` when no memory is left for this thread; nothing can go on after it. */
+/** Calls `listener` when the main thread runs out of memory. The listener must exit the process. */
 export function onMemoryExhausted(listener: (error: Error) => never): void {
   const look = setInterval(() => {
     const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
@@ -21,7 +21,7 @@ export function onMemoryExhausted(listener: (error: Error) => never): void {
     const session = new inspector.Session();
     session.connect();
     session.on('Debugger.paused', ({ params: { reason } }) => {
-      if (reason !== 'OOM') return session.post('Debugger.resume'); // a `debugger` statement of the user's
+      if (reason !== 'OOM') return session.post('Debugger.resume'); // a `debugger` statement in user code
       const error = new Error(`${Math.round(limit / 2 ** 20)} MB are used up`);
       return listener(Object.assign(error, { code: 'ERR_WORKER_OUT_OF_MEMORY' }));
     });

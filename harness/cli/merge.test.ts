@@ -105,7 +105,7 @@ describe('an exploration', () => {
     const blocked = await faultline(...EXPLORE, '--trend', 'small.yaml/trend.jsonl');
     expect([blocked.exitCode, blocked.stdout]).toEqual([254, '']);
     const runs = await faultline('merge', 'r1', 'r2', '--trend', 'runs.jsonl');
-    expect([runs.exitCode, runs.stderr]).toEqual([254, expect.stringMatching(/shards are of runs/)]);
+    expect([runs.exitCode, runs.stderr]).toEqual([254, expect.stringMatching(/records no coverage/)]);
   });
 
   test('advice on reaching a mark is the best of all shards, and only for marks that all of them missed', async () => {
@@ -157,7 +157,7 @@ describe('runs', () => {
     await faultline(...RUN, '--seed', '6', '--shard', '1/2', '--out', 'other');
     const merged = await faultline('merge', 'other', 'r2');
     expect(merged.exitCode).toBe(2);
-    expect(merged.stdout).toMatch(/of another campaign than the others: seed \d instead of \d/);
+    expect(merged.stdout).toMatch(/from a different campaign than the others: seed \d instead of \d/);
   });
 
   test('one that is given twice, no shard, no folder: refused', async () => {

@@ -1,4 +1,4 @@
-/** `faultline merge FOLDER...`: what the shards of a campaign left, as if one machine had run all of it. */
+/** Implements `faultline merge`: combines the shards of a campaign as if it had run on one machine. */
 import chalk from 'chalk';
 import { cpSync, existsSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
@@ -21,16 +21,17 @@ import { besideJson, complain, stdout } from './output.ts';
 import { report, whyUnwritable, type Reporter } from './reporters.ts';
 import { outcomeLines, summaryLines } from './summary.ts';
 import { recordTrend, whyNoTrend } from './trend.ts';
+import type { VerboseOptions } from './verbose-option.ts';
 
-export interface MergeCliOptions {
+export interface MergeCliOptions extends VerboseOptions {
   readonly out: string;
   readonly reporter: readonly Reporter[];
   readonly json?: boolean;
-  /** The file that keeps a line for each exploration. */
+  /** File to which a coverage record is appended for each exploration. */
   readonly trend?: string;
 }
 
-/** A campaign whose shards were put together. */
+/** The merged result of a campaign. */
 interface Whole {
   readonly runs: readonly ReportedRun[];
   readonly exploration: ExplorationReport | undefined;
@@ -51,7 +52,7 @@ export function merge(folders: readonly string[], options: MergeCliOptions): Exi
   const unread = found.flatMap(({ shards }) => shards.filter((one) => 'problem' in one));
   for (const { file, problem } of unread) complain(`${file}: ${problem}`);
   if (unread.length > 0) return EXIT.usage;
-  // The same folder by two names is no shard that was run twice.
+  // Key by absolute path, so that a directory given twice does not count as a duplicate shard.
   const records = new Map(
     found.flatMap(({ shards }) =>
       shards.flatMap((one) => ('record' in one ? [[resolve(one.file), one] as const] : [])),
@@ -59,7 +60,7 @@ export function merge(folders: readonly string[], options: MergeCliOptions): Exi
   );
   if (records.size === 0) {
     complain(
-      `no shard in ${folders.join(', ')}: faultline run and explore leave one at the end, with --shard 3/8, in shards/ of their --out`,
+      `no shard in ${folders.join(', ')}: run and explore write one to shards/ in their --out directory when given --shard 3/8`,
     );
     return EXIT.usage;
   }
@@ -69,13 +70,12 @@ export function merge(folders: readonly string[], options: MergeCliOptions): Exi
     return EXIT.usage;
   }
   if (options.trend !== undefined && merging.campaigns.every(({ campaign }) => campaign.command === 'run')) {
-    complain('--trend: these shards are of runs; only an exploration has coverage. Leave --trend out');
+    complain('--trend: these shards come from "run", which records no coverage; remove --trend');
     return EXIT.usage;
   }
   const out = besideJson(options.json);
   for (const { folder, shards } of found)
-    if (shards.length === 0)
-      out.line(chalk.yellow(`${folder} has no shard: its job did not come to its end`));
+    if (shards.length === 0) out.line(chalk.yellow(`${folder} has no shard: its job did not finish`));
   const wholes = merging.campaigns.map((campaign) => {
     const whole =
       campaign.campaign.command === 'run' ? mergedRuns(campaign, options) : explored(campaign, options);
@@ -112,14 +112,12 @@ function lackLines({ campaign: { of }, missing, records, differs }: Merged): rea
   const named = (shards: readonly number[]): string => shards.map((shard) => `${shard}/${of}`).join(', ');
   return [
     ...(interrupted.length > 0 ? [chalk.red(`✗ interrupted: ${named(interrupted)}`)] : []),
-    ...(missing.length > 0
-      ? [chalk.red(`✗ missing: ${named(missing)}; nothing is known of what they had to run`)]
-      : []),
+    ...(missing.length > 0 ? [chalk.red(`✗ missing: ${named(missing)}; their results are unknown`)] : []),
     ...(differs === undefined
       ? []
       : [
           chalk.red(
-            `✗ ${records.map(({ file }) => file).join(', ')}: of another campaign than the others: ${differs}`,
+            `✗ ${records.map(({ file }) => file).join(', ')}: from a different campaign than the others: ${differs}`,
           ),
         ]),
   ];
@@ -127,13 +125,13 @@ function lackLines({ campaign: { of }, missing, records, differs }: Merged): rea
 
 type Told = Whole & { readonly lines: readonly string[] };
 
-function mergedRuns(merged: Merged, { out }: MergeCliOptions): Told {
+function mergedRuns(merged: Merged, { out, verbose }: MergeCliOptions): Told {
   const runs = merged.records
     .flatMap((found) => (found.record.runs ?? []).map((run) => brought(run, found, out)))
     .sort((a, b) => a.round - b.round);
   const outcomes = runs.map((run) => ({ ...run, exit: EXIT_OF[standingOf(run)] }));
   const lines = [
-    ...outcomes.flatMap((run) => (run.exit === EXIT.met ? [] : outcomeLines(run))),
+    ...outcomes.flatMap((run) => (run.exit === EXIT.met ? [] : outcomeLines(run, { verbose }))),
     ...summaryLines(outcomes, true),
   ];
   return {
@@ -154,7 +152,7 @@ const EXIT_OF: { readonly [standing in Standing]: ExitCode } = {
   failed: EXIT.harness,
 };
 
-/** With its folder, and with the commands that show it from there. */
+/** Copies a shard's run folder to `out` and updates the run's path and reproduction commands. */
 function brought(
   run: NonNullable<FoundRecord['record']['runs']>[number],
   from: FoundRecord,
@@ -169,10 +167,12 @@ function brought(
   return { ...run, folder: here, verdict: again, failure };
 }
 
-/** Copies what a shard left to the folder of all; gives where it is. It may not have been uploaded. */
+/**
+ * Copies `path` from a shard's directory to `out` and returns its new location. Tolerates a path that was not uploaded.
+ */
 function broughtTo(out: string, path: string, { out: from }: FoundRecord): string {
   const [source, target] = [resolve(from, path), resolve(out, path)];
-  // A path of the record leads into the shard's folder; what was written elsewhere is named where it was.
+  // Paths outside the shard's directory are not copied.
   const isInside = !relative(resolve(from), source).startsWith('..');
   if (!isInside || !existsSync(source)) return relative(process.cwd(), source);
   if (source !== target && !existsSync(target)) {
@@ -182,7 +182,7 @@ function broughtTo(out: string, path: string, { out: from }: FoundRecord): strin
   return relative(process.cwd(), target);
 }
 
-function explored(merged: Merged, { out, trend }: MergeCliOptions): Told {
+function explored(merged: Merged, { out, trend, verbose }: MergeCliOptions): Told {
   const reports = merged.records.flatMap((found) => {
     const { exploration } = found.record;
     return exploration === undefined ? [] : [placed(exploration, (path) => broughtTo(out, path, found))];
@@ -193,7 +193,7 @@ function explored(merged: Merged, { out, trend }: MergeCliOptions): Told {
   folder.saveReport(exploration);
   const { started } = merged.records[0]!.record;
   const lines = [
-    ...explorationLines(exploration, relative(process.cwd(), folder.path!)),
+    ...explorationLines(exploration, relative(process.cwd(), folder.path!), { verbose }),
     ...recordTrend(trend, exploration, { started: new Date(started), isWhole: isWhole(merged) }),
   ];
   const run = explorationVerdict(exploration, started);
@@ -201,11 +201,11 @@ function explored(merged: Merged, { out, trend }: MergeCliOptions): Told {
   return { runs: [{ ...run, folder: relative(process.cwd(), folder.path!) }], exploration, lines, exit };
 }
 
-/** Nothing is green of which a part is not known; a violation stays one. */
+/** Downgrades the result to unknown if a shard is missing or interrupted. Violations and internal errors are kept. */
 function unlessLacking(exit: ExitCode, merged: Merged): ExitCode {
   if (isWhole(merged) || exit === EXIT.harness) return exit;
   const expectsViolation = merged.records.some(({ record }) => record.exploration?.expect === 'invalid');
-  // That no shard found what was expected says nothing while one of them is missing.
+  // The missing shard might have found the expected violation.
   return exit === EXIT.violated && !expectsViolation ? exit : EXIT.unknown;
 }
 

@@ -1,4 +1,4 @@
-/** Shows a file in the user's browser: by `BROWSER`, where that names a program, or else as the system does. */
+/** Opens a file in the browser named by `BROWSER`, or else in the system's default browser. */
 import { spawn } from 'node:child_process';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -9,7 +9,7 @@ const OPENERS: { readonly [platform: string]: readonly string[] } = {
   win32: ['explorer.exe'],
 };
 
-/** The browser stays when this process ends. Where there is none, the report is there all the same. */
+/** The browser outlives this process. A missing browser prints a warning and is not an error. */
 export function openInBrowser(file: string): Promise<void> {
   const [program = '', ...args] = browser();
   const url = pathToFileURL(resolve(file)).href;

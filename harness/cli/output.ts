@@ -1,36 +1,33 @@
 /**
- * The only way out of the command line (a lint rule keeps all others out of this folder): whatever a line
- * holds, it is one line on the terminal, and no CI server takes it for a command.
+ * All CLI output goes through this module, which a lint rule enforces. Text is escaped so that it cannot control the
+ * terminal or be interpreted as a command by a CI server.
  */
 import { typeable } from '../words/own-name.ts';
 import { printableJson, printableLine, styledLine } from '../words/printable.ts';
 
 export interface Output {
   readonly isTerminal: boolean;
-  /** Its reader has seen enough, as `head` has. */
+  /** True if the reader closed the pipe, as `head` does. */
   readonly isLeft: boolean;
   line(text: string): void;
   lines(texts: readonly string[]): void;
-  /** A text of several lines that is made elsewhere: a plan, a script, the problems of a plan. */
+  /** Prints multi-line text, such as a plan, a script or a list of errors. */
   block(text: string): void;
-  /** A help: it names the program as its documents do, however it was started. */
+  /** Prints help text. Unlike the other methods, it never rewrites `faultline` to `npx faultline` or similar. */
   help(text: string): void;
-  /** For programs; what they parse is the value as it was. */
+  /** Prints JSON. Escaping does not change the parsed value. */
   json(value: unknown): void;
-  /** A line each. */
+  /** Prints one JSON value per line. */
   jsonLines(values: readonly unknown[]): void;
-  /** For programs: a line each, with a tab between what it consists of. */
+  /** Prints tab-separated rows. */
   columns(rows: readonly (readonly string[])[]): void;
-  /** On a terminal: a line that the next one is written over; an empty one takes it away. */
+  /** Prints a status line that the next one overwrites. An empty string erases it. For terminals only. */
   status(text: string): void;
-  /** For GitHub, which obeys them; `harness/report/github.ts` makes them. */
+  /** Prints GitHub workflow commands without escaping them. See `harness/report/github.ts`. */
   commands(lines: readonly string[]): void;
 }
 
-/**
- * Calls `listener` once, when something that was printed for the user could not be written. A reader that has
- * seen enough (`| head`) is no such thing.
- */
+/** Calls `listener` on the first write error on stdout. A closed pipe (`| head`) is not an error. */
 export function onUnwritten(listener: (error: Error) => void): void {
   let isTold = false;
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
@@ -38,26 +35,26 @@ export function onUnwritten(listener: (error: Error) => void): void {
     isTold = true;
     listener(error);
   });
-  process.stderr.on('error', () => undefined); // there is nowhere left to say it
+  process.stderr.on('error', () => undefined); // a failure of stderr cannot be reported anywhere
 }
 
 export const stdout = outputTo(process.stdout);
 export const stderr = outputTo(process.stderr);
 
-/** Where progress goes: beside the answer that a program reads. */
+/** Returns the stream for human-readable output: stderr if stdout is reserved for JSON. */
 export function besideJson(json: boolean | undefined): Output {
   return json === true ? stderr : stdout;
 }
 
-/** What went wrong, or what was asked for wrongly: one line. */
+/** Prints a one-line error message to stderr. */
 export function complain(problem: string): void {
   stderr.line(`faultline: ${printableLine(problem)}`);
 }
 
-/** Commands in it can be typed as they stand. */
+/** Escapes a line and rewrites any `faultline` commands in it so that they can be pasted into a shell. */
 const shown = (line: string): string => typeable(styledLine(line));
 
-/** What this needs of a stream of the process. */
+/** The parts of a process stream that `outputTo` uses. */
 type Stream = Pick<NodeJS.WriteStream, 'write' | 'isTTY' | 'columns'> & { readonly destroyed?: boolean };
 
 export function outputTo(stream: Stream): Output {

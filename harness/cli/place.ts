@@ -1,10 +1,10 @@
-/** Places in our own code, as a report of a failure names them. */
+/** Formats source locations for internal error messages. */
 import { readFileSync } from 'node:fs';
 
-/** Where a module begins in a bundle. */
+/** Matches the comment that marks the start of a module in a bundle. */
 const MODULE = /^\/\/ ?(?:#region )?dist\/(\S+\.js)$/;
 
-/** `harness/runner/load.js:12:5`; in a bundle, whose lines are others, with the module that it is from. */
+/** Returns a location such as `harness/runner/load.js:12:5`. For a bundle, also names the original module. */
 export function placeOf(file: string, line: number, column: number): string {
   const short = `${file.replace(/^.*\/dist\//, '')}:${line}:${column}`;
   if (!short.startsWith('bundled/')) return short;
@@ -17,7 +17,7 @@ function moduleAt(bundle: string, line: number): string | undefined {
   try {
     lines = readFileSync(bundle, 'utf8').split('\n').slice(0, line);
   } catch {
-    return undefined; // a failure to read must not hide the one that is told
+    return undefined; // a read error must not hide the error being reported
   }
   return MODULE.exec(lines.findLast((text) => MODULE.test(text)) ?? '')?.[1];
 }

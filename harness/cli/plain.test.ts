@@ -125,6 +125,26 @@ test('what the end of a fault shows', () => {
   ).toBe('▲ flip over (n1 log:77, now halted; n2: nothing stored)');
 });
 
+test('by default only the first start of each fault and every problem is printed', () => {
+  const printed = (verbose: boolean): string[] => {
+    const lines: string[] = [];
+    const events: RunEvent[] = [
+      { kind: 'up', ms: 1 },
+      { kind: 'fault', op: op({ value: { skipped: 'no leader' } }) },
+      { kind: 'fault', op: op({ value: { about: 'n1' } }) },
+      { kind: 'fault', op: op({ value: { about: 'n2' } }) },
+      { kind: 'fault', op: op({ type: 'info', error: 'no such process' }) },
+    ];
+    events.forEach(plainPrinter((line) => lines.push(line), { verbose }));
+    return lines;
+  };
+  expect(printed(false)).toEqual([
+    expect.stringContaining('▼ pause n1'),
+    expect.stringContaining('no such process'),
+  ]);
+  expect(printed(true)).toHaveLength(5);
+});
+
 const ESCAPE = '\u001b[2J\u001b]0;owned\u0007';
 
 test('escape sequences from the system under test never reach the terminal', () => {

@@ -1,9 +1,7 @@
-/**
- * A run as plain lines, for CI and for terminals alike: a header, a line per second, a line per fault,
- * then the verdict.
- */
+/** Prints the events of a run as plain text, for CI logs and for terminals without the dashboard. */
 import chalk from 'chalk';
 import { basename, relative } from 'node:path';
+import { isObject } from '../../history/json.ts';
 import type { Op } from '../../history/op.ts';
 import { shownSystem } from '../hosts/system.ts';
 import { version } from '../runner/environment.ts';
@@ -12,13 +10,39 @@ import { describeFault, describeNemesis } from '../words/faults.ts';
 import { printableLine } from '../words/printable.ts';
 import { count, elided, milliseconds, moment, plural } from '../words/text.ts';
 import { verdictLines } from '../report/terminal/verdict.ts';
+import type { VerboseOptions } from './verbose-option.ts';
 
-/** Gives a listener for a run's events that writes lines; `write` gets each without its newline. */
-export function plainPrinter(write: (line: string) => void): (event: RunEvent) => void {
+type Started = Extract<RunEvent, { kind: 'started' }>;
+
+const PROGRESS_EVENTS: readonly RunEvent['kind'][] = ['up', 'second', 'final-reads', 'judging'];
+
+/**
+ * Returns a listener that prints a run's events; `write` receives each line without its newline. By default it
+ * prints a header, any problems and the verdict. A run in real time also shows progress: the first response, the
+ * first fault of each nemesis entry and the first violation. `verbose` prints every event.
+ */
+export function plainPrinter(
+  write: (line: string) => void,
+  { verbose = false }: VerboseOptions = {},
+): (event: RunEvent) => void {
+  let isRealTime = true;
+  const startedLanes = new Set<Op['process']>();
+  const isShown = (event: RunEvent): boolean => {
+    if (verbose) return true;
+    if (event.kind === 'first-op' || event.kind === 'violation') return isRealTime;
+    if (event.kind !== 'fault') return !PROGRESS_EVENTS.includes(event.kind);
+    const { op } = event;
+    if (op.type === 'fail' || op.type === 'info') return true;
+    if (!isRealTime || !hasStarted(op) || startedLanes.has(op.process)) return false;
+    startedLanes.add(op.process);
+    return true;
+  };
   return (event) => {
+    if (!isShown(event)) return;
     switch (event.kind) {
       case 'started':
-        for (const line of header(event)) write(line);
+        isRealTime = event.plan.host !== 'sim' && event.plan.network?.lockstep !== true;
+        for (const line of verbose ? header(event) : shortHeader(event)) write(line);
         return;
       case 'up':
         write(at(event.ms, `all nodes up`));
@@ -64,7 +88,9 @@ export function plainPrinter(write: (line: string) => void): (event: RunEvent) =
           at(
             event.ms,
             chalk.yellow(
-              printableLine(`! not looking for violations any more until the run is over: ${event.reason}`),
+              printableLine(
+                `! live checking stopped; the history is checked when the run ends: ${event.reason}`,
+              ),
             ),
           ),
         );
@@ -73,35 +99,47 @@ export function plainPrinter(write: (line: string) => void): (event: RunEvent) =
         write(at(event.ms, 'everything healed; final reads'));
         return;
       case 'judging':
-        write(chalk.dim('judging the history …'));
+        write(chalk.dim('checking the history …'));
         return;
       case 'judged':
         write('');
-        for (const line of verdictLines(event.verdict, event.folder)) write(line);
+        for (const line of verdictLines(event.verdict, event.folder, { verbose })) write(line);
         return;
     }
   };
 }
 
-function header({ plan, nodes, folder }: Extract<RunEvent, { kind: 'started' }>): string[] {
-  const { system, workload } = plan;
-  const rate = workload.rate === Infinity ? 'as fast as possible' : `${count(workload.rate)} ops/s`;
+function hasStarted({ type, f, value }: Op): boolean {
+  return type === 'ok' && f.endsWith('.start') && !(isObject(value) && 'skipped' in value);
+}
+
+function shortHeader({ plan, nodes }: Started): readonly string[] {
+  const { system } = plan;
   const bugs =
     system.bugs.length > 0
       ? chalk.yellow(` · seeded bug${system.bugs.length > 1 ? 's' : ''}: ${system.bugs.join(', ')}`)
       : '';
   return [
-    `${chalk.bold(`faultline ${version()}`)} · ${chalk.bold(printableLine(plan.name))} · seed ${chalk.bold(String(plan.seed))}`,
+    `${chalk.bold(`faultline ${version()}`)} · ${chalk.bold(printableLine(plan.name))} · seed ${chalk.bold(String(plan.seed))} · ${milliseconds(plan.time)}`,
     `${printableLine(shownSystem(system.name))}, ${plural(nodes.length, 'node')} on host ${plan.host}${bugs}`,
+  ];
+}
+
+function header(event: Started): readonly string[] {
+  const { plan, folder } = event;
+  const { workload } = plan;
+  const rate = workload.rate === Infinity ? 'as fast as possible' : `${count(workload.rate)} ops/s`;
+  return [
+    ...shortHeader(event),
     `${printableLine(shownSystem(workload.name))}: ${plural(workload.clients, 'client')}, ${rate}, ${plural(workload.keys, 'key')}, for ${milliseconds(plan.time)}`,
     ...plan.nemesis.map((entry, lane) => `fault ${lane}: ${describeNemesis(entry)}`),
     chalk.dim(`records to ${printableLine(relative(process.cwd(), folder) || basename(folder))}`),
     chalk.dim(
       plan.host === 'sim'
-        ? 'simulated in virtual time: the plan and its seed fix everything, to the last byte of the history'
+        ? 'simulated in virtual time: the same plan and seed give an identical history'
         : plan.network?.lockstep === true
-          ? 'in lock step and virtual time: the plan and its seed fix everything that nodes without timers do'
-          : 'the seed fixes operations, faults, targets and times; the scheduling of real processes is the operating system’s',
+          ? 'in lock step and virtual time: the same plan and seed give the same run if nodes use no timers'
+          : 'the seed determines operations, faults, targets and times, but not how the OS schedules processes',
     ),
     '',
   ];

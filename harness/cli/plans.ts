@@ -1,4 +1,4 @@
-/** The plans that a command was asked for, by path, by name or by nothing; every mistake in them is said at once. */
+/** Finds and loads the plans given on the command line, reporting all their errors together. */
 import { chalkStderr } from 'chalk';
 import {
   findPlans,
@@ -14,7 +14,7 @@ import { complain, stderr } from './output.ts';
 export interface LoadedPlan {
   readonly file: string;
   readonly plan: Plan;
-  /** No seed was given: it is another one each time. */
+  /** True if no seed was given and a random one was chosen. */
   readonly isSeedDrawn?: boolean;
 }
 
@@ -23,21 +23,21 @@ export interface Loaded {
   readonly catalogue: Catalogue;
 }
 
-/** What a plan's file is called where a command names none. */
+/** The default plan file names, without extension. */
 const USUAL = ['faultline', 'plan'];
 
-/** Their files; undefined after saying that there are none here. */
+/** Returns the plan files, or prints an error and returns undefined if there are none. */
 export function filesOfPlans(asked: readonly string[], usual = USUAL): readonly string[] | undefined {
   const files = findPlans(asked, usual);
   if (files.length > 0) return files;
   const names = usual.map((name) => `${name}.yaml`).join(', ');
   complain(
-    `no plan here: looked for ${names} and plans/; "faultline run raft-kv" runs one that ships, "faultline list plans" names all, "faultline init demo" makes one`,
+    `no plan here: looked for ${names} and plans/. Try "faultline run raft-kv" for a built-in plan, "faultline list plans" to list them, or "faultline init demo" to create one`,
   );
   return undefined;
 }
 
-/** As `filesOfPlans`, for a command that takes one. */
+/** Like `filesOfPlans`, for commands that take exactly one plan. */
 export function fileOfPlan(asked: string | undefined, usual = USUAL): string | undefined {
   const files = filesOfPlans(asked === undefined ? [] : [asked], usual);
   if (files === undefined || files.length === 1) return files?.[0];
@@ -48,7 +48,7 @@ export function fileOfPlan(asked: string | undefined, usual = USUAL): string | u
   return undefined;
 }
 
-/** Undefined after saying everything that is wrong with any of them: nothing is started then. */
+/** Loads all plans. If any is invalid, prints the errors and returns undefined. */
 export async function loadPlans(files: readonly string[], overrides: Overrides): Promise<Loaded | undefined> {
   const catalogue = await loadCatalogue(files, overrides);
   const loaded = files.map((file) => ({ file, result: loadPlan(file, overrides, catalogue) }));

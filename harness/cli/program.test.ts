@@ -92,7 +92,7 @@ describe.skipIf(!works)('a server in Python', () => {
         'nemesis=[{ fault: disk, every: 5s, for: 1s }]',
       );
       expect(disk.stderr).toContain('host `proxies` does not support fault `disk`');
-      expect(disk.stderr).toMatch(/host netns is not there: .*not permitted/);
+      expect(disk.stderr).toMatch(/host netns is not available: .*not permitted/);
     },
   );
 

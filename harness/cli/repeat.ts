@@ -1,4 +1,4 @@
-/** `faultline repeat PLAN`: the same simulation in several processes; must be the same, byte for byte. */
+/** Implements `faultline repeat`: simulates a plan in several processes and compares the histories byte for byte. */
 import chalk from 'chalk';
 import { execa } from 'execa';
 import { createHash } from 'node:crypto';
@@ -22,7 +22,7 @@ export interface RepeatOptions extends OverrideOptions {
   readonly json?: boolean;
 }
 
-/** Of one of the runs. */
+/** The output of one run. */
 interface Repetition {
   readonly sha256: string;
   readonly bytes: number;
@@ -35,7 +35,7 @@ const MAIN = fileURLToPath(builtModule(import.meta.url, 'main'));
 export async function repeat(asked: string | undefined, options: RepeatOptions): Promise<ExitCode> {
   const times = Number(options.times);
   if (!Number.isInteger(times) || times < 2 || times > 1000) {
-    complain(`--times ${options.times}: expected a whole number from 2 to 1000`);
+    complain(`--times ${options.times}: expected an integer from 2 to 1000`);
     return EXIT.usage;
   }
   const file = fileOfPlan(asked);
@@ -43,7 +43,7 @@ export async function repeat(asked: string | undefined, options: RepeatOptions):
   if (!loaded) return EXIT.usage;
   const scratch = mkdtempSync(join(tmpdir(), 'faultline-repeat-'));
   try {
-    // As resolved, with the seed that was drawn where it has none.
+    // Save the resolved plan, so that all runs use the same seed even if it was random.
     const planFile = join(scratch, 'plan.yaml');
     writeFileSync(planFile, stringifyPlan(loaded.plans[0]!.plan));
     const runs: Repetition[] = [];

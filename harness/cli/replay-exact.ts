@@ -1,6 +1,6 @@
 /**
- * A simulated run again: the same plan, seeds and version give the same history, byte for byte. So it is run
- * and compared, and any difference is a fault of Faultline's, unless another version made the recording.
+ * Replays a simulated run and compares the histories. The same plan, seed and version must produce identical bytes, so
+ * a difference is a bug in Faultline unless another version made the recording.
  */
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { relative } from 'node:path';
@@ -16,8 +16,9 @@ import { plainPrinter } from './plain.ts';
 import { shellWord } from '../words/shell-words.ts';
 import { elided } from '../words/text.ts';
 import { stdout } from './output.ts';
+import type { VerboseOptions } from './verbose-option.ts';
 
-export interface ExactOptions {
+export interface ExactOptions extends VerboseOptions {
   readonly out: string;
   readonly json: boolean;
   readonly signal: AbortSignal;
@@ -25,9 +26,9 @@ export interface ExactOptions {
 }
 
 interface Difference {
-  /** From 1. */
+  /** 1-based. */
   readonly line: number;
-  /** Null where a history has ended. */
+  /** Null if the history ended before this line. */
   readonly recorded: string | null;
   readonly now: string | null;
 }
@@ -39,7 +40,7 @@ export async function replayExactly(run: RunFolder, plan: Plan, options: ExactOp
   const { folder, verdict } = await runPlan(plan, {
     out,
     signal,
-    onEvent: rememberingFolder(plainPrinter(write)),
+    onEvent: rememberingFolder(plainPrinter(write, options)),
     reproduce: (folder) => [`faultline replay ${shellWord(relative(process.cwd(), folder) || '.')}`],
   });
   if (signal.aborted) return EXIT.interrupted;
@@ -58,12 +59,12 @@ export async function replayExactly(run: RunFolder, plan: Plan, options: ExactOp
   write(`  now:       ${side(difference.now)}`);
   if (made !== undefined && made !== now) {
     write(
-      `It was recorded by Faultline ${made}, and this is ${now}: only one and the same version repeats a run exactly.`,
+      `The run was recorded by Faultline ${made} and this is ${now}. Only the same version repeats a run exactly.`,
     );
     return EXIT.unknown;
   }
   write(
-    'The same version should repeat it exactly: a fault of Faultline’s, please report it with both folders.',
+    'The same version should repeat a run exactly. This is a bug in Faultline; please report it with both run folders.',
   );
   return EXIT.harness;
 }
@@ -73,7 +74,7 @@ async function firstDifference(recorded: string, now: string): Promise<Differenc
   return found ? { line: found.line, recorded: found.first ?? null, now: found.second ?? null } : null;
 }
 
-/** The version that recorded a run, where it says so. */
+/** Returns the Faultline version that recorded the run, if known. */
 function madeBy(run: RunFolder): string | undefined {
   if (!existsSync(run.verdict)) return undefined;
   try {

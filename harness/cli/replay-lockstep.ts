@@ -1,4 +1,4 @@
-/** A run of Maelstrom nodes in lock step again, compared with the recorded one message by message. */
+/** Replays a run of Maelstrom nodes in lockstep mode and compares the messages with the recorded ones. */
 import { realpathSync } from 'node:fs';
 import { relative } from 'node:path';
 import { bodyText } from '../messages/drawn.ts';
@@ -22,12 +22,12 @@ export async function replayInLockstep(
   options: ExactOptions,
 ): Promise<ExitCode> {
   const { out, signal, json, write } = options;
-  // The link `latest` leads to the new run soon.
+  // Resolve the path now, because the `latest` link will point to the new run.
   const run = new RunFolder(realpathSync(path));
   const { folder, verdict } = await runPlan(plan, {
     out,
     signal,
-    onEvent: rememberingFolder(plainPrinter(write)),
+    onEvent: rememberingFolder(plainPrinter(write, options)),
     reproduce: (folder) => [`faultline replay ${shellWord(relative(process.cwd(), folder) || '.')}`],
   });
   const parting = (await wasInLockstep(run))
@@ -36,14 +36,14 @@ export async function replayInLockstep(
   if (json) stdout.json({ folder, parting: parting ?? null, verdict });
   if (signal.aborted) return EXIT.interrupted;
   if (parting === undefined) {
-    write('recorded in lock step now: from here on it can be repeated message by message');
+    write('this run was recorded in lock step, so it can be replayed message by message');
     return exitOf(verdict);
   }
   for (const line of partingLines(parting)) write(line);
   return parting.recorded === undefined && parting.now === undefined ? EXIT.met : exitOf(verdict);
 }
 
-/** Of a run in real time there is no order to be kept. */
+/** Returns whether the recorded run used lockstep mode. A real-time run has no message order to compare with. */
 async function wasInLockstep({ plan }: RunFolder): Promise<boolean> {
   const loaded = loadPlan(plan, {}, await loadCatalogue([plan]));
   return 'plan' in loaded && loaded.plan.network?.lockstep === true;
@@ -60,7 +60,7 @@ function partingLines({ same, recorded, now }: Parting): readonly string[] {
 }
 
 function textOf(one: RecordedMessage | undefined): string {
-  if (one === undefined) return 'nothing more was said';
+  if (one === undefined) return 'no further messages';
   const { src, dest, body } = one.message;
   return elided(`${moment(one.sent / 1e6)}  ${src} → ${dest}  ${bodyText(body)}`);
 }

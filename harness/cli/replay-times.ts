@@ -1,6 +1,6 @@
 /**
- * The same plan and faults several times over, on a host that does not repeat exactly: how often does the
- * violation show? What was found in simulation is known to happen on real processes once it did so here.
+ * Replays a run several times on a nondeterministic host and counts how often the violation occurs. This confirms that
+ * a simulated failure also happens on real processes.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { relative } from 'node:path';
@@ -16,14 +16,16 @@ import { stdout } from './output.ts';
 import { printableLine } from '../words/printable.ts';
 import { shellWord } from '../words/shell-words.ts';
 import { elided } from '../words/text.ts';
+import { plainPrinter } from './plain.ts';
+import type { VerboseOptions } from './verbose-option.ts';
 
-export interface TimesOptions {
+export interface TimesOptions extends VerboseOptions {
   readonly times: number;
   readonly out: string;
   readonly json: boolean;
   readonly signal: AbortSignal;
   readonly write: (line: string) => void;
-  /** Faults as they were recorded, where the plan does not list them. */
+  /** The recorded faults, if the plan has no `schedule` of its own. */
   readonly schedule: readonly RecordedFault[] | undefined;
 }
 
@@ -31,11 +33,11 @@ interface Outcome {
   readonly folder: string;
   readonly verdict: RunVerdict['verdict'];
   readonly shown: boolean;
-  /** What the checks found, one line. */
+  /** A one-line summary of the check result. */
   readonly summary: string;
 }
 
-/** 0 when it showed at least once, 1 when it never did. */
+/** Returns exit code 0 if the violation occurred at least once, and 1 otherwise. */
 export async function replayTimes(run: RunFolder, plan: Plan, options: TimesOptions): Promise<ExitCode> {
   const { times, out, json, signal, write, schedule } = options;
   const sought = violationOfRun(run);
@@ -44,7 +46,7 @@ export async function replayTimes(run: RunFolder, plan: Plan, options: TimesOpti
     const outcome = await runPlan(plan, {
       out,
       signal,
-      onEvent: () => undefined,
+      onEvent: options.verbose ? plainPrinter(write, options) : () => undefined,
       ...(schedule && { schedule }),
       reproduce: (folder) => [
         `faultline replay ${shellWord(relative(process.cwd(), folder) || '.')}`,
@@ -84,7 +86,7 @@ function judge({ folder, verdict }: RunOutcome, sought: Violation | undefined): 
   };
 }
 
-/** The violation that a recorded run shows, so that no other one passes for it. */
+/** Returns the violation of the recorded run, so that a different violation does not count as a reproduction. */
 function violationOfRun(run: RunFolder): Violation | undefined {
   if (!existsSync(run.verdict)) return undefined;
   try {
@@ -92,7 +94,7 @@ function violationOfRun(run: RunFolder): Violation | undefined {
     if (!read.success) return undefined;
     return violationsOf({ checks: read.data.checks, history: [...readHistory(run.history)] })[0];
   } catch {
-    // A torn verdict of a run that was killed: any violation counts.
+    // A killed run may have a truncated verdict. Any violation counts in that case.
     return undefined;
   }
 }

@@ -1,6 +1,6 @@
 /**
- * `faultline replay RUN`: a recorded run again. In simulation exactly, which is checked; on other hosts its
- * plan, its seed and its faults at their recorded times, once or a number of times.
+ * Implements `faultline replay`. Simulated runs are reproduced exactly and verified. On other hosts, the plan and seed
+ * are rerun with the faults at their recorded times.
  */
 import { chalkStderr } from 'chalk';
 import { existsSync, readFileSync } from 'node:fs';
@@ -20,8 +20,9 @@ import { shellWord } from '../words/shell-words.ts';
 import { replayInLockstep } from './replay-lockstep.ts';
 import { replayTimes } from './replay-times.ts';
 import { exitOf } from './verdict-exit.ts';
+import type { VerboseOptions } from './verbose-option.ts';
 
-export interface ReplayCliOptions {
+export interface ReplayCliOptions extends VerboseOptions {
   readonly out: string;
   readonly json?: boolean;
   readonly host?: string;
@@ -33,7 +34,7 @@ export async function replay(path: string, options: ReplayCliOptions): Promise<E
   const run = findRunFolder(path);
   if (run === undefined || !existsSync(run.plan) || !existsSync(run.schedule)) {
     complain(
-      `${path} is no run that can be replayed: expected a folder with plan.yaml, history.jsonl and schedule.json`,
+      `${path} cannot be replayed: expected a run folder with plan.yaml, history.jsonl and schedule.json`,
     );
     return EXIT.usage;
   }
@@ -55,12 +56,12 @@ export async function replay(path: string, options: ReplayCliOptions): Promise<E
     return EXIT.usage;
   }
   const { plan } = loaded;
-  // What a plan lists is exact; what it draws came about as it was recorded.
+  // A plan's own `schedule` is already exact. Generated faults are taken from the recording.
   const schedule = plan.schedule === undefined ? recorded.schedule : undefined;
   const write = besideJson(options.json).line;
   const interrupt = interruption(write);
   const { signal } = interrupt;
-  const shared = { out: options.out, json: options.json === true, signal, write };
+  const shared = { out: options.out, json: options.json === true, signal, write, verbose: options.verbose };
   try {
     if (plan.host === 'sim' && host === undefined) return await replayExactly(run, plan, shared);
     if (plan.network?.lockstep === true && options.times === undefined)
@@ -77,12 +78,12 @@ export async function replay(path: string, options: ReplayCliOptions): Promise<E
 async function replayOnce(
   plan: Plan,
   schedule: readonly RecordedFault[] | undefined,
-  { out, json, signal, write }: ExactOptions,
+  { out, json, signal, write, verbose }: ExactOptions,
 ): Promise<ExitCode> {
   const { verdict, folder } = await runPlan(plan, {
     out,
     signal,
-    onEvent: rememberingFolder(plainPrinter(write)),
+    onEvent: rememberingFolder(plainPrinter(write, { verbose })),
     ...(schedule && { schedule }),
     reproduce: (folder) => [`faultline replay ${shellWord(relative(process.cwd(), folder) || '.')}`],
   });

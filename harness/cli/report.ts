@@ -1,4 +1,4 @@
-/** `faultline report [RUN|HISTORY]`: a run, or a history that is judged now, as one HTML file. */
+/** Implements `faultline report`: writes a run, or a history after checking it, as one HTML file. */
 import { existsSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { HistoryFormatError } from '../../history/reader.ts';
@@ -35,9 +35,9 @@ export async function report(run: string, { out, open = false, ...said }: Report
     if (open) await openInBrowser(file);
     return EXIT.met;
   } catch (error) {
-    const isOfTheUser =
+    const isUsageError =
       error instanceof NoRunError || error instanceof HistoryFormatError || error instanceof Unclear;
-    if (!isOfTheUser) throw error;
+    if (!isUsageError) throw error;
     complain(error.message);
     return EXIT.usage;
   }

@@ -1,19 +1,20 @@
 /**
- * How a run is shown: on a terminal as a dashboard (`dashboard-view.ts`, which takes a while to load); elsewhere,
- * and where it is asked for, as plain lines.
+ * Selects how a run is displayed: as plain text, or on a terminal as a dashboard. `dashboard-view.ts` is slow to load
+ * and is imported lazily.
  */
 import type { RunEvent } from '../runner/events.ts';
 import type { Live } from '../runner/live.ts';
 import type { Plan } from '../plan/index.ts';
 import { plainPrinter } from './plain.ts';
+import type { VerboseOptions } from './verbose-option.ts';
 
 export interface RunView {
   readonly onEvent: (event: RunEvent) => void;
-  /** None where there is no terminal to step in from. */
+  /** Interactive controls for the run. Undefined without a dashboard. */
   readonly live: Live | undefined;
-  /** A line that the command line has to say while the run goes on. */
+  /** Shows a message while the run is in progress. */
   say(line: string): void;
-  /** The run is over; says whether the user wants to inspect it. */
+  /** Closes the view. Returns whether the user asked to inspect the run. */
   close(): boolean;
 }
 
@@ -25,7 +26,7 @@ export interface Terminal {
   readonly env: NodeJS.ProcessEnv;
 }
 
-/** Whether a plan's run can be shown as a dashboard here: by a person's terminal, in real time. */
+/** Returns whether the dashboard can be used, which requires an interactive terminal and a run in real time. */
 export function canDashboard({ host, network }: Plan, { stdin, stdout, env }: Terminal): boolean {
   const isVirtual = host === 'sim' || network?.lockstep === true;
   if (stdin.isTTY !== true || stdout.isTTY !== true || isVirtual) return false;
@@ -36,11 +37,11 @@ export function isCi(env: NodeJS.ProcessEnv): boolean {
   return !['', '0', 'false'].includes(env['CI'] ?? '');
 }
 
-/** Nothing while the run goes on; how it ended is told when it is over. */
+/** A view that prints no events. The caller prints the outcome afterwards. */
 export function quietView(write: Write): RunView {
   return { onEvent: () => undefined, live: undefined, say: write, close: () => false };
 }
 
-export function plainView(write: Write): RunView {
-  return { onEvent: plainPrinter(write), live: undefined, say: write, close: () => false };
+export function plainView(write: Write, format: VerboseOptions): RunView {
+  return { onEvent: plainPrinter(write, format), live: undefined, say: write, close: () => false };
 }

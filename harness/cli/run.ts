@@ -1,4 +1,4 @@
-/** `faultline run PLAN...` */
+/** Implements `faultline run`. */
 import { relative } from 'node:path';
 import { has, shardName, type Shard } from '../campaigns/shard.ts';
 import { needsOf, availableAt } from '../judge/needs.ts';
@@ -20,25 +20,26 @@ import { report, whyUnwritable, type Reporter } from './reporters.ts';
 import { canDashboard, isCi, plainView, quietView, type RunView } from './run-view.ts';
 import { outcomeLines, summaryLines, type PlanOutcome } from './summary.ts';
 import { exitOf } from './verdict-exit.ts';
-import { fitsBudget, turnsOf, type Turn } from './turns.ts';
+import { fitsBudget, turnsOf, type ScheduledRun } from './turns.ts';
+import type { VerboseOptions } from './verbose-option.ts';
 
-export interface RunCliOptions extends OverrideOptions {
+export interface RunCliOptions extends OverrideOptions, VerboseOptions {
   readonly out: string;
   readonly json?: boolean;
   readonly plain?: boolean;
-  /** Undefined where the user did not say. */
+  /** Undefined if neither `--quiet` nor `--no-quiet` was given. */
   readonly quiet?: boolean;
   readonly trace?: boolean;
   readonly repeat: number;
   readonly jobs: number;
-  /** This run is one of another harness. */
+  /** True if this process was started by another Faultline process, for `--jobs` or `--watch`. */
   readonly job?: boolean;
-  /** ms. */
+  /** Total time limit in ms. */
   readonly budget: number;
   readonly reporter: readonly Reporter[];
   readonly shard?: Shard;
   readonly log?: readonly LogSource[];
-  /** The command that makes a run with this seed, where it is not `faultline run` with its plan's file. */
+  /** Returns the command that reruns a seed. Defaults to `faultline run` with the plan file. */
   readonly again?: (seed: number) => string;
 }
 
@@ -49,13 +50,11 @@ export async function run(asked: readonly string[], options: RunCliOptions): Pro
   return loaded === undefined ? EXIT.usage : runLoaded(loaded.plans, options);
 }
 
-/** Runs plans one after the other, or side by side, and shows what comes of them. */
+/** Runs the plans, sequentially or in parallel, and prints their results. */
 export async function runLoaded(plans: readonly LoadedPlan[], options: RunCliOptions): Promise<ExitCode> {
   const real = options.trace ? plans.find(({ plan }) => plan.host !== 'sim') : undefined;
   if (real !== undefined) {
-    complain(
-      `--trace: ${real.file} runs on host ${real.plan.host}; only what is simulated can be traced (--host sim)`,
-    );
+    complain(`--trace: ${real.file} runs on host ${real.plan.host}; tracing requires --host sim`);
     return EXIT.usage;
   }
   const unwritable = whyUnwritable(options.reporter);
@@ -81,7 +80,7 @@ export async function runLoaded(plans: readonly LoadedPlan[], options: RunCliOpt
     );
   const isAlone = Math.min(options.jobs, turns.length) === 1;
   const { signal } = interrupt;
-  const isQuiet = options.quiet ?? (turns.length > 1 && isAlone && isCi(process.env));
+  const isQuiet = options.quiet ?? (turns.length > 1 && isAlone && !options.verbose && isCi(process.env));
   const outcomes = await inLanes(turns, {
     jobs: options.jobs,
     refusal: (turn) => {
@@ -94,13 +93,15 @@ export async function runLoaded(plans: readonly LoadedPlan[], options: RunCliOpt
         const outcome = isAlone
           ? await runOne(turn, options, signal, (view = quietView(write)))
           : await runBeside(turn, options, signal, isQuiet ? () => undefined : write);
-        if (isQuiet) for (const line of outcomeLines(outcome)) write(line);
+        if (isQuiet) for (const line of outcomeLines(outcome, options)) write(line);
         return outcome;
       }
       if (turn !== turns[0]) write('');
       const place = { turn: turns.indexOf(turn) + 1, turns: turns.length };
       const isLive = !options.plain && !options.json && canDashboard(turn.plan, process);
-      view = isLive ? (await import('./dashboard-view.ts')).dashboardView(place, write) : plainView(write);
+      view = isLive
+        ? (await import('./dashboard-view.ts')).dashboardView(place, write, options)
+        : plainView(write, options);
       const outcome = await runOne(turn, options, signal, view);
       view = undefined;
       return outcome;
@@ -124,8 +125,8 @@ export async function runLoaded(plans: readonly LoadedPlan[], options: RunCliOpt
   return interrupt.signal.aborted ? EXIT.interrupted : worstExit(outcomes.map(({ exit }) => exit));
 }
 
-/** Of a plan that was never run nothing is known; a repetition may be left out. */
-function notRun({ file, plan, round }: Turn, failure: string): PlanOutcome {
+/** Returns the outcome of a skipped run. Skipping a plan's first run is unknown; skipping a repetition passes. */
+function notRun({ file, plan, round }: ScheduledRun, failure: string): PlanOutcome {
   const exit = round === 0 ? EXIT.unknown : EXIT.met;
   return {
     file,
@@ -142,7 +143,7 @@ function notRun({ file, plan, round }: Turn, failure: string): PlanOutcome {
 }
 
 async function runOne(
-  { file, plan, round }: Turn,
+  { file, plan, round }: ScheduledRun,
   options: RunCliOptions,
   signal: AbortSignal,
   view: RunView,
@@ -189,9 +190,9 @@ async function runOne(
   }
 }
 
-/** As a job, its lines told from those of the others by its plan's name. */
+/** Runs a plan in a child process, prefixing its output lines with the plan name. */
 async function runBeside(
-  turn: Turn,
+  turn: ScheduledRun,
   options: RunCliOptions,
   signal: AbortSignal,
   write: (line: string) => void,
@@ -206,7 +207,7 @@ async function runBeside(
   return { file, plan: plan.name, seed: plan.seed, round, wasRun: true, seconds, ...outcome };
 }
 
-/** The run is over and judged, whatever becomes of looking at it. */
+/** Opens the inspector on a finished run. An inspector error is printed but does not affect the result. */
 async function inspected(folder: string, say: (line: string) => void): Promise<void> {
   const path = relative(process.cwd(), folder) || '.';
   say(`inspect it:    faultline inspect ${shellWord(path)}`);

@@ -1,4 +1,4 @@
-/** `faultline schema [plan|verdict]`: JSON Schemas, for editors and for programs that read verdicts. */
+/** Implements `faultline schema`. */
 import { z } from 'zod';
 import { loadCatalogue, planJsonSchema } from '../plan/index.ts';
 import { runVerdictSchema } from '../store/verdict.ts';

@@ -1,4 +1,4 @@
-/** What a shard of `run` or of `explore` leaves for `faultline merge`. */
+/** Writes the record that a shard of `run` or `explore` leaves for `faultline merge`. */
 import { dirname, relative, resolve } from 'node:path';
 import { shardName, type Shard } from '../campaigns/shard.ts';
 import { campaignOf, campaignPlan, saveShard, type ShardRecord } from '../campaigns/shard-record.ts';
@@ -19,7 +19,7 @@ interface ExplorationOptions {
   readonly for?: number;
 }
 
-/** A line that says what it is for. */
+/** Saves the shard record and returns a line that explains how to merge it. */
 export function recordRuns(
   shard: Shard,
   plans: readonly LoadedPlan[],

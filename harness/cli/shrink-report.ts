@@ -1,10 +1,13 @@
-/** How a failure was made small, in lines: from what to what, by which steps, and what is left. */
+/** Formats the result of shrinking: the sizes before and after, and the remaining operations and faults. */
 import chalk from 'chalk';
 import { formatDuration, type Plan } from '../plan/index.ts';
 import type { Size } from '../shrink/failing.ts';
 import type { ShrinkReport } from '../shrink/report.ts';
 import { printableLine } from '../words/printable.ts';
 import { count, milliseconds, plural } from '../words/text.ts';
+import { verdictLines } from '../report/terminal/verdict.ts';
+import type { RunVerdict } from '../store/verdict.ts';
+import type { VerboseOptions } from './verbose-option.ts';
 
 const COLUMNS = [
   'nodes',
@@ -15,41 +18,56 @@ const COLUMNS = [
   'time',
 ] as const satisfies readonly (keyof Size)[];
 
-/** More than that is no small plan, and would push the verdict off the screen. */
+/** Longer cases are not listed, because they would push the verdict off the screen. */
 const MAX_LISTED = 30;
 
-export function shrinkLines(report: ShrinkReport, plan: Plan): readonly string[] {
-  const { violation, from, to, minimal, tried, elapsed, steps } = report;
-  const rows = [
-    ['', 'tried', ...COLUMNS],
-    ['as it was', '', ...cells(from)],
-    ...steps.map((step) => [step.pass, count(step.tried), ...cells(step.to, step.from)]),
-    ['what is left', '', ...cells(to)],
-  ];
-  const end = minimal
-    ? 'nothing more can be taken away'
-    : 'the time was over before that was certain: more of it with --budget';
+export interface ShrunkRun {
+  readonly report: ShrinkReport;
+  readonly verdict: RunVerdict;
+  readonly folder: string;
+}
+
+/** Returns the minimal case and its verdict. `verbose` adds a table of the reduction steps. */
+export function shrinkLines(
+  { report, verdict, folder }: ShrunkRun,
+  plan: Plan,
+  { verbose }: VerboseOptions,
+): readonly string[] {
+  const { violation, from, to, minimal, tried, elapsed } = report;
+  const size = ({ nodes, ops, faults }: Size): string =>
+    `${plural(nodes, 'node')}, ${plural(ops, 'operation')}, ${plural(faults, 'fault')}`;
+  const effort = `still ${printableLine(violation)}, after ${plural(tried, 'run')} in ${milliseconds(elapsed)}`;
   return [
-    chalk.bold(
-      `still ${printableLine(violation)}, after ${plural(tried, 'run')} in ${milliseconds(elapsed)}; ${end}`,
-    ),
-    '',
-    ...table(rows),
-    '',
+    `${chalk.bold(`shrunk to ${size(to)}`)} ${chalk.dim(`(from ${size(from)})`)}`,
+    ...(minimal
+      ? []
+      : [chalk.yellow('stopped early, so this case may not be minimal; try shrink with a larger --budget')]),
+    ...(verbose ? [effort, '', ...stepTable(report), ''] : []),
     ...planLines(plan),
+    '',
+    ...verdictLines(verdict, folder, { verbose }),
   ];
 }
 
-/** What comes about, in the order in which it does. */
+function stepTable({ from, to, steps }: ShrinkReport): readonly string[] {
+  return table([
+    ['', 'tried', ...COLUMNS],
+    ['original', '', ...cells(from)],
+    ...steps.map((step) => [step.pass, count(step.tried), ...cells(step.to, step.from)]),
+    ['result', '', ...cells(to)],
+  ]);
+}
+
+/** Lists the operations and faults in chronological order. */
 function planLines({ workload, schedule = [] }: Plan): readonly string[] {
   if (workload.operations === undefined) {
     return [
-      'its operations and faults are still drawn: listed one by one it does not fail, or they are too many',
+      'operations and faults are still generated from the seed: there are too many to list, or the listed form does not fail',
     ];
   }
   if (workload.operations.length + schedule.length > MAX_LISTED) {
     const [ops, faults] = [plural(workload.operations.length, 'operation'), plural(schedule.length, 'fault')];
-    return [`its ${ops} and ${faults} are listed in plan.yaml, in the folder below`];
+    return [`the ${ops} and ${faults} are listed in plan.yaml in the run folder`];
   }
   const happenings = [
     ...workload.operations.map(({ at, client, f, key, value }) => ({
@@ -65,7 +83,7 @@ function planLines({ workload, schedule = [] }: Plan): readonly string[] {
   return happenings.map(({ at, text }) => `  ${formatDuration(at).padStart(width)}  ${printableLine(text)}`);
 }
 
-/** Of a step only what changed is said. */
+/** Formats one table row. Values that are unchanged from `before` are left blank. */
 function cells(size: Size, before?: Size): readonly string[] {
   return COLUMNS.map((column) => {
     if (before !== undefined && before[column] === size[column]) return '';

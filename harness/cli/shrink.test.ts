@@ -53,7 +53,7 @@ describe('shrink', () => {
     expect((await faultline('run', plan(DRAWN))).exitCode).toBe(0);
     const first = readlinkSync(join(folder, 'results', 'latest'));
 
-    const shrunk = await faultline('shrink', join('results', first));
+    const shrunk = await faultline('shrink', join('results', first), '--verbose');
     expect(shrunk.stdout, shrunk.stderr).toContain('still linearizable (order)');
     expect(shrunk.exitCode).toBe(0);
     expect(readlinkSync(join(folder, 'results', 'latest'))).toMatch(/^drawn-shrunk\//);

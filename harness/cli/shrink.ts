@@ -1,32 +1,32 @@
-/** `faultline shrink [RUN]`: the smallest plan that fails as the run did. */
+/** Implements `faultline shrink`: reduces a failing run to a minimal plan with the same violation. */
 import { chalkStderr } from 'chalk';
 import { existsSync } from 'node:fs';
 import { relative } from 'node:path';
 import { findPlans, formatProblems, loadCatalogue, loadPlan, parseDuration } from '../plan/index.ts';
-import { recordShrunk, type RecordedShrink } from '../shrink/record.ts';
+import { recordShrunk } from '../shrink/record.ts';
 import type { Progress } from '../shrink/search.ts';
-import { shrinkRun, type Shrunk } from '../shrink/shrink.ts';
+import { shrinkRun } from '../shrink/shrink.ts';
 import { findRunFolder, RunFolder } from '../store/run-folder.ts';
 import { EXIT, type ExitCode } from './exit-codes.ts';
-import type { ShrinkRun as ShrinkFound } from './crew.ts';
+import type { ShrinkRun as ShrinkFound } from './executor.ts';
 import { interruption } from './interruption.ts';
 import { complain, stderr, stdout } from './output.ts';
 import { shellWord } from '../words/shell-words.ts';
 import { shrinkLines } from './shrink-report.ts';
 import { count, milliseconds, plural } from '../words/text.ts';
-import { verdictLines } from '../report/terminal/verdict.ts';
+import type { VerboseOptions } from './verbose-option.ts';
 
-export interface ShrinkCliOptions {
+export interface ShrinkCliOptions extends VerboseOptions {
   readonly budget: string;
   readonly seed?: string;
   readonly out: string;
   readonly json?: boolean;
 }
 
-/** What `explore` gives each kind of violation that it found, ms. */
+/** The time limit in ms for shrinking each kind of violation that `explore` finds. */
 const FOUND_BUDGET_MS = 60_000;
 
-/** Between two lines of progress where there is no terminal, ms. */
+/** The interval in ms between progress lines when there is no terminal. */
 const QUIET_MS = 5000;
 
 export async function shrink(path: string, options: ShrinkCliOptions): Promise<ExitCode> {
@@ -71,39 +71,28 @@ export async function shrink(path: string, options: ShrinkCliOptions): Promise<E
     }
     const reproduce = isOnStdio ? (folder: string) => commands(folder).slice(0, 2) : commands;
     const recorded = await recordShrunk(shrunk, { out: options.out, reproduce });
-    print(shrunk, recorded, options.json === true);
+    const { folder, report, verdict } = recorded;
+    if (options.json) stdout.json({ folder, report, verdict });
+    else stdout.lines(shrinkLines(recorded, shrunk.smallest.plan, options));
     return interrupt.signal.aborted ? EXIT.interrupted : EXIT.met;
   } finally {
     interrupt.dispose();
   }
 }
 
-/** For `explore`: what it found and recorded, made small. */
-export const shrinkFound: ShrinkFound = async (folder, { out, signal, write }) => {
+/** Shrinks a failing run that `explore` has recorded. */
+export const shrinkFound: ShrinkFound = async (folder, { out, signal, write, verbose }) => {
   const { plan: file } = new RunFolder(folder);
   const catalogue = await loadCatalogue([file]);
   const loaded = loadPlan(file, {}, catalogue);
   if ('problems' in loaded) throw new Error(formatProblems(loaded.problems));
-  write(`making it smaller, for at most ${FOUND_BUDGET_MS / 1000} s …`);
+  write(`shrinking, for at most ${FOUND_BUDGET_MS / 1000} s …`);
   const shrunk = await shrinkRun(loaded.plan, { catalogue, budget: FOUND_BUDGET_MS, signal });
-  if (shrunk === undefined) return;
-  const { report, ...recorded } = await recordShrunk(shrunk, { out, reproduce: commands });
-  for (const line of [
-    ...shrinkLines(report, shrunk.smallest.plan),
-    '',
-    ...verdictLines(recorded.verdict, recorded.folder),
-  ]) {
-    write(line);
-  }
+  if (shrunk === undefined) return false;
+  const recorded = await recordShrunk(shrunk, { out, reproduce: commands });
+  for (const line of shrinkLines(recorded, shrunk.smallest.plan, { verbose })) write(line);
+  return true;
 };
-
-function print(shrunk: Shrunk, { folder, verdict, report }: RecordedShrink, json: boolean): void {
-  if (json) {
-    stdout.json({ folder, report, verdict });
-    return;
-  }
-  stdout.lines([...shrinkLines(report, shrunk.smallest.plan), '', ...verdictLines(verdict, folder)]);
-}
 
 function commands(folder: string): readonly string[] {
   const path = shellWord(relative(process.cwd(), folder) || '.');
@@ -114,7 +103,7 @@ function commands(folder: string): readonly string[] {
   ];
 }
 
-/** One line that is written over on a terminal; a line now and then elsewhere. */
+/** Prints progress: updated in place on a terminal, otherwise as a line every few seconds. */
 function progressPrinter(): { show(progress: Progress): void; end(): void } {
   const isLive = stderr.isTerminal && process.env['CI'] === undefined;
   const begin = performance.now();

@@ -1,10 +1,11 @@
-/** Several runs: a line each, and a total. */
+/** Formats the results of several runs: one line each and a total. */
 import chalk from 'chalk';
 import { headlineOf, isRed, standingOf, type ReportedRun, type Standing } from '../report/outcome.ts';
 import type { ExitCode } from './exit-codes.ts';
 import { printableLine } from '../words/printable.ts';
 import { verdictLines } from '../report/terminal/verdict.ts';
 import { plural } from '../words/text.ts';
+import type { VerboseOptions } from './verbose-option.ts';
 
 export interface PlanOutcome extends ReportedRun {
   readonly exit: ExitCode;
@@ -20,15 +21,18 @@ const MARKS: { readonly [standing in Standing]: string } = {
   'left out': chalk.dim('–'),
 };
 
-/** One run as it is told where the others are a line each: all of it, if it is not as expected. */
-export function outcomeLines(run: PlanOutcome): readonly string[] {
+/** Formats a run for `--quiet`: one line, followed by the verdict if the run did not pass. */
+export function outcomeLines(run: PlanOutcome, { verbose }: VerboseOptions = {}): readonly string[] {
   const { plan, seed, verdict, folder, seconds } = run;
   const row = `${MARKS[standingOf(run)]} ${printableLine(plan)}, seed ${seed}: ${printableLine(headlineOf(run))} · ${seconds.toFixed(0)} s`;
   const isTold = verdict === undefined || folder === undefined || verdict.met;
-  return isTold ? [row] : [row, '', ...verdictLines(verdict, folder), ''];
+  return isTold ? [row] : [row, '', ...verdictLines(verdict, folder, { verbose }), ''];
 }
 
-/** Repetitions that were left out are counted, not listed; `isTold`: so are those that are as expected. */
+/**
+ * Skipped repetitions are counted but not listed. If `isTold` is true, passing runs were already printed and are not
+ * listed again.
+ */
 export function summaryLines(outcomes: readonly PlanOutcome[], isTold = false): readonly string[] {
   const done = outcomes.filter((run) => standingOf(run) !== 'left out');
   const isRepeated = done.some(({ round }) => round > 0);
@@ -38,13 +42,13 @@ export function summaryLines(outcomes: readonly PlanOutcome[], isTold = false): 
   const rows = done
     .filter((run) => !isTold || isRed(standingOf(run)))
     .map((run) => {
-      const said = run.verdict === undefined && run.wasRun ? 'the harness failed' : headlineOf(run);
+      const said = run.verdict === undefined && run.wasRun ? 'internal error' : headlineOf(run);
       return `${MARKS[standingOf(run)]} ${nameOf(run).padEnd(width)}  ${printableLine(said)}`;
     });
   const met = done.filter((run) => standingOf(run) === 'met').length;
   const allowed = done.filter((run) => standingOf(run) === 'allowed').length;
-  const passed = allowed > 0 ? `, ${allowed} unknown and let pass` : '';
+  const passed = allowed > 0 ? `, ${allowed} unknown but allowed` : '';
   const left = outcomes.length - done.length;
-  const rest = left > 0 ? `, ${plural(left, 'repetition')} left out for want of time` : '';
+  const rest = left > 0 ? `, ${plural(left, 'repetition')} skipped for lack of time` : '';
   return [...rows, chalk.bold(`${met} of ${done.length} as expected${passed}${rest}`)];
 }

@@ -1,8 +1,8 @@
-/** Files of this package that commands hand on: what `init` makes, and what shells complete with. */
+/** Locates the package's templates: starter projects and shell completion scripts. */
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
-/** A folder of `templates/`, found from source and from the build alike. */
+/** Returns a directory in `templates/`, whether running from source or from `dist`. */
 export function templateFolder(name: string): string {
   const found = ['../../templates', '../../../templates']
     .map((up) => fileURLToPath(new URL(`${up}/${name}`, import.meta.url)))

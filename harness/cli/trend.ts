@@ -1,4 +1,4 @@
-/** `--trend FILE` of `explore` and `merge`. */
+/** Implements the `--trend FILE` option of `explore` and `merge`. */
 import chalk from 'chalk';
 import type { ExplorationReport } from '../explore/report.ts';
 import { addToTrend, readTrend, type Trend } from '../explore/trend.ts';
@@ -6,10 +6,10 @@ import { tryWriting } from '../store/try-writing.ts';
 import { printableLine } from '../words/printable.ts';
 import { plural } from '../words/text.ts';
 
-/** The file has all of them. */
-const MAX_TOLD = 8;
+/** The maximum number of changes to print. The trend file has the full lists. */
+const MAX_LISTED = 8;
 
-/** Why no line could be added: found before hours of work, and not after. */
+/** Returns an error message if the trend file is unusable. Called before the campaign, which may take hours. */
 export function whyNoTrend(file: string | undefined): string | undefined {
   if (file === undefined) return undefined;
   try {
@@ -21,7 +21,7 @@ export function whyNoTrend(file: string | undefined): string | undefined {
   }
 }
 
-/** Adds the campaign's line, if it ran to its end; gives the lines that say what changed. */
+/** Appends the campaign's record if it completed, and returns lines that describe the changes in coverage. */
 export function recordTrend(
   file: string | undefined,
   report: ExplorationReport,
@@ -40,7 +40,7 @@ export function recordTrend(
 function trendLines({ line, before, gained, lost }: Trend, file: string): readonly string[] {
   if (before === undefined) return [chalk.dim(`trend:         the first line for ${line.plan} in ${file}`)];
   const listed = (names: readonly string[]): string =>
-    `${names.slice(0, MAX_TOLD).map(printableLine).join(', ')}${names.length > MAX_TOLD ? ', …' : ''}`;
+    `${names.slice(0, MAX_LISTED).map(printableLine).join(', ')}${names.length > MAX_LISTED ? ', …' : ''}`;
   return [
     `since ${printableLine(before.date)}, with ${plural(before.seeds, 'seed')}: ${line.marks} marks, before ${before.marks}`,
     ...(gained.length > 0 ? [chalk.green(`  met now:      ${listed(gained)}`)] : []),

@@ -1,28 +1,30 @@
 /**
- * The runs that a command was asked for, in the order in which they come: every plan once, then every plan
- * again with the next seed, so that what a budget cuts off are repetitions and not plans.
+ * Orders the runs of a command: every plan once, then every plan with the next seed, and so on. A time budget therefore
+ * cuts repetitions before it cuts plans.
  */
 import type { Plan } from '../plan/index.ts';
 
-export interface Turn {
+export interface ScheduledRun {
   readonly file: string;
-  /** With the seed of this turn. */
+  /** The plan, with this repetition's seed. */
   readonly plan: Plan;
-  /** From 0. */
+  /** The 0-based repetition number. */
   readonly round: number;
 }
 
 export function turnsOf(
   plans: readonly { readonly file: string; readonly plan: Plan }[],
   repeat: number,
-): readonly Turn[] {
+): readonly ScheduledRun[] {
   return Array.from({ length: repeat }, (_, round) =>
     plans.map(({ file, plan }) => ({ file, plan: { ...plan, seed: plan.seed + round }, round })),
   ).flat();
 }
 
-/** Whether a run would be over in time, its plan's time being the least that it takes; all in ms. */
-export function fitsBudget({ plan }: Turn, elapsed: number, budget: number): boolean {
-  // In virtual time a run takes less than it says.
+/**
+ * Returns whether a run can finish within the budget, assuming that it takes the plan's `time`. All values are in ms.
+ */
+export function fitsBudget({ plan }: ScheduledRun, elapsed: number, budget: number): boolean {
+  // A simulation takes almost no real time.
   return elapsed + (plan.host === 'sim' ? 0 : plan.time) <= budget;
 }

@@ -1,4 +1,4 @@
-/** `faultline validate PLAN...`: checks plans without running them. */
+/** Implements `faultline validate`: checks plans for errors without running them. */
 import { chalkStderr } from 'chalk';
 import { needsOf, availableAt } from '../judge/needs.ts';
 import { formatProblems, loadCatalogue, loadPlan, stringifyPlan } from '../plan/index.ts';

@@ -1,4 +1,4 @@
-/** The exit code of a verdict. */
+/** Maps a verdict to an exit code. */
 import type { CheckResult } from '../../checkers/types.ts';
 import { failureIn } from '../judge/failed-check.ts';
 import { EXIT, type ExitCode } from './exit-codes.ts';
@@ -8,11 +8,11 @@ import { stderr } from './output.ts';
 interface Decided {
   readonly verdict: 'valid' | 'invalid' | 'unknown';
   readonly checks: readonly Pick<CheckResult, 'checker' | 'details'>[];
-  /** Whether it is what was expected; `valid` where no plan says otherwise. */
+  /** Whether the verdict matches the expected one. Without a plan, `valid` is expected. */
   readonly met?: boolean;
 }
 
-/** Where nothing is known because a check failed itself, that is said, and is a failure of the harness. */
+/** If the verdict is unknown because a checker threw, prints the error and returns its exit code. */
 export function exitOf({ verdict, checks, met = verdict === 'valid' }: Decided): ExitCode {
   const failure = verdict === 'unknown' ? failureIn(checks) : undefined;
   if (failure !== undefined) {

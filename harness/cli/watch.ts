@@ -1,7 +1,4 @@
-/**
- * `faultline run --watch`: runs again when a plan or its system changes. Each run is a process of its own, as what
- * Node has once loaded of a system stays as it was.
- */
+/** Implements `faultline run --watch`. Each run uses a new process, because Node caches the modules of a system. */
 import { execa } from 'execa';
 import { statSync, watch, type FSWatcher } from 'node:fs';
 import { dirname, relative } from 'node:path';
@@ -12,7 +9,7 @@ import { filesOfPlans } from './plans.ts';
 import type { RunCliOptions } from './run.ts';
 import { watchedFiles } from './watched-files.ts';
 
-/** Editors write a file in several steps, ms. */
+/** Debounce interval in ms, since editors write a file in several steps. */
 const TOGETHER = 100;
 
 export async function run(asked: readonly string[], options: RunCliOptions): Promise<ExitCode> {
@@ -23,7 +20,7 @@ export async function run(asked: readonly string[], options: RunCliOptions): Pro
   let current: Run | undefined;
   for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
     process.on(name, () => {
-      // A terminal's Ctrl-C reaches the run as well, and a second one would end it at once.
+      // Ctrl-C from a terminal already reaches the child, and a second SIGINT would skip its cleanup.
       if (name !== 'SIGINT' || !process.stdin.isTTY) current?.end();
       stop.abort();
     });
@@ -32,7 +29,7 @@ export async function run(asked: readonly string[], options: RunCliOptions): Pro
     const change = nextChange(watchedFiles(files, overridesOf(options)), signal);
     current = startRun();
     const first = await Promise.race([current.ended, change.then(() => undefined)]);
-    // In a dashboard Ctrl-C reaches only the run.
+    // While the dashboard is open, Ctrl-C reaches only the child.
     if (first === EXIT.interrupted) break;
     if (first === undefined) {
       if (!signal.aborted) current.end();
@@ -49,13 +46,13 @@ export async function run(asked: readonly string[], options: RunCliOptions): Pro
 }
 
 interface Run {
-  /** With its exit code. */
+  /** Resolves to the exit code. */
   readonly ended: Promise<number>;
-  /** In order: nodes gone, what was recorded judged. */
+  /** Stops the run cleanly: kills the nodes and checks the partial history. */
   end(): void;
 }
 
-/** This command without its `--watch`; as a job it ends with this process, however that ends. */
+/** Starts this command without `--watch`. `--job` makes the child exit when this process does. */
 function startRun(): Run {
   const [file = '', ...args] = process.argv.slice(1);
   const own = args.filter((arg) => arg !== '--watch');
@@ -70,7 +67,7 @@ function startRun(): Run {
   };
 }
 
-/** Which of the files is the first to change, as people read its path; undefined once `signal` fires. */
+/** Resolves to the relative path of the first file that changes, or to undefined if `signal` is aborted. */
 async function nextChange(files: readonly string[], signal: AbortSignal): Promise<string | undefined> {
   const before = new Map(files.map((file) => [file, stateOf(file)]));
   const watchers: FSWatcher[] = [];
@@ -80,13 +77,13 @@ async function nextChange(files: readonly string[], signal: AbortSignal): Promis
       const one = files.find((file) => stateOf(file) !== before.get(file));
       if (one !== undefined) resolve(relative(process.cwd(), one));
     };
-    // A folder, as editors put a new file in the place of the old one.
+    // Watch directories rather than files, because editors save by replacing the file.
     for (const folder of new Set(files.map((file) => dirname(file)))) {
       const watcher = watch(folder, () => {
         clearTimeout(timer);
         timer = setTimeout(look, TOGETHER);
       });
-      watcher.on('error', look); // the folder is gone, and its files with it
+      watcher.on('error', look); // the directory was removed, which counts as a change
       watchers.push(watcher);
     }
     signal.addEventListener('abort', () => resolve(undefined), { once: true });
@@ -97,7 +94,7 @@ async function nextChange(files: readonly string[], signal: AbortSignal): Promis
   return changed;
 }
 
-/** Another one after each change. */
+/** Returns a fingerprint that changes whenever the file does. */
 function stateOf(file: string): string | undefined {
   const found = statSync(file, { throwIfNoEntry: false });
   return found && `${found.mtimeMs} ${found.size} ${found.ino}`;

@@ -1,14 +1,17 @@
-/** The files that a run depends on: its plans, and what their systems and workloads are made of. */
+/** Finds the files that `--watch` monitors: the plans and the sources of their systems and workloads. */
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { dirname, extname, join, resolve } from 'node:path';
 import { partIn, type Overrides } from '../plan/index.ts';
 
-/** What a build or a run leaves is no source. */
+/** Directories of dependencies and generated files. */
 const NO_SOURCES = ['node_modules', 'results', '__pycache__'];
-/** Folders below the system's are looked into so deep. */
+/** The maximum directory depth to search. */
 const DEPTH = 6;
 
-/** Absolute, each once. What a plan names counts with the files of its kind beside it and below. */
+/**
+ * Returns absolute paths without duplicates. For each file that a plan names, includes all files with the same
+ * extension in and below its directory.
+ */
 export function watchedFiles(plans: readonly string[], overrides: Overrides): readonly string[] {
   const files = plans.flatMap((plan) => {
     const texts = [...textsIn(partIn(plan, 'system', overrides)), ...workloadNameIn(plan, overrides)];
@@ -19,7 +22,7 @@ export function watchedFiles(plans: readonly string[], overrides: Overrides): re
   return [...new Set(files)];
 }
 
-/** A name of ours is no path, and nothing else of a workload names a file. */
+/** Only the `name` field of a workload can be a path. */
 function workloadNameIn(plan: string, overrides: Overrides): readonly string[] {
   const workload = partIn(plan, 'workload', overrides);
   return textsIn(typeof workload === 'object' && workload !== null && 'name' in workload && workload.name);
@@ -31,7 +34,7 @@ function textsIn(value: unknown): readonly string[] {
 }
 
 function sourcesAt(word: string, folder: string): readonly string[] {
-  // A bare word is a name: of a system that ships, or of a program that is installed.
+  // A bare word names a built-in system or an installed program, not a file.
   if (!/[./]/.test(word) || /^[./]*$/.test(word) || word.length > 1000) return [];
   const path = resolve(folder, word);
   const kind = statSync(path, { throwIfNoEntry: false });
@@ -41,7 +44,7 @@ function sourcesAt(word: string, folder: string): readonly string[] {
   return ending === '' ? [path] : filesBelow(dirname(path), (name) => extname(name) === ending);
 }
 
-/** A module can be named without its ending. */
+/** A module path may omit its extension. */
 function moduleAt(path: string): readonly string[] {
   const file = ['.js', '.mjs', '.ts'].map((ending) => path + ending).find((file) => existsSync(file));
   return file === undefined ? [] : filesBelow(dirname(file), (name) => extname(name) === extname(file));

@@ -1,4 +1,4 @@
-/** `faultline worker --queue URL`: takes seeds of whatever campaign needs them. */
+/** Implements `faultline worker`: runs seeds from any campaign on the queue. */
 import { hostname } from 'node:os';
 import { resolve } from 'node:path';
 import { THREAD_MEMORY } from '../explore/threads.ts';

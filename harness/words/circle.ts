@@ -1,4 +1,4 @@
-/** Transactions that go in a circle, drawn: each with what puts it before the next one, the last before the first. */
+/** Draws a dependency cycle between transactions. Each edge is labeled with the reason that one precedes the next. */
 import type { Anomaly } from '../../checkers/transactions/explain.ts';
 
 /**

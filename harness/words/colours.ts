@@ -1,4 +1,4 @@
-/** `NO_COLOR` (no-color.org), which chalk leaves to its users: set to anything, there are no colours. */
+/** Disables colors if `NO_COLOR` is set (see no-color.org). Chalk does not check this variable itself. */
 import chalk, { chalkStderr } from 'chalk';
 
 export function respectNoColour({ NO_COLOR, FORCE_COLOR }: NodeJS.ProcessEnv): void {

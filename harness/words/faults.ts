@@ -1,4 +1,4 @@
-/** Faults in words: what a plan asks for, and what the history says happened. */
+/** Describes faults in words, both as configured in a plan and as recorded in a history. */
 import { isObject } from '../../history/json.ts';
 import type { Json, Op } from '../../history/op.ts';
 import type { Span, Timing } from '../../nemesis/entry.ts';
@@ -8,7 +8,7 @@ import { faceOf, faces } from '../faults/index.ts';
 import { lookup } from '../plan/mistake.ts';
 import { milliseconds } from './text.ts';
 
-/** An entry of a plan, e.g. `pause the leader every 7 s for 1 s`. */
+/** Describes a nemesis entry, such as `pause the leader every 7 s for 1 s`. */
 export function describeNemesis(entry: NemesisEntry): string {
   return `${faceOf(entry.fault).describe(entry)} ${when(entry.timing)}`;
 }
@@ -28,10 +28,7 @@ function span({ min, max }: Span): string {
   return min === max ? milliseconds(min) : `${milliseconds(min)}…${milliseconds(max)}`;
 }
 
-/**
- * What one line of the nemesis tells, or undefined where its other line tells it better: a fault is shown
- * when it is on, when it is undone, and when something about it went wrong.
- */
+/** Describes a nemesis op when a fault starts, ends, is skipped or fails. Returns undefined for invocations. */
 export function describeFault(op: Op): string | undefined {
   const [name, step] = op.f.split('.');
   const fault = op.process === `nemesis-${HAND}` ? `${name} by hand` : name;

@@ -1,22 +1,22 @@
-/** What to type for this program: where it is not installed by name, `faultline …` is "command not found". */
+/** Works out how the user can invoke this program, since `faultline` is not on `PATH` in every installation. */
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, delimiter, dirname, join, relative, sep } from 'node:path';
 import { shellWord } from './shell-words.ts';
 
-/** Not what was written so already: some lines are made of others. */
+/** The lookbehind skips commands that were already rewritten. */
 const COMMAND =
   /(?<!npx )\bfaultline (?=(?:run|check|explore|replay|inspect|report|repeat|shrink|validate|list|schema|init|doctor|complete|maelstrom|merge|worker)\b)/g;
-/** npm puts these before a user's own folders, for as long as its script runs. */
+/** npm adds these directories to `PATH` only while a script runs, so the user's shell does not have them. */
 const OF_NPM = join('node_modules', '.bin');
 
 export interface Start {
-  /** The file that Node was given. */
+  /** The script that Node is running. */
   readonly file: string;
   readonly path: string;
   readonly here: string;
 }
 
-/** `faultline` where a shell finds it, else as this process was started. */
+/** Returns `faultline` if it is on `PATH`, and otherwise `npx faultline` or `node PATH`. */
 export function ownName({ file, path, here }: Start): string {
   const folders = path.split(delimiter).filter((folder) => folder !== '' && !folder.endsWith(OF_NPM));
   if (folders.some((folder) => existsSync(join(folder, 'faultline')))) return 'faultline';
@@ -26,7 +26,7 @@ export function ownName({ file, path, here }: Start): string {
   return `node ${shellWord(near.startsWith('..') ? file : near)}`;
 }
 
-/** Whether `npx faultline` runs `file` from `here`: in a checkout, whose package.json names it. */
+/** Returns whether the nearest package.json above `here` declares `file` as its `faultline` binary. */
 function isOfPackage(file: string, here: string): boolean {
   for (let folder = here; ; folder = dirname(folder)) {
     const manifest = join(folder, 'package.json');
@@ -44,7 +44,7 @@ function isOfPackage(file: string, here: string): boolean {
 
 let name: string | undefined;
 
-/** A line whose commands can be typed as they stand. */
+/** Rewrites the `faultline` commands in a line so that they can be pasted into the user's shell. */
 export function typeable(line: string): string {
   if (!line.includes('faultline ')) return line;
   const { argv, env } = process;

@@ -1,29 +1,28 @@
 /**
- * Texts that come from outside (plans, node logs, op values) made safe to print. A terminal obeys escape
- * sequences and turns text around at bidirectional marks; a CI server obeys commands that it finds in a job's
- * output. All of these are shown and not sent.
+ * Escapes untrusted text (plans, node logs, operation values) for printing. Terminals interpret escape sequences and
+ * bidirectional marks, and CI servers interpret commands that appear in a job's output.
  */
 
-/** Control and format characters (C0, DEL, C1, zero-width, bidirectional, lone surrogates), line ends. */
+/** Control and format characters (C0, DEL, C1, zero-width, bidirectional, lone surrogates) and line separators. */
 const UNSAFE = /[\p{Cc}\p{Cf}\p{Cs}\u2028\u2029]/gu;
-/** `##[error]`, `##vso[…]`, `##teamcity[…]`: obeyed wherever they stand in a line. */
+/** CI commands that are interpreted anywhere in a line: `##[error]`, `##vso[…]`, `##teamcity[…]`. */
 const BRACKET_COMMAND = /##(?=\w*\[)/g;
-/** `::error …::`: obeyed by GitHub at the start of a line, blanks before it or not. */
+/** GitHub workflow commands such as `::error …::`, which are interpreted at the start of a line, even if indented. */
 const COLON_COMMAND = /^(\s*):(?=:.*::)/;
-/** Colours and weights, as this program writes them; not the one that hides text (8), nor those that blink. */
+/** The color and weight sequences that this program emits. Excludes hidden (8) and blinking (5, 6) text. */
 const STYLE = /(\u001b\[(?!(?:5|6|8)m)\d{1,3}(?:;5;\d{1,3})?m)/;
 
-/** `\x1b` for an escape, and so on; line ends and tabs stay as they are. */
+/** Escapes control characters, so that ESC becomes `\x1b`. Newlines and tabs are kept. */
 export function printable(text: string): string {
   return text.replace(UNSAFE, (char) => (char === '\n' || char === '\t' ? char : escaped(char)));
 }
 
-/** Any text as one printable line: `\n` and `\t` are shown as well, and no CI server obeys it. */
+/** Like `printable`, but also escapes newlines, tabs and CI commands. */
 export function printableLine(text: string): string {
   return withoutCommands(text.replace(UNSAFE, escaped));
 }
 
-/** The same for a line that this program has coloured: its colours stay. */
+/** Like `printableLine`, but keeps color sequences. */
 export function styledLine(line: string): string {
   if (!line.includes('\u001b')) return printableLine(line);
   const parts = line.split(STYLE);
@@ -33,8 +32,8 @@ export function styledLine(line: string): string {
 }
 
 /**
- * JSON that a terminal shows and does not obey: what `JSON.stringify` leaves of control and right-to-left
- * characters is written by number. It parses to the same value.
+ * Replaces the control and bidirectional characters that `JSON.stringify` leaves with `\u` escapes. The result parses
+ * to the same value.
  */
 export function printableJson(json: string): string {
   return json

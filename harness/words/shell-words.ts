@@ -1,11 +1,11 @@
-/** Words of commands that people can copy into a shell. */
+/** Shell quoting for commands that users copy and paste. */
 
-/** Quotes where a shell would read more than the text itself. */
+/** Quotes `text` if it contains characters that a shell would interpret. */
 export function shellWord(text: string): string {
   return /^[\w./:=@%+,-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
 }
 
-/** The text that such a word stands for. */
+/** The inverse of `shellWord`. */
 export function fromShellWord(word: string): string {
   return word.startsWith("'") ? word.slice(1, -1).replaceAll(`'\\''`, "'") : word;
 }

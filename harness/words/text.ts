@@ -1,12 +1,12 @@
-/** Numbers as people read them, the same in every printer. */
+/** Number and text formatting shared by all output. */
 
-/** `1234.5` ms as `1.23 s`; `0.4` as `0.40 ms`. */
+/** Formats a duration: `1234.5` becomes `1.23 s` and `0.4` becomes `0.40 ms`. */
 export function milliseconds(ms: number): string {
   if (ms >= 1000) return `${(ms / 1000).toFixed(ms >= 10_000 ? 1 : 2)} s`;
   return `${ms >= 100 ? ms.toFixed(0) : ms >= 10 ? ms.toFixed(1) : ms.toFixed(2)} ms`;
 }
 
-/** A moment of the run: ms since its start, as `12.034 s`. */
+/** Formats a time in ms since the start of the run, such as `12.034 s`. */
 export function moment(ms: number): string {
   return `${(ms / 1000).toFixed(3)} s`;
 }
@@ -15,14 +15,14 @@ export function count(n: number): string {
   return n.toLocaleString('en-US');
 }
 
-/** `1 op`, `2 ops`. */
+/** Formats a count with its noun: `1 op`, `2 ops`. */
 export function plural(n: number, noun: string): string {
   return `${count(n)} ${noun}${n === 1 ? '' : 's'}`;
 }
 
 const LONGEST = 160;
 
-/** The middle of a long text left out, and how much that is. */
+/** Shortens long text by replacing its middle with the number of omitted characters. */
 export function elided(text: string, longest: number = LONGEST): string {
   if (text.length <= longest) return text;
   const [head, tail] = [text.slice(0, longest / 2), text.slice(-longest / 2)];

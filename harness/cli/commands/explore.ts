@@ -8,6 +8,7 @@ import { addShardOption } from '../shard-option.ts';
 import { PLAN } from './plan-argument.ts';
 import { queueOption } from './worker.ts';
 import type { ExploreCliOptions } from '../explore.ts';
+import { verboseOption } from '../verbose-option.ts';
 
 const DEFAULT_SEEDS = 1000;
 const LIMIT_MS = 60_000;
@@ -53,6 +54,7 @@ export function exploreCommand(): Command {
       'sim, or with --queue also process, which runs each seed on real processes, one at a time per worker',
     )
     .option('--out <dir>', 'directory for failing plans and run folders', 'results')
+    .addOption(verboseOption('throughput, coverage tables, the original failing run and the shrinking steps'))
     .option('--json', 'print the report as JSON; other output goes to stderr');
   return addOptionsOfAnyHost(
     addShardOption(command),

@@ -6,6 +6,7 @@ import { CHALLENGES } from '../challenges.ts';
 import { ignoredOption } from '../maelstrom-options.ts';
 import type { MaelstromCliOptions } from '../maelstrom.ts';
 import { reporterOption } from './run.ts';
+import { RUN_DETAILS, verboseOption } from '../verbose-option.ts';
 
 const WORKLOADS = [
   'echo',
@@ -85,6 +86,7 @@ export function maelstromCommand(): Command {
     .option('--plan', 'print the equivalent plan and exit')
     .addOption(reporterOption('additional reporter: junit=FILE or github'))
     .option('--plain', 'print plain text instead of showing the live dashboard')
+    .addOption(verboseOption(RUN_DETAILS))
     .option('--json', 'print the verdict as JSON; progress goes to stderr')
     .addHelpText(
       'after',

@@ -2,6 +2,7 @@
 import { Command } from 'commander';
 import { reporterOption } from './run.ts';
 import type { MergeCliOptions } from '../merge.ts';
+import { verboseOption } from '../verbose-option.ts';
 
 export function mergeCommand(): Command {
   return new Command('merge')
@@ -13,6 +14,7 @@ export function mergeCommand(): Command {
       '--trend <file>',
       'append the combined coverage to this file and print the changes since the previous record',
     )
+    .addOption(verboseOption('coverage tables and the measurements of failing runs'))
     .option('--json', 'print the merged campaigns as JSON; other output goes to stderr')
     .addHelpText(
       'after',

@@ -6,6 +6,7 @@ import { addShardOption } from '../shard-option.ts';
 import { PLANS } from './plan-argument.ts';
 import type { Reporter } from '../reporters.ts';
 import type { RunCliOptions } from '../run.ts';
+import { RUN_DETAILS, verboseOption } from '../verbose-option.ts';
 
 const MAX_REPEAT = 100_000;
 
@@ -40,6 +41,7 @@ export function runCommand(): Command {
     .option('--quiet', 'print one line per passing run, and details only for failures')
     .option('--no-quiet', 'turn off --quiet, which is the default for several plans in CI')
     .option('--plain', 'print plain text instead of showing the live dashboard')
+    .addOption(verboseOption(RUN_DETAILS))
     .option('--json', 'print the verdicts as JSON; progress goes to stderr');
   return addOverrideOptions(addShardOption(command))
     .addHelpText(

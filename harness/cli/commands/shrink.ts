@@ -1,6 +1,7 @@
 /** `faultline shrink [RUN]`: reduces a failing run to a minimal plan. */
 import { Command } from 'commander';
 import type { ShrinkCliOptions } from '../shrink.ts';
+import { verboseOption } from '../verbose-option.ts';
 
 export function shrinkCommand(): Command {
   return new Command('shrink')
@@ -9,6 +10,7 @@ export function shrinkCommand(): Command {
     .option('--budget <duration>', 'time limit', '60s')
     .option('--seed <number>', "override the plan's seed")
     .option('--out <dir>', 'directory for run folders', 'results')
+    .addOption(verboseOption('each shrinking step, latency tables and all checks'))
     .option('--json', 'print the report as JSON')
     .addHelpText(
       'after',

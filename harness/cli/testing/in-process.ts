@@ -1,6 +1,6 @@
 /**
- * The built program in the test's own process: a command takes as long as its work, not a start of Node as
- * well. What is asked of the process itself (signals, a terminal, a failure anywhere) needs one of its own.
+ * Runs the built CLI inside the test process, which avoids Node's startup time. Tests of signals, terminals or crashes
+ * need a real child process instead.
  */
 import { fileURLToPath } from 'node:url';
 import { failureOf } from '../failure.ts';
@@ -8,17 +8,17 @@ import type { main } from '../program.ts';
 
 export interface Answer {
   readonly exitCode: number;
-  /** Without the last line's end. */
+  /** Without the trailing newline. */
   readonly stdout: string;
   readonly stderr: string;
 }
 
 const built = (name: string): URL => new URL(`../../../dist/harness/cli/${name}.js`, import.meta.url);
 
-/** Commands share the process's folder, arguments and streams, so one waits for the other. */
+/** Commands run one at a time, because they share the working directory, arguments and streams. */
 let last: Promise<unknown> = Promise.resolve();
 
-/** `faultline ARGS` in the folder `cwd`, without colours. */
+/** Runs `faultline ARGS` in `cwd`, with colors disabled. */
 export function faultlineIn(cwd: string, ...args: readonly string[]): Promise<Answer> {
   const answer = last.then(() => answerOf(cwd, args));
   last = answer.catch(() => undefined);
@@ -53,7 +53,7 @@ async function answerOf(cwd: string, args: readonly string[]): Promise<Answer> {
   return { exitCode, stdout: withoutEnd(stdout.text()), stderr: withoutEnd(stderr.text() + thrown) };
 }
 
-/** Keeps what is written to `stream` until it is released. */
+/** Captures writes to `stream` until `release` is called. */
 function held(stream: NodeJS.WriteStream): { readonly text: () => string; readonly release: () => void } {
   const { write } = stream;
   const pieces: string[] = [];

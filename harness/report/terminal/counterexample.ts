@@ -1,6 +1,6 @@
 /**
- * The smallest failing piece as a small table: who did what when, and which operation nothing explains. What
- * is shown is what the history says, also of operations that are only there to tell what went before.
+ * Formats a linearizability counterexample as a table of operations, marking the one that cannot be linearized. Results
+ * are shown as recorded, including those of operations that are only there for context.
  */
 import chalk from 'chalk';
 import type { FinalConfiguration } from 'porcupine-ts';
@@ -9,15 +9,15 @@ import { printableLine } from '../../words/printable.ts';
 import { count, elided } from '../../words/text.ts';
 import { ENDLESS, wrapped } from './room.ts';
 
-/** Of a large counterexample only so many operations are shown; all are in the verdict as JSON. */
+/** Limits on what is printed. The verdict's JSON has the full counterexample. */
 const MAX_OPERATIONS = 25;
 const MAX_CONFIGURATIONS = 5;
 const ROWS_FOR_STATES = 30;
 const COLUMNS_FOR_REMARKS = 100;
-/** Of operations that say the same, as a counter's do, so many first ones are shown, and the last. */
+/** Of a series of identical operations, such as counter increments, this many are shown, plus the last. */
 const MAX_ALIKE = 2;
 
-/** What the object of a model is called. */
+/** The noun for the object that each model describes. */
 const OBJECTS: { readonly [model: string]: string } = {
   register: 'register',
   'cas-register': 'register',
@@ -37,7 +37,7 @@ const OBJECTS: { readonly [model: string]: string } = {
   semaphore: 'semaphore',
 };
 
-/** Models whose partitions are not keys alone. */
+/** Models that are partitioned by something other than the key, and the noun for a partition. */
 const PARTS: { readonly [model: string]: string } = { set: 'element', 'unique-ids': 'id' };
 
 export function counterexampleLines(
@@ -45,7 +45,7 @@ export function counterexampleLines(
   model = '',
   { columns, rows } = ENDLESS,
 ): readonly string[] {
-  if (counterexample == null) return ['no counterexample could be built in the time there was'];
+  if (counterexample == null) return ['there was not enough time to build a counterexample'];
   const kept = counterexample.operations;
   const needed = kept.filter(isNeeded).length;
   const sorted = [...kept].sort((a, b) => a.invoke - b.invoke);
@@ -68,14 +68,14 @@ export function counterexampleLines(
       : []),
     ...table(shown, counterexample.blocked, columns),
     ...(alike > 0 ? [chalk.dim(`  … and ${count(alike)} more like these, in the verdict's JSON`)] : []),
-    // On a small screen the verdict itself would be gone for it.
+    // On a small screen, the list of states would push the verdict out of view.
     ...(needed > 1 && rows >= ROWS_FOR_STATES
       ? stateLines(counterexample, Object.hasOwn(OBJECTS, model) ? OBJECTS[model]! : 'object')
       : []),
   ];
 }
 
-/** In their order; of those that say the same the first ones and the last, where that leaves out several. */
+/** Shortens long series of identical operations to the first few and the last, preserving order. */
 function withoutAlike(operations: readonly OperationDetails[]): readonly OperationDetails[] {
   const groups = new Map<string, OperationDetails[]>();
   for (const operation of operations) {
@@ -92,7 +92,7 @@ function withoutAlike(operations: readonly OperationDetails[]): readonly Operati
   return operations.filter((operation) => shown.has(operation));
 }
 
-/** ` of key "x"`; an element of a set, or an id, may be an object of its own. */
+/** Returns a phrase such as ` of key "x"`. For sets and unique IDs, names the element or ID instead. */
 function namedText(key: string, kept: readonly OperationDetails[], model: string): string {
   if (key === '') return '';
   const own = kept[0]?.key ?? '';
@@ -103,17 +103,17 @@ function namedText(key: string, kept: readonly OperationDetails[], model: string
   return ` of ${what} ${chalk.bold(printableLine(name))}`;
 }
 
-/** What these operations leave possible: others may have changed the object too, and could not help either. */
+/** Lists the states that the object could have had after only these operations. */
 function stateLines(
   { configurations, more, blocked }: NonNullable<KeyDetails['counterexample']>,
   object: string,
 ): readonly string[] {
-  // They may differ in what had happened before, which is no difference here.
+  // Different linearizations can lead to the same line.
   const lines = [...new Set(configurations.map(configurationLine))];
   if (lines.length === 0) return [];
   return [
     '',
-    `After these alone, when op ${blocked} completed, the ${object} could only have been:`,
+    `After only these operations, when op ${blocked} completed, the ${object} could only have been:`,
     ...lines.slice(0, MAX_CONFIGURATIONS),
     ...(more || lines.length > MAX_CONFIGURATIONS ? [chalk.dim("  … and more, in the verdict's JSON")] : []),
   ];
@@ -121,17 +121,17 @@ function stateLines(
 
 function configurationLine({ state, linearized }: FinalConfiguration): string {
   const last = linearized.at(-1);
-  const after = last === undefined ? ' (as it began)' : ` (after op ${last})`;
+  const after = last === undefined ? ' (initial state)' : ` (after op ${last})`;
   return `  ${printableLine(elided(state))}${chalk.dim(after)}`;
 }
 
-/** Verdicts of older versions keep the outcomes of those alone. */
+/** Older verdicts have no `needed` field, and kept outcomes only for the needed operations. */
 function isNeeded({ needed, outcome }: OperationDetails): boolean {
   return needed ?? outcome === 'known';
 }
 
 function table(operations: readonly OperationDetails[], blocked: number, columns: number): readonly string[] {
-  const remark = columns < COLUMNS_FOR_REMARKS ? 'not needed' : 'not needed for the proof';
+  const remark = columns < COLUMNS_FOR_REMARKS ? 'context' : 'context only';
   const rows = operations.map((op) => [
     op.invoke === blocked ? chalk.red('✗') : ' ',
     `op ${op.invoke}`,
@@ -150,7 +150,7 @@ function table(operations: readonly OperationDetails[], blocked: number, columns
   );
 }
 
-/** Nothing where the history has no times, and with them all ops at 0. */
+/** Returns '' if the history has no timestamps. */
 function interval({ invoked, complete, completed }: OperationDetails): string {
   if (invoked === 0 && completed === 0) return '';
   return `${seconds(invoked)} – ${completed === null || complete === null ? 'open' : seconds(completed)}`;
@@ -158,7 +158,7 @@ function interval({ invoked, complete, completed }: OperationDetails): string {
 
 const seconds = (ns: number): string => `${(ns / 1e9).toFixed(4)} s`;
 
-/** Width on a terminal; cells hold no escape sequences but chalk's own. */
+/** Returns the length without color codes. */
 function visible(cell: string): number {
   return cell.replace(/\u001b\[[0-9;]*m/g, '').length;
 }

@@ -1,4 +1,4 @@
-/** What a run measured, as two small tables: operations by function, and what clients got in each fault. */
+/** Formats two tables of measurements: results by operation, and results during each fault. */
 import chalk from 'chalk';
 import type { AvailabilityDetails } from '../../../checkers/run/availability.ts';
 import type { StatsDetails } from '../../../checkers/run/stats.ts';
@@ -7,12 +7,12 @@ import { HAND } from '../../../nemesis/hand.ts';
 import { printableLine } from '../../words/printable.ts';
 import { count, milliseconds } from '../../words/text.ts';
 
-/** Of many faults only so many are shown; all are in `verdict.json`. */
+/** The maximum number of faults to list. `verdict.json` has all of them. */
 const MAX_WINDOWS = 12;
 
 export function measureLines(checks: readonly CheckResult[]): readonly string[] {
   const details = (name: string): unknown => checks.find(({ checker }) => checker === name)?.details;
-  // Each checker documents its details so; one that crashed has others.
+  // A checker that crashed has different details, hence the optional chaining below.
   const stats = details('stats') as StatsDetails | undefined;
   const availability = details('availability') as AvailabilityDetails | undefined;
   return [
@@ -48,8 +48,8 @@ function windowLines({ windows, inside, outside }: AvailabilityDetails): readonl
       window.firstOk === null ? 'none' : milliseconds(window.firstOk),
     ]);
   const sums = [
-    [`while any was on, ${inside.seconds.toFixed(1)} s`, inside],
-    [`while none was, ${outside.seconds.toFixed(1)} s`, outside],
+    [`with faults, ${inside.seconds.toFixed(1)} s`, inside],
+    [`without faults, ${outside.seconds.toFixed(1)} s`, outside],
   ] as const;
   for (const [name, { ok, fail, info }] of sums) rows.push([name, count(ok), count(fail), count(info), '']);
   const rest =
@@ -59,7 +59,7 @@ function windowLines({ windows, inside, outside }: AvailabilityDetails): readonl
   return ['', ...table(['completed during', 'ok', 'fail', 'unknown', 'first ok after'], rows), ...rest];
 }
 
-/** The first column to the left, numbers to the right. */
+/** Left-aligns the first column and right-aligns the others. */
 function table(head: readonly string[], rows: readonly (readonly string[])[]): readonly string[] {
   const widths = head.map((name, i) => Math.max(name.length, ...rows.map((row) => row[i]!.length)));
   const line = (row: readonly string[]): string =>

@@ -28,7 +28,7 @@ test('what the node said about when it gave the wrong answer, and nothing else',
   );
   writeFileSync(join(folder, 'nodes', 'n1', 'node.log'), log.join('\n'));
   const lines = nodeWordLines(verdict('n1'), folder).map(stripVTControlCharacters);
-  expect(lines.slice(0, 2)).toEqual(['', 'About then n1 said:']);
+  expect(lines.slice(0, 2)).toEqual(['', 'Log of n1 around that time:']);
   expect(lines.slice(2).map((line) => line.slice(0, 19))).toEqual([
     '  1.0100 s  at 1010',
     '  1.0500 s  at 1050',

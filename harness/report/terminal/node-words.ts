@@ -1,4 +1,4 @@
-/** What the node that gave the wrong answer logged or printed about then. */
+/** Shows the log of the node that returned the failing operation, from around that time. */
 import chalk from 'chalk';
 import { join } from 'node:path';
 import type { LinearizableDetails, OperationDetails } from '../../../checkers/linearizable/linearizable.ts';
@@ -8,10 +8,10 @@ import type { RunVerdict } from '../../store/verdict.ts';
 import { logsAround } from '../node-logs.ts';
 
 const MOST_LINES = 4;
-/** Before and after, ms: what a program prints gets its time when the harness reads it. */
+/** Margin in ms around the operation, because a program's output is timestamped only when it is read. */
 const MARGIN = 50;
 
-/** `folder`: of the run. None where the node said nothing then. */
+/** `folder` is the run folder. Returns no lines if the node logged nothing at that time. */
 export function nodeWordLines(run: RunVerdict, folder: string): readonly string[] {
   const wrong = wrongAnswer(run.checks as readonly CheckResult[]);
   if (wrong?.node == null || wrong.completed === null) return [];
@@ -22,7 +22,7 @@ export function nodeWordLines(run: RunVerdict, folder: string): readonly string[
   if (lines.length === 0) return [];
   return [
     '',
-    `About then ${printableLine(wrong.node)} said:`,
+    `Log of ${printableLine(wrong.node)} around that time:`,
     ...[...lines]
       .sort((a, b) => Math.abs(a.time - until) - Math.abs(b.time - until))
       .slice(0, MOST_LINES)
@@ -31,7 +31,7 @@ export function nodeWordLines(run: RunVerdict, folder: string): readonly string[
   ];
 }
 
-/** The operation that nothing explains. */
+/** Returns the operation that cannot be linearized. */
 function wrongAnswer(checks: readonly CheckResult[]): OperationDetails | undefined {
   const check = checks.find(({ checker, verdict }) => checker === 'linearizable' && verdict === 'invalid');
   const [key] = (check?.details as LinearizableDetails | null | undefined)?.keys ?? [];

@@ -1,4 +1,4 @@
-/** How much of an answer a screen has room for: it should still be there when the command is over. */
+/** The terminal size, used to keep the verdict visible when a command ends. */
 import { stripVTControlCharacters } from 'node:util';
 
 export interface Room {
@@ -6,14 +6,14 @@ export interface Room {
   readonly rows: number;
 }
 
-/** Of a file, a pipe, or a message. */
+/** The size for files, pipes and error messages, which have no limits. */
 export const ENDLESS: Room = { columns: Infinity, rows: Infinity };
 
 export function roomOf({ isTTY, columns, rows }: Partial<NodeJS.WriteStream> = process.stdout): Room {
   return isTTY ? { columns: columns || 80, rows: rows || 24 } : ENDLESS;
 }
 
-/** A line in as many as it takes, broken at blanks; all but the first begin with `hanging`. */
+/** Word-wraps `text`. Continuation lines start with `hanging`. */
 export function wrapped(text: string, columns: number, hanging = ''): readonly string[] {
   const width = (part: string): number => stripVTControlCharacters(part).length;
   const [, indent = '', rest = ''] = /^( *)(.*)$/s.exec(text) ?? [];

@@ -1,4 +1,4 @@
-/** A system that is stuck, as a small table: what every node said of itself in the end. */
+/** Formats a recovery failure: the unanswered keys and the last status of each node. */
 import type { RecoveryDetails } from '../../../checkers/run/recovery.ts';
 import { printableLine } from '../../words/printable.ts';
 
@@ -7,7 +7,7 @@ export function stuckLines({ stuck, unanswered }: RecoveryDetails): readonly str
   const keys = unanswered.slice(0, 10).map((key) => JSON.stringify(key));
   const more = unanswered.length > keys.length ? ` and ${unanswered.length - keys.length} more` : '';
   return [
-    printableLine(`never answered: ${keys.join(', ')}${more}; the nodes then:`),
+    printableLine(`never answered: ${keys.join(', ')}${more}; last status of the nodes:`),
     ...Object.entries(stuck.nodes).map(([node, status]) => printableLine(`  ${node}  ${statusText(status)}`)),
   ];
 }
@@ -15,7 +15,7 @@ export function stuckLines({ stuck, unanswered }: RecoveryDetails): readonly str
 function statusText(status: unknown): string {
   if (typeof status !== 'object' || status === null) return String(status);
   return Object.entries(status)
-    .filter(([name]) => name !== 'facts') // a page of them; they are in the history
+    .filter(([name]) => name !== 'facts') // too long to print; they are in the history
     .map(([name, value]) => (name === 'state' ? String(value) : `${name} ${String(value)}`))
     .join(' · ');
 }

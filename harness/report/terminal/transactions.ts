@@ -1,4 +1,4 @@
-/** Why transactions are not as isolated as they should be: for each weakest level that is broken, what shows it. */
+/** Formats an isolation violation, with one anomaly for each of the weakest violated levels. */
 import chalk from 'chalk';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { moreLikeIt, proofsIn } from '../proofs.ts';

@@ -34,17 +34,45 @@ function screenOf(lines: readonly string[], columns: number, rows: number): read
   return shown.slice(1 - rows);
 }
 
+test('a passing run is a few lines; verbose output adds the tables and the other commands', async () => {
+  const run = await verdictOf('short', '2');
+  const text = (verbose: boolean): string =>
+    stripVTControlCharacters(verdictLines(run, RUN, { verbose }).join('\n'));
+  expect(text(false).split('\n').length).toBeLessThanOrEqual(6);
+  expect(text(false)).not.toContain('p99');
+  expect(text(true)).toMatch(/p99[^]*VALID[^]*or: {2}npx faultline run/);
+});
+
+test('the short output keeps the warnings of routine checks and the reason for unknown', async () => {
+  const run = await verdictOf('warned', '2');
+  const checks = [
+    {
+      checker: 'stats',
+      verdict: 'valid' as const,
+      summary: 'routine',
+      details: null,
+      warnings: ['few reads'],
+    },
+    { checker: 'nodes', verdict: 'unknown' as const, summary: 'n1 exited', details: null },
+  ];
+  const text = stripVTControlCharacters(
+    verdictLines({ ...run, verdict: 'unknown', met: false, checks }, RUN).join('\n'),
+  );
+  expect(text).toMatch(/! few reads\n {2}\? nodes {2}n1 exited/);
+  expect(text).not.toContain('routine');
+});
+
 test.each([
   ['violation', '1', 80, 24],
   ['violation', '1', 120, 40],
   ['valid', '2', 80, 24],
 ])('%s, last read %s, at %i×%i', async (name, last, columns, rows) => {
   const run = await verdictOf(`${name}-${columns}`, last);
-  const screen = screenOf(verdictLines(run, RUN, { columns, rows }), columns, rows);
+  const screen = screenOf(verdictLines(run, RUN, { room: { columns, rows } }), columns, rows);
   expect(
     screen.some((line) => /^(IN)?VALID, /.test(line)),
     screen.join('\n'),
   ).toBe(true);
-  expect(screen.at(-3)).toMatch(/^see it again: {2}npx faultline replay /);
+  expect(screen.at(-1)).toMatch(/^see it again: {2}npx faultline replay /);
   await expect(`${screen.join('\n')}\n`).toMatchFileSnapshot(`__screens__/${name}-${columns}x${rows}.txt`);
 });

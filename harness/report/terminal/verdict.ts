@@ -1,4 +1,4 @@
-/** A verdict as lines for people; a view of `verdict.json`. */
+/** Formats a verdict for the terminal. */
 import chalk from 'chalk';
 import { existsSync } from 'node:fs';
 import { relative } from 'node:path';
@@ -31,29 +31,64 @@ const COLOUR: Record<Verdict, (text: string) => string> = {
   unknown: chalk.yellow,
 };
 
-/** Of an explanation, at most. */
+/** The maximum width of an explanation. */
 const WIDTH = 102;
-/** Of the rate that was asked for; faults hold clients up. */
+/** A run below this fraction of the requested rate gets a warning. Faults alone slow clients down somewhat. */
 const NEARLY = 0.8;
 
+/** Checks that every run gets. The short output lists them only if they did not pass. */
+const ROUTINE_CHECKS = ['recovery', 'nodes', 'faults', 'availability', 'stats'];
+
+export interface VerdictFormat {
+  /** Adds the measurement tables, every check and every reproduction command. */
+  readonly verbose?: boolean | undefined;
+  readonly room?: Room;
+}
+
 /**
- * The end of a run. What was measured and what held come first, so that the answer is what is left on the screen:
- * the verdict, what is against it, what proves it, and how to see it again.
+ * Formats the end of a run: the verdict, the checks that decided it, the proof of a violation and one command
+ * that reproduces the run. Verbose details come first, so that the verdict stays on the screen.
  */
-export function verdictLines(run: RunVerdict, folder: string, room = roomOf()): readonly string[] {
+export function verdictLines(
+  run: RunVerdict,
+  folder: string,
+  { verbose = false, room = roomOf() }: VerdictFormat = {},
+): readonly string[] {
   const checks = run.checks as readonly CheckResult[];
-  const held = checks.filter(({ verdict }) => verdict === 'valid');
+  const passed = checks.filter(({ verdict }) => verdict === 'valid');
+  if (verbose) {
+    const details = [...measureLines(checks), '', ...checkLines('valid', passed, undefined, room)];
+    return [...details, '', ...answerLines(run, folder, room)];
+  }
+  const decisive =
+    run.verdict === 'valid' ? passed.filter(({ checker }) => !ROUTINE_CHECKS.includes(checker)) : [];
   return [
-    ...measureLines(checks),
+    ...findingLines(run, folder, room),
+    ...checkLines('valid', decisive, undefined, room),
     '',
-    ...checkLines('valid', held, undefined, room),
-    '',
-    ...answerLines(run, folder, room),
+    ...commandLines(run.reproduce.slice(0, 1)),
   ];
 }
 
-/** The verdict first, then what is against it, what proves it, and how to see it again. */
+/** Formats the verdict with every reproduction command and the path of the run folder. */
 export function answerLines(run: RunVerdict, folder: string, room = roomOf()): readonly string[] {
+  return [
+    ...findingLines(run, folder, room),
+    '',
+    ...commandLines(run.reproduce),
+    ...messagesLine(run, folder),
+    chalk.dim(`run folder:    ${printable(relative(process.cwd(), folder) || '.')}`),
+  ];
+}
+
+function commandLines(commands: readonly string[]): readonly string[] {
+  return commands.map(
+    (command, i) => `${i === 0 ? 'see it again:' : '          or:'}  ${printable(command)}`,
+  );
+}
+
+/** Returns the verdict line, all warnings, the checks that did not pass and the proof of a violation. */
+function findingLines(run: RunVerdict, folder: string, room: Room): readonly string[] {
   const said = COLOUR[run.verdict](chalk.bold(run.verdict.toUpperCase()));
   const isAllowed = run.met && run.verdict === 'unknown';
   const expected = isAllowed
@@ -70,12 +105,6 @@ export function answerLines(run: RunVerdict, folder: string, room = roomOf()): r
     ...warningLines(run.checks as readonly CheckResult[], room),
     ...checkLines(run.verdict, against, run.explanation ?? undefined, room),
     ...nodeWordLines(run, folder),
-    '',
-    ...run.reproduce.map(
-      (command, i) => `${i === 0 ? 'see it again:' : '          or:'}  ${printable(command)}`,
-    ),
-    ...messagesLine(run, folder),
-    chalk.dim(`everything:    ${printable(relative(process.cwd(), folder) || '.')}`),
   ];
 }
 
@@ -86,16 +115,16 @@ export function warningLines(checks: readonly CheckResult[], room = ENDLESS): re
     .flatMap((warning) => wrapped(`  ${chalk.yellow('!')} ${printable(warning)}`, room.columns, '    '));
 }
 
-/** How to see what was said for the operation that tells most, where messages were kept. */
+/** Returns the command that shows the messages of the most relevant operation, if messages were recorded. */
 function messagesLine({ verdict, checks }: RunVerdict, path: string): readonly string[] {
   const [telling] = verdict === 'invalid' ? tellingOps(checks) : [];
   const folder = new RunFolder(path);
   if (telling === undefined || !existsSync(folder.messages)) return [];
   const here = shellWord(relative(process.cwd(), path) || '.');
-  return [`its messages:  ${printable(`faultline inspect ${here} --messages ${telling}`)}`];
+  return [`messages:      ${printable(`faultline inspect ${here} --messages ${telling}`)}`];
 }
 
-/** Nothing where clients did what they were asked for, or nearly. */
+/** Returns a warning if clients fell well short of the requested rate, and '' otherwise. */
 function tooSlow({ ops, rate, checks }: RunVerdict): string {
   const stats = checks.find(({ checker }) => checker === 'stats')?.details as StatsDetails | null | undefined;
   const { operations, seconds } = stats?.load ?? { operations: ops, seconds: stats?.seconds };
@@ -105,7 +134,7 @@ function tooSlow({ ops, rate, checks }: RunVerdict): string {
   return chalk.yellow(`, ${count(Math.round(reached))}/s where ${count(rate)}/s were asked for`);
 }
 
-/** A line for each check, then the counterexample where there is one. */
+/** Returns one line per check, followed by the explanation and counterexample if the verdict is invalid. */
 export function checkLines(
   verdict: Verdict,
   checks: readonly CheckResult[],
@@ -123,7 +152,7 @@ export function checkLines(
   if (verdict !== 'invalid') return lines;
   if (explanation !== undefined) lines.push('', ...explanationLines(explanation, room));
   const recovery = checks.find(({ checker, verdict }) => checker === 'recovery' && verdict === 'invalid');
-  // So do `recovery` and `linearizable`: they document their details so.
+  // The `recovery` checker always returns `RecoveryDetails`.
   if (recovery?.details != null) {
     lines.push('', ...stuckLines(recovery.details as unknown as RecoveryDetails));
   }
@@ -131,7 +160,7 @@ export function checkLines(
   return proof.length === 0 ? lines : [...lines, '', ...proof];
 }
 
-/** The few operations that prove a violation; none where no check shows such. */
+/** Returns the operations that prove a violation, or no lines if no check has a counterexample. */
 export function proofLines(checks: readonly CheckResult[], room = ENDLESS): readonly string[] {
   const invalid = (name: string): CheckResult | undefined =>
     checks.find(({ checker, verdict }) => checker === name && verdict === 'invalid');
@@ -144,7 +173,7 @@ export function proofLines(checks: readonly CheckResult[], room = ENDLESS): read
   return [...lines, ...(lines.length > 0 ? [''] : []), ...counterexampleLines(keys[0], model, room)];
 }
 
-/** Sentences may be long, and hold what clients wrote. */
+/** Sentences are wrapped and escaped, because they can be long and can contain client data. */
 function explanationLines({ pattern, sentences }: Explanation, { columns }: Room): readonly string[] {
   return [
     chalk.bold(printable(pattern)),

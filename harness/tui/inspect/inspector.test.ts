@@ -254,7 +254,7 @@ test('where no messages were kept it says why', async () => {
   expect(await asked('programs/run')).toMatchObject({
     exitCode: 254,
     stderr:
-      'faultline: programs/run has no messages: its nodes are programs, which have a protocol of their own that Faultline carries and does not read',
+      'faultline: programs/run has no messages: its nodes are external programs, whose protocol Faultline forwards but does not parse',
   });
-  expect((await asked(EARLIER)).stderr).toContain('it was recorded before they were kept');
+  expect((await asked(EARLIER)).stderr).toContain('it was recorded by an older version');
 });

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { planFrom, SMALL } from '../explore/fixtures/plans.ts';
 import { Journal } from '../explore/journal.ts';
 import type { Plan } from '../plan/index.ts';
-import { headOf, howToJoin, whyOther } from './queue-crew.ts';
+import { headOf, howToJoin, campaignMismatch } from './queue-executor.ts';
 
 test.each(['redis://queue:6379', 'rediss://queue:6380/2'])(
   'the command for a worker keeps the scheme and database of %s',
@@ -34,17 +34,17 @@ describe('a campaign is resumed', () => {
   });
   afterEach(() => rmSync(folder, { recursive: true }));
 
-  test('where nothing changed', () => expect(whyOther(journal, plan, options)).toBeUndefined());
+  test('where nothing changed', () => expect(campaignMismatch(journal, plan, options)).toBeUndefined());
 
   test('not after the system’s code changed: the known seeds say nothing about the new code', () => {
     writeFileSync(join(folder, 'index.js'), 'export const system = 2;');
-    expect(whyOther(journal, plan, options)).toMatch(
+    expect(campaignMismatch(journal, plan, options)).toMatch(
       /^the code of your system is \w+, and \w+ when it began$/,
     );
   });
 
   test('not as another shard, whose steering draws other plans for the same seeds', () => {
-    expect(whyOther(journal, plan, { ...options, shard: undefined })).toBe(
+    expect(campaignMismatch(journal, plan, { ...options, shard: undefined })).toBe(
       'the shard is none, and 1/2 when it began',
     );
   });

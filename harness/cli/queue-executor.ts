@@ -1,4 +1,4 @@
-/** Workers on a queue as those who run the seeds of an exploration. */
+/** Executes the seeds of an exploration on remote workers through a Redis queue. */
 import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
@@ -27,11 +27,10 @@ import { RunFolder } from '../store/run-folder.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 import { shellWord } from '../words/shell-words.ts';
 import { plural } from '../words/text.ts';
-import { verdictLines } from '../report/terminal/verdict.ts';
-import type { Crew, ShrinkRun } from './crew.ts';
+import type { Executor, ShrinkRun } from './executor.ts';
 import { shrinkLines } from './shrink-report.ts';
 
-export interface QueueCrewOptions {
+export interface QueueExecutorOptions {
   readonly out: string;
   readonly steer: boolean;
   readonly shard?: Shard | undefined;
@@ -39,16 +38,16 @@ export interface QueueCrewOptions {
   readonly queue: string;
   readonly host: ExploredHost;
   readonly folder: ExplorationFolder;
-  /** Of a campaign that is gone on with. */
+  /** The journal of the campaign being resumed, if any. */
   readonly journal: Journal | undefined;
   readonly write: (line: string) => void;
   readonly isShrunk: boolean;
 }
 
-/** The options that decide what a seed runs. */
-type Deciding = Pick<QueueCrewOptions, 'host' | 'steer' | 'shard'>;
+/** The options that affect what a seed runs. */
+type Deciding = Pick<QueueExecutorOptions, 'host' | 'steer' | 'shard'>;
 
-/** What a journal says of the campaign that it is of. */
+/** Builds the journal header, which identifies the campaign. */
 export function headOf(plan: Plan, { host, steer, shard }: Deciding): Omit<JournalHead, 'id'> {
   const { seed, system } = plan;
   return {
@@ -62,8 +61,8 @@ export function headOf(plan: Plan, { host, steer, shard }: Deciding): Omit<Journ
   };
 }
 
-/** Why a journal is not of this campaign, both sides named; undefined where it is. */
-export function whyOther(journal: Journal, plan: Plan, options: Deciding): string | undefined {
+/** Describes how the journal's campaign differs from the current one, or returns undefined if they match. */
+export function campaignMismatch(journal: Journal, plan: Plan, options: Deciding): string | undefined {
   const now = headOf(plan, options);
   const was = journal.head;
   const differs = (what: string, field: keyof typeof now): readonly string[] =>
@@ -82,12 +81,12 @@ export function whyOther(journal: Journal, plan: Plan, options: Deciding): strin
   return differences.length === 0 ? undefined : differences.join('; ');
 }
 
-/** Rejects with `QueueUnusable`. */
-export async function workersOn(plan: Plan, options: QueueCrewOptions): Promise<Crew> {
+/** Connects to the queue and returns the executor. Rejects with `QueueUnusable`. */
+export async function queueExecutor(plan: Plan, options: QueueExecutorOptions): Promise<Executor> {
   const { queue, host, limit, folder, out, write } = options;
   if (isSystemPath(plan.workload.name))
     throw new QueueUnusable(
-      `workers run no workload that is a module, such as ${shownSystem(plan.workload.name)}; explore it here, without --queue`,
+      `workers cannot run a custom workload module such as ${shownSystem(plan.workload.name)}; explore it without --queue`,
     );
   const server = await openServer(queue);
   if (server.remark !== undefined) write(server.remark);
@@ -98,7 +97,7 @@ export async function workersOn(plan: Plan, options: QueueCrewOptions): Promise<
   const isOwn = isSystemPath(name);
   if (isOwn && shownSystem(name).startsWith('/'))
     throw new QueueUnusable(
-      `${name} is outside the folder that you are in; start from the project’s own folder, so that workers find it in theirs`,
+      `${name} is outside the working directory; run from the project root, so that workers can find it in their copy`,
     );
   const save = (run: PackedRun, reproduce: FetchedOptions['reproduce']): FetchedRun => {
     const saved = fetchedRun(run, { out, system: name, reproduce });
@@ -124,7 +123,7 @@ export async function workersOn(plan: Plan, options: QueueCrewOptions): Promise<
       journal.keepRun(failed.seed, save(run, (path) => [replay(path), `faultline run ${saved}`]).folder);
     },
   });
-  /** Each failing run comes back once: for its explanation, or when it is recorded. */
+  /** Each failing run is fetched once and shared between `explain` and `record`. */
   const fetching = new Map<number, Promise<PackedRun | undefined>>();
   const fetched = (failing: Plan, signal: AbortSignal): Promise<PackedRun | undefined> => {
     const run = fetching.get(failing.seed) ?? asker.folder('record', failing, signal);
@@ -140,10 +139,10 @@ export async function workersOn(plan: Plan, options: QueueCrewOptions): Promise<
     if (kept !== undefined) return tell(seed, verdictIn(new RunFolder(kept)));
     void fetched(failing, asker.broken).then(
       (run) => tell(seed, run && packedVerdict(run)),
-      () => undefined, // it is tried again when the run is recorded, which says why
+      () => undefined, // `record` retries and reports the error
     );
   };
-  const record: Crew['record'] = async (failing, { signal, onEvent, reproduce }) => {
+  const record: Executor['record'] = async (failing, { signal, onEvent, reproduce }) => {
     const at = journal.keptRun(failing.seed);
     const run = at === undefined ? await fetched(failing, signal) : undefined;
     if (at === undefined && run === undefined)
@@ -154,11 +153,11 @@ export async function workersOn(plan: Plan, options: QueueCrewOptions): Promise<
     onEvent({ kind: 'judged', folder: outcome.folder, verdict: outcome.verdict });
     return outcome;
   };
-  const shrink: ShrinkRun = async (path, { signal, write }) => {
-    write('a worker makes it smaller, for at most 60 s …');
+  const shrink: ShrinkRun = async (path, { signal, write, verbose }) => {
+    write('shrinking on a worker, for at most 60 s …');
     const failing = plans.get(path);
     const run = failing && (await asker.folder('shrink', failing, signal));
-    if (run === undefined) return;
+    if (run === undefined) return false;
     const {
       folder: at,
       verdict,
@@ -168,10 +167,11 @@ export async function workersOn(plan: Plan, options: QueueCrewOptions): Promise<
       replay(path),
     ]);
     const report = JSON.parse(readFileSync(new RunFolder(at).shrink, 'utf8')) as ShrinkReport;
-    for (const line of [...shrinkLines(report, smallest), '', ...verdictLines(verdict, at)]) write(line);
+    for (const line of shrinkLines({ report, verdict, folder: at }, smallest, { verbose })) write(line);
+    return true;
   };
   if (journal.size > 0)
-    write(`going on with ${relative(process.cwd(), journal.folder)}: ${plural(journal.size, 'seed')} known`);
+    write(`resuming ${relative(process.cwd(), journal.folder)}: ${plural(journal.size, 'seed')} known`);
   return {
     runner: journal.recording(asker),
     trial: asker,
@@ -180,7 +180,7 @@ export async function workersOn(plan: Plan, options: QueueCrewOptions): Promise<
     explain,
     record,
     shrink: host === 'sim' && options.isShrunk ? shrink : undefined,
-    told: () =>
+    workerStatus: () =>
       asker.workers.count === 0
         ? `no worker: ${howToJoin(queue)}`
         : `${plural(asker.workers.count, 'worker')} (${plural(asker.workers.cores, 'core')})`,
@@ -193,7 +193,10 @@ export async function workersOn(plan: Plan, options: QueueCrewOptions): Promise<
   };
 }
 
-/** Progress ends up in logs, so an address that may hold a password is not repeated. */
+/**
+ * Returns instructions for starting a worker. Omits a URL that may contain a password, because progress output is often
+ * logged.
+ */
 export function howToJoin(queue: string): string {
   return /[@?]/.test(queue)
     ? 'start faultline worker with the same address in FAULTLINE_QUEUE'

@@ -1,0 +1,13 @@
+/** The `--verbose` option, shared by the commands that run plans. */
+import { Option } from 'commander';
+
+export interface VerboseOptions {
+  readonly verbose?: boolean | undefined;
+}
+
+/** `details` names what the option adds to this command's output. */
+export function verboseOption(details: string): Option {
+  return new Option('--verbose', `also print ${details}`);
+}
+
+export const RUN_DETAILS = 'the plan, progress per second, every fault, latency tables and all checks';
