@@ -1,5 +1,6 @@
 /** The checkers that people can ask for by name, in plans and on the command line. */
-import type { Model } from 'porcupine-ts';
+import type { Model, ModelOptions } from 'porcupine-ts';
+import { JEPSEN_LOGS_FUNCTIONS, JepsenLogs } from './objects/jepsen-logs.ts';
 import { BANK_FUNCTIONS, bank } from './objects/bank.ts';
 import { COUNTER_FUNCTIONS, counterBounds, type CounterOptions } from './objects/counter-bounds.ts';
 import { ECHO_FUNCTIONS, echo } from './objects/echo.ts';
@@ -54,6 +55,8 @@ export interface CatalogueEntry {
   readonly summary: string;
   /** A history may have these and no others. Undefined: those of the model; `any`: it looks at none. */
   readonly functions: readonly string[] | 'any' | undefined;
+  /** Further functions that other tools use for this workload. They are converted to `functions` before the check. */
+  readonly importedFunctions?: readonly string[];
   /**
    * Final reads are done again, so many times, when so much time has passed since the last write, ms: replicas that
    * differ show only in several reads of one object, once none of them may be behind.
@@ -117,6 +120,7 @@ const catalogue = {
     name: 'counter',
     summary: 'each read is a sum that the counter may have been',
     functions: COUNTER_FUNCTIONS,
+    importedFunctions: ['inc', 'dec'],
     make: ({ modelOptions: { initial } = {}, ...options }) =>
       counterBounds({ ...options, ...(typeof initial === 'number' && { initial }) }),
   },
@@ -124,13 +128,15 @@ const catalogue = {
     name: 'final-sum',
     summary: 'in the end every node has the sum of all that was added',
     functions: COUNTER_FUNCTIONS,
-    make: () => new WellFormed('final-sum', new FinalSum()),
+    importedFunctions: ['inc', 'dec'],
+    make: ({ modelOptions }) => new WellFormed('final-sum', new FinalSum(initialInteger(modelOptions))),
   },
   logs: {
     name: 'logs',
     summary: 'what was sent to a log stays at its offset, and polls skip nothing',
     functions: LOGS_FUNCTIONS,
-    make: () => new WellFormed('logs', new Logs()),
+    importedFunctions: JEPSEN_LOGS_FUNCTIONS,
+    make: () => new WellFormed('logs', new JepsenLogs(new Logs())),
   },
   'unique-ids': {
     name: 'unique-ids',
@@ -142,7 +148,7 @@ const catalogue = {
     name: 'bank',
     summary: 'transfers between accounts never change the total, in any read',
     functions: BANK_FUNCTIONS,
-    make: bank,
+    make: ({ modelOptions }) => bank(initialInteger(modelOptions)),
   },
   'gfs-regions': {
     name: 'gfs-regions',
@@ -205,6 +211,10 @@ const catalogue = {
 export type CheckerName = keyof typeof catalogue;
 export const checkersByName: { readonly [Name in CheckerName]: CatalogueEntry } = catalogue;
 export const CHECKER_NAMES = Object.keys(catalogue) as CheckerName[];
+
+function initialInteger({ initial }: ModelOptions = {}): number | undefined {
+  return typeof initial === 'number' ? initial : undefined;
+}
 
 function needed(model: Model | undefined): Model {
   if (model === undefined) throw new RangeError('this check needs a model, and the workload has none');

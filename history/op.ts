@@ -43,6 +43,8 @@ export interface Op {
    * another one") and is checked as an observation; every other `fail` says nothing of the state.
    */
   readonly error?: string;
+  /** Set on the final reads of an imported history (Jepsen's `:final?`). A run records a `final-reads` op instead. */
+  readonly final?: true;
 }
 
 /** The `error` of a cas that the system executed and that found another value. */

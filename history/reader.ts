@@ -48,6 +48,8 @@ export function* readHistory(file: string, onTorn: (torn: TornLine) => void = ()
 export interface ReadOptions {
   /** Default: the member `key`. */
   readonly key?: KeySource;
+  /** The entries of `--map`. Whole operations need them to tell arguments from results, and for outcomes. */
+  readonly aliases?: ReadonlyMap<string, string> | undefined;
   /** Whether what an op says is possible at all; the text of what is wrong with it. */
   problemOf?(op: Op): string | undefined;
   readonly onTorn?: (torn: TornLine) => void;
@@ -64,7 +66,14 @@ export interface ReadOptions {
 export async function readOps(
   file: string,
   push: (op: Op) => void,
-  { key = KEY_MEMBER, problemOf, onTorn = () => {}, onChange = () => {}, onProgress }: ReadOptions = {},
+  {
+    key = KEY_MEMBER,
+    aliases,
+    problemOf,
+    onTorn = () => {},
+    onChange = () => {},
+    onProgress,
+  }: ReadOptions = {},
 ): Promise<FormatName> {
   const processes = new Processes();
   const emit = (op: Op, line: number): void => {
@@ -80,7 +89,7 @@ export async function readOps(
     if (chunk.length === 0) continue;
     if (parser === undefined) {
       format = detectFormat(chunk, file);
-      parser = parserOf(format, { file, key, isOfRun: isOfRun(file), emit, onTorn, onChange });
+      parser = parserOf(format, { file, key, aliases, isOfRun: isOfRun(file), emit, onTorn, onChange });
     }
     parser.push(chunk);
     bytes += chunk.length;

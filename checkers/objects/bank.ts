@@ -1,11 +1,10 @@
 /**
- * Does the money in a bank stay the same? Transfers only move it, so all reads of all accounts must come to
- * one total. What that is, the first read says: two reads that differ prove that money was made or lost, or
- * that one of them saw half of a transfer.
+ * Checks that transfers conserve money: every read of all accounts must have the same total. The expected total is the
+ * one given, or else that of the first read. A different total means that money was created or lost, or that a read
+ * saw half of a transfer.
  *
- * Holds one number, not the reads. Functions: `transfer`, whose argument is not looked at, and `read`, whose
- * answer is a mapping of accounts to balances. An account that is not in it has nothing. `details`:
- * `BankDetails`.
+ * Functions: `transfer`, whose argument is ignored, and `read`, which returns a map of accounts to balances. A missing
+ * account counts as 0. `details`: `BankDetails`.
  */
 import type { Json, Op } from '../../history/op.ts';
 import { counted, listed, type Listed } from '../listed.ts';
@@ -31,8 +30,8 @@ export type BankRead = {
   readonly balances: Json;
 };
 
-export function bank(): Objects {
-  return new Objects({ name: 'bank', functions: BANK_FUNCTIONS, judge: () => new BankJudge() });
+export function bank(total?: number): Objects {
+  return new Objects({ name: 'bank', functions: BANK_FUNCTIONS, judge: () => new BankJudge(total) });
 }
 
 class BankJudge implements ObjectJudge<BankDetails> {
@@ -40,6 +39,12 @@ class BankJudge implements ObjectJudge<BankDetails> {
   #reads = 0;
   #first: BankRead | undefined;
   readonly #errors: BankRead[] = [];
+  readonly #total: number | undefined;
+  #hasNegative = false;
+
+  constructor(total: number | undefined) {
+    this.#total = total;
+  }
 
   invoked(): void {
     // What is asked says nothing of the total.
@@ -59,7 +64,8 @@ class BankJudge implements ObjectJudge<BankDetails> {
       balances: completion.value ?? null,
     };
     this.#first ??= read;
-    if (read.total !== this.#first.total) this.#errors.push(read);
+    this.#hasNegative ||= Object.values(read.balances!).some((balance) => balance < 0);
+    if (read.total !== (this.#total ?? this.#first.total)) this.#errors.push(read);
   }
 
   finish(): Judgement<BankDetails> {
@@ -73,11 +79,14 @@ class BankJudge implements ObjectJudge<BankDetails> {
     if (first === undefined) return { verdict: 'unknown', summary: 'the accounts were never read', details };
     if (worst) {
       const others = this.#errors.length > 1 ? `, and ${this.#errors.length - 1} more reads differ` : '';
-      const summary = `the total changed: ${first.total} (op ${first.completed}), then ${worst.total} (op ${worst.completed})${others}`;
+      const before =
+        this.#total === undefined ? `${first.total} (op ${first.completed})` : `${this.#total} at first`;
+      const summary = `the total changed: ${before}, then ${worst.total} (op ${worst.completed})${others}`;
       return { verdict: 'invalid', summary, details };
     }
     if (this.#transfers === 0) return { verdict: 'unknown', summary: 'no transfer succeeded', details };
-    const summary = `a total of ${first.total} in all of ${counted(this.#reads, 'read')}`;
+    const negative = this.#hasNegative ? '; some balances are negative, which this check allows' : '';
+    const summary = `a total of ${first.total} in all of ${counted(this.#reads, 'read')}${negative}`;
     return { verdict: 'valid', summary, details };
   }
 }

@@ -1,11 +1,11 @@
 /**
- * A set of which every node has a copy: did all that was added get to all of them? An element is known once its add
- * was acknowledged, or a read had it. It is *lost* on a node whose last read, after everything was healed, lacks it. How
- * late the others were is `set-full`'s to say, as is what may not be in a read; an element may be named twice, since
- * many a node keeps a list.
+ * Checks that every element of a replicated set reached every node. An element is *known* once its add was acknowledged or
+ * a final read returned it, and *lost* on a node whose final read lacks it. Latencies and elements that must not appear
+ * come from `set-full`. A read may repeat an element, because many nodes keep a list.
  *
- * Functions: `add`, `read`. `details`: `EverywhereDetails`; null where the history could not be read.
+ * Functions: `add`, `read`. `details`: `EverywhereDetails`; null if the history could not be read.
  */
+import { FinalReads, unsettled } from './final-reads.ts';
 import { formatValue } from '../../history/notation.ts';
 import { isList } from '../../history/json.ts';
 import { isClientOp, type Json, type Op, type ProcessId } from '../../history/op.ts';
@@ -14,7 +14,7 @@ import { counted, listed, type Listed } from '../listed.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import type { ObjectsDetails } from './objects.ts';
 import type { Quantiles } from './quantiles.ts';
-import { setFull, type SetFullDetails } from './set-full.ts';
+import { setFull, stabilitySummary, type SetFullDetails } from './set-full.ts';
 
 export type LostElement = {
   readonly element: Json;
@@ -44,22 +44,23 @@ export class Everywhere implements Checker {
   readonly #known = new Map<number | string, LostElement>();
   /** What each node's last read after the heal has. */
   readonly #last = new Map<string, ReadonlySet<number | string>>();
-  #isFinal = false;
+  readonly #finalReads = new FinalReads();
 
   push(op: Op): void {
     this.#set.push(op);
-    if (op.process === 'runner' && op.f === 'final-reads') this.#isFinal = true;
-    if (!isClientOp(op)) return;
-    if (op.f === 'add') this.#add(op);
-    else if (op.f === 'read' && op.type === 'ok' && this.#isFinal && isList(op.value))
-      this.#read(op, op.value);
+    this.#finalReads.push(op);
+    if (isClientOp(op) && op.f === 'add') this.#add(op);
   }
 
   finish(): CheckResult {
     const { verdict, summary, details } = this.#set.finish();
     const found = (details as ObjectsDetails<SetFullDetails> | null)?.objects[0]?.details;
     if (found == null) return { checker: 'everywhere', verdict, summary, details: null };
-    const lost = this.#lost();
+    const { reads, isSettled, isComplete, note } = this.#finalReads.finish();
+    for (const { reader, completion } of reads)
+      if (isList(completion.value)) this.#read(reader, completion.value);
+    const missing = this.#lost();
+    const lost = isSettled ? missing : [];
     const nodes = [...this.#last.keys()].sort();
     const everywhere: EverywhereDetails = {
       nodes,
@@ -69,21 +70,38 @@ export class Everywhere implements Checker {
       duplicated: found.duplicated.count,
     };
     const result = (verdict: CheckResult['verdict'], summary: string): CheckResult => ({
-      ...{ checker: 'everywhere', verdict, summary, details: everywhere },
+      checker: 'everywhere',
+      verdict,
+      summary,
+      details: everywhere,
     });
     const strange = (['phantom', 'early', 'refused'] as const).filter((kind) => found[kind].count > 0);
     const problems = [
-      ...(lost.length > 0 ? [lostText(lost, this.#known.size)] : []),
+      ...(lost.length > 0 ? [lostText(lost, this.#known.size) + note] : []),
       ...strange.map((kind) => {
         const { count, first } = found[kind];
         return `${counted(count, `${WORDS[kind]} element`)}, such as ${formatValue(first[0]!.element)}`;
       }),
     ];
     if (problems.length > 0) return result('invalid', problems.join('; '));
-    // Without final reads only what `set-full` sees is known.
-    if (nodes.length === 0) return result(found.lost.count > 0 ? 'invalid' : verdict, summary);
+    if (nodes.length === 0 || !isComplete || missing.length > 0) {
+      // Without final reads, only `set-full` can prove a loss.
+      const [dropped] = found.lost.first;
+      if (dropped !== undefined)
+        return result(
+          'invalid',
+          `${counted(found.lost.count, 'lost element')} (${formatValue(dropped.element)})`,
+        );
+      const [late] = missing;
+      if (late !== undefined)
+        return result(
+          'unknown',
+          unsettled(`the last read of ${late.missing[0]} lacks ${formatValue(late.element)}`),
+        );
+      return result(found.stable === 0 ? 'unknown' : 'valid', stabilitySummary(found));
+    }
     if (this.#known.size === 0) return result('unknown', 'nothing was added');
-    return result('valid', arrivedText(this.#known.size, nodes.length, found.stableLatency));
+    return result('valid', arrivedText(this.#known.size, nodes.length, found.stableLatency) + note);
   }
 
   #add({ process, type, value, index, time, node }: Op): void {
@@ -97,7 +115,7 @@ export class Everywhere implements Checker {
     });
   }
 
-  #read({ node = '' }: Op, elements: readonly Json[]): void {
+  #read(node: string, elements: readonly Json[]): void {
     const there = new Set(elements.map(identity));
     this.#last.set(node, there);
     for (const element of elements) {

@@ -1,19 +1,21 @@
 /**
- * A counter of which every node has a copy: is the last read of each, after everything was healed, the sum of all that
- * was acknowledged, and perhaps of some that may have been added? What was read before may be behind, and is not judged.
+ * Checks a replicated counter: the final read of each node must be the sum of all acknowledged additions and any subset
+ * of those with an unknown outcome. Earlier reads may be stale and are not checked.
  *
  * Functions: `add` with an integer, `read`. `details`: `FinalSumDetails`.
  */
+import { excerpt } from '../../history/notation.ts';
 import { isClientOp, type Op, type ProcessId } from '../../history/op.ts';
 import type { Checker, CheckResult } from '../types.ts';
+import { FinalReads, unsettled } from './final-reads.ts';
 import { PossibleSums } from './possible-sums.ts';
 
 export type FinalSumDetails = {
-  /** Of what was acknowledged, and the least and the greatest that it can have come to. */
+  /** The sum of the acknowledged additions, and the range of possible sums. */
   readonly sum: number;
   readonly least: number;
   readonly greatest: number;
-  /** The last read of each node. */
+  /** The final read of each node. */
   readonly nodes: { readonly [node: string]: { readonly index: number; readonly value: number } };
   readonly wrong: readonly string[];
 };
@@ -21,47 +23,58 @@ export type FinalSumDetails = {
 export class FinalSum implements Checker {
   readonly #adding = new Map<ProcessId, number>();
   readonly #sums = new PossibleSums();
-  readonly #last: { [node: string]: { readonly index: number; readonly value: number } } = {};
-  #isFinal = false;
-  #misfit: string | undefined;
+  readonly #finalReads = new FinalReads();
+  /** Why the history cannot be checked. */
+  #malformed: string | undefined;
+
+  constructor(initial = 0) {
+    this.#sums.add(initial, 'ok');
+  }
 
   push(op: Op): void {
-    if (op.process === 'runner' && op.f === 'final-reads') this.#isFinal = true;
+    this.#finalReads.push(op);
     if (!isClientOp(op)) return;
     if (op.f === 'add') this.#add(op);
-    else if (op.f !== 'read') this.#misfit ??= `op ${op.index}, ${op.f}: expected add or read`;
-    else if (this.#isFinal && op.type === 'ok' && typeof op.value === 'number')
-      this.#last[op.node ?? ''] = { index: op.index, value: op.value };
+    else if (op.f !== 'read') this.#malformed ??= `op ${op.index}, ${op.f}: expected add or read`;
   }
 
   finish(): CheckResult {
-    // What is still open may yet be added.
+    // An addition that never completed may have taken effect.
     for (const delta of this.#adding.values()) this.#sums.add(delta, 'info');
     const { sure: sum, least, greatest } = this.#sums;
-    const nodes = Object.entries(this.#last).sort(([one], [other]) =>
-      one.localeCompare(other, 'en', { numeric: true }),
-    );
-    const wrong = nodes.filter(([, { value }]) => !this.#sums.has(value)).map(([node]) => node);
-    const details: FinalSumDetails = { sum, least, greatest, nodes: this.#last, wrong };
-    const result = (verdict: CheckResult['verdict'], summary: string): CheckResult => ({
-      ...{ checker: 'final-sum', verdict, summary, details },
-    });
-    if (this.#misfit !== undefined) return result('unknown', this.#misfit);
-    const should = least === greatest ? `${sum}` : `${sum}, or from ${least} to ${greatest}`;
-    const [first] = wrong;
-    if (first !== undefined) {
-      const reads = wrong.map((node) => `${this.#last[node]!.value} on ${node}`).join(', ');
-      return result('invalid', `what was added comes to ${should}; read in the end: ${reads}`);
+    const { reads, isSettled, isComplete, note } = this.#finalReads.finish();
+    const last = new Map<string, FinalSumDetails['nodes'][string]>();
+    for (const { reader, completion } of reads) {
+      const { index, value } = completion;
+      if (typeof value === 'number') last.set(reader, { index, value });
+      else this.#malformed ??= `op ${index}, read: expected an integer, but found ${excerpt(value)}`;
     }
-    if (nodes.length === 0) return result('unknown', 'the counter was not read in the end');
-    const where = nodes.length === 1 ? 'the only node' : `all ${nodes.length} nodes`;
-    return result('valid', `${where} came to ${should}`);
+    const wrong = [...last.keys()]
+      .filter((node) => !this.#sums.has(last.get(node)!.value))
+      .sort((one, other) => one.localeCompare(other, 'en', { numeric: true }));
+    const details: FinalSumDetails = { sum, least, greatest, nodes: Object.fromEntries(last), wrong };
+    const result = (verdict: CheckResult['verdict'], summary: string): CheckResult => ({
+      checker: 'final-sum',
+      verdict,
+      summary,
+      details,
+    });
+    if (this.#malformed !== undefined) return result('unknown', this.#malformed);
+    const expected = least === greatest ? `${sum}` : `${sum}, or from ${least} to ${greatest}`;
+    if (wrong.length > 0) {
+      const found = wrong.map((node) => `${last.get(node)!.value} on ${node}`).join(', ');
+      const problem = `what was added comes to ${expected}; read in the end: ${found}`;
+      return isSettled ? result('invalid', problem + note) : result('unknown', unsettled(problem));
+    }
+    if (last.size === 0 || !isComplete) return result('unknown', 'the counter was not read in the end');
+    const where = last.size === 1 ? 'the only node' : `all ${last.size} nodes`;
+    return result('valid', `${where} came to ${expected}${note}`);
   }
 
   #add({ process, type, value, index }: Op): void {
     if (type === 'invoke') {
       if (typeof value === 'number' && Number.isSafeInteger(value)) this.#adding.set(process, value);
-      else this.#misfit ??= `op ${index}, add: expected an integer`;
+      else this.#malformed ??= `op ${index}, add: expected an integer`;
       return;
     }
     const delta = this.#adding.get(process);

@@ -98,6 +98,7 @@ export class Objects implements Checker {
 
   #push(op: Op): void {
     if (op.process === 'runner' && op.f === 'final-reads') this.#finalReads = op.index;
+    else if (op.final) this.#finalReads ??= op.index - 1;
     const paired = this.#pairing.push(op);
     if (!paired) return;
     const { invocation } = paired;

@@ -124,7 +124,7 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
     const details = this.#details();
     const violations = this.#violations(details);
     if (violations.length > 0) return { verdict: 'invalid', summary: violations.join(', '), details };
-    const summary = summaryOf(details);
+    const summary = stabilitySummary(details);
     return { verdict: details.stable === 0 ? 'unknown' : 'valid', summary, details };
   }
 
@@ -256,7 +256,7 @@ function slowestFirst(a: Judged, b: Judged): number {
   return latencyOf(b) - latencyOf(a);
 }
 
-function summaryOf({
+export function stabilitySummary({
   stable,
   stale,
   recovered,

@@ -96,7 +96,7 @@ function toJson(text: string): Json {
 function toNames(text: string, before: FunctionNames = new Map()): FunctionNames {
   const names = new Map(before);
   for (const pair of text.split(',')) {
-    const [, ours, theirs] = /^\s*([^=\s]+)\s*=\s*:?(\S+)\s*$/.exec(pair) ?? [];
+    const [, ours, theirs] = /^\s*([^=\s]+)\s*=\s*:?(\S(?:.*\S)?)\s*$/.exec(pair) ?? [];
     if (ours === undefined || theirs === undefined)
       throw new InvalidArgumentError(
         'expected MODEL_NAME=HISTORY_NAME pairs, such as add=broadcast,read=look',

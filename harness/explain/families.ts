@@ -124,6 +124,10 @@ const FAMILIES: { readonly [model: string]: Family } = {
   log,
   set,
   counter,
+  'atomic-counter': {
+    ...counter,
+    did: (last, at) => (last.f === 'read' ? counter.did(last, at) : undefined),
+  },
   'unique-ids': ids,
   'fifo-queue': queue('queue', 'fifo'),
   'unordered-queue': queue('queue', 'any'),

@@ -52,6 +52,7 @@ const HISTORIES: { readonly [model: string]: { readonly [pattern: string]: strin
     'two that were seen alone': `0 add 1; 1 add 2; 2 read; 2 ok [1]; 2 read; 2 ok [2]; 0 ok; 1 ok`,
     'an element that is not found': `0 add 1; 0 ok; 1 contains 1; 1 ok false`,
   },
+  'atomic-counter': { 'a lost increment': `0 inc; 0 ok 1; 0 inc; 0 ok 2; 1 read; 1 ok 1` },
   counter: {
     'a lost increment': `0 inc; 0 ok; 0 inc; 0 ok; 1 read; 1 ok 1`,
     'too much': `0 inc; 0 ok; 1 inc; 2 read; 2 ok 3; 1 ok`,

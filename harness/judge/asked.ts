@@ -7,7 +7,7 @@ import { KEY_MEMBER } from '../../history/reader.ts';
 import { workloads } from '../../workloads/index.ts';
 import type { SystemInvariants } from '../../checkers/invariants/invariants.ts';
 import type { Plan } from '../plan/index.ts';
-import { wordsOf } from './edn-words.ts';
+import { asAddition, conversionFor } from './edn-words.ts';
 import type { Question } from './judge.ts';
 import { goalsOf, requirementsOf } from './plan-question.ts';
 import type { FailedCas, Meaning } from './meaning.ts';
@@ -32,6 +32,12 @@ export function askedOf(
     ...(nilReads.value === 'unknown' && { nullReads: 'unknown' }),
   };
   const model = own ?? (meaning.model && modelOf(meaning.model.value, modelOptions));
+  if (meaning.model !== undefined && meaning.model.from !== 'plan' && model === undefined) {
+    const own = workloads[meaning.model.value]?.checks[0];
+    throw new Unclear(
+      `the workload ${meaning.model.value} has no model for the check ${checks[0]}; use --checker ${own}`,
+    );
+  }
   return {
     workload: { ...(model && { model }) },
     invariants,
@@ -42,6 +48,7 @@ export function askedOf(
     ...(meaning.level && { level: meaning.level.value }),
     linearizable: { modelOptions },
     reading: {
+      aliases: meaning.aliases,
       key: keys.value.from === 'member' || keys.value.from === 'nowhere' ? keys.value : KEY_MEMBER,
       // What a run wrote is in the words of its checks.
       wording:
@@ -51,11 +58,14 @@ export function askedOf(
 }
 
 function wordingOf(
-  { checks, model, keys, failedCas, functions, hasLateArguments, readsHaveValues }: Meaning,
+  { checks, model, keys, failedCas, functions, hasLateArguments, readsHaveValues, hasAmounts }: Meaning,
   isOwn: boolean,
 ): Wording {
   const name = model?.value ?? checks[0]!;
-  const words = wordsOf(name) ?? (readsHaveValues ? withoutArgument : undefined);
+  const isAddition = model === undefined ? name === 'counter' : hasAmounts;
+  const words = isAddition
+    ? asAddition
+    : (conversionFor(name) ?? (readsHaveValues ? withoutArgument : undefined));
   const cas = failedCasOf(failedCas.value);
   return {
     functions: functions.value.size > 0 ? functions.value : undefined,

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Json, Op } from '../../history/op.ts';
-import { wordsOf } from './edn-words.ts';
+import { conversionFor } from './edn-words.ts';
 
 const keyword = (name: string): Json => ({ '#keyword': name });
 
@@ -27,7 +27,7 @@ test.each<[string, string, Json, Json]>([
   ['register', 'write', { '#set': [1] }, { '#set': [1] }],
 ])('%s: the value of a %s, %j, is %j', (name, f, value, expected) => {
   const op = { index: 0, time: 0, process: 0, type: 'ok' as const, f };
-  const words = wordsOf(name) ?? ((same: Op): Op => same);
+  const words = conversionFor(name) ?? ((same: Op): Op => same);
   expect(words({ ...op, value })).toEqual({ ...op, value: expected });
   expect(words(op)).toEqual(op);
 });

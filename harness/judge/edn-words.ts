@@ -1,56 +1,74 @@
 /**
- * What EDN tells apart and JSON does not comes out of a history as tagged objects (`{"#set": […]}`,
- * `{"#keyword": "read"}`), so that no two values become one. Where a model or a checker means a set, the
- * name of a step or a map of registers, and not a stored value, it is put in its words.
+ * Converts the values of Jepsen's and Maelstrom's workloads to the form that a model or a checker expects.
+ *
+ * EDN sets, maps and keywords are stored as tagged objects so that distinct values stay distinct. They are unwrapped
+ * only where they are structure (the result of a set's read, the name of a step), never where they are stored data.
  */
-import { formatValue } from '../../history/notation.ts';
+import { entriesOf, nameOf } from '../../history/edn-json.ts';
 import { isList, tagged } from '../../history/json.ts';
 import type { Json, Op } from '../../history/op.ts';
 
-type Words = (op: Op) => Op;
+export type Conversion = (op: Op) => Op;
 
-/** `name` of a model or of a checker; undefined where it takes values as they are. */
-export function wordsOf(name: string): Words | undefined {
-  switch (name) {
-    case 'set':
-    case 'set-full':
-      return (op) => (op.f === 'read' ? withValue(op, listOfSet) : op);
-    case 'multi-register':
-      return (op) => withValue(op, stepsOrRegisters);
-    default:
-      return undefined;
-  }
+const CONVERSIONS: { readonly [name: string]: Conversion } = {
+  set: ofResults('read', (value) => listOf(value)),
+  'set-full': ofResults('read', (value) => listOf(value ?? [])),
+  everywhere: ofResults('read', (value) => listOf(value ?? [])),
+  'total-queue': ofResults('drain', (value) => listOf(value ?? [])),
+  bank: ofResults('read', balancesOf),
+  echo: ofResults('echo', echoOf),
+  'final-sum': asAddition,
+  'multi-register': (op) => (op.value === undefined ? op : { ...op, value: stepsOrRegisters(op.value) }),
+};
+
+/** Returns undefined if the model or checker `name` takes values as they are. */
+export function conversionFor(name: string): Conversion | undefined {
+  return Object.hasOwn(CONVERSIONS, name) ? CONVERSIONS[name] : undefined;
 }
 
-function withValue(op: Op, change: (value: Json) => Json): Op {
-  return op.value === undefined ? op : { ...op, value: change(op.value) };
+/** Rewrites `inc` and `dec`, with or without an amount, as `add`. */
+export function asAddition(op: Op): Op {
+  if (op.f !== 'inc' && op.f !== 'dec') return op;
+  if (op.type !== 'invoke') return { ...op, f: 'add' };
+  const amount = op.value ?? 1;
+  return { ...op, f: 'add', value: op.f === 'dec' && typeof amount === 'number' ? -amount : amount };
 }
 
-function listOfSet(value: Json): Json {
+function ofResults(f: string, convert: (value: Json) => Json): Conversion {
+  return (op) =>
+    op.f === f && op.type === 'ok' && op.value !== undefined ? { ...op, value: convert(op.value) } : op;
+}
+
+function listOf(value: Json): Json {
   return tagged(value, '#set') ?? value;
 }
 
-function stepsOrRegisters(value: Json): Json {
-  const entries = tagged(value, '#map');
-  if (isList(entries)) {
-    return Object.fromEntries(
-      entries.flatMap((entry) => (isList(entry) ? [[nameOf(entry[0]!), entry[1]!]] : [])),
-    );
-  }
-  if (!isList(value)) return value;
-  return value.map((step) =>
-    isList(step)
-      ? step.map((part, i) => (i === 0 ? wordOf(part) : i === 1 ? nameOf(part) : part))
-      : nameOf(step),
+/** Older tests read a list of balances. SQL drivers return decimals, and null for a missing row. */
+function balancesOf(value: Json): Json {
+  const entries = isList(value) ? [...value.entries()] : entriesOf(value);
+  if (entries === undefined) return value;
+  return Object.fromEntries(
+    entries.map(([account, balance]) => {
+      const digits = tagged(balance, '#decimal') ?? tagged(balance, '#float') ?? balance;
+      const isInteger = typeof digits === 'string' && /^-?\d+(?:\.0*)?$/.test(digits);
+      return [nameOf(account), isInteger ? Number(digits) : (balance ?? 0)];
+    }),
   );
 }
 
-function wordOf(part: Json): Json {
-  return tagged(part, '#keyword') ?? part;
+/** Maelstrom records the whole reply, not only its `echo` field. */
+function echoOf(value: Json): Json {
+  const reply = new Map(entriesOf(value)?.map(([name, field]) => [nameOf(name), field]));
+  return reply.has('echo') && (reply.has('type') || reply.has('in_reply_to')) ? reply.get('echo')! : value;
 }
 
-/** As a model names a register, and as people do: a keyword by its name. */
-function nameOf(key: Json): string {
-  const word = wordOf(key);
-  return typeof word === 'string' ? word : formatValue(word);
+function stepsOrRegisters(value: Json): Json {
+  const entries = entriesOf(value);
+  if (entries !== undefined) return Object.fromEntries(entries.map(([key, held]) => [nameOf(key), held]));
+  if (!isList(value)) return value;
+  return value.map((step) =>
+    isList(step)
+      ? step.map((part, i) => (i === 0 ? (tagged(part, '#keyword') ?? part) : i === 1 ? nameOf(part) : part))
+      : nameOf(step),
+  );
 }

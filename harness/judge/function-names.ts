@@ -7,7 +7,7 @@ export type FunctionNames = ReadonlyMap<string, string>;
 
 /** Those of a line mean the same, in lower case and without what stands between words. */
 const SAME: readonly (readonly string[])[] = [
-  ['read', 'get', 'r', 'load'],
+  ['read', 'get', 'r', 'load', 'finalread'],
   ['write', 'put', 'w', 'set', 'store'],
   ['cas', 'compareandset', 'compareandswap', 'compareexchange'],
   ['add', 'broadcast', 'insert'],
@@ -22,7 +22,7 @@ const SAME: readonly (readonly string[])[] = [
 ];
 const MEANT = new Set([
   ...SAME.flat(),
-  ...['append', 'push', 'pop', 'remove', 'generate', 'drain', 'txn', 'transfer', 'tick', 'draw'],
+  ...'append push pop remove generate drain txn transfer tick draw echo send'.split(' '),
 ]);
 const WITH_ARGUMENT = new Set([
   'write',
@@ -63,9 +63,10 @@ export function namesFor(
   known: readonly string[],
   said: FunctionNames,
   about: string,
+  imported: readonly string[] = [],
 ): FunctionNames {
   for (const ours of said.values()) {
-    if (!known.includes(ours))
+    if (!known.includes(ours) && !imported.includes(ours))
       throw new Unclear(`--map ${ours}=…: ${about} has no function ${ours}; it has ${known.join(', ')}`);
   }
   for (const [theirs, ours] of said) {
@@ -76,7 +77,9 @@ export function namesFor(
   }
   const names = new Map<string, string>();
   for (const f of functions.keys()) {
-    const name = said.get(f) ?? wordFor(f, known);
+    // Jepsen's long-fork workload calls its transactions `read` and `write`.
+    const isTransaction = about === 'transactions' && functions.get(f)!.asked.has('steps');
+    const name = said.get(f) ?? wordFor(f, [...known, ...imported]) ?? (isTransaction ? 'txn' : undefined);
     if (name !== undefined) names.set(f, name);
   }
   // One that is left over on either side, and used alike, is the same.
@@ -87,7 +90,7 @@ export function namesFor(
   const [f, { asked }] = one;
   const hasArgument = [...asked].some((shape) => shape !== 'nothing');
   // What means something else by itself is not it.
-  if (MEANT.has(plainOf(f))) return names;
+  if (MEANT.has(plainOf(f)) || /^\d+$/.test(f)) return names;
   const free = known.filter((name) => !taken.has(name) && needsArgument(name) === hasArgument);
   if (free.length === 1) names.set(f, free[0]!);
   return names;

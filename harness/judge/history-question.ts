@@ -13,7 +13,7 @@ import { askedOf } from './asked.ts';
 import type { Progress } from './check-progress.ts';
 import type { Question } from './judge.ts';
 import { aboutOf } from './meaning-words.ts';
-import { meaningOf, type Meaning, type Said } from './meaning.ts';
+import { keySourceOf, meaningOf, type Meaning, type Said } from './meaning.ts';
 import { readMeant } from './read-meant.ts';
 import { Room } from './room.ts';
 import { Surveyor, type Survey } from './survey.ts';
@@ -109,7 +109,7 @@ async function understood(
   whole: boolean,
   progress: Progress,
 ): Promise<Understood> {
-  const { format, survey, isWhole } = await surveyOf(history, whole, progress);
+  const { format, survey, isWhole } = await surveyOf(history, wishes, whole, progress);
   const isEnough = isWhole || plan !== undefined || hasAnswers(survey);
   try {
     if (isEnough) return { format, isWhole, meaning: meaningOf(survey, format, plan, wishes) };
@@ -126,12 +126,15 @@ function hasAnswers({ functions }: Survey): boolean {
 
 async function surveyOf(
   history: string,
+  { key, map }: Wishes,
   whole: boolean,
   progress: Progress,
 ): Promise<{ readonly format: FormatName; readonly survey: Survey; readonly isWhole: boolean }> {
   const surveyor = new Surveyor();
   let isWhole = true;
   const format = await readOps(history, (op) => surveyor.push(op), {
+    ...(key !== undefined && key !== 'value' && { key: keySourceOf(key) }),
+    aliases: map,
     onProgress: (bytes) => {
       progress.read(history, bytes);
       if (whole || surveyor.ops < SURVEYED) return undefined;

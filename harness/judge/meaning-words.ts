@@ -1,5 +1,6 @@
 /** What was taken of a history, in words: `register from null, one object`, and where each of that is from. */
 import { isAbsolute, relative } from 'node:path';
+import { startsWithValue } from './models.ts';
 import { formatValue } from '../../history/notation.ts';
 import type { Decided, Keys, Meaning, Source } from './meaning.ts';
 
@@ -9,7 +10,7 @@ export function aboutOf(meaning: Meaning): string {
   const held =
     model === undefined
       ? checks.join(', ')
-      : `${isAbsolute(model.value) ? relative('', model.value) : model.value}${startsEmpty(model.value) ? '' : ` from ${formatValue(initial.value)}`}`;
+      : `${isAbsolute(model.value) ? relative('', model.value) : model.value}${startsEmpty(meaning) ? '' : ` from ${formatValue(initial.value ?? (model.value.endsWith('counter') ? 0 : null))}`}`;
   return [
     held,
     keysOf(meaning),
@@ -35,7 +36,7 @@ export function sourcesOf(meaning: Meaning): string {
   return [
     ...(model === undefined ? [] : [of('model', model)]),
     of('keys', keys),
-    ...(model === undefined || startsEmpty(model.value) ? [] : [of('first value', initial, '--init')]),
+    ...(model === undefined || startsEmpty(meaning) ? [] : [of('first value', initial, '--init')]),
     ...(nilReads.from === 'option' ? [of('nil reads', nilReads)] : []),
     ...(functions.value.size === 0 ? [] : [of('functions', functions)]),
   ].join(' · ');
@@ -75,7 +76,7 @@ function keysOf({
   return `keys from ${JSON.stringify(keys.name)}`;
 }
 
-/** Is there nothing that it could hold at first? */
-function startsEmpty(model: string): boolean {
-  return !['register', 'cas-register', 'kv', 'multi-register', 'counter'].includes(model);
+/** Whether the title omits the initial value. A semaphore's is shown only if it was given. */
+function startsEmpty({ model, initial }: Meaning): boolean {
+  return initial.from !== 'option' && (model?.value === 'semaphore' || !startsWithValue(model?.value));
 }

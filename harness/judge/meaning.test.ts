@@ -77,7 +77,7 @@ describe('the model', () => {
       'edn',
       [...done(0, 'add', '1'), ...done(1, 'read', 'nil', '[1]')],
       {},
-      /refused.*set\|counter/,
+      /refused.*--model set or --checker set\|/,
     ],
     [
       'rows written one by one',
@@ -404,7 +404,7 @@ test('what only the end of a long history shows is found all the same', async ()
   const writes = Array.from({ length: 600 }, (_, n) => done(0, 'add', String(n))).flat();
   const all = `[${Array.from({ length: 599 }, (_, n) => n).join(',')}]`;
   const lines = [...writes, ...done(1, 'read', undefined, all)];
-  expect(await verdictOf('json', lines)).toMatch(/refused.*set\|counter/);
+  expect(await verdictOf('json', lines)).toMatch(/refused.*--model set or --checker set\|/);
   expect(await verdictOf('json', lines, { model: 'set' })).toMatch(/^invalid/);
 });
 

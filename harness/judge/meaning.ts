@@ -3,13 +3,16 @@
  * before it, what nil says. Each of these is what the history leaves no doubt about, what an option or the plan
  * beside it says, or a stated default; where none of them does, `Unclear` names the choices.
  */
+import { refuseUnusedOptions } from './unused-options.ts';
+import { codesAdvice, fittingOptions } from './suggestions.ts';
+import { OUTCOME_ALIASES } from '../../history/formats/outcome-names.ts';
 import { isObject } from '../../history/json.ts';
 import type { Model } from 'porcupine-ts';
 import { checkersByName, type CheckerName } from '../../checkers/catalogue.ts';
 import type { Level } from '../../checkers/transactions/levels.ts';
 import { DEFAULT_LEVEL } from '../../checkers/transactions/transactions.ts';
 import type { Json } from '../../history/op.ts';
-import type { FormatName, KeySource } from '../../history/reader.ts';
+import { KEY_MEMBER, type FormatName, type KeySource } from '../../history/reader.ts';
 import { workloads } from '../../workloads/index.ts';
 import type { Plan } from '../plan/index.ts';
 import { asksForArgument, needsArgument, namesFor, wordFor, type FunctionNames } from './function-names.ts';
@@ -62,7 +65,11 @@ export interface Meaning {
   readonly failedCas: Decided<FailedCas>;
   /** Those that the model, or the checker, calls otherwise. */
   readonly functions: Decided<FunctionNames>;
+  /** The entries of `--map`, for the reader. */
+  readonly aliases: FunctionNames | undefined;
   readonly hasLateArguments: boolean;
+  /** For a counter: `inc` or `dec` has an amount as its argument. */
+  readonly hasAmounts: boolean;
   /** Of a register or a map of them: reads are invoked with what they answer. */
   readonly readsHaveValues: boolean;
   /** Undefined where no transactions are judged. */
@@ -73,22 +80,42 @@ export interface Meaning {
 
 /** Throws `Unclear`. */
 export function meaningOf(survey: Survey, format: FormatName, plan: Plan | undefined, said: Said): Meaning {
+  const functionNames = new Map([...(said.map ?? [])].filter(([, ours]) => !OUTCOME_ALIASES.has(ours)));
+  const { map: _, ...rest } = said;
+  const meaning = interpret(
+    survey,
+    format,
+    plan,
+    functionNames.size === 0 ? rest : { ...rest, map: functionNames },
+  );
+  const withAliases = { ...meaning, aliases: said.map };
+  refuseUnusedOptions(withAliases, said, { survey, format, hasPlan: plan !== undefined });
+  return withAliases;
+}
+
+function interpret(
+  survey: Survey,
+  format: FormatName,
+  plan: Plan | undefined,
+  said: Said,
+): Omit<Meaning, 'aliases'> {
   const checks = checksOf(survey, plan, said);
   const isTransactional = checks.includes('transactions');
   const needsModel = checks.some((check) => checkersByName[check].functions === undefined);
-  const model = needsModel ? modelOf(survey, plan, said) : undefined;
+  const model = needsModel ? withResults(modelOf(survey, plan, said), survey, said) : undefined;
   const known = said.ownModel === undefined ? knownTo(model?.value, checks) : undefined;
   const names =
     plan !== undefined || known === undefined
-      ? new Map<string, string>()
+      ? (plan === undefined && said.map) || new Map<string, string>()
       : namesFor(
           isTransactional ? survey.functions : functionsOf(survey, model?.value),
           known,
           said.map ?? new Map(),
           model?.value ?? checks[0]!,
+          checkersByName[checks[0]!].importedFunctions,
         );
-  if (plan === undefined && model === undefined && known !== undefined)
-    refuseUnknown(survey, names, known, checks);
+  if (plan === undefined && known !== undefined && (model === undefined || survey.transactions === 'none'))
+    refuseUnknown(survey, names, known, model?.value, checks);
   const keys: Decided<Keys> = isTransactional
     ? { value: { from: 'nowhere' }, from: 'history' }
     : plan !== undefined && said.key === undefined
@@ -123,6 +150,11 @@ export function meaningOf(survey: Survey, format: FormatName, plan: Plan | undef
       [...survey.functions].some(
         ([f, { asked }]) => !asksForArgument(names.get(f) ?? f) && [...asked].some(isSomething),
       ),
+    hasAmounts:
+      model?.value.endsWith('counter') === true &&
+      [...survey.functions].some(
+        ([f, { asked }]) => ['inc', 'dec'].includes(names.get(f) ?? f) && [...asked].some(isSomething),
+      ),
     hasLateArguments: [...survey.functions].some(
       ([f, { asked, answered }]) =>
         needsArgument(names.get(f) ?? f) && asked.has('nothing') && [...answered].some(isSomething),
@@ -138,8 +170,9 @@ function checksOf(survey: Survey, plan: Plan | undefined, said: Said): readonly 
   if (said.checker !== undefined) return [said.checker];
   if (plan !== undefined) return plan.checks;
   const workload = said.model === undefined ? workloads[said.workload ?? ''] : undefined;
-  // Then only its own checks can judge it.
-  if (workload !== undefined && workload.model === undefined) return workload.checks;
+  // A model has no `drain`, which ends Jepsen's queue workload. `answers` needs the errors that Faultline's clients record.
+  if (workload !== undefined && (workload.model === undefined || survey.functions.has('drain')))
+    return workload.checks.filter((check) => check !== 'answers');
   const hasModel = (said.ownModel ?? said.model ?? said.workload ?? said.init) !== undefined;
   const isTransactional =
     survey.transactions === 'many' || (survey.transactions === 'single' && said.level !== undefined);
@@ -171,16 +204,36 @@ function functionsOf({ functions, transactions }: Survey, model: string | undefi
 }
 
 function refuseUnknown(
-  { functions }: Survey,
+  survey: Survey,
   names: FunctionNames,
   known: readonly string[],
+  model: string | undefined,
   [checker]: readonly CheckerName[],
 ): void {
-  const unknown = [...functions.keys()].filter((f) => !names.has(f));
+  const unknown = [...survey.functions.keys()].filter((f) => !names.has(f));
   if (unknown.length === 0) return;
+  const fitting = fittingOptions(survey, names);
+  const advice = codesAdvice(survey, names) ?? (fitting && `use ${fitting}`);
+  // Otherwise the reader reports the first such op with its line.
+  if (model !== undefined && advice === undefined) return;
+  const subject = model === undefined ? `check ${checker}` : `model ${model}`;
+  const free = known.find((name) => ![...names.values()].includes(name)) ?? known[0];
   throw new Unclear(
-    `the check ${checker} knows ${known.join(', ')}, and this history has ${unknown.join(', ')}; say which is which with --map ${known[0]}=${unknown[0]}`,
+    `the ${subject} knows ${known.join(', ')}, and this history has ${unknown.join(', ')}; ${advice ?? `say which is which with --map ${free}=${unknown[0]}`}`,
   );
+}
+
+/** Switches to the model that checks results if the updates of a counter return numbers. */
+function withResults(
+  model: Decided<string>,
+  { returnNumbers }: Survey,
+  { map, ownModel }: Said,
+): Decided<string> {
+  if (model.value !== 'counter' || model.from === 'plan' || ownModel !== undefined) return model;
+  const hasResults = [...returnNumbers].some(
+    (f) => wordFor(map?.get(f) ?? f, ['add', 'inc', 'dec']) !== undefined,
+  );
+  return hasResults ? { value: 'atomic-counter', from: 'history' } : model;
 }
 
 function modelOf(survey: Survey, plan: Plan | undefined, said: Said): Decided<string> {
@@ -189,7 +242,11 @@ function modelOf(survey: Survey, plan: Plan | undefined, said: Said): Decided<st
   if (option !== undefined) {
     if (survey.transactions === 'many' && option !== 'multi-register' && Object.hasOwn(MODELS, option))
       throw new Unclear(TRANSACTIONS);
-    return { value: option, from: 'option' };
+    const ofWorkload = Object.hasOwn(MODELS, option) ? undefined : workloads[option]?.model?.name;
+    return {
+      value: ofWorkload !== undefined && Object.hasOwn(MODELS, ofWorkload) ? ofWorkload : option,
+      from: 'option',
+    };
   }
   if (plan !== undefined) return { value: plan.workload.name, from: 'plan' };
   return { value: guessed(survey, said), from: 'history' };
@@ -199,7 +256,8 @@ const TRANSACTIONS =
   'these are transactions, and their isolation can be judged where all they do is r with append, or r with w, on keys that hold nothing at first; where they only read and write, --model multi-register asks for one order of them all that real time allows, and takes --init';
 
 /** What leaves no doubt; else throws `Unclear`. */
-function guessed({ functions, transactions, hasKeys }: Survey, { map = new Map(), init }: Said): string {
+function guessed(survey: Survey, { map = new Map(), init }: Said): string {
+  const { functions, transactions, hasKeys } = survey;
   if (functions.size === 0) throw new Unclear('there is no client operation in this history');
   if (transactions === 'many') throw new Unclear(TRANSACTIONS);
   // What registers hold at first may be said by key, which only this one knows.
@@ -227,10 +285,10 @@ function guessed({ functions, transactions, hasKeys }: Survey, { map = new Map()
     );
   }
   if (fits.length === 1) return fits[0]!;
-  const choices = fits.length > 0 ? fits : Object.keys(MODELS);
-  throw new Unclear(
-    `${UNSURE} (${listed}); say so with --model ${choices.join('|')}${fits.length > 0 ? '' : ', and with --map which function is which'}`,
-  );
+  const options =
+    fittingOptions(survey, map) ??
+    `--model ${Object.keys(MODELS).join('|')}, and with --map which function is which`;
+  throw new Unclear(codesAdvice(survey, map) ?? `${UNSURE} (${listed}); say so with ${options}`);
 }
 
 /** Rows that were inserted one by one and are read together; or one row of a map. */
@@ -254,10 +312,15 @@ function isOtherThanWritten(functions: Survey['functions'], map: FunctionNames):
 const UNSURE = 'cannot tell which model this is for';
 
 function keysOf(survey: Survey, model: string | undefined, names: FunctionNames, said: Said): Decided<Keys> {
-  if (said.key !== undefined) return { value: sourceOf(said.key), from: 'option' };
+  if (said.key !== undefined) return { value: keySourceOf(said.key), from: 'option' };
   if (survey.transactions === 'single' && model !== 'multi-register')
     return { value: { from: 'steps' }, from: 'history' };
   if (model === 'multi-register' && !survey.hasKeys) return { value: { from: 'nowhere' }, from: 'history' };
+  // Ids and echoed payloads may be pairs, but have no key.
+  const isKeyless = [...survey.functions.keys()].every((f) =>
+    ['generate', 'echo'].includes(names.get(f) ?? f),
+  );
+  if (survey.keysInValues === 'perhaps' && isKeyless) return { value: KEY_MEMBER, from: 'history' };
   if (survey.keysInValues === 'yes') return { value: { from: 'value' }, from: 'history' };
   if (survey.keysInValues === 'perhaps') {
     throw new Unclear(
@@ -285,7 +348,7 @@ function bareKeyIn({ functions }: Survey, names: FunctionNames): string | undefi
   return undefined;
 }
 
-function sourceOf(key: string): KeySource {
+export function keySourceOf(key: string): KeySource {
   if (key === 'none') return { from: 'nowhere' };
   return key === 'value' ? { from: 'value' } : { from: 'member', name: key };
 }

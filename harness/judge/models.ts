@@ -3,8 +3,10 @@
  * its argument, so that an op that the model cannot have is refused with its place.
  */
 import { models } from 'porcupine-ts';
+import { asAddition, conversionFor } from './edn-words.ts';
+import { OperationReader } from '../../checkers/linearizable/operations.ts';
 import { excerpt } from '../../history/notation.ts';
-import { isClientOp, type Op } from '../../history/op.ts';
+import { isClientOp, type Op, type ProcessId } from '../../history/op.ts';
 import { wordFor } from './function-names.ts';
 
 /** What an invocation's value must be; of `any` the model itself is the judge. */
@@ -44,15 +46,32 @@ export function modelsFor(functions: readonly string[]): readonly string[] {
   for (const has of [byName, byWord]) {
     const [common] = having(Object.keys(COMMON), has);
     if (common !== undefined) return [common];
-    const all = having(Object.keys(MODELS), has);
+    const all = having(
+      Object.keys(MODELS).filter((name) => name !== 'atomic-counter'),
+      has,
+    );
     if (all.length > 0) return all;
   }
   return [];
 }
 
-/** What is wrong with an op for a model, if anything. */
+/** Whether `--init` applies to the model. */
+export function startsWithValue(name: string | undefined): boolean {
+  return [
+    'register',
+    'cas-register',
+    'kv',
+    'multi-register',
+    'counter',
+    'atomic-counter',
+    'semaphore',
+  ].includes(name ?? '');
+}
+
+/** Returns a function that takes the ops of a history in order and reports any that the model cannot interpret. */
 export function unfit(name: string): (op: Op) => string | undefined {
   const known = new Map(Object.entries(MODELS[name]!));
+  const probe = Object.hasOwn(COMMON, name) || name === 'cas-register' ? undefined : modelProbe(name);
   return (op) => {
     if (!isClientOp(op)) return undefined;
     const argument = known.get(op.f);
@@ -60,11 +79,41 @@ export function unfit(name: string): (op: Op) => string | undefined {
       const names = [...known.keys()];
       return `expected a function of the model ${name} (${names.join(', ')}), but found ${op.f}; if it is one of them, say which: --map ${names[0]}=${op.f}`;
     }
-    if (op.type !== 'invoke' || argument === 'none' || argument === 'any') return undefined;
+    if (argument === 'any') return probe?.(op);
+    if (op.type !== 'invoke' || argument === 'none') return undefined;
     if (op.value === undefined) return `expected a value for ${op.f} to work with, but found none`;
     if (argument === 'text' && typeof op.value !== 'string') return `expected a text for ${op.f}`;
     if (argument === 'pair' && !(Array.isArray(op.value) && op.value.length === 2))
       return `expected [expected, new] for ${op.f}, but found ${excerpt(op.value)}`;
     return undefined;
+  };
+}
+
+/** Models throw a `TypeError` for a value of the wrong type. Trying each op on the initial state finds it with its line. */
+function modelProbe(name: string): (op: Op) => string | undefined {
+  const entry = models[name]!;
+  const model = entry.make();
+  const initial = model.init();
+  const reader = new OperationReader(model);
+  const convert = name.endsWith('counter') ? asAddition : (conversionFor(name) ?? ((op: Op): Op => op));
+  const invocations = new Map<ProcessId, Op>();
+  return (read) => {
+    const op = convert(read);
+    if (op.type === 'invoke') invocations.set(op.process, op);
+    else if (op.type !== 'ok') return undefined;
+    const invocation = invocations.get(op.process) ?? op;
+    try {
+      const outcome = op.type === 'ok' ? reader.outcomeOf(invocation, op) : undefined;
+      const input = reader.inputOf(invocation);
+      const output = outcome?.kind === 'known' ? outcome.output : undefined;
+      model.step(initial, input, output);
+      model.effect?.(input, output);
+      model.collection?.event(input, output);
+      return undefined;
+    } catch (error) {
+      if (!(error instanceof TypeError)) throw error;
+      const role = op.type === 'invoke' ? 'argument' : 'result';
+      return `expected ${`${op.f} ${entry.functions[op.f]}`.trim()} for the model ${name}, but found the ${role} ${excerpt(read.value)}`;
+    }
   };
 }

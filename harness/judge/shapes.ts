@@ -21,3 +21,8 @@ export function pairOf(value: Json | undefined): readonly [Json, Json] | undefin
     ? (value as readonly [Json, Json])
     : undefined;
 }
+
+/** Converts the argument `[key expected new]` of a cas to `[key [expected new]]`. */
+export function keyedCas(value: Json | undefined): readonly [Json, Json] | undefined {
+  return isList(value) && value.length === 3 ? pairOf([value[0]!, value.slice(1)]) : undefined;
+}

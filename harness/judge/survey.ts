@@ -3,7 +3,7 @@ import { isList } from '../../history/json.ts';
 import { isClientOp, type Json, type Op, type ProcessId } from '../../history/op.ts';
 import { asksForArgument, wordFor } from './function-names.ts';
 import { stepsOf } from '../../history/steps.ts';
-import { pairOf, shapeOf, type Shape } from './shapes.ts';
+import { keyedCas, pairOf, shapeOf, type Shape } from './shapes.ts';
 
 /** How a function is used. */
 export interface Use {
@@ -14,6 +14,8 @@ export interface Use {
 
 export interface Survey {
   readonly functions: ReadonlyMap<string, Use>;
+  /** The functions that returned a number other than their argument. */
+  readonly returnNumbers: ReadonlySet<string>;
   /** Some op has a key of its own. */
   readonly hasKeys: boolean;
   /** Are values `[key value]`? `perhaps`: all are pairs, and nothing says that the first of each is a key. */
@@ -31,6 +33,7 @@ export interface Survey {
 export class Surveyor {
   readonly #functions = new Map<string, { asked: Set<Shape>; answered: Set<Shape> }>();
   readonly #open = new Map<ProcessId, Op>();
+  readonly #returnNumbers = new Set<string>();
   #hasKeys = false;
   #pairs = true;
   /** Some ask for a key and leave room for its value; some that need no argument have a pair; some have nothing. */
@@ -65,6 +68,7 @@ export class Surveyor {
     if (type !== 'ok') return;
     this.#hasNilAnswers ||= value === null && (asked ?? null) === null;
     if (isSame(asked, value)) return;
+    if (typeof (pairOf(value)?.[1] ?? value) === 'number') this.#returnNumbers.add(op.f);
     use.answered.add(shapeOf(value));
     if (pairOf(value) !== undefined) this.#odd = true;
     else if (value !== undefined && value !== null) this.#pairs = false;
@@ -73,6 +77,7 @@ export class Surveyor {
   finish(): Survey {
     return {
       functions: this.#functions,
+      returnNumbers: this.#returnNumbers,
       hasKeys: this.#hasKeys,
       keysInValues: this.#keysInValues(),
       transactions: this.#transactions,
@@ -98,7 +103,8 @@ export class Surveyor {
   #lookForKey({ f, value }: Op): void {
     const pair = pairOf(value);
     const isCas = wordFor(f, ['cas']) !== undefined;
-    if (pair === undefined) {
+    if (isCas && keyedCas(value) !== undefined) this.#telling = true;
+    else if (pair === undefined) {
       if (value === undefined || value === null) this.#empty = true;
       else this.#pairs = false;
     } else if (isCas && !isList(pair[1])) this.#pairs = false;

@@ -10,7 +10,7 @@ import { KeyNames } from '../../history/formats/key-names.ts';
 import { isClientOp, MISMATCH, type Op, type ProcessId } from '../../history/op.ts';
 import { needsArgument, type FunctionNames } from './function-names.ts';
 import { stepsOf } from '../../history/steps.ts';
-import { pairOf } from './shapes.ts';
+import { keyedCas, pairOf } from './shapes.ts';
 
 /** What ops are put into. */
 export interface Wording {
@@ -161,15 +161,15 @@ export class Translator {
   #keyed({ value, ...op }: Op): Op | string {
     if (op.key !== undefined) return value === undefined ? op : extended(op, { value });
     if (value === undefined || value === null) return op;
-    const pair = pairOf(value);
+    const pair = pairOf(value) ?? (op.f === 'cas' ? keyedCas(value) : undefined);
     if (pair !== undefined) {
       const isAsked = op.type === 'invoke' && !needsArgument(op.f) && pair[1] === null;
       const key = this.#names.of(pair[0]);
       return isAsked ? extended(op, { key }) : extended(op, { key, value: pair[1] });
     }
     // `acquire door`: what needs no argument has its key there.
-    if (!needsArgument(op.f))
-      return op.type === 'invoke' ? extended(op, { key: this.#names.of(value) }) : extended(op, { value });
+    if (op.type !== 'invoke') return extended(op, { value });
+    if (!needsArgument(op.f)) return extended(op, { key: this.#names.of(value) });
     return `expected a value [key value], but found ${excerpt(value)}`;
   }
 

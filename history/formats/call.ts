@@ -1,73 +1,149 @@
-/** What a whole operation called and what was answered, from its members or from its `Input` and `Output`. */
+/** Splits the record of a whole operation into function, key, argument, result and the remaining fields. */
+import { isObject } from '../json.ts';
+import { excerpt } from '../notation.ts';
 import type { Json } from '../op.ts';
-import { etcdCall, isEtcdRequest } from './etcd-call.ts';
+import { etcdCall, isEtcdRequest, type EtcdCall } from './etcd-call.ts';
 import { FieldError } from './field-error.ts';
-import { Members } from './members.ts';
-import type { Call } from './op-maker.ts';
-import type { KeySource } from './parser.ts';
+import { functionKind, type FunctionKind } from './function-kind.ts';
+import { isBookkeeping, Members, type Field } from './members.ts';
+import { isOutcomeName } from './outcome-names.ts';
+import type { ParserOptions } from './parser.ts';
 
-const FUNCTIONS = ['f', 'op', 'function', 'operation', 'type', 'kind', 'method', 'command', 'cmd', 'action'];
-const ARGUMENTS = ['value', 'val', 'v', 'arg', 'args', 'argument'];
-const ANSWERS = ['value', 'val', 'v', 'result', 'output', 'answer', 'response'];
-const PAIRS = [
+export interface Call {
+  readonly f: string;
+  readonly kind: FunctionKind;
+  readonly key: Json | undefined;
+  readonly argument: Json | undefined;
+  /** A field such as `result`, which may hold a returned value or a status. */
+  readonly result: Field | undefined;
+  /** The returned value if `result` is missing or is a status. */
+  readonly value: Json | undefined;
+  /** The fields that were not read. `Outcomes` looks for the outcome among them. */
+  readonly others: readonly Field[];
+}
+
+const FUNCTIONS = ['f', 'op', 'function', 'operation', 'func', 'fn', 'method', 'command', 'cmd', 'action'];
+/** These hold the function only if none of `FUNCTIONS` is present. Otherwise they may hold the outcome. */
+const FUNCTION_FALLBACKS = ['optype', 'type', 'kind'];
+const VALUES = ['value', 'val', 'v'];
+const ARGUMENTS = [...VALUES, 'arg', 'args', 'argument', 'arg1', 'delta', 'element'];
+const RESULTS = [
+  'result',
+  'output',
+  'answer',
+  'response',
+  'reply',
+  'ret',
+  'retval',
+  'returned',
+  'returnvalue',
+  'readvalue',
+  'observed',
+  'out',
+];
+const CAS_ARGUMENTS = [
   ['expected', 'new'],
   ['old', 'new'],
   ['from', 'to'],
   ['oldvalue', 'newvalue'],
+  ['expected', 'newvalue'],
+  ['arg1', 'arg2'],
+  ['expected', 'value'],
+  ['old', 'value'],
 ] as const;
-const ERRORS = ['error', 'err'];
-const FOUND = ['ok', 'found', 'exists', 'success', 'succeeded'];
-/** What comes back from these says nothing, but structs have a place for it. */
-const WRITES = /^(?:put|write|set|append|add|insert|enqueue|push|delete|remove|inc|broadcast|send)$/i;
 
-/** Undefined for what neither changes nor reads any key. Throws `FieldError`. */
-export function callOf(members: Members, key: KeySource): Call | undefined {
-  const input = members.named('input') ?? members.named('request');
-  const output = members.named('output');
-  if (isEtcdRequest(input)) return etcdCall(input, output);
-  const inside = asObject(input);
-  const asked = inside === undefined ? members : new Members(inside);
-  const f = first(asked, FUNCTIONS) ?? first(members, FUNCTIONS);
-  if (typeof f !== 'string') throw new FieldError(unnamed(f, inside));
-  const pair = PAIRS.map((names) => names.map((name) => asked.named(name))).find(
-    ([from, to]) => from !== undefined && to !== undefined,
-  ) as readonly Json[] | undefined;
-  const argument = pair ?? (inside === undefined && input !== undefined ? input : first(asked, ARGUMENTS));
-  const answered = asObject(output);
-  const came = answered === undefined ? undefined : new Members(answered);
-  const found = came && first(came, FOUND);
-  const answer = came ? first(came, ANSWERS) : (output ?? first(members, ANSWERS.slice(3)));
+/** Returns undefined for a request that neither changes nor reads a key. Throws `FieldError`. */
+export function callOf(record: Members, { key, aliases }: ParserOptions): Call | undefined {
+  const outer = new UnreadFields(record);
+  const input = outer.take(['input', 'request'])?.value;
+  if (isEtcdRequest(input)) return fromEtcd(etcdCall(input, record.named('output')));
+  const request = isObject(input) ? new UnreadFields(new Members(input)) : outer;
+  const f = functionName(request, outer, input);
+  const kind = functionKind(aliases?.get(f) ?? f);
+  const keyName = key.from === 'member' ? key.name : undefined;
+  const pair = kind === 'cas' || kind === 'other' ? casArguments(request) : undefined;
+  const given = pair ?? (request === outer && input !== undefined ? input : request.take(ARGUMENTS)?.value);
+  const result = outer.take(RESULTS);
+  const response = isResponse(result) ? new UnreadFields(new Members(result.value)) : undefined;
+  // A flat record has one `value` for both the argument and the result.
+  const flatValue = input === undefined ? given : outer.take(VALUES)?.value;
+  const returned = response?.take(VALUES)?.value;
   return {
     f,
-    key: key.from === 'member' ? (asked.key(key.name) ?? members.key(key.name)) : undefined,
-    value: argument,
-    answer: WRITES.test(f)
-      ? undefined
-      : typeof found === 'boolean' && (!found || answer === undefined)
-        ? /^cas|^compare/i.test(f)
-          ? found
-          : null
-        : answer,
-    error: first(came ?? members, ERRORS) || first(members, ERRORS) || undefined,
+    kind,
+    key: keyName === undefined ? undefined : (request.members.key(keyName) ?? record.key(keyName)),
+    argument: kind === 'read' && (input === undefined || isZeroValue(given)) ? undefined : given,
+    result: response === undefined ? result : response.take(RESULTS),
+    // A Go struct returns 0 from every function that does not set the field.
+    value: kind === 'update' ? returned || undefined : response === undefined ? flatValue : returned,
+    others: [...outer.rest(), ...(response?.rest('response') ?? [])].filter(
+      ({ name, plain }) => name !== keyName && !isBookkeeping(plain),
+    ),
   };
 }
 
-function unnamed(f: Json | undefined, input: object | undefined): string {
-  if (input !== undefined && Object.keys(input).length === 0)
-    return 'expected what was called, but Input is empty: Go writes only fields whose names begin with a capital letter';
-  if (f === undefined) return 'expected what was called: a member Op in Input, such as "get" or "put"';
-  return `expected the name of what was called, such as "get" or "put", but found ${JSON.stringify(f).slice(0, 80)}: only the program that wrote it knows what that stands for`;
+function fromEtcd(call: EtcdCall | undefined): Call | undefined {
+  if (call === undefined) return undefined;
+  const { f, key, value, answer, error } = call;
+  const others = error === undefined ? [] : [{ name: 'Error', plain: 'error', value: error }];
+  return { f, kind: functionKind(f), key, argument: value, result: undefined, value: answer, others };
 }
 
-function first(members: Members, names: readonly string[]): Json | undefined {
-  for (const name of names) {
-    const value = members.named(name);
-    if (value !== undefined) return value;
+function functionName(request: UnreadFields, outer: UnreadFields, input: Json | undefined): string {
+  const f = (
+    request.take(FUNCTIONS) ??
+    (request === outer ? undefined : request.take(FUNCTION_FALLBACKS)) ??
+    outer.take(FUNCTIONS) ??
+    outer.take(FUNCTION_FALLBACKS)
+  )?.value;
+  if (typeof f === 'string' || typeof f === 'number' || typeof f === 'boolean') return String(f);
+  if (isObject(input) && Object.keys(input).length === 0)
+    throw new FieldError(
+      'expected a function, but Input is empty: Go writes only fields whose names begin with a capital letter',
+    );
+  throw new FieldError(
+    `expected a function such as "get" or "put" in a field named Op or f, but found ${excerpt(f)}`,
+  );
+}
+
+function casArguments(request: UnreadFields): Json | undefined {
+  const names = CAS_ARGUMENTS.find((pair) => pair.every((name) => request.members.named(name) !== undefined));
+  return names?.map((name) => request.take([name])!.value);
+}
+
+/** Whether the result is a struct that wraps the returned value, as opposed to being that value. */
+function isResponse(result: Field | undefined): result is Field & { value: { [name: string]: Json } } {
+  if (result === undefined || !isObject(result.value)) return false;
+  const names = new Members(result.value).fields().map(({ plain }) => plain);
+  const hasValue = names.some((name) => VALUES.includes(name) || RESULTS.includes(name));
+  if (['output', 'response', 'reply'].includes(result.plain)) return !names[0]?.startsWith('#');
+  return names.some(isOutcomeName) && (hasValue || names.every(isOutcomeName));
+}
+
+function isZeroValue(value: Json | undefined): boolean {
+  return value === '' || value === 0 || value === null;
+}
+
+/** Hands out each field of a record once. */
+class UnreadFields {
+  readonly members: Members;
+  readonly #fields: Field[];
+
+  constructor(members: Members) {
+    this.members = members;
+    this.#fields = members.fields();
   }
-  return undefined;
-}
 
-function asObject(value: Json | undefined): { readonly [name: string]: Json } | undefined {
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) return undefined;
-  return value as { readonly [name: string]: Json };
+  take(names: readonly string[]): Field | undefined {
+    for (const name of names) {
+      if (this.members.named(name) === undefined) continue;
+      const at = this.#fields.findIndex(({ plain }) => plain === name);
+      if (at >= 0) return this.#fields.splice(at, 1)[0];
+    }
+    return undefined;
+  }
+
+  rest(place?: 'response'): readonly Field[] {
+    return place === undefined ? this.#fields : this.#fields.map((field) => ({ ...field, place }));
+  }
 }

@@ -26,5 +26,7 @@ export function headerOf(text: string): Header | undefined {
 function isHeader(names: readonly string[]): boolean {
   const members = new Members(Object.fromEntries(names.map((name) => [name, true])));
   if (members.get('f') === undefined && members.get('type') === undefined) return false;
-  return (members.get('f') !== undefined && members.get('type') !== undefined) || members.times !== undefined;
+  return (
+    (members.get('f') !== undefined && members.get('type') !== undefined) || members.times?.[1] !== undefined
+  );
 }

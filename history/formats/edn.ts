@@ -63,6 +63,7 @@ class OpForm implements Fields {
   error: Json | undefined = undefined;
   index: Json | undefined = undefined;
   time: Json | undefined = undefined;
+  final = false;
   #others: (readonly [name: string, value: Json])[] | undefined;
 
   set(name: string, value: Json): void {
@@ -76,6 +77,10 @@ class OpForm implements Fields {
       case 'index':
       case 'time':
         this[name] = value;
+        return;
+      case 'final?':
+      case 'seek-to-beginning?':
+        this.final ||= value === true;
         return;
       case 'key':
         return;

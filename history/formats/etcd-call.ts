@@ -5,9 +5,17 @@
  */
 import { isList, isObject } from '../json.ts';
 import type { Json } from '../op.ts';
-import type { Call } from './op-maker.ts';
 
 type Fields = { readonly [name: string]: Json | undefined };
+
+export interface EtcdCall {
+  readonly f: string;
+  readonly key: Json | undefined;
+  readonly value: Json | undefined;
+  readonly answer: Json | undefined;
+  /** Set if the outcome is unknown. */
+  readonly error: string | undefined;
+}
 
 export function isEtcdRequest(input: Json | undefined): boolean {
   const { Type: type } = fields(input);
@@ -15,13 +23,13 @@ export function isEtcdRequest(input: Json | undefined): boolean {
 }
 
 /** Undefined for what neither changes a key nor reads one as it is now. */
-export function etcdCall(input: Json | undefined, output: Json | undefined): Call | undefined {
+export function etcdCall(input: Json | undefined, output: Json | undefined): EtcdCall | undefined {
   const request = fields(input);
   const type = String(request['Type']);
   const { Error: failed, Persisted: persisted, Txn: done, Range: range } = fields(output);
   const lost = persisted === true ? 'persisted, but not answered' : undefined;
   const error = typeof failed === 'string' && failed !== '' ? failed : lost;
-  const other: Call = { f: type, key: undefined, value: undefined, answer: undefined, error };
+  const other: EtcdCall = { f: type, key: undefined, value: undefined, answer: undefined, error };
   if (type === 'range') {
     const { Start: key, End: end, Revision: revision } = fields(request['Range']);
     // An older revision tells nothing of the present.

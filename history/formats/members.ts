@@ -1,15 +1,24 @@
 /**
- * The members of a record by what they are, under any of the names that leave no doubt. Of a member that
- * might carry a key or a value under a name of its own, that name is said: to pass over it would change what
- * the history says.
+ * Looks up the fields of a record under their common names. A field that may hold a key or a value under an unknown name
+ * is reported, because ignoring it would change the meaning of the history.
  */
 import type { Json } from '../op.ts';
 import { FieldError } from './field-error.ts';
 
-type Field = 'process' | 'type' | 'f' | 'time' | 'index' | 'node' | 'error' | 'key' | 'value';
+export interface Field {
+  /** The name as it is written in the file. */
+  readonly name: string;
+  /** The name in lower case, without separators. */
+  readonly plain: string;
+  readonly value: Json;
+  /** Set for a field of the response struct, such as Porcupine's `Output`. */
+  readonly place?: 'response';
+}
 
-/** In lower case, without what stands between words; the first that is there counts. */
-const NAMES: { readonly [field in Field]: readonly string[] } = {
+type Role = 'process' | 'type' | 'f' | 'time' | 'index' | 'node' | 'error' | 'key' | 'value';
+
+/** Plain names, in order of precedence. */
+const NAMES: { readonly [field in Role]: readonly string[] } = {
   process: ['process', 'client', 'clientid', 'processid', 'thread', 'worker'],
   type: ['type', 'event', 'kind', 'phase'],
   f: ['f', 'op', 'function', 'operation', 'func', 'fn'],
@@ -20,73 +29,91 @@ const NAMES: { readonly [field in Field]: readonly string[] } = {
   key: ['key'],
   value: ['value'],
 };
-const TIMES: readonly (readonly [call: string, end: string])[] = [
-  ['call', 'return'],
-  ['start', 'end'],
-  ['begin', 'end'],
-  ['start', 'finish'],
-  ['invoke', 'return'],
-  ['invoke', 'complete'],
-  ['calltime', 'returntime'],
-  ['starttime', 'endtime'],
-];
-/** Also with `id` or `name` behind it, as in `lockId`. */
-const LIKE_A_KEY = new Set([
-  ...['k', 'register', 'reg', 'object', 'obj', 'item', 'name', 'account', 'resource', 'entity', 'record'],
-  ...['lock', 'mutex', 'semaphore', 'counter', 'set', 'queue', 'topic', 'list', 'table', 'row', 'document'],
-  ...['doc', 'bucket', 'path', 'file', 'variable', 'var', 'cell', 'slot', 'address', 'addr'],
+/** The start and the end of a whole operation. The names may have a suffix, as in `start_time` or `end_ns`. */
+const TIMES: readonly (readonly [start: string, end: string])[] = [
+  '',
+  'time',
+  'ts',
+  'at',
+  'ns',
+  'us',
+  'ms',
+].flatMap((suffix) =>
+  [
+    ['call', 'return'],
+    ['start', 'end'],
+    ['begin', 'end'],
+    ['start', 'finish'],
+    ['invoke', 'return'],
+    ['invoke', 'complete'],
+    ['started', 'ended'],
+    ['started', 'finished'],
+    ['invoked', 'completed'],
+  ].map(([start, end]) => [`${start}${suffix}`, `${end}${suffix}`] as const),
+);
+const BOOKKEEPING: ReadonlySet<string> = new Set([
+  ...TIMES.flat().filter((name) => name !== 'completed' && name !== 'finished'),
+  ...(['process', 'time', 'index', 'node', 'key'] as const).flatMap((role) => NAMES[role]),
 ]);
-const LIKE_A_VALUE = new Set([
-  ...['v', 'val', 'arg', 'args', 'argument', 'input', 'data', 'written'],
-  ...['result', 'output', 'ret', 'return', 'returned', 'response', 'answer'],
-]);
+/** These also match with a suffix, as in `lockId`. */
+const LIKE_A_KEY = new Set(
+  `k register reg object obj item name account resource entity record lock mutex semaphore counter set queue topic list
+  table row document doc bucket path file variable var cell slot address addr`.split(/\s+/),
+);
+const LIKE_A_VALUE = new Set(
+  'v val arg args argument input data written result output ret return returned response answer'.split(' '),
+);
+
+/** Whether a field says who ran an operation, where or when. */
+export function isBookkeeping(plain: string): boolean {
+  return BOOKKEEPING.has(plain);
+}
 
 export class Members {
   readonly #members: { readonly [name: string]: Json };
-  /** Names as they are, by their plain form. */
+  /** Maps plain names to the names in the record. */
   readonly #names: ReadonlyMap<string, string>;
+  readonly #times: Layout['times'];
 
   constructor(members: { readonly [name: string]: Json }) {
     this.#members = members;
-    this.#names = plainNames(Object.keys(members));
+    ({ names: this.#names, times: this.#times } = layoutOf(Object.keys(members)));
   }
 
-  /** By its plain name. */
+  fields(): Field[] {
+    return Array.from(this.#names, ([plain, name]) => ({ name, plain, value: this.#members[name]! }));
+  }
+
   named(plain: string): Json | undefined {
     const name = this.#names.get(plain);
     return name === undefined ? undefined : this.#members[name];
   }
 
-  get(field: Field): Json | undefined {
+  get(field: Role): Json | undefined {
     for (const name of NAMES[field]) if (this.#names.has(name)) return this.named(name);
     return undefined;
   }
 
-  /** Of a whole operation: when it was called, and when it returned, if that is known. */
-  get times(): readonly [called: Json, returned: Json | undefined] | undefined {
-    for (const [call, end] of TIMES) {
-      const called = this.named(call);
-      if (called === undefined) continue;
-      const returned = this.named(end);
-      // What never returned may have no such member.
-      if (returned !== undefined || this.#names.has('input')) return [called, returned];
-    }
-    return undefined;
+  /** The start and the end, if the record has a start. An operation that never returned may have no end. */
+  get times(): readonly [start: Json, end: Json | undefined] | undefined {
+    return this.#times && [this.named(this.#times[0])!, this.named(this.#times[1])];
   }
 
-  /** `name`: what the user calls it, or `key`. */
+  /** `name` is the field that `--key` names, or `key`. */
   key(name: string): Json | undefined {
     if (Object.hasOwn(this.#members, name)) return this.#members[name];
     if (name !== 'key') return undefined;
     const key = this.get('key');
     return key === undefined
-      ? this.#unlessLike(LIKE_A_KEY, 'key', (found) => `--key ${found}, or --key none`)
+      ? this.#unlessLike(LIKE_A_KEY, 'key', (found) => `use --key ${found}, or --key none`)
       : key;
   }
 
   value(): Json | undefined {
     const value = this.get('value');
-    return value === undefined ? this.#unlessLike(LIKE_A_VALUE, 'value', () => 'call it "value"') : value;
+    return value === undefined
+      ? this.#unlessLike(LIKE_A_VALUE, 'value', () => 'rename it to "value"')
+      : value;
   }
 
   #unlessLike(names: ReadonlySet<string>, field: string, fix: (found: string) => string): undefined {
@@ -94,25 +121,33 @@ export class Members {
       const isLike = names.has(plain) || names.has(plain.replace(/(?:id|name|no|number)$/, ''));
       if (!isLike || this.#members[name] === null) continue;
       throw new FieldError(
-        `expected "${field}", but found ${JSON.stringify(name)}, which may be one: say so (${fix(name)})`,
+        `expected "${field}", but found ${JSON.stringify(name)}, which may be the ${field}: ${fix(name)}`,
       );
     }
     return undefined;
   }
 }
 
-/** Most records of a history have the names of the one before or of the few that recur. */
-const recent = new Map<string, ReadonlyMap<string, string>>();
-const MOST_RECENT = 64;
+interface Layout {
+  readonly names: ReadonlyMap<string, string>;
+  readonly times: (typeof TIMES)[number] | undefined;
+}
 
-function plainNames(names: readonly string[]): ReadonlyMap<string, string> {
-  const all = names.join('\0');
-  let plain = recent.get(all);
-  if (plain !== undefined) return plain;
-  plain = new Map(names.map((name) => [plainOf(name), name] as const).reverse()); // the first of two counts
-  if (recent.size >= MOST_RECENT) recent.clear();
-  recent.set(all, plain);
-  return plain;
+/** A cache: the records of a history share a few sets of names. */
+const layouts = new Map<string, Layout>();
+const MAX_LAYOUTS = 64;
+
+function layoutOf(written: readonly string[]): Layout {
+  const id = written.join('\0');
+  let layout = layouts.get(id);
+  if (layout !== undefined) return layout;
+  // Reversed, so that the first of two equal plain names wins.
+  const names = new Map(written.map((name) => [plainOf(name), name] as const).reverse());
+  const started = TIMES.filter(([start]) => names.has(start));
+  layout = { names, times: started.find(([, end]) => names.has(end)) ?? started[0] };
+  if (layouts.size >= MAX_LAYOUTS) layouts.clear();
+  layouts.set(id, layout);
+  return layout;
 }
 
 function plainOf(name: string): string {

@@ -74,6 +74,11 @@ const CLOCKS: readonly (readonly [from: number, nanoseconds: number])[] = [
   [1e9, 1e9],
 ];
 const UNTIL = 4.1;
+/** Spreadsheets save a date as a number of days since 1900. These are the years 2001 to 2100. */
+const SERIAL_DATES = { from: 36_892, until: 73_051 };
+/** Nanoseconds. */
+const DAY = 86_400e9;
+const MAX_SERIAL_GAP = DAY / 24;
 /** Ops are not further apart than this on average, s; or else the numbers are smaller units. */
 const MAX_GAP = 10;
 
@@ -92,8 +97,12 @@ export class Clock {
       clock !== undefined &&
       (clock[1] * gap) / 1e9 < MAX_GAP &&
       (clock[1] < 1e9 || !Number.isInteger(Number(first)));
-    this.#start = isClock ? first : 0;
-    this.#scale = isClock ? clock[1] : 1;
+    const isSerialDate =
+      size >= SERIAL_DATES.from &&
+      size < SERIAL_DATES.until &&
+      (gap > 0 ? gap * DAY < MAX_SERIAL_GAP : size % 1 > 0);
+    this.#start = isClock || isSerialDate ? first : 0;
+    this.#scale = isClock ? clock[1] : isSerialDate ? DAY : 1;
   }
 
   /** Whether it changes nothing. */

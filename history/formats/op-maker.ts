@@ -14,17 +14,7 @@ export interface Fields {
   readonly key: Json | undefined;
   readonly node: Json | undefined;
   readonly error: Json | undefined;
-}
-
-/** What a whole operation called and what was answered. */
-export interface Call {
-  readonly f: Json | undefined;
-  readonly key: Json | undefined;
-  readonly value: Json | undefined;
-  /** What came back, where that says something. */
-  readonly answer: Json | undefined;
-  /** Why it is not known whether it took effect. */
-  readonly error: Json | undefined;
+  readonly final?: boolean;
 }
 
 /** An op that has no place among the others yet. */
@@ -46,7 +36,8 @@ export class OpMaker {
   make(fields: Fields): Unplaced {
     const process = processOf(fields.process);
     const type = typeOf(fields.type);
-    const f = nameOf(fields.f)?.trim();
+    // A numeric code becomes a name that `--map` can refer to.
+    const f = typeof fields.f === 'number' ? String(fields.f) : nameOf(fields.f)?.trim();
     if (f === undefined || f === '')
       throw new FieldError(`expected f, the name of a function, but found ${excerpt(fields.f)}`);
     const isClient = typeof process === 'number' || type === 'invoke';
@@ -60,6 +51,7 @@ export class OpMaker {
       ...(hasValue && { value }),
       ...textual('node', fields.node),
       ...textual('error', fields.error),
+      ...(fields.final === true && { final: true }),
     };
   }
 

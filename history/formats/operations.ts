@@ -1,70 +1,81 @@
 /**
- * Whole operations, each with the time of its call and of its return, as Porcupine takes them. Their
- * intervals are closed: one that returned when another was called overlapped with it. Their client may do
- * several at once, or have no number at all, so clients get numbers as ours have them.
+ * Converts whole operations (one record with a start and an end, as in Porcupine) to invocations and completions.
+ * Intervals are closed: an operation that returns at the time of another's call overlaps with it.
  */
-import type { Op, ProcessId } from '../op.ts';
+import { isList } from '../json.ts';
 import { HistoryFormatError } from '../malformed.ts';
-import { callOf } from './call.ts';
+import type { Json, Op, ProcessId } from '../op.ts';
+import { stepsOf } from '../steps.ts';
+import { callOf, type Call } from './call.ts';
+import { FieldError } from './field-error.ts';
 import type { Members } from './members.ts';
 import { Clock, momentOf, type Moment } from './moment.ts';
-import type { Call, OpMaker, Unplaced } from './op-maker.ts';
+import type { OpMaker, Unplaced } from './op-maker.ts';
+import { isOutcomeName } from './outcome-names.ts';
+import { Outcomes } from './outcomes.ts';
 import type { ParserOptions } from './parser.ts';
 
-/** Go's largest time, which stands for «never». */
+/** Go's largest time, used for an operation that never returned. */
 const NEVER = 2n ** 63n - 1n;
+
+interface Row {
+  readonly call: Call;
+  readonly process: Json;
+  readonly node: Json | undefined;
+  readonly started: Moment;
+  /** Undefined if the operation never returned. */
+  readonly ended: Moment | undefined;
+  readonly line: number;
+}
 
 interface Event {
   readonly op: Unplaced;
   readonly time: Moment;
   readonly line: number;
-  /** The same for both events of an operation. */
+  /** Identifies the operation that the event belongs to. */
   readonly operation: number;
 }
 
 export class Operations {
   readonly #maker: OpMaker;
   readonly #options: ParserOptions;
-  readonly #events: Event[] = [];
-  #count = 0;
+  readonly #outcomes: Outcomes;
+  readonly #rows: Row[] = [];
 
   constructor(maker: OpMaker, options: ParserOptions) {
     this.#maker = maker;
     this.#options = options;
+    this.#outcomes = new Outcomes(options.aliases);
   }
 
   /** Throws `FieldError`. */
-  push(members: Members, line: number): void {
-    const [from, until] = members.times!;
-    const call = callOf(members, this.#options.key);
+  push(members: Members, [from, until]: readonly [Json, Json | undefined], line: number): void {
+    const call = callOf(members, this.#options);
     if (call === undefined) return;
     const started = momentOf(from);
     if (started === undefined) throw this.#error(line, 'expected the time of this call');
-    const ended = momentOf(until);
-    const operation = this.#count++;
-    const process = members.get('process') ?? 0;
-    const add = (type: Op['type'], time: Moment, rest: Partial<Call>): void => {
-      const { f, key, value, error } = { ...call, ...rest };
-      const op = this.#maker.make({ process, type, f, key, value, error, node: members.get('node') });
-      this.#events.push({ op, time, line, operation });
-    };
-    add('invoke', started, { error: undefined });
-    if (ended === undefined || ended === NEVER || (ended <= 0 && started > 0)) return;
-    if (ended < started)
+    const end = momentOf(until);
+    const ended = end === undefined || end === NEVER || (end <= 0 && started > 0) ? undefined : end;
+    if (ended !== undefined && ended < started)
       throw this.#error(line, `expected a return after the call at ${started}, but found ${ended}`);
-    add(call.error === undefined ? 'ok' : 'info', ended, { value: call.answer });
+    this.#outcomes.observe(call);
+    const process = members.get('process') ?? 0;
+    this.#rows.push({ call, process, node: members.get('node'), started, ended, line });
   }
 
   end(): void {
-    const events = this.#events;
+    const unused = this.#outcomes.unusedAlias();
+    if (unused !== undefined) throw this.#error(1, unused);
+    this.#requireResults();
+    const events = this.#rows.splice(0).flatMap((row, operation) => this.#eventsOf(row, operation));
     if (events.length === 0) return;
     const isReturn = ({ op }: Event): number => (op.type === 'invoke' ? 0 : 1);
     events.sort((a, b) => (a.time < b.time ? -1 : a.time > b.time ? 1 : isReturn(a) - isReturn(b)));
     const gap = Number(events.at(-1)!.time) - Number(events[0]!.time);
     const clock = new Clock(events[0]!.time, gap / events.length);
-    // Go has no nil among texts: it answers "" where there is nothing, and that is what it means until one was written.
+    // Go strings cannot be nil, so "" means "no value" unless a client wrote it.
     const hasEmpty = events.some(({ op }) => op.type === 'invoke' && op.value === '');
-    const numbers = new Numbers(events.map(({ op }) => op.process));
+    const numbers = new ProcessNumbers(events.map(({ op }) => op.process));
     for (const [index, { op, time, line, operation }] of events.entries()) {
       const process = numbers.of(op, operation);
       const { f, type, process: _, ...rest } = op;
@@ -73,16 +84,70 @@ export class Operations {
     }
   }
 
+  #eventsOf({ call, process, node, started, ended, line }: Row, operation: number): readonly Event[] {
+    const { f, key } = call;
+    const event = (type: Op['type'], time: Moment, value?: Json, error?: Json): Event => ({
+      op: this.#maker.make({ process, type, f, key, value, error, node }),
+      time,
+      line,
+      operation,
+    });
+    try {
+      const { type, value, error } = this.#outcomes.of(call);
+      const invocation = event('invoke', started, withoutReadResults(call.argument));
+      if (ended !== undefined) return [invocation, event(type, ended, value, error)];
+      return type === 'fail' ? [invocation, event(type, started, value, error)] : [invocation];
+    } catch (error) {
+      throw error instanceof FieldError ? this.#error(line, error.message) : error;
+    }
+  }
+
+  /** Throws if no read has a result although reads have a field that was not understood: all would read as null. */
+  #requireResults(): void {
+    const reads = this.#rows.filter(({ call }) => call.kind === 'read');
+    if (reads.some(({ call }) => call.result !== undefined || call.value !== undefined)) return;
+    const ofWrites = new Set(
+      this.#rows.flatMap(({ call }) => (call.kind === 'read' ? [] : call.others.map(({ name }) => name))),
+    );
+    for (const { call, line } of reads) {
+      const unread = call.others.find(
+        ({ name, plain, place }) =>
+          !isOutcomeName(plain) &&
+          !this.#options.aliases?.has(name) &&
+          (place === 'response' || !ofWrites.has(name)),
+      );
+      if (unread === undefined) continue;
+      throw this.#error(
+        line,
+        `expected the result of ${call.f} in a field named value or result, but found ${unread.name}: rename it, or use --map ignore=${unread.name}`,
+      );
+    }
+  }
+
   #error(line: number, expected: string): HistoryFormatError {
     return new HistoryFormatError(this.#options.file, line, 1, expected);
   }
 }
 
-/** A number for each operation's client: its own while it does nothing else. */
-class Numbers {
-  readonly #taken = new Set<ProcessId>();
+/** A transaction's record contains what its reads returned, which its invocation must not. */
+function withoutReadResults(argument: Json | undefined): Json | undefined {
+  const steps = stepsOf(argument);
+  if (steps === undefined || !isList(argument)) return argument;
+  return argument.map((step, at) =>
+    steps[at]!.f === 'read' && isList(step) ? [...step.slice(0, 2), null] : step,
+  );
+}
+
+/**
+ * Assigns a process number to each operation. A client keeps one number, but an operation that overlaps with another of
+ * the same client gets a spare one, because a process runs one operation at a time.
+ */
+class ProcessNumbers {
+  /** The number of each client that has a name. */
+  readonly #named = new Map<string, number>();
+  readonly #busy = new Set<number>();
   readonly #spare: number[] = [];
-  readonly #of = new Map<number, ProcessId>();
+  readonly #ofOperation = new Map<number, number>();
   #highest: number;
 
   constructor(clients: readonly ProcessId[]) {
@@ -92,20 +157,26 @@ class Numbers {
     );
   }
 
-  of({ process, type }: Unplaced, operation: number): ProcessId {
+  of({ process, type }: Unplaced, operation: number): number {
+    const own = this.#own(process);
     if (type === 'invoke') {
-      const isFree = typeof process === 'number' && !this.#taken.has(process);
-      const number = isFree ? process : (this.#spare.pop() ?? ++this.#highest);
-      this.#taken.add(number);
-      this.#of.set(operation, number);
+      const number = this.#busy.has(own) ? (this.#spare.pop() ?? ++this.#highest) : own;
+      this.#busy.add(number);
+      this.#ofOperation.set(operation, number);
       return number;
     }
-    const number = this.#of.get(operation)!;
-    this.#of.delete(operation);
-    // After an unknown outcome it is never used again.
+    const number = this.#ofOperation.get(operation)!;
+    this.#ofOperation.delete(operation);
+    // A number is never reused after an unknown outcome.
     if (type === 'info') return number;
-    if (number === process) this.#taken.delete(number);
-    else this.#spare.push(number as number);
+    if (number === own) this.#busy.delete(number);
+    else this.#spare.push(number);
     return number;
+  }
+
+  #own(process: ProcessId): number {
+    if (typeof process === 'number') return process;
+    if (!this.#named.has(process)) this.#named.set(process, ++this.#highest);
+    return this.#named.get(process)!;
   }
 }

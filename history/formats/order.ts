@@ -131,7 +131,8 @@ export class Order {
     const known: Partial<Op> = op;
     if (known.index === index && known.time === this.#time) return this.#emit(op as Op, line);
     const { process, type, f, key, value, node, error } = op;
-    this.#emit(opOf(index, this.#time, process, type, f, key, value, node, error), line);
+    const placed = opOf(index, this.#time, process, type, f, key, value, node, error);
+    this.#emit(op.final ? { ...placed, final: true } : placed, line);
   }
 
   /** How far the ops are apart on average. */

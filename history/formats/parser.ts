@@ -25,6 +25,8 @@ export interface ParserOptions {
   /** For messages. */
   readonly file: string;
   readonly key: KeySource;
+  /** The entries of `--map`, from the history's names to ours. */
+  readonly aliases?: ReadonlyMap<string, string> | undefined;
   /** It is in the folder of a run, whose writer keeps what it promises. */
   readonly isOfRun: boolean;
   /** `line` is where the op begins, from 1. */

@@ -14,12 +14,17 @@ import { Order } from './order.ts';
 import type { ParserOptions } from './parser.ts';
 import { Members } from './members.ts';
 
+/** Jepsen's `:final?` and `:seek-to-beginning?`, by their plain names. */
+const FINAL_FLAGS = ['final?', 'final', 'seektobeginning?'];
+
 export class Records {
   readonly order: Order;
   readonly #options: ParserOptions;
   readonly #maker: OpMaker;
   readonly #operations: Operations;
   readonly #keys = new KeyKinds();
+  /** Whether a record was an invocation or a completion, as opposed to a whole operation. */
+  #hasEvents = false;
 
   constructor(options: ParserOptions) {
     this.#options = options;
@@ -40,11 +45,13 @@ export class Records {
     if (typeof record !== 'object' || record === null || Array.isArray(record))
       throw new FieldError(`expected an op: an object, but found ${excerpt(record)}`);
     const members = new Members(record as { readonly [name: string]: Json });
-    if (members.times !== undefined) {
+    const { times } = members;
+    if (times !== undefined && (times[1] !== undefined || this.#isUnfinished(members))) {
       if (this.order.hasBegun) throw new FieldError('expected an op as before, but found a whole operation');
-      this.#operations.push(members, line);
+      this.#operations.push(members, times, line);
       return;
     }
+    this.#hasEvents = true;
     const source = this.#options.key;
     const key = source.from === 'member' ? members.key(source.name) : undefined;
     if (key !== undefined && key !== null) this.#keys.name(key);
@@ -56,9 +63,16 @@ export class Records {
       value: members.value(),
       node: members.get('node'),
       error: members.get('error'),
+      final: FINAL_FLAGS.some((name) => members.named(name) === true),
     });
     const index = indexOf(members.get('index'));
     this.order.push(op, index, momentOf(members.get('time')), line);
+  }
+
+  /** Whether a record with a start and no end is a whole operation that never returned. */
+  #isUnfinished(members: Members): boolean {
+    if (members.named('input') !== undefined) return true;
+    return !this.#hasEvents && !this.order.hasBegun && !/^:?invoke$/i.test(String(members.get('type')));
   }
 
   end(): void {

@@ -6,6 +6,7 @@ export type { Effect, Illegal, Model, Operation, Operations, Partition, Verdict 
 export { kv, type KvInput, type KvOutput, type KvState } from './models/kv.ts';
 export { startingIn, toModel, type NondeterministicModel, type States } from './nondeterministic.ts';
 export { bag, type BagState } from './models/bag.ts';
+export { atomicCounter, type AtomicCounterState } from './models/atomic-counter.ts';
 export { counter, type CounterInput } from './models/counter.ts';
 export { fencedMutex, type FencedMutexOptions, type FencedState } from './models/fenced-mutex.ts';
 export type { LockInput } from './models/holder.ts';

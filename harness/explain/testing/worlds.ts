@@ -78,6 +78,10 @@ export const worlds: { readonly [model: string]: World } = {
     ],
     answers: { read: values([], [1], [2], [1, 2], [1, 1]), contains: values(true, false) },
   },
+  'atomic-counter': {
+    steps: [{ f: 'read' }, { f: 'read' }, { f: 'inc' }, ...steps('add', 2)],
+    answers: { read: values(0, 1, 2, 3, 5), inc: values(0, 1, 2, 3) },
+  },
   counter: {
     steps: [{ f: 'read' }, { f: 'read' }, { f: 'inc' }, { f: 'dec' }, ...steps('add', 1, 2)],
     answers: { read: values(-1, 0, 1, 2, 3, 4) },

@@ -30,6 +30,7 @@ const OBJECTS: { readonly [model: string]: string } = {
   stack: 'stack',
   set: 'set',
   counter: 'counter',
+  'atomic-counter': 'counter',
   mutex: 'lock',
   'owned-mutex': 'lock',
   'reentrant-mutex': 'lock',

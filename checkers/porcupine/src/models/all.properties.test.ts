@@ -20,7 +20,12 @@ import { draws } from '../testing/draws.ts';
 const SEED = 20260;
 const HISTORIES = draws(3000);
 /** Models in which the state after a step depends on its answer; each has a test of its own. */
-const ANSWER_DECIDES: ReadonlySet<string> = new Set(['unordered-queue', 'fenced-mutex', 'unique-ids']);
+const ANSWER_DECIDES: ReadonlySet<string> = new Set([
+  'unordered-queue',
+  'fenced-mutex',
+  'unique-ids',
+  'atomic-counter',
+]);
 
 describe.each(Object.keys(models))('%s', (name) => {
   const model = modelOf(name);

@@ -1,4 +1,4 @@
-/** A counter: `add n`, `inc`, `dec` and `read`. What an addition answers is not looked at. */
+/** A counter: `add n`, `inc`, `dec` and `read`. Results of updates are ignored; `atomic-counter.ts` checks them. */
 import { ILLEGAL, type Model } from '../model.ts';
 import { byKey, describeStep, keyOf, type Answer } from './observe.ts';
 
@@ -31,7 +31,7 @@ export function counter(initial = 0): Model<number, CounterInput, Answer> {
 }
 
 /** Integers only: a sum of fractions depends on the order of additions. */
-function amount(input: Exclude<CounterInput, { f: 'read' }>): number {
+export function amount(input: Exclude<CounterInput, { f: 'read' }>): number {
   switch (input.f) {
     case 'inc':
       return 1;

@@ -303,6 +303,27 @@ const ROWS: Readonly<Record<string, readonly Row[]>> = {
        contains 1 → false            |--|`,
     ],
   ],
+  'atomic-counter': [
+    [
+      'increments that return the new value',
+      'valid',
+      `inc → 2     |-----|
+       inc → 1       |--|`,
+    ],
+    [
+      'increments that return the old value',
+      'valid',
+      `inc → 0     |--|
+       inc → 1          |--|
+       read → 2              |--|`,
+    ],
+    [
+      'two increments with one result',
+      'invalid',
+      `inc → 1     |--|
+       inc → 1          |--|`,
+    ],
+  ],
   counter: [
     [
       'a sum',

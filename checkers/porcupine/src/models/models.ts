@@ -5,6 +5,7 @@
  * For every function, an answer `{}` (it happened, and nothing came back) and an unknown one are fine.
  */
 import type { Model } from '../model.ts';
+import { atomicCounter } from './atomic-counter.ts';
 import { bag } from './bag.ts';
 import { counter } from './counter.ts';
 import { fencedMutex } from './fenced-mutex.ts';
@@ -27,7 +28,7 @@ import { isList, type Value } from './value.ts';
 export interface ModelOptions {
   /** Registers: what they hold at first; `multi-register`: by key. A counter's is a number. */
   readonly initial?: Value;
-  /** `semaphore`: how many there are; 1 unless told. */
+  /** `semaphore`: the number of permits; defaults to `initial`, then to 1. */
   readonly permits?: number;
   /** `reentrant-mutex`: how often its holder can hold it. */
   readonly mostHolds?: number;
@@ -145,6 +146,12 @@ const ENTRIES: readonly ModelEntry[] = [
     make: ({ initial = 0 } = {}) => counter(integerOf(initial)),
   },
   {
+    name: 'atomic-counter',
+    summary: 'a counter whose updates return its old or its new value',
+    functions: { add: 'integer → integer', inc: '→ integer', dec: '→ integer', read: '→ integer' },
+    make: ({ initial = 0 } = {}) => atomicCounter(integerOf(initial)),
+  },
+  {
     name: 'unique-ids',
     summary: 'a generator that never gives an id twice',
     functions: { generate: '→ id' },
@@ -186,7 +193,7 @@ const ENTRIES: readonly ModelEntry[] = [
     summary: 'a number of permits',
     functions: { acquire: 'how many, or 1', release: 'how many, or 1' },
     refusal: 'there were too few, or fewer were out than were given back',
-    make: ({ permits = 1 } = {}) => semaphore(permits),
+    make: ({ initial = 1, permits } = {}) => semaphore(permits ?? permitsOf(initial)),
   },
 ];
 
@@ -198,6 +205,11 @@ function recordOf(initial: Value | undefined): Readonly<Record<string, Value>> {
   if (initial === undefined || initial === null) return {};
   if (typeof initial === 'object' && !isList(initial)) return initial;
   throw new TypeError('several registers start with a value for each key');
+}
+
+function permitsOf(initial: Value): number {
+  if (typeof initial === 'number' && Number.isSafeInteger(initial) && initial >= 0) return initial;
+  throw new TypeError('a semaphore starts with a number of permits');
 }
 
 function integerOf(initial: Value): number {

@@ -113,6 +113,10 @@ export const domains: Readonly<Record<string, Domain>> = {
     inputs: [...each('add', [1, 2, 0]), ...times(1, 'inc'), ...times(1, 'dec'), ...times(4, 'read')],
     answers: ({ f }) => answersOf(f, { read: seen([-1, 0, 1, 2, 3]) }),
   },
+  'atomic-counter': {
+    inputs: [...each('add', [2, 0]), ...times(2, 'inc'), ...times(1, 'dec'), ...times(2, 'read')],
+    answers: ({ f }) => [...seen([-1, 0, 1, 2, 3]), ...(f === 'read' ? [] : [DONE])],
+  },
   'unique-ids': {
     inputs: times(1, 'generate'),
     answers: () => [...seen([1, 2, 3, 4, 5, 6]), DONE],

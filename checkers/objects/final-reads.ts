@@ -1,0 +1,99 @@
+/**
+ * Finds the final reads of a replicated object: those that must show every update.
+ *
+ * A run marks them with a `final-reads` op, and Jepsen with `:final? true`. Maelstrom's g-set workload and every
+ * `history.txt` have no mark, so there they are inferred from the last read of each process.
+ */
+import { isClientOp, type Op, type ProcessId } from '../../history/op.ts';
+import { isOurs } from '../run/faults.ts';
+
+export interface FinalRead {
+  /** The node that answered, or the process if the history does not name nodes. */
+  readonly reader: string;
+  readonly completion: Op;
+}
+
+export interface FoundReads {
+  /** In the order of the history. A later read replaces an earlier one of the same reader. */
+  readonly reads: readonly FinalRead[];
+  /** False if the replicas may not have had time to converge, so that a missing update proves nothing. */
+  readonly isSettled: boolean;
+  /** False if only some processes read after the last update, so that agreement proves nothing. */
+  readonly isComplete: boolean;
+  /** To append to a summary; says how unmarked reads were chosen. */
+  readonly note: string;
+}
+
+/** An unmarked read is final if it begins this long after the last update or fault, in ns. Maelstrom waits 10 s. */
+const SETTLING_TIME = 1e9;
+
+interface Read {
+  readonly invocation: Op;
+  completion?: Op;
+}
+
+export class FinalReads {
+  readonly #afterMark: FinalRead[] = [];
+  /** The last read of each process since the last update. */
+  readonly #last = new Map<ProcessId, Read>();
+  /** Processes that have not ended with an unknown outcome. */
+  readonly #live = new Set<ProcessId>();
+  #isRun = false;
+  #hasRunnerMark = false;
+  #hasFinalFlags = false;
+  #hasTimes = false;
+  #quietSince = 0;
+
+  push(op: Op): void {
+    this.#hasTimes ||= op.time > 0;
+    if (!isClientOp(op)) {
+      this.#isRun ||= isOurs(op);
+      this.#hasRunnerMark ||= op.process === 'runner' && op.f === 'final-reads';
+      this.#quietSince = op.time;
+      return;
+    }
+    if (op.type === 'info') this.#live.delete(op.process);
+    else this.#live.add(op.process);
+    if (op.f === 'read') this.#read(op);
+    else if (op.type === 'invoke' || op.type === 'ok') {
+      this.#last.clear();
+      this.#quietSince = op.time;
+    }
+  }
+
+  finish(): FoundReads {
+    const marked = { isSettled: true, isComplete: true, note: '' };
+    if (this.#isRun) return { ...marked, reads: this.#afterMark };
+    if (this.#hasFinalFlags)
+      return {
+        ...marked,
+        reads: this.#lastReads(({ invocation, completion }) => invocation.final ?? completion?.final),
+      };
+    const note = '; no read is marked as final, so the last read of each process was used';
+    const late = this.#lastReads(({ invocation }) => invocation.time - this.#quietSince >= SETTLING_TIME);
+    if (late.length > 0) return { ...marked, reads: late, note };
+    const isComplete = [...this.#live].every((process) => this.#last.has(process));
+    return { reads: this.#lastReads(() => true), isSettled: isComplete && !this.#hasTimes, isComplete, note };
+  }
+
+  #read(op: Op): void {
+    this.#hasFinalFlags ||= op.final === true;
+    if (op.type === 'invoke') this.#last.set(op.process, { invocation: op });
+    if (op.type !== 'ok') return;
+    if (this.#hasRunnerMark) this.#afterMark.push({ reader: op.node ?? '', completion: op });
+    const read = this.#last.get(op.process);
+    if (read !== undefined) read.completion = op;
+  }
+
+  #lastReads(isFinal: (read: Read) => boolean | undefined): readonly FinalRead[] {
+    return [...this.#last.values()]
+      .flatMap((read) => (read.completion !== undefined && isFinal(read) ? [read.completion] : []))
+      .sort((a, b) => a.index - b.index)
+      .map((completion) => ({ reader: completion.node ?? `process ${completion.process}`, completion }));
+  }
+}
+
+/** The summary for last reads that disagree when `isSettled` is false. */
+export function unsettled(problem: string): string {
+  return `${problem}; but no read is marked as final (:final? true), and these began too soon after the last update`;
+}

@@ -1,0 +1,132 @@
+/**
+ * Adapts the Kafka workload of Jepsen and Maelstrom to the `logs` check. Its ops contain lists of steps:
+ *
+ *     :send  [[:send k v]]  →  [[:send k [offset v]]]
+ *     :poll  [[:poll]]      →  [[:poll {k [[offset v] …]}]]
+ *     :txn   any mix of both
+ *
+ * Each step becomes an op of its own with the index of the original. Ops in Faultline's format pass through unchanged.
+ */
+import { entriesOf, nameOf } from '../../history/edn-json.ts';
+import { isList, tagged } from '../../history/json.ts';
+import { excerpt } from '../../history/notation.ts';
+import { isClientOp, type Json, type Op, type ProcessId } from '../../history/op.ts';
+import { MalformedHistoryError } from '../pairing.ts';
+import type { Checker, CheckResult } from '../types.ts';
+
+/** The functions that Jepsen has in addition to those of `logs`. */
+export const JEPSEN_LOGS_FUNCTIONS = ['txn', 'subscribe', 'crash', 'debug-topic-partitions'] as const;
+
+type Step = readonly Json[];
+
+interface Consumer {
+  /** The broker may rebalance a subscribed consumer, so its position is unknown between polls. */
+  readonly isSubscribed: boolean;
+  /** For a consumer that reads every log from the start after the last send: its `assign`, and its latest poll. */
+  readonly finalAssign?: Op;
+  lastPoll?: Op;
+}
+
+export class JepsenLogs implements Checker {
+  readonly #logs: Checker;
+  readonly #consumers = new Map<ProcessId, Consumer>();
+  readonly #invocations = new Map<ProcessId, Op>();
+  /** The process numbers of a process's open sends. `logs` allows one send per process, so each step gets its own. */
+  readonly #senders = new Map<ProcessId, readonly number[]>();
+  #nextSender = -1;
+  #lastSend = -1;
+  #lastCrash = -1;
+
+  constructor(logs: Checker) {
+    this.#logs = logs;
+  }
+
+  push(op: Op): void {
+    if (!isClientOp(op)) return this.#logs.push(op);
+    if (op.type === 'invoke') this.#invocations.set(op.process, op);
+    const invocation = this.#invocations.get(op.process) ?? op;
+    const steps = op.key === undefined ? stepsIn(invocation.value) : undefined;
+    if (op.f === 'crash') this.#lastCrash = op.index;
+    else if (op.f === 'assign' || op.f === 'subscribe') this.#assign(op, invocation);
+    else if (steps !== undefined) this.#transaction(op, steps);
+    else if (op.f === 'txn') throw malformed(op, 'a list of [:send key value] and [:poll] steps');
+    else if (op.f !== 'debug-topic-partitions') this.#logs.push(op);
+  }
+
+  finish(): CheckResult | Promise<CheckResult> {
+    // Jepsen's final polls continue until every acknowledged message has appeared, so the logs were read to the end.
+    for (const { finalAssign, lastPoll } of this.#consumers.values()) {
+      if (finalAssign === undefined || lastPoll === undefined || finalAssign.index < this.#lastSend) continue;
+      this.#logs.push({ ...finalAssign, f: 'poll-all', value: keysIn(finalAssign.value) });
+      this.#logs.push({ ...lastPoll, f: 'poll-all', value: {} });
+    }
+    return this.#logs.finish();
+  }
+
+  #assign(op: Op, invocation: Op): void {
+    // Faultline's own clients return a map of positions; Jepsen's repeat the list of keys.
+    if (op.type === 'invoke' || entriesOf(op.value) !== undefined)
+      return this.#logs.push({ ...op, f: 'assign' });
+    if (op.type === 'fail') return;
+    // `history.txt` omits `:seek-to-beginning?`. The final phase there is recognized by the crash that starts it.
+    const isFinal = invocation.final === true || (this.#lastCrash > this.#lastSend && op.time === 0);
+    const consumer = { isSubscribed: op.f === 'subscribe', ...(isFinal && { finalAssign: invocation }) };
+    this.#consumers.set(op.process, consumer);
+    this.#forgetPositions(op);
+  }
+
+  #transaction(op: Op, invoked: readonly Step[]): void {
+    const sends = invoked.filter(isSend);
+    if (sends.length > 0) this.#lastSend = op.index;
+    if (op.type === 'invoke') {
+      const senders = sends.map(() => this.#nextSender--);
+      this.#senders.set(op.process, senders);
+      for (const [at, [, key, value = null]] of sends.entries())
+        this.#logs.push({ ...op, process: senders[at]!, f: 'send', key: nameOf(key ?? null), value });
+      return;
+    }
+    const completed = op.type === 'ok' ? stepsIn(op.value) : invoked;
+    const sent = completed?.filter(isSend);
+    if (completed === undefined || sent?.length !== sends.length)
+      throw malformed(op, 'the steps of its invocation, with their results');
+    for (const [at, process] of (this.#senders.get(op.process) ?? []).entries())
+      this.#logs.push({ ...op, process, f: 'send', value: sent[at]![2] ?? null });
+    for (const step of completed) if (!isSend(step)) this.#poll(op, step);
+  }
+
+  #poll(op: Op, [, messages = null]: Step): void {
+    // A poll that did not succeed may still have advanced the consumer.
+    if (op.type !== 'ok') return this.#forgetPositions(op);
+    const entries = messages === null ? [] : entriesOf(messages);
+    if (entries === undefined) throw malformed(op, '[:poll {key [[offset value] …]}]');
+    const value = Object.fromEntries(entries.map(([key, pairs]) => [nameOf(key), pairs]));
+    this.#logs.push({ ...op, f: 'poll', value });
+    const consumer = this.#consumers.get(op.process);
+    if (consumer !== undefined) consumer.lastPoll = op;
+    if (consumer?.isSubscribed) this.#forgetPositions(op);
+  }
+
+  #forgetPositions(op: Op): void {
+    this.#logs.push({ ...op, f: 'assign', type: 'ok', value: {} });
+  }
+}
+
+/** Returns undefined unless `value` is a list of send and poll steps. */
+function stepsIn(value: Json | undefined): readonly Step[] | undefined {
+  const isStep = (step: Json): step is Step =>
+    isList(step) && ['send', 'poll'].includes(nameOf(step[0] ?? null));
+  return isList(value) && value.length > 0 && value.every(isStep) ? value : undefined;
+}
+
+function isSend([f]: Step): boolean {
+  return nameOf(f!) === 'send';
+}
+
+function keysIn(value: Json | undefined): readonly string[] {
+  const keys = tagged(value, '#set') ?? value;
+  return isList(keys) ? keys.map(nameOf) : [];
+}
+
+function malformed(op: Op, expected: string): MalformedHistoryError {
+  return new MalformedHistoryError(op, `expected ${expected}, but found ${excerpt(op.value)}`);
+}

@@ -1,0 +1,40 @@
+/**
+ * A counter whose updates return its value. Some APIs return the new value (Redis's `INCR`) and some the old one
+ * (fetch-and-add), so the first result of each function decides which, and all later results must agree.
+ */
+import { ILLEGAL, type Model } from '../model.ts';
+import { amount, type CounterInput } from './counter.ts';
+import { byKey, describeStep, keyOf, type Answer } from './observe.ts';
+
+const UPDATES = ['add', 'inc', 'dec'] as const;
+
+export type AtomicCounterState = { readonly sum: number } & {
+  readonly [f in (typeof UPDATES)[number]]?: 'old' | 'new';
+};
+
+export function atomicCounter(initial = 0): Model<AtomicCounterState, CounterInput, Answer> {
+  return {
+    name: 'atomic-counter',
+    init: () => ({ sum: initial }),
+    step(state, input, output) {
+      if (input.f === 'read') return output === undefined || state.sum === output.value ? state : ILLEGAL;
+      const sum = state.sum + amount(input);
+      const result = output?.value;
+      if (typeof result !== 'number') return { ...state, sum };
+      if (result !== sum && result !== state.sum) return ILLEGAL;
+      if (sum === state.sum) return state;
+      const returns = result === sum ? 'new' : 'old';
+      return (state[input.f] ?? returns) === returns ? { ...state, sum, [input.f]: returns } : ILLEGAL;
+    },
+    equal: (a, b) => a.sum === b.sum && UPDATES.every((f) => a[f] === b[f]),
+    hash: ({ sum }) => sum,
+    partition: byKey,
+    keyOf,
+    pure: (input) => input.f === 'read',
+    describeOperation: (input, output) => describeStep(input, output, 'refused'),
+    describeState(state) {
+      const known = UPDATES.flatMap((f) => (state[f] ? [`${f} returns the ${state[f]} value`] : []));
+      return known.length === 0 ? String(state.sum) : `${state.sum} (${known.join(', ')})`;
+    },
+  };
+}

@@ -1,0 +1,52 @@
+/** Finds the models and checks that can read a history, for messages that ask the user to choose. */
+import { CHECKER_NAMES, checkersByName, type CheckerName } from '../../checkers/catalogue.ts';
+import { wordFor, type FunctionNames } from './function-names.ts';
+import { modelsFor } from './models.ts';
+import type { Shape } from './shapes.ts';
+import type { Survey } from './survey.ts';
+
+/** What a read returns, for the models and checks that share their function names. */
+const READ_SHAPES: { readonly [name: string]: Shape } = {
+  set: 'list',
+  'set-full': 'list',
+  everywhere: 'list',
+  counter: 'plain',
+  'final-sum': 'plain',
+};
+
+/** Checks of a single replicated object, which do not split a history by key. */
+export const WITHOUT_KEYS: readonly CheckerName[] = ['everywhere', 'final-sum'];
+
+/** For example `--model set or --checker set|set-full|everywhere`. Returns undefined if nothing fits. */
+export function fittingOptions(survey: Survey, map: FunctionNames = new Map()): string | undefined {
+  const names = [...survey.functions.keys()].map((f) => map.get(f) ?? f);
+  const read = [...survey.functions]
+    .filter(([f]) => wordFor(map.get(f) ?? f, ['read']) !== undefined)
+    .flatMap(([, { answered }]) => [...answered].filter((shape) => shape !== 'nothing'));
+  const fitsReads = (name: string): boolean =>
+    !Object.hasOwn(READ_SHAPES, name) || read.every((shape) => shape === READ_SHAPES[name]);
+  const hasKeys = survey.hasKeys || survey.keysInValues === 'yes';
+  const checks = CHECKER_NAMES.filter((check) => {
+    const { functions, importedFunctions = [] } = checkersByName[check];
+    if (typeof functions !== 'object' || (hasKeys && WITHOUT_KEYS.includes(check))) return false;
+    if (check === 'transactions') return survey.transactions !== 'none' && !survey.hasOtherSteps;
+    if (check === 'logs' && !names.includes('send') && !names.includes('assign')) return false;
+    return (
+      fitsReads(check) && names.every((f) => wordFor(f, [...functions, ...importedFunctions]) !== undefined)
+    );
+  });
+  const models = modelsFor(names).filter(fitsReads);
+  const options = [
+    ...(models.length > 0 ? [`--model ${models.join('|')}`] : []),
+    ...(checks.length > 0 ? [`--checker ${checks.join('|')}`] : []),
+  ];
+  return options.length === 0 ? undefined : options.join(' or ');
+}
+
+/** Returns the advice for a history whose functions are numeric codes, or undefined if they have names. */
+export function codesAdvice({ functions }: Survey, map: FunctionNames = new Map()): string | undefined {
+  const codes = [...functions.keys()].filter((f) => /^(?:-?\d+|true|false)$/.test(f) && !map.has(f)).sort();
+  if (codes.length === 0) return undefined;
+  const example = codes.map((code) => `NAME=${code}`).join(',');
+  return `the functions are codes (${codes.join(', ')}) that only the recording program knows; name them with --map ${example}, where each NAME is a function such as get, put, append or cas`;
+}

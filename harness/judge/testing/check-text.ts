@@ -1,0 +1,68 @@
+/** Checks a history given as text, through the same steps as `faultline check`. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { CheckResult } from '../../../checkers/types.ts';
+import { HistoryFormatError } from '../../../history/reader.ts';
+import { checkLines } from '../../report/terminal/verdict.ts';
+import { failureIn } from '../failed-check.ts';
+import { prepare, type Wishes } from '../history-question.ts';
+import { judgePrepared } from '../judged.ts';
+import { Unclear } from '../unclear.ts';
+
+const SILENT = { read: () => {}, checked: () => {}, clear: () => {} };
+
+export type TextOptions = Omit<Partial<Wishes>, 'map'> & {
+  /** As typed after `--map`. */
+  readonly map?: string;
+};
+
+/** Returns the verdict or `refused`, then what a user would read. Throws if a checker crashed. */
+export async function checkText(text: string, { map, ...options }: TextOptions = {}): Promise<string> {
+  const folder = mkdtempSync(join(tmpdir(), 'faultline-text-'));
+  const file = join(folder, 'history');
+  writeFileSync(file, `${text.trim().replace(/^ +/gm, '')}\n`);
+  const names = map?.split(',').map((pair) => pair.split('=').reverse() as [string, string]);
+  const wishes: Wishes = {
+    timeout: 10_000,
+    memory: 2 ** 28,
+    ...options,
+    ...(names && { map: new Map(names) }),
+  };
+  try {
+    const prepared = await prepare(file, wishes, false, SILENT);
+    const { judged, explanation, otherChoice } = await judgePrepared(prepared, wishes, SILENT);
+    const checks = judged.checks as readonly CheckResult[];
+    const crash = failureIn(checks);
+    if (crash !== undefined) throw crash;
+    const lines = checkLines(judged.verdict, checks, explanation);
+    return [`${judged.verdict}: ${prepared.about}`, ...lines, otherChoice?.option ?? ''].join('\n');
+  } catch (error) {
+    if (error instanceof Unclear || error instanceof HistoryFormatError) return `refused: ${error.message}`;
+    throw error;
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}
+
+/**
+ * Writes operations that do not overlap as EDN, 1 ms apart. Each is `PROCESS F ARGUMENT [-> RESULT] [| FIELDS]`; the
+ * fields go on both ops, and may override `:type` of the completion as in `| info`. `wait` lets 10 s pass.
+ */
+export function edn(...operations: readonly string[]): string {
+  let time = 0;
+  return operations
+    .flatMap((operation) => {
+      if (operation === 'wait') {
+        time += 10e9;
+        return [];
+      }
+      const [, process, f, argument, result = argument, rest = ''] =
+        /^(\d+) (\S+) (.+?)(?: -> (.+?))?(?: \| (.+))?$/.exec(operation)!;
+      const [, type = 'ok', fields] = /^(fail|info)? ?(.*)$/.exec(rest)!;
+      const op = (opType: string, value: string | undefined): string =>
+        `{:time ${(time += 1e6)}, :process ${process}, :type :${opType}, :f :${f}, :value ${value} ${fields}}`;
+      return [op('invoke', argument), op(type, result)];
+    })
+    .join('\n');
+}

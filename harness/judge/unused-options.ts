@@ -1,0 +1,87 @@
+/** Rejects options that none of the selected checks would use, so that no option is silently dropped. */
+import { models } from 'porcupine-ts';
+import type { CheckerName } from '../../checkers/catalogue.ts';
+import { OUTCOME_ALIASES } from '../../history/formats/outcome-names.ts';
+import type { FormatName } from '../../history/reader.ts';
+import { workloads } from '../../workloads/index.ts';
+import type { Meaning, Said } from './meaning.ts';
+import { startsWithValue } from './models.ts';
+import { WITHOUT_KEYS } from './suggestions.ts';
+import type { Survey } from './survey.ts';
+import { Unclear } from './unclear.ts';
+
+/** Options of `faultline check` that only the check `linearizable` uses. */
+export interface SearchOptions {
+  readonly algorithm?: string | undefined;
+  readonly witness?: string | undefined;
+  readonly counterexample?: string | undefined;
+}
+
+/** For these checks `--init` is an integer: the counter's first value, or the bank's total. */
+const WITH_INTEGER: readonly CheckerName[] = ['counter', 'final-sum', 'bank'];
+const FORMATS_WITH_OPERATIONS: readonly FormatName[] = ['jsonl', 'json', 'csv'];
+
+/** Throws `Unclear`. */
+export function refuseUnusedOptions(
+  meaning: Meaning,
+  said: Said & SearchOptions,
+  {
+    survey,
+    format,
+    hasPlan,
+  }: { readonly survey: Survey; readonly format: FormatName; readonly hasPlan: boolean },
+): void {
+  const { checks } = meaning;
+  const name = meaning.model?.value;
+  const model = name === undefined || Object.hasOwn(models, name) ? name : workloads[name]?.model?.name;
+  const subject = name === undefined ? `the check ${checks.join(', ')}` : `the model ${name}`;
+  const refuse = (option: string, why: string): never => {
+    throw new Unclear(`${option} has no effect here: ${why}`);
+  };
+  const isTransactional = checks.includes('transactions');
+  if (name === undefined && said.model !== undefined)
+    refuse('--model', `${subject} uses no model; only linearizable and sequential do`);
+  if (name === undefined && said.workload !== undefined) {
+    const own = workloads[said.workload]?.checks ?? [];
+    if (!checks.some((check) => own.includes(check)))
+      refuse('--workload', `${subject} is not one of its checks`);
+  }
+  if (said.level !== undefined && !isTransactional)
+    refuse('--level', `it applies to the check transactions, not to ${subject}`);
+  if (said.nilReads === 'unknown' && name === undefined)
+    refuse('--nil-reads', `it applies to the checks linearizable and sequential, not to ${subject}`);
+  if (
+    said.failedCas !== undefined &&
+    said.ownModel === undefined &&
+    !(model && models[model]?.functions['cas'] !== undefined)
+  )
+    refuse('--failed-cas', `${subject} has no compare-and-set`);
+  if (said.init !== undefined && said.init !== null && !isTransactional) {
+    const takesInteger = checks.some((check) => WITH_INTEGER.includes(check));
+    if (takesInteger && !Number.isSafeInteger(said.init))
+      throw new Unclear(`--init: ${subject} starts with an integer`);
+    if (!takesInteger && !startsWithValue(name)) refuse('--init', `${subject} has no initial value to set`);
+  }
+  for (const option of ['algorithm', 'witness', 'counterexample'] as const) {
+    if (said[option] !== undefined && !checks.includes('linearizable'))
+      refuse(`--${option}`, `it applies to the check linearizable, not to ${checks.join(', ')}`);
+  }
+  if (said.key !== undefined && said.key !== 'none') {
+    if (isTransactional) refuse('--key', 'each step of a transaction names its key');
+    if (said.key !== 'value' && said.key !== 'key' && !survey.hasKeys)
+      refuse('--key', `no op has a field named ${said.key}`);
+  }
+  if (said.map !== undefined) {
+    if (hasPlan) refuse('--map', "a run's history already has the function names of its plan");
+    const outcome = [...said.map.values()].find((ours) => OUTCOME_ALIASES.has(ours));
+    if (outcome !== undefined && !FORMATS_WITH_OPERATIONS.includes(format))
+      refuse(`--map ${outcome}=…`, 'it applies to records with a start and an end');
+  }
+  const unkeyed = checks.find((check) => WITHOUT_KEYS.includes(check));
+  if (unkeyed !== undefined && !hasPlan && meaning.hasKeys && said.key !== 'none') {
+    const other = unkeyed === 'everywhere' ? 'set-full' : 'counter';
+    throw new Unclear(
+      `the check ${unkeyed} is for a single object, but this history has keys; use --checker ${other}`,
+    );
+  }
+}

@@ -1,0 +1,172 @@
+/** Histories with one record per operation: where results and outcomes are found, and what is refused. */
+import { describe, expect, test } from 'vitest';
+import { checkText, type TextOptions } from './testing/check-text.ts';
+
+/** Rows that do not overlap, each by its own client. */
+const table = (header: string, ...rows: readonly string[]): string =>
+  [
+    `client,start,end,${header}`,
+    ...rows.map((row, at) => `${at},${20 * at + 10},${20 * at + 20},${row}`),
+  ].join('\n');
+
+const porcupine = (...operations: readonly (readonly [input: object, output: unknown])[]): string =>
+  JSON.stringify(
+    operations.map(([Input, Output], at) => ({
+      ClientId: at,
+      Input,
+      Call: 20 * at + 10,
+      Output,
+      Return: 20 * at + 20,
+    })),
+  );
+
+const put = (Value: string): object => ({ Op: 'put', Key: 'k', Value });
+const GET = { Op: 'get', Key: 'k', Value: '' };
+
+async function verdicts(history: (read: number) => string, options?: TextOptions): Promise<string> {
+  const all = [await checkText(history(1), options), await checkText(history(2), options)];
+  return all.map((text) => text.split(':')[0]).join(' ');
+}
+
+/** After a write of 1 and a write of 2 with this outcome: the verdicts if a read returns 1, and if it returns 2. */
+const EXPECTED = { ok: 'invalid valid', fail: 'valid invalid', info: 'valid valid' };
+
+describe('the outcome of a write', () => {
+  test.each<[string, string, string, keyof typeof EXPECTED, string?]>([
+    ['type', 'ok', 'ok', 'ok'],
+    ['type', 'ok', 'fail', 'fail'],
+    ['type', ':ok', ':info', 'info'],
+    ['status', 'SUCCESS', 'Timed Out', 'info'],
+    ['status', 'committed', 'aborted', 'fail'],
+    ['status', '200', '204', 'ok'],
+    ['status', '200', '409', 'fail', 'fail=409'],
+    ['status', '1', '0', 'fail', 'ok=1,fail=0'],
+    ['outcome', 'ok', 'ErrWrongLeader', 'info'],
+    ['verdict', 'ok', 'failed', 'fail'],
+    ['ok', 'TRUE', 'FALSE', 'fail'],
+    ['success', '1', '0', 'fail'],
+    ['acked', 'yes', 'no', 'info'],
+    ['timed_out', 'false', 'true', 'info'],
+    ['error', '', 'boom', 'info'],
+    ['err', '<nil>', '<nil>', 'ok'],
+    ['status,error', 'ok,', 'failed,not leader', 'fail'],
+    ['status,error', 'ok,', 'failed,i/o timeout', 'info'],
+    ['result', 'OK', 'fail', 'fail'],
+    ['result', 'OK', 'timeout', 'info'],
+    ['dropped', 'false', 'true', 'fail', 'fail=dropped'],
+    ['cached', 'false', 'true', 'ok', 'ignore=cached'],
+  ])('column %s: %s, then %s is %s', async (column, good, second, outcome, map) => {
+    const history = (read: number): string =>
+      table(`f,value,${column}`, `write,1,${good}`, `write,2,${second}`, `read,${read},${good}`);
+    expect(await verdicts(history, map === undefined ? {} : { map })).toBe(EXPECTED[outcome]);
+  });
+
+  test.each<[object, object, keyof typeof EXPECTED]>([
+    [{ Err: 'OK' }, { Err: 'OK' }, 'ok'],
+    [{ Err: 'OK' }, { Err: 'ErrMaybe' }, 'info'],
+    [{ Err: null }, { Err: {} }, 'info'],
+    [{ Ok: true }, { Ok: false }, 'fail'],
+    [{ Ok: true, Unknown: false }, { Ok: false, Unknown: true }, 'info'],
+    [{ Ok: true, Error: '' }, { Ok: false, Error: 'deadline exceeded' }, 'info'],
+    [{ Ok: false, Exists: true }, { Ok: false, Exists: false }, 'ok'],
+    [{}, { Timeout: true }, 'info'],
+  ])('Output %j, then %j is %s', async (good, second, outcome) => {
+    const history = (read: number): string =>
+      porcupine([put('1'), good], [put('2'), second], [GET, { ...good, Value: String(read) }]);
+    expect(await verdicts(history)).toBe(EXPECTED[outcome]);
+  });
+
+  test('a row without an end may have taken effect', async () => {
+    const history = (read: number): string =>
+      `client,start_ns,end_ns,op,value\n1,30,,write,2\n0,10,20,write,1\n2,50,60,read,${read}`;
+    expect(await verdicts(history)).toBe(EXPECTED.info);
+  });
+});
+
+test.each<[string, string, RegExp, TextOptions?]>([
+  ['a read that failed says nothing', table('f,value,status', 'write,1,ok', 'read,,error'), /^valid/],
+  ['a read whose result is a status', table('f,value,result', 'write,1,ok', 'read,,timeout'), /^valid/],
+  [
+    'a status word that was written',
+    table('f,value,result', 'write,a,', 'write,pending,', 'write,b,', 'read,,pending'),
+    /^invalid/,
+  ],
+  ['a key that was not found', porcupine([put('a'), { Err: 'OK' }], [GET, { Err: 'ErrNoKey' }]), /^invalid/],
+  ['Ok as "found"', porcupine([put('a'), {}], [GET, { Value: '', Ok: false }]), /^invalid/],
+  ['an empty string before any write', porcupine([GET, { Value: '' }], [put('a'), { Value: '' }]), /^valid/],
+  ['a queue', table('f,value', 'enqueue,1', 'enqueue,2', 'dequeue,2'), /^invalid/, { model: 'fifo-queue' }],
+  ['contains', table('f,value,result', 'add,1,', 'contains,1,false'), /^invalid/, { model: 'set' }],
+  ['results of increments', table('f,result', 'incr,1', 'incr,1'), /^invalid/],
+  ['a cas that matched', table('f,expected,value,result', 'write,,1,', 'cas,1,2,true', 'read,,2,'), /^valid/],
+  ['a cas that did not', table('f,expected,value,result', 'write,,1,', 'cas,1,2,false'), /^invalid/],
+  [
+    'the unset cas fields of a write',
+    porcupine(
+      [{ Op: 'write', Value: 5, From: 0, To: 0 }, {}],
+      [{ Op: 'read', Value: 0, From: 0, To: 0 }, { Value: 5 }],
+    ),
+    /^valid/,
+  ],
+  [
+    'transactions',
+    `{"process":0,"start":1,"end":2,"type":"fail","f":"txn","value":[["append","x",1],["append","y",1]]}
+     {"process":1,"start":3,"end":4,"type":"ok","f":"txn","value":[["r","x",[1]],["r","y",[1]]]}`,
+    /^invalid.*aborted read/s,
+  ],
+  [
+    'a named client keeps its order',
+    'client,start,end,f,value\na,1,2,write,1\nb,3,4,read,',
+    /^valid/,
+    { checker: 'sequential' },
+  ],
+  [
+    'an unknown status',
+    table('f,value,status', 'write,1,ok', 'write,2,409'),
+    /^refused.*:3:1: .*409.*status.*--map ok=409/,
+  ],
+  ['an unknown flag', table('f,value,stuck', 'write,1,false', 'write,2,true'), /^refused.*--map ok=stuck/],
+  ['an unknown result field', table('f,value,got', 'write,1,', 'read,,1'), /^refused.*found got/],
+  [
+    'an ambiguous Ok',
+    porcupine([put('a'), { Ok: true }], [GET, { Ok: false }]),
+    /^refused.*--map ok=Ok.*--map found=Ok/,
+  ],
+  [
+    'Ok as the outcome',
+    porcupine([put('a'), { Ok: true }], [GET, { Ok: false }]),
+    /^valid/,
+    { map: 'ok=Ok' },
+  ],
+  [
+    'Ok as presence',
+    porcupine([put('a'), { Ok: true }], [GET, { Ok: false }]),
+    /^invalid/,
+    { map: 'found=Ok' },
+  ],
+  [
+    'an alias that matches nothing',
+    table('f,value', 'write,1'),
+    /^refused.*--map fail=409/,
+    { map: 'fail=409' },
+  ],
+  ['a key under another name', table('f,k,value', 'write,a,1', 'read,b,'), /^valid/, { key: 'k' }],
+])('%s', async (_, history, expected, options) => {
+  expect(await checkText(history, options)).toMatch(expected);
+});
+
+test('numeric codes are refused until --map names them', async () => {
+  const history = (read: number): string =>
+    porcupine(
+      [{ Op: 1, Key: 'k', Value: '1' }, { Value: '' }],
+      [{ Op: 1, Key: 'k', Value: '2' }, { Value: '' }],
+      [{ Op: 0, Key: 'k', Value: '' }, { Value: String(read) }],
+    );
+  expect(await checkText(history(1))).toMatch(/^refused.*--map NAME=0,NAME=1/);
+  expect(await verdicts(history, { map: 'get=0,put=1' })).toBe(EXPECTED.ok);
+});
+
+test('the serial dates of a spreadsheet are days', async () => {
+  const history =
+    'client,start,end,f,value\n0,46082.375,46082.3751157407,write,1\n0,46082.3752,46082.3752314815,read,1';
+  expect(await checkText(history)).toMatch(/2 ok in 20\.0 s/);
+});

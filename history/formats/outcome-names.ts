@@ -1,0 +1,84 @@
+/** The field names and values that programs use to record how an operation ended. Field names are in plain form (`members.ts`). */
+import type { Json } from '../op.ts';
+
+/**
+ *  - `error`: an error that does not say whether the operation took effect;
+ *  - `absent`: the key or element does not exist;
+ *  - `mismatch`: a compare-and-set found another value.
+ */
+export type Status = 'ok' | 'fail' | 'info' | 'error' | 'absent' | 'mismatch';
+
+/**
+ * What `true` means in a boolean field. `ok` is ambiguous: programs use it for success, for "the key exists" and for "the
+ * compare-and-set matched".
+ */
+export type FlagRole = 'ok' | 'success' | 'found' | 'swapped' | 'fail' | 'info' | 'ignore';
+
+/** The names that `--map` accepts for outcomes, in addition to the functions of a model. */
+export const OUTCOME_ALIASES: ReadonlyMap<string, FlagRole> = new Map([
+  ['ok', 'success'],
+  ['fail', 'fail'],
+  ['info', 'info'],
+  ['found', 'found'],
+  ['ignore', 'ignore'],
+]);
+
+const FLAGS: readonly (readonly [FlagRole, RegExp])[] = [
+  ['ok', /^(?:is)?ok$/],
+  ['success', /^(?:is)?(?:success|successful|succeeded|committed|applied)$/],
+  ['found', /^(?:is)?(?:found|exists|present)$/],
+  ['swapped', /^(?:is)?(?:swapped|matched)$/],
+  ['fail', /^(?:is)?(?:fail|failed|aborted|rejected|refused|rolledback)$/],
+  ['info', /^(?:is)?(?:unknown|timeout|timedout|indeterminate|uncertain|ambiguous|pending|maybe|crashed)$/],
+];
+/** If one of these is false the client got no response, so the operation may still have taken effect. */
+const ACKNOWLEDGED = /^(?:is)?(?:ack|acked|acknowledged|done|completed|finished)$/;
+const ERROR_FIELD = /^(?:is|has)?(?:err|error|exception|failure)(?:msg|message|text|code|no|type)?$/;
+const STATUS_FIELD = /^(?:outcome|rc|(?:http|op|txn|tx)?status(?:code)?|(?:result|return|exit)?code)$/;
+
+/** Matched against the letters of a value in lower case. */
+const WORDS: readonly (readonly [Status, RegExp])[] = [
+  ['ok', /^(?:ok|okay|success|successful|succeeded|done|completed?|commit(?:ted)?|ack(?:ed)?|noerror)$/],
+  ['fail', /^(?:fail|failed|failure|abort|aborted|rejected|refused|rollback|rolledback)$/],
+  ['info', /^(?:info|(?:err)?(?:unknown|timeout|timedout|maybe)|indeterminate|uncertain|ambiguous|pending)$/],
+  ['error', /^(?:err|error|exception|crash|crashed|lost|cancell?ed|unavailable|deadlineexceeded)$/],
+  ['absent', /^(?:err)?(?:nokey|nosuchkey|(?:key)?notfound|keydoesnotexist|empty)$/],
+  ['mismatch', /^(?:err)?(?:(?:cas)?mismatch|casfailed|comparefailed|preconditionfailed)$/],
+];
+const INDEFINITE = /time.?d?.?out|deadline|unknown|indeterminate|unavailable|reset|closed|\beof\b|cancel/i;
+const ERROR_TEXT = /^(?:[Ee]rr[A-Z\s:_]|ERR)|\b(?:[Ee]rror|ERROR|[Ff]ailed)\b|Exception\b/;
+
+export function flagRole(name: string): FlagRole | undefined {
+  return FLAGS.find(([, names]) => names.test(name))?.[0];
+}
+
+export const isAcknowledgement = (name: string): boolean => ACKNOWLEDGED.test(name);
+export const isErrorField = (name: string): boolean => ERROR_FIELD.test(name);
+export const isStatusField = (name: string): boolean => STATUS_FIELD.test(name);
+
+export function isOutcomeName(name: string): boolean {
+  return flagRole(name) !== undefined || isAcknowledgement(name) || isErrorField(name) || isStatusField(name);
+}
+
+/** Returns undefined unless the whole value is a known status, such as `"OK"`, `"timed out"` or `"ErrNoKey"`. */
+export function statusWord(value: Json): Status | undefined {
+  if (typeof value !== 'string' || value.length > 24 || /\d/.test(value)) return undefined;
+  const letters = value.toLowerCase().replace(/[^a-z]/g, '');
+  return WORDS.find(([, words]) => words.test(letters))?.[0];
+}
+
+/** Whether an error leaves open that the operation took effect. */
+export function isIndefinite(error: string): boolean {
+  return INDEFINITE.test(error);
+}
+
+export function looksLikeError(value: Json): boolean {
+  return typeof value === 'string' && (ERROR_TEXT.test(value) || INDEFINITE.test(value));
+}
+
+/** Accepts the spellings of tables too: `1`, `0`, `yes` and `no`. */
+export function booleanOf(value: Json): boolean | undefined {
+  if (typeof value === 'boolean') return value;
+  const text = typeof value === 'object' ? '' : String(value);
+  return /^(?:1|y|yes|true)$/i.test(text) ? true : /^(?:0|n|no|false)$/i.test(text) ? false : undefined;
+}

@@ -1,0 +1,238 @@
+/**
+ * Determines how each whole operation ended. The meaning of a field can depend on the other records (`Ok: false` is a
+ * failure in one file and an unset Go field in another), so all calls are observed before the first is interpreted.
+ *
+ * A field that may hold the outcome and is not understood is an error: ignoring it could change the verdict either way.
+ */
+import { excerpt, formatValue } from '../notation.ts';
+import { MISMATCH, type Json } from '../op.ts';
+import type { Call } from './call.ts';
+import { FieldError } from './field-error.ts';
+import type { Field } from './members.ts';
+import {
+  booleanOf,
+  flagRole,
+  isAcknowledgement,
+  isErrorField,
+  isIndefinite,
+  isStatusField,
+  looksLikeError,
+  OUTCOME_ALIASES,
+  statusWord,
+  type FlagRole,
+  type Status,
+} from './outcome-names.ts';
+
+export interface Outcome {
+  readonly type: 'ok' | 'fail' | 'info';
+  readonly value?: Json | undefined;
+  readonly error?: string;
+}
+
+/** `unsuccessful` is a false success flag: a failure, unless an error leaves the outcome open. */
+type Signal = Status | 'present' | 'unsuccessful';
+
+/** Counts of one field's values in the whole history. */
+interface Usage {
+  trues: number;
+  trueOnWrites: number;
+  falseOnWrites: number;
+  hasStatusWords: boolean;
+}
+
+/** A flag that is false on at least this many writes and true on none is not set by writes. */
+const UNSET_AFTER = 3;
+const NO_ERROR = /^(?:|none|null|<?nil>?|-)$/i;
+
+export class Outcomes {
+  readonly #aliases: ReadonlyMap<string, string>;
+  readonly #unusedAliases: Set<string>;
+  readonly #usage = new Map<string, Usage>();
+  /** Status words that clients also wrote as values, which a read may therefore return. */
+  readonly #writtenWords = new Set<Json | undefined>();
+  #calls = 0;
+  #hasFoundFlag = false;
+
+  /** `aliases` maps field names and status values to the names of `OUTCOME_ALIASES`. */
+  constructor(aliases: ReadonlyMap<string, string> = new Map()) {
+    this.#aliases = new Map([...aliases].filter(([, meaning]) => OUTCOME_ALIASES.has(meaning)));
+    this.#unusedAliases = new Set(this.#aliases.keys());
+  }
+
+  observe({ kind, argument, result, others }: Call): void {
+    this.#calls++;
+    for (const written of [argument ?? null].flat()) if (statusWord(written)) this.#writtenWords.add(written);
+    const isWrite = kind === 'write' || kind === 'update';
+    for (const { name, plain, value } of result === undefined ? others : [result, ...others]) {
+      let usage = this.#usage.get(name);
+      if (usage === undefined)
+        this.#usage.set(
+          name,
+          (usage = { trues: 0, trueOnWrites: 0, falseOnWrites: 0, hasStatusWords: false }),
+        );
+      if (value === true) usage.trues++;
+      const flag = isWrite ? booleanOf(value) : undefined;
+      if (flag !== undefined) usage[flag ? 'trueOnWrites' : 'falseOnWrites']++;
+      const isReturned = name === result?.name && kind === 'read';
+      usage.hasStatusWords ||= !isReturned && this.#status(value) !== undefined;
+      this.#hasFoundFlag ||= flagRole(plain) === 'found';
+      if (this.#unusedAliases.size === 0) continue;
+      this.#unusedAliases.delete(name);
+      if (typeof value !== 'object') this.#unusedAliases.delete(String(value));
+    }
+  }
+
+  /** Returns an error message if an alias matches nothing in the observed calls. */
+  unusedAlias(): string | undefined {
+    const [name] = this.#unusedAliases;
+    if (name === undefined) return undefined;
+    return `--map ${this.#aliases.get(name)}=${name}: no record with a start and an end has a field or status ${name}`;
+  }
+
+  /** Throws `FieldError`. */
+  of(call: Call): Outcome {
+    const { kind, result } = call;
+    const signals = new Map<Signal | undefined, Field>();
+    for (const field of call.others) signals.set(this.#signal(field, call), field);
+    const resultSignal = result && this.#resultSignal(result, call);
+    if (result !== undefined) signals.set(resultSignal, result);
+    const ended = (type: Outcome['type'], signal: Signal): Outcome => ({
+      type,
+      error: errorText(signals.get('error') ?? signals.get(signal)!),
+    });
+    if (signals.has('info')) return ended('info', 'info');
+    if (signals.has('mismatch')) return { type: 'fail', error: MISMATCH };
+    if (signals.has('absent')) {
+      if (kind === 'read' || kind === 'contains')
+        return { type: 'ok', value: kind === 'read' ? null : false };
+      return ended(kind === 'cas' ? 'fail' : 'info', 'absent');
+    }
+    const [failure, error] = [signals.get('fail'), signals.get('error')];
+    // `type` is the field of Jepsen's format, in which `fail` promises that the operation had no effect.
+    if (failure && (failure.plain === 'type' || !error || !isIndefinite(errorText(error))))
+      return ended('fail', 'fail');
+    if (error) return ended('info', 'error');
+    const unsuccessful = signals.get('unsuccessful');
+    if (unsuccessful?.place === 'response' && kind === 'cas') return { type: 'fail', error: MISMATCH };
+    if (unsuccessful) return ended('fail', 'unsuccessful');
+    const returned = result !== undefined && resultSignal === undefined ? result.value : undefined;
+    return { type: 'ok', value: returnedValue(call, returned, signals.has('present')) };
+  }
+
+  #status(value: Json): Status | undefined {
+    const alias = typeof value === 'object' ? undefined : this.#aliases.get(String(value));
+    return alias === 'ok' || alias === 'fail' || alias === 'info' ? alias : statusWord(value);
+  }
+
+  #signal(field: Field, call: Call): Signal | undefined {
+    const { name, plain, value } = field;
+    const role = OUTCOME_ALIASES.get(this.#aliases.get(name) ?? '') ?? flagRole(plain);
+    if (role === 'ignore' || value === null || value === '') return undefined;
+    const flag = booleanOf(value);
+    if (role !== undefined && flag !== undefined) return this.#flagSignal(role, flag, field, call);
+    if (isAcknowledgement(plain) && flag !== undefined) return flag ? 'ok' : 'info';
+    if (isErrorField(plain)) {
+      const isEmpty = flag === false || (typeof value === 'string' && NO_ERROR.test(value));
+      const status = this.#status(value);
+      // "failed" as an error message does not promise that the operation had no effect.
+      const isVague = status === 'fail' && !this.#aliases.has(String(value));
+      return isEmpty ? undefined : status === undefined || isVague ? 'error' : status;
+    }
+    const usage = this.#usage.get(name)!;
+    if (isStatusField(plain) || usage.hasStatusWords) return this.#requiredStatus(field);
+    if (value === true && usage.trues < this.#calls)
+      throw new FieldError(
+        `the field ${name} is true for some operations only, so it may be their outcome. Say what true means with --map ok=${name}, fail=${name} or info=${name}, or use --map ignore=${name}`,
+      );
+    return undefined;
+  }
+
+  #requiredStatus({ name, value }: Field): Signal {
+    const status = this.#status(value);
+    if (status !== undefined) return status;
+    if (typeof value === 'boolean') return value ? 'ok' : 'unsuccessful';
+    const code = typeof value === 'object' ? NaN : Number(value);
+    if (code >= 200 && code < 300) return 'ok';
+    // A status of 0 is success, as in exit codes, unless the user has mapped another number to success.
+    if (code === 0 && ![...this.#aliases.values()].includes('ok')) return 'ok';
+    if (looksLikeError(value)) return 'error';
+    const word = typeof value === 'string' ? value : excerpt(value);
+    const option = (outcome: string): string =>
+      /^[\w.-]+$/.test(word) ? `${outcome}=${word}` : `'${outcome}=${word}'`;
+    throw new FieldError(
+      `unknown outcome ${excerpt(value)} in the field ${name}. Use --map ${option('ok')} if the operation took effect, ${option('fail')} if it did not, ${option('info')} if that is unknown, or --map ignore=${name}`,
+    );
+  }
+
+  #flagSignal(role: FlagRole, flag: boolean, field: Field, { kind }: Call): Signal | undefined {
+    const isQuery = kind === 'read' || kind === 'contains';
+    switch (role) {
+      case 'fail':
+      case 'info':
+        return flag ? role : undefined;
+      case 'found':
+        return isQuery ? (flag ? 'present' : 'absent') : undefined;
+      case 'swapped':
+        return kind === 'cas' && !flag ? 'mismatch' : undefined;
+      default:
+        if (flag) return kind === 'contains' && field.place === 'response' ? 'present' : 'ok';
+        if (field.place !== 'response' || kind === 'cas' || this.#aliases.has(field.name))
+          return 'unsuccessful';
+        return kind === 'other' ? 'unsuccessful' : this.#falseInResponse(role, field, isQuery);
+    }
+  }
+
+  /** Go writes `false` for a flag that a function never sets, and `Ok` often means that the key exists. */
+  #falseInResponse(role: FlagRole, { name }: Field, isQuery: boolean): Signal | undefined {
+    const { trueOnWrites, falseOnWrites } = this.#usage.get(name)!;
+    if (trueOnWrites > 0) {
+      if (!isQuery || role !== 'ok' || falseOnWrites > 0 || this.#hasFoundFlag) return 'unsuccessful';
+      throw new FieldError(
+        `${name} is false for this read. Use --map ok=${name} if the read failed, or --map found=${name} if it found nothing`,
+      );
+    }
+    if (this.#hasFoundFlag && falseOnWrites > 0) return undefined;
+    if (isQuery) return role === 'ok' && !this.#hasFoundFlag ? 'absent' : 'unsuccessful';
+    if (falseOnWrites >= UNSET_AFTER) return undefined;
+    if (role !== 'ok') return 'unsuccessful';
+    throw new FieldError(
+      `${name} is false for every write. Use --map ok=${name} if the writes failed, or --map found=${name} if only reads set it`,
+    );
+  }
+
+  /** Returns undefined if the field holds a returned value and not a status. */
+  #resultSignal(result: Field, { kind, value: other }: Call): Signal | undefined {
+    const { name, value } = result;
+    if (kind === 'read' && this.#writtenWords.has(value)) return undefined;
+    const isWrite = kind === 'write' || kind === 'update';
+    if (typeof value === 'boolean') return kind === 'write' && !value ? 'unsuccessful' : undefined;
+    if (typeof value !== 'string') return isWrite ? this.#status(value) : undefined;
+    const isStatusColumn = this.#usage.get(name)!.hasStatusWords && (kind !== 'read' || other !== undefined);
+    if (isStatusColumn && value !== '' && kind !== 'other') return this.#requiredStatus(result);
+    return this.#status(value) ?? (isWrite && looksLikeError(value) ? 'error' : undefined);
+  }
+}
+
+function returnedValue(
+  { kind, value }: Call,
+  result: Json | undefined,
+  isPresent: boolean,
+): Json | undefined {
+  const returned = result === undefined ? value : result;
+  switch (kind) {
+    case 'write':
+      return undefined;
+    case 'update':
+      return typeof returned === 'number' ? returned : undefined;
+    case 'cas':
+      return result ?? (typeof value === 'boolean' ? value : undefined);
+    case 'contains':
+      return result ?? (isPresent || (typeof value === 'boolean' ? value : undefined));
+    default:
+      return returned;
+  }
+}
+
+function errorText({ name, value }: Field): string {
+  return typeof value === 'string' ? value : `${name}: ${formatValue(value)}`;
+}
