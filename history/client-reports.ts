@@ -2,7 +2,7 @@
  * A history in parts: etcd's robustness tests write what each client did to a file of its own,
  * `client-1/operations.json` and so on. One alone proves nothing, as its reads see what others wrote.
  */
-import { createReadStream, existsSync, readdirSync } from 'node:fs';
+import { createReadStream, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 
 const FILE = 'operations.json';
@@ -13,7 +13,7 @@ export function clientReports(folder: string): readonly string[] {
   return readdirSync(folder, { withFileTypes: true })
     .filter((entry) => CLIENT.test(entry.name) && entry.isDirectory())
     .map(({ name }) => join(folder, name, FILE))
-    .filter((path) => existsSync(path));
+    .filter((path) => statSync(path, { throwIfNoEntry: false })?.isFile());
 }
 
 /** The report that `file` is only a part of, if it is. */

@@ -48,6 +48,9 @@ export function historyIn(folder: string): string | undefined {
 
 function inFolder(folder: string, expected: string): string {
   const found = historyIn(folder);
+  // Reading a named pipe or a device that the user did not name could block forever.
+  if (found !== undefined && found !== folder && !statSync(found).isFile() && !statSync(found).isDirectory())
+    throw new NoHistoryError(`${found} is not a regular file`);
   if (found !== undefined) return found;
   throw new NoHistoryError(`no history at ${folder}: ${expected} (${NAMES.join(', ')}, perhaps packed)`);
 }

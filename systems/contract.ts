@@ -235,7 +235,11 @@ export interface Client {
 }
 
 /** An option of a system that a plan may set under `system.options`. */
-export type OptionSpec = { readonly about: string } & (
+export type OptionSpec = {
+  readonly about: string;
+  /** If true, `shrink` keeps the plan's value. It always keeps options of kind `text`. */
+  readonly fixed?: boolean;
+} & (
   | { readonly kind: 'duration'; readonly default: number; readonly min: number; readonly max: number } // ms
   | { readonly kind: 'count'; readonly default: number; readonly min: number; readonly max: number }
   | { readonly kind: 'flag'; readonly default: boolean }

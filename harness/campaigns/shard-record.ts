@@ -3,7 +3,7 @@
  * it are taken from `<out>`, so that the folder can be moved or uploaded as a whole.
  */
 import { createHash } from 'node:crypto';
-import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
@@ -11,6 +11,7 @@ import { explorationReportSchema } from '../explore/report-schema.ts';
 import { stringifyPlan, type Plan } from '../plan/index.ts';
 import { version } from '../runner/environment.ts';
 import { makeFolder } from '../store/make-folder.ts';
+import { replaceFile, whyUnsafe } from '../store/run-files.ts';
 import { runVerdictSchema } from '../store/verdict.ts';
 
 const FORMAT = 1;
@@ -73,7 +74,7 @@ export function saveShard(out: string, record: Omit<ShardRecord, 'format'>): str
   makeFolder(join(out, FOLDER));
   const name = `${campaign.command}-${digest(JSON.stringify(campaign)).slice(0, 8)}-${shard}-of-${campaign.of}.json`;
   const file = join(out, FOLDER, name);
-  writeFileSync(file, `${JSON.stringify({ format: FORMAT, ...record }, null, 2)}\n`);
+  replaceFile(file, `${JSON.stringify({ format: FORMAT, ...record }, null, 2)}\n`);
   return file;
 }
 
@@ -98,6 +99,8 @@ export function findShards(folder: string, depth = DEPTH): readonly Found[] {
 }
 
 function readRecord(file: string, out: string): Found {
+  const unsafe = whyUnsafe(out, file);
+  if (unsafe !== undefined) return { file, problem: `it ${unsafe}` };
   try {
     const read = recordSchema.safeParse(JSON.parse(readFileSync(file, 'utf8')));
     if (read.success) return { file, out, record: read.data };

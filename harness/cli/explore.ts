@@ -4,7 +4,7 @@ import { join, relative, resolve } from 'node:path';
 import { shardName, type Shard } from '../campaigns/shard.ts';
 import { ExplorationFolder } from '../explore/exploration-folder.ts';
 import { explore, type Explored } from '../explore/explore.ts';
-import type { FailureGroup } from '../explore/failures.ts';
+import { hasVerdict, type FailureGroup } from '../explore/failures.ts';
 import { Journal } from '../explore/journal.ts';
 import { recordFailures } from '../explore/record.ts';
 import { reportOf, type ExplorationReport } from '../explore/report.ts';
@@ -18,9 +18,10 @@ import { exploreExit } from './explore-exit.ts';
 import { explorationLines } from './explore-lines.ts';
 import { exploreProgress } from './explore-progress.ts';
 import { interruption } from './interruption.ts';
+import { loadOnHost } from './load-on-host.ts';
 import { overridesOf, type OverrideOptions } from './overrides.ts';
 import { besideJson, complain, stderr, stdout } from './output.ts';
-import { fileOfPlan, loadPlans, type LoadedPlan } from './plans.ts';
+import { fileOfPlan, type LoadedPlan } from './plans.ts';
 import { haveSeeds } from './shard-option.ts';
 import { recordExploration } from './shard-records.ts';
 import { recordTrend, whyNoTrend } from './trend.ts';
@@ -66,7 +67,7 @@ export async function exploreFile(
     return EXIT.usage;
   }
   const file = fileOfPlan(asked, ['explore', 'faultline', 'plan']);
-  const loaded = file && (await loadPlans([file], overridesOf({ ...options, host })));
+  const loaded = file && (await loadOnHost(file, overridesOf(options), host, 'explore'));
   if (!file || !loaded) return EXIT.usage;
   const { catalogue } = loaded;
   const { shard } = options;
@@ -114,6 +115,7 @@ export async function exploreFile(
             host,
             folder,
             write,
+            signal: interrupt.signal,
             isShrunk: shrinkRun !== undefined,
             journal: resumed?.journal,
           });
@@ -128,7 +130,7 @@ export async function exploreFile(
         kinds.add(`${checker} ${kind}`);
         const { seed, plan: saved } = failures[0]!;
         write(`${chalk.red('✗')} seed ${seed}, ${printableLine(checker)}: ${printableLine(elided(summary))}`);
-        if (saved !== undefined && checker !== 'harness') explain?.(reload(saved, catalogue));
+        if (saved !== undefined && hasVerdict(checker)) explain?.(reload(saved, catalogue));
       }
     };
     const { explored, elapsed, peakMemory } = await exploreWith(executor, space, options, catalogue, {

@@ -5,6 +5,7 @@
 import { relative } from 'node:path';
 import { getHeapStatistics } from 'node:v8';
 import type { RunEvent } from '../runner/events.ts';
+import { userErrorText } from '../user-error.ts';
 import { placeOf } from './place.ts';
 import { printableLine } from '../words/printable.ts';
 import { shellWord } from '../words/shell-words.ts';
@@ -36,11 +37,10 @@ export function rememberingFolder(onEvent: (event: RunEvent) => void): (event: R
   };
 }
 
-/** Setup and model errors are the user's and exit with 254. Any other error is internal and exits with 255. */
+/** An error in the user's plan or code is a usage error. Any other is a failure of the harness. */
 export function failureOf(error: unknown): Failure {
-  if (error instanceof Error && (error.name === 'Unprepared' || error.name === 'ModelError')) {
-    return { line: `faultline: ${inOneLine(error.message)}`, exit: EXIT.usage };
-  }
+  const usersError = userErrorText(error);
+  if (usersError !== undefined) return { line: `faultline: ${inOneLine(usersError)}`, exit: EXIT.usage };
   const kept = folder === undefined ? '' : `; what was recorded stays: faultline check ${shellWord(folder)}`;
   return { line: `faultline: ${explained(error)}${kept}`, exit: EXIT.harness };
 }

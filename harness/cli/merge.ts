@@ -1,6 +1,6 @@
 /** Implements `faultline merge`: combines the shards of a campaign as if it had run on one machine. */
 import chalk from 'chalk';
-import { cpSync, existsSync } from 'node:fs';
+import { cpSync, existsSync, lstatSync, realpathSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { mergeShards, type Merged } from '../campaigns/merge.ts';
 import { findShards, type FoundRecord } from '../campaigns/shard-record.ts';
@@ -11,8 +11,9 @@ import type { ExplorationReport } from '../explore/report.ts';
 import { explorationVerdict } from '../explore/report-verdict.ts';
 import { standingOf, type ReportedRun, type Standing } from '../report/outcome.ts';
 import { makeFolder } from '../store/make-folder.ts';
+import { isInside } from '../store/run-files.ts';
 import { RunFolder } from '../store/run-folder.ts';
-import { seeAgain } from '../store/see-again.ts';
+import { safeCommands, seeAgain } from '../store/see-again.ts';
 import { plural } from '../words/text.ts';
 import { EXIT, worstExit, type ExitCode } from './exit-codes.ts';
 import { exploreExit } from './explore-exit.ts';
@@ -160,24 +161,23 @@ function brought(
 ): ReportedRun {
   const { folder, verdict, failure } = run;
   const here = folder === undefined ? undefined : broughtTo(out, folder, from);
-  const again =
-    here !== undefined && verdict !== undefined && existsSync(here)
-      ? { ...verdict, reproduce: [...seeAgain(new RunFolder(here), verdict.reproduce)] }
-      : verdict;
+  const commands = (written: readonly string[]): readonly string[] =>
+    here !== undefined && existsSync(here) ? seeAgain(new RunFolder(here), written) : safeCommands(written);
+  const again = verdict && { ...verdict, reproduce: [...commands(verdict.reproduce)] };
   return { ...run, folder: here, verdict: again, failure };
 }
 
-/**
- * Copies `path` from a shard's directory to `out` and returns its new location. Tolerates a path that was not uploaded.
- */
+/** Copies a file or folder of a shard into `out`, and returns its path. The shard may not have uploaded it. */
 function broughtTo(out: string, path: string, { out: from }: FoundRecord): string {
   const [source, target] = [resolve(from, path), resolve(out, path)];
-  // Paths outside the shard's directory are not copied.
-  const isInside = !relative(resolve(from), source).startsWith('..');
-  if (!isInside || !existsSync(source)) return relative(process.cwd(), source);
-  if (source !== target && !existsSync(target)) {
+  // A record may come from elsewhere: copy nothing from outside the shard's folder, and nothing to outside `out`.
+  const isCopied =
+    existsSync(source) && isInside(realpathSync(from), realpathSync(source)) && isInside(out, target);
+  if (!isCopied) return relative(process.cwd(), source);
+  if (lstatSync(target, { throwIfNoEntry: false }) === undefined) {
     makeFolder(join(target, '..'));
-    cpSync(source, target, { recursive: true });
+    const filter = (file: string): boolean => lstatSync(file).isFile() || lstatSync(file).isDirectory();
+    cpSync(realpathSync(source), target, { recursive: true, filter });
   }
   return relative(process.cwd(), target);
 }

@@ -42,9 +42,14 @@ export interface QueueExecutorOptions {
   readonly journal: Journal | undefined;
   readonly write: (line: string) => void;
   readonly isShrunk: boolean;
+  /** The user's request to stop. */
+  readonly signal: AbortSignal;
 }
 
-/** The options that affect what a seed runs. */
+/** After this long without a response from Redis, the progress line says so; ms. */
+const SILENCE_MS = 5000;
+
+/** The options that decide what a seed runs. */
 type Deciding = Pick<QueueExecutorOptions, 'host' | 'steer' | 'shard'>;
 
 /** Builds the journal header, which identifies the campaign. */
@@ -88,17 +93,23 @@ export async function queueExecutor(plan: Plan, options: QueueExecutorOptions): 
     throw new QueueUnusable(
       `workers cannot run a custom workload module such as ${shownSystem(plan.workload.name)}; explore it without --queue`,
     );
-  const server = await openServer(queue);
-  if (server.remark !== undefined) write(server.remark);
-  const journal =
-    options.journal ??
-    Journal.begin(folder.make(), { id: randomUUID().slice(0, 8), ...headOf(plan, options) });
   const { name } = plan.system;
   const isOwn = isSystemPath(name);
   if (isOwn && shownSystem(name).startsWith('/'))
     throw new QueueUnusable(
       `${name} is outside the working directory; run from the project root, so that workers can find it in their copy`,
     );
+  const server = await openServer(queue, { signal: options.signal });
+  if (server.remark !== undefined) write(server.remark);
+  let journal: Journal;
+  try {
+    journal =
+      options.journal ??
+      Journal.begin(folder.make(), { id: randomUUID().slice(0, 8), ...headOf(plan, options) });
+  } catch (error) {
+    server.close();
+    throw error;
+  }
   const save = (run: PackedRun, reproduce: FetchedOptions['reproduce']): FetchedRun => {
     const saved = fetchedRun(run, { out, system: name, reproduce });
     const lacking = leftOut(run.folder);
@@ -181,9 +192,11 @@ export async function queueExecutor(plan: Plan, options: QueueExecutorOptions): 
     record,
     shrink: host === 'sim' && options.isShrunk ? shrink : undefined,
     workerStatus: () =>
-      asker.workers.count === 0
-        ? `no worker: ${howToJoin(queue)}`
-        : `${plural(asker.workers.count, 'worker')} (${plural(asker.workers.cores, 'core')})`,
+      server.silence() >= SILENCE_MS
+        ? `Redis at ${server.shown} is not responding`
+        : asker.workers.count === 0
+          ? `no worker: ${howToJoin(queue)}`
+          : `${plural(asker.workers.count, 'worker')} (${plural(asker.workers.cores, 'core')})`,
     withdraw: () => asker.withdraw(),
     broken: asker.broken,
     close: async (isOver) => {

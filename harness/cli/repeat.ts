@@ -12,9 +12,11 @@ import { stringifyPlan } from '../plan/index.ts';
 import { firstDivergence, type Divergence } from '../runner/divergence.ts';
 import { RunFolder } from '../store/run-folder.ts';
 import { EXIT, type ExitCode } from './exit-codes.ts';
+import { interruption } from './interruption.ts';
 import { overridesOf, type OverrideOptions } from './overrides.ts';
 import { complain, stderr, stdout } from './output.ts';
-import { fileOfPlan, loadPlans } from './plans.ts';
+import { loadOnHost } from './load-on-host.ts';
+import { fileOfPlan } from './plans.ts';
 import { count, plural } from '../words/text.ts';
 
 export interface RepeatOptions extends OverrideOptions {
@@ -39,9 +41,10 @@ export async function repeat(asked: string | undefined, options: RepeatOptions):
     return EXIT.usage;
   }
   const file = fileOfPlan(asked);
-  const loaded = file && (await loadPlans([file], overridesOf({ ...options, host: 'sim' })));
+  const loaded = file && (await loadOnHost(file, overridesOf(options), 'sim', 'repeat'));
   if (!loaded) return EXIT.usage;
   const scratch = mkdtempSync(join(tmpdir(), 'faultline-repeat-'));
+  const interrupt = interruption(stderr.line);
   try {
     // Save the resolved plan, so that all runs use the same seed even if it was random.
     const planFile = join(scratch, 'plan.yaml');
@@ -50,7 +53,12 @@ export async function repeat(asked: string | undefined, options: RepeatOptions):
     for (let n = 0; n < times; n++) {
       const out = join(scratch, String(n));
       const args = ['run', planFile, '--trace', '--out', out];
-      const ran = await execa(process.execPath, [MAIN, ...args], { reject: false, all: true });
+      const ran = await execa(process.execPath, [MAIN, ...args], {
+        reject: false,
+        all: true,
+        cancelSignal: interrupt.signal,
+      });
+      if (interrupt.signal.aborted) return EXIT.interrupted;
       const code = ran.exitCode ?? EXIT.harness;
       if (code === EXIT.usage || code === EXIT.harness || code === EXIT.interrupted) {
         stderr.block(ran.stderr || ran.all);
@@ -76,6 +84,7 @@ export async function repeat(asked: string | undefined, options: RepeatOptions):
     report(first, times, where, options.json === true);
     return other === undefined ? EXIT.met : EXIT.violated;
   } finally {
+    interrupt.dispose();
     rmSync(scratch, { recursive: true, force: true });
   }
 }

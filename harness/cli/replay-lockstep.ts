@@ -3,7 +3,7 @@ import { realpathSync } from 'node:fs';
 import { relative } from 'node:path';
 import { bodyText } from '../messages/drawn.ts';
 import { partingOf, type Parting } from '../messages/parting.ts';
-import type { RecordedMessage } from '../messages/recorded.ts';
+import { messagesBeside, type RecordedMessage } from '../messages/recorded.ts';
 import { loadPlan, loadCatalogue, type Plan } from '../plan/index.ts';
 import { runPlan } from '../runner/run.ts';
 import { RunFolder } from '../store/run-folder.ts';
@@ -30,9 +30,10 @@ export async function replayInLockstep(
     onEvent: rememberingFolder(plainPrinter(write, options)),
     reproduce: (folder) => [`faultline replay ${shellWord(relative(process.cwd(), folder) || '.')}`],
   });
-  const parting = (await wasInLockstep(run))
-    ? await partingOf(run.messages, new RunFolder(folder).messages)
-    : undefined;
+  const parting =
+    messagesBeside(run.history) !== undefined && (await wasInLockstep(run))
+      ? await partingOf(run.messages, new RunFolder(folder).messages)
+      : undefined;
   if (json) stdout.json({ folder, parting: parting ?? null, verdict });
   if (signal.aborted) return EXIT.interrupted;
   if (parting === undefined) {

@@ -1,5 +1,4 @@
 /** Implements `faultline shrink`: reduces a failing run to a minimal plan with the same violation. */
-import { chalkStderr } from 'chalk';
 import { existsSync } from 'node:fs';
 import { relative } from 'node:path';
 import { findPlans, formatProblems, loadCatalogue, loadPlan, parseDuration } from '../plan/index.ts';
@@ -10,6 +9,8 @@ import { findRunFolder, RunFolder } from '../store/run-folder.ts';
 import { EXIT, type ExitCode } from './exit-codes.ts';
 import type { ShrinkRun as ShrinkFound } from './executor.ts';
 import { interruption } from './interruption.ts';
+import { loadOnHost } from './load-on-host.ts';
+import { loadPlans } from './plans.ts';
 import { complain, stderr, stdout } from './output.ts';
 import { shellWord } from '../words/shell-words.ts';
 import { shrinkLines } from './shrink-report.ts';
@@ -41,20 +42,19 @@ export async function shrink(path: string, options: ShrinkCliOptions): Promise<E
     complain(`${path} is neither a run folder nor a plan`);
     return EXIT.usage;
   }
-  const catalogue = await loadCatalogue([file]);
   const seed = options.seed === undefined ? {} : { seed: options.seed };
-  const asItIs = loadPlan(file, seed, catalogue);
+  const asItIs = loadPlan(file, seed, await loadCatalogue([file]));
   const isOnStdio = 'plan' in asItIs && asItIs.plan.host === 'stdio';
-  const where = isOnStdio ? { set: ['network.lockstep=true'] } : { host: 'sim' };
-  const loaded = loadPlan(file, { ...seed, ...where }, catalogue);
-  if ('problems' in loaded) {
-    stderr.block(formatProblems(loaded.problems, chalkStderr));
-    return EXIT.usage;
-  }
+  const loaded = isOnStdio
+    ? await loadPlans([file], { ...seed, set: ['network.lockstep=true'] })
+    : await loadOnHost(file, seed, 'sim', 'shrink');
+  if (loaded === undefined) return EXIT.usage;
+  const { catalogue } = loaded;
+  const { plan } = loaded.plans[0]!;
   const interrupt = interruption(stderr.line);
   const progress = progressPrinter();
   try {
-    const shrunk = await shrinkRun(loaded.plan, {
+    const shrunk = await shrinkRun(plan, {
       catalogue,
       budget: budget.value,
       signal: interrupt.signal,
@@ -65,14 +65,15 @@ export async function shrink(path: string, options: ShrinkCliOptions): Promise<E
       if (interrupt.signal.aborted) return EXIT.interrupted;
       const others = isOnStdio ? 'shrink --seed N' : 'explore';
       complain(
-        `${file} does not fail in ${isOnStdio ? 'lock step' : 'simulation'} with seed ${loaded.plan.seed}; other seeds may: faultline ${others} ${shellWord(file)}`,
+        `${file} does not fail in ${isOnStdio ? 'lock step' : 'simulation'} with seed ${plan.seed}; other seeds may: faultline ${others} ${shellWord(file)}`,
       );
       return EXIT.unknown;
     }
     const reproduce = isOnStdio ? (folder: string) => commands(folder).slice(0, 2) : commands;
-    const recorded = await recordShrunk(shrunk, { out: options.out, reproduce });
+    const recorded = await recordShrunk(shrunk, { out: options.out, reproduce, signal: interrupt.signal });
     const { folder, report, verdict } = recorded;
     if (options.json) stdout.json({ folder, report, verdict });
+    else if (verdict.interrupted) stdout.line(interruptedLine(folder));
     else stdout.lines(shrinkLines(recorded, shrunk.smallest.plan, options));
     return interrupt.signal.aborted ? EXIT.interrupted : EXIT.met;
   } finally {
@@ -89,10 +90,15 @@ export const shrinkFound: ShrinkFound = async (folder, { out, signal, write, ver
   write(`shrinking, for at most ${FOUND_BUDGET_MS / 1000} s …`);
   const shrunk = await shrinkRun(loaded.plan, { catalogue, budget: FOUND_BUDGET_MS, signal });
   if (shrunk === undefined) return false;
-  const recorded = await recordShrunk(shrunk, { out, reproduce: commands });
-  for (const line of shrinkLines(recorded, shrunk.smallest.plan, { verbose })) write(line);
+  const recorded = await recordShrunk(shrunk, { out, reproduce: commands, signal });
+  if (recorded.verdict.interrupted) write(interruptedLine(recorded.folder));
+  else for (const line of shrinkLines(recorded, shrunk.smallest.plan, { verbose })) write(line);
   return true;
 };
+
+function interruptedLine(folder: string): string {
+  return `interrupted; to run the smallest plan so far: ${commands(folder)[0]}`;
+}
 
 function commands(folder: string): readonly string[] {
   const path = shellWord(relative(process.cwd(), folder) || '.');

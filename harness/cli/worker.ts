@@ -3,7 +3,7 @@ import { hostname } from 'node:os';
 import { resolve } from 'node:path';
 import { THREAD_MEMORY } from '../explore/threads.ts';
 import { programVersion } from '../queue/identity.ts';
-import { openServer, QueueUnusable } from '../queue/redis.ts';
+import { openServer, QueueUnusable, type Server } from '../queue/redis.ts';
 import { work, type WorkerEvent } from '../queue/worker.ts';
 import { plural } from '../words/text.ts';
 import { EXIT, type ExitCode } from './exit-codes.ts';
@@ -20,8 +20,9 @@ export interface WorkerCliOptions {
 export async function worker({ queue, jobs, allowModules, idle }: WorkerCliOptions): Promise<ExitCode> {
   const interrupt = interruption(stdout.line);
   let seeds = 0;
+  let server: Server | undefined;
   try {
-    const server = await openServer(queue);
+    server = await openServer(queue, { signal: interrupt.signal });
     const able = {
       faultline: programVersion(),
       modules: allowModules === undefined ? undefined : resolve(allowModules),
@@ -42,14 +43,14 @@ export async function worker({ queue, jobs, allowModules, idle }: WorkerCliOptio
         else stdout.line(lineOf(event));
       },
     });
-    server.close();
     stdout.line(`${plural(seeds, 'seed')} run`);
     return EXIT.met;
   } catch (error) {
     if (!(error instanceof QueueUnusable)) throw error;
     complain(error.message);
-    return EXIT.harness;
+    return interrupt.signal.aborted ? EXIT.interrupted : EXIT.harness;
   } finally {
+    server?.close();
     interrupt.dispose();
   }
 }

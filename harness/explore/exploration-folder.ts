@@ -2,9 +2,10 @@
  * Where an exploration leaves what it found: `<out>/<plan>/explored-<time>-<seed>/`, with the plan of each
  * failing seed (a file to run) and `report.json`. Made when there is something to put into it.
  */
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { makeFolder } from '../store/make-folder.ts';
+import { replaceFile } from '../store/run-files.ts';
 import { stringifyPlan, type Plan } from '../plan/index.ts';
 
 export class ExplorationFolder {
@@ -50,7 +51,7 @@ export class ExplorationFolder {
   #write(name: string, text: (folder: string) => string): string {
     const folder = this.make();
     const file = join(folder, name);
-    writeFileSync(file, text(folder));
+    replaceFile(file, text(folder));
     return file;
   }
 

@@ -20,6 +20,14 @@ export interface FailureGroup {
 /** More kinds than this are no kinds: their texts differ in what `kindOf` does not know. */
 const MAX_KINDS = 500;
 
+/** The `checker` of seeds that ended with an error in the user's own code. */
+export const USER_CODE = 'your code';
+
+/** Returns whether the seeds of a group with this `checker` reached a verdict. */
+export function hasVerdict(checker: string): boolean {
+  return checker !== 'harness' && checker !== USER_CODE;
+}
+
 interface Group extends FailureGroup {
   count: number;
   readonly failures: Failure[];
@@ -62,6 +70,7 @@ function causeOf(outcome: SeedOutcome): Pick<Problem, 'checker' | 'summary'> {
     case 'judged':
       return worstOf(outcome);
     case 'crashed':
+      if (outcome.isUsers) return { checker: USER_CODE, summary: outcome.error.split('\n', 1)[0]! };
       return { checker: 'harness', summary: `the simulation failed: ${outcome.error.split('\n', 1)[0]}` };
     case 'hung':
       return { checker: 'harness', summary: `not over after ${outcome.limit} ms of wall time` };

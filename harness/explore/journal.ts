@@ -4,20 +4,13 @@
  * A night's campaign writes gigabytes, so the journal is read a chunk at a time, as its seeds are asked for.
  * Where a seed failed on real processes, `SEED.run` beside the journal names its run folder.
  */
-import {
-  appendFileSync,
-  existsSync,
-  readFileSync,
-  readdirSync,
-  statSync,
-  truncateSync,
-  writeFileSync,
-} from 'node:fs';
+import { appendFileSync, existsSync, readFileSync, readdirSync, statSync, truncateSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
 import { setImmediate } from 'node:timers/promises';
 import { z } from 'zod';
 import { plainChunks } from '../../history/chunks.ts';
+import { isSafeFile, replaceFile } from '../store/run-files.ts';
 import type { SeedRunner } from './explore.ts';
 import type { SeedOutcome } from './outcome.ts';
 
@@ -61,7 +54,7 @@ export class Journal {
   }
 
   static begin(folder: string, head: JournalHead): Journal {
-    writeFileSync(join(folder, FILE), `${JSON.stringify(head)}\n`);
+    replaceFile(join(folder, FILE), `${JSON.stringify(head)}\n`);
     return new Journal(folder, head, 0, 0);
   }
 
@@ -73,7 +66,7 @@ export class Journal {
       .sort()
       .reverse()
       .map((name) => join(parent, name));
-    const folder = folders.find((path) => existsSync(join(path, FILE)) && !isOver(path));
+    const folder = folders.find((path) => isSafeFile(parent, join(path, FILE)) && !isOver(path));
     return folder === undefined ? undefined : Journal.#read(folder);
   }
 
@@ -95,13 +88,13 @@ export class Journal {
 
   /** Notes where a seed's run on real processes is saved: unlike a simulation, it can't be made again. */
   keepRun(seed: number, run: string): void {
-    writeFileSync(join(this.folder, `${seed}.run`), relative(this.folder, run));
+    replaceFile(join(this.folder, `${seed}.run`), relative(this.folder, run));
   }
 
   /** The folder that `keepRun` noted, in this start or an earlier one, if it is still there. */
   keptRun(seed: number): string | undefined {
     const note = join(this.folder, `${seed}.run`);
-    const run = existsSync(note) ? resolve(this.folder, readFileSync(note, 'utf8')) : undefined;
+    const run = isSafeFile(this.folder, note) ? resolve(this.folder, readFileSync(note, 'utf8')) : undefined;
     return run !== undefined && existsSync(run) ? run : undefined;
   }
 
@@ -158,6 +151,6 @@ function* wholeLines(file: string): Generator<string> {
 
 function isOver(folder: string): boolean {
   const report = join(folder, 'report.json');
-  if (!existsSync(report)) return false;
+  if (!isSafeFile(folder, report)) return false;
   return (JSON.parse(readFileSync(report, 'utf8')) as { interrupted?: boolean }).interrupted !== true;
 }

@@ -8,8 +8,8 @@ import type { RunVerdict } from '../store/verdict.ts';
 
 export type SeedOutcome =
   | Judged
-  /** The simulation threw, or its thread died: the harness's failure, and nothing is known of the system. */
-  | { readonly kind: 'crashed'; readonly error: string }
+  /** The run threw or its thread died, so there is no verdict. `isUsers`: the user's own code caused the error. */
+  | { readonly kind: 'crashed'; readonly error: string; readonly isUsers?: true }
   /** Not over after this much wall time, ms; its thread was ended. */
   | { readonly kind: 'hung'; readonly limit: number }
   /** Ended from outside: it does not count. */

@@ -6,13 +6,11 @@ import type { RunEvent } from '../runner/events.ts';
 import type { RunOutcome } from '../runner/run.ts';
 import type { RunOptions } from '../runner/running.ts';
 import type { Plan } from '../plan/index.ts';
-import type { FailureGroup } from './failures.ts';
+import { hasVerdict, type FailureGroup } from './failures.ts';
 import type { Recorded } from './report.ts';
 
 /** Of many kinds of violations only so many are recorded: a run folder may be large. */
 const MAX_RECORDED = 5;
-/** What the checkers of this name say is of the harness, which ended without a verdict. */
-const HARNESS = 'harness';
 
 export interface RecordOptions {
   readonly out: string;
@@ -30,7 +28,7 @@ export async function recordFailures(
   { out, signal, onEvent, planOf, run, reproduce }: RecordOptions,
 ): Promise<readonly Recorded[]> {
   const recorded: Recorded[] = [];
-  const found = groups.filter(({ checker }) => checker !== HARNESS);
+  const found = groups.filter(({ checker }) => hasVerdict(checker));
   for (const { failures } of found.slice(0, MAX_RECORDED)) {
     if (signal.aborted) break;
     const { seed, plan } = failures[0]!;

@@ -12,7 +12,8 @@ const groupSchema = z.object({
 });
 
 export const explorationReportSchema = z.object({
-  plan: z.string(),
+  // `merge` creates a folder of this name.
+  plan: z.string().regex(/^[A-Za-z0-9][\w.-]*$/),
   file: z.string(),
   expect: z.enum(['valid', 'invalid']),
   host: z.enum(['sim', 'process']),

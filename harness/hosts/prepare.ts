@@ -5,6 +5,7 @@
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { SystemConfig, SystemTraits } from '../../systems/contract.ts';
+import { thrownText } from '../user-error.ts';
 
 /** What the user named can't be used; nothing was started. */
 export class Unprepared extends Error {
@@ -17,7 +18,7 @@ export async function prepareSystem(system: SystemTraits, config: SystemConfig):
     await system.prepare?.(config, load);
   } catch (error) {
     if (error instanceof Unprepared) throw error;
-    throw new Unprepared(`system ${system.name}: ${error instanceof Error ? error.message : String(error)}`);
+    throw new Unprepared(`system ${system.name}: ${thrownText(error)}`);
   }
 }
 

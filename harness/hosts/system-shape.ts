@@ -1,6 +1,7 @@
 /** What a user's module exports as `system`, held against the contract: in JavaScript nothing else does that. */
 import { z } from 'zod';
 import type { Invariant } from '../../systems/contract.ts';
+import { thrownText } from '../user-error.ts';
 
 const words = z.array(z.string({ error: 'expected a text' }), { error: 'expected a list of texts' });
 const explained = z.record(z.string(), z.string({ error: 'expected a text' }), {
@@ -23,21 +24,22 @@ const optionShape = z.discriminatedUnion(
   { error: "expected an option of kind 'duration', 'count', 'flag', 'choice' or 'text'" },
 );
 
-const invariantShape = z.custom<unknown>(makesInvariants, {
-  error: 'expected a function that makes a new { name, about, observe } each time',
+const INVARIANT = 'expected a function that makes a new { name, about, observe } each time';
+const invariantShape = z.unknown().superRefine((make, context) => {
+  try {
+    if (!makesInvariants(make)) context.addIssue(INVARIANT);
+  } catch (error) {
+    context.addIssue(`${INVARIANT}, but it threw: ${thrownText(error)}`);
+  }
 });
 
 /** Each run needs its own: one that remembers another run would find broken what is not. */
 function makesInvariants(make: unknown): boolean {
   if (typeof make !== 'function') return false;
-  try {
-    const [one, other] = [make(), make()] as Partial<Invariant>[];
-    const { name, about, observe } = one ?? {};
-    const isWhole = typeof name === 'string' && typeof about === 'string' && typeof observe === 'function';
-    return isWhole && one !== other;
-  } catch {
-    return false;
-  }
+  const [one, other] = [make(), make()] as Partial<Invariant>[];
+  const { name, about, observe } = one ?? {};
+  const isWhole = typeof name === 'string' && typeof about === 'string' && typeof observe === 'function';
+  return isWhole && one !== other;
 }
 
 /** What of `Program` can be seen before it is started. */

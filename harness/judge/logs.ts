@@ -1,8 +1,10 @@
 /** What the nodes of a run wrote, line by line, from the folder that its history is in. */
-import { closeSync, existsSync, openSync, readdirSync, readSync } from 'node:fs';
+import { closeSync, existsSync, openSync, readSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
 import type { LogLines } from '../../checkers/run/log-pattern.ts';
+import { nodesIn } from '../store/node-logs.ts';
+import { whyUnsafe } from '../store/run-files.ts';
 
 /** What a node logs, and what its process prints. */
 const FILES = ['node.log', 'output.log'];
@@ -13,16 +15,17 @@ const MOST_LINE = 1 << 20;
 /** None where the history is no run's. */
 export function* logsBeside(history: string): Generator<LogLines> {
   const folder = join(dirname(history), 'nodes');
-  if (!existsSync(folder)) return;
-  for (const node of readdirSync(folder).sort()) {
+  for (const node of nodesIn(folder)) {
     for (const file of FILES) {
       const path = join(folder, node, file);
-      if (existsSync(path)) yield { node, file, lines: linesOf(path) };
+      if (existsSync(path)) yield { node, file, lines: linesOf(dirname(history), path) };
     }
   }
 }
 
-function* linesOf(path: string): Generator<string> {
+function* linesOf(run: string, path: string): Generator<string> {
+  const unsafe = whyUnsafe(run, path);
+  if (unsafe !== undefined) throw new Error(`it ${unsafe}`);
   const fd = openSync(path, 'r');
   try {
     const bytes = Buffer.alloc(CHUNK);

@@ -1,9 +1,10 @@
 /** What nodes of a run said to each other and to clients, from the folder that its history is in (`harness/runner`). */
-import { createReadStream, existsSync } from 'node:fs';
+import { createReadStream } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Json } from '../../history/op.ts';
 import { parseExact } from '../hosts/stdio/exact-json.ts';
+import { isSafeFile } from '../store/run-files.ts';
 import { MESSAGES } from '../store/run-folder.ts';
 
 export interface RecordedMessage {
@@ -19,7 +20,7 @@ export interface RecordedMessage {
 /** Where they are; undefined where none were kept. */
 export function messagesBeside(history: string): string | undefined {
   const file = join(dirname(history), MESSAGES);
-  return existsSync(file) ? file : undefined;
+  return isSafeFile(dirname(history), file) ? file : undefined;
 }
 
 const SENT = /^\{"sent":(\d+)/;

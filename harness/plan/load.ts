@@ -1,5 +1,5 @@
 /** Reads plan files. */
-import { existsSync, fstatSync, closeSync, openSync, readFileSync, readdirSync } from 'node:fs';
+import { existsSync, fstatSync, closeSync, openSync, readFileSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { Catalogue } from './catalogue.ts';
 import { absoluteSystem, isSystemPath } from '../hosts/system.ts';
@@ -100,7 +100,7 @@ function linkIn(text: string, file: string): string | undefined {
   const path = text.trim();
   if (!/^[^\s:#{}[\]]+\.ya?ml$/i.test(path)) return undefined;
   const linked = join(dirname(file), path);
-  return existsSync(linked) ? linked : undefined;
+  return existsSync(linked) && statSync(linked).isFile() ? linked : undefined;
 }
 
 function hintOfFile(file: string): { hint: string } {

@@ -10,6 +10,7 @@ import { createHash } from 'node:crypto';
 import { setMaxListeners } from 'node:events';
 import type { SeedRunner } from '../explore/explore.ts';
 import type { SeedOutcome } from '../explore/outcome.ts';
+import { unlessAborted } from '../grace.ts';
 import type { Plan } from '../plan/index.ts';
 import { Board, pause } from './board.ts';
 import { QueueUnusable, reasonOf, type Server } from './redis.ts';
@@ -121,12 +122,8 @@ export class Asker implements SeedRunner {
 
   /** A run's folder as a worker made it; undefined where it made none. */
   async folder(kind: 'record' | 'shrink', plan: Plan, signal: AbortSignal): Promise<PackedRun | undefined> {
-    const result = await Promise.race([
-      this.#ask(`${kind}-${plan.name}-${plan.seed}`, { kind, plan: packedPlan(plan) }, true),
-      new Promise<undefined>((resolve) =>
-        signal.addEventListener('abort', () => resolve(undefined), { once: true }),
-      ),
-    ]);
+    const request = this.#ask(`${kind}-${plan.name}-${plan.seed}`, { kind, plan: packedPlan(plan) }, true);
+    const result = await unlessAborted(request, AbortSignal.any([signal, this.broken]));
     if (result instanceof Error) throw result;
     return result?.kind === 'run' ? result.run : undefined;
   }
@@ -140,8 +137,9 @@ export class Asker implements SeedRunner {
   async close(isOver: boolean): Promise<void> {
     this.#end.abort();
     if (this.#broken.signal.aborted) return;
-    await Promise.all(this.#loops);
-    if (isOver) await this.#queue.obliterate({ force: true }).catch(() => undefined);
+    const { lost } = this.#options.server;
+    await unlessAborted(Promise.all(this.#loops), lost);
+    if (isOver) await unlessAborted(this.#queue.obliterate({ force: true }), lost).catch(() => undefined);
   }
 
   #send(): void {

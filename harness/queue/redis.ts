@@ -1,14 +1,16 @@
 /**
- * A Redis server, by its URL, and BullMQ on it. Both packages are the user's to install, and are loaded here only.
+ * Connects to a Redis server and loads BullMQ. Both packages are optional peer dependencies, loaded only here.
  *
- * As BullMQ's documentation has it, a lost connection is made anew and commands wait for it (`maxRetriesPerRequest`
- * null); ours stops trying after a while, so that no campaign waits for ever.
+ * As BullMQ requires, commands wait for a lost connection to return (`maxRetriesPerRequest: null`). A heartbeat limits that
+ * wait, whether the connection is closed or the server is silent.
  */
 import type { Redis } from 'ioredis';
+import { GRACE_MS, unlessAborted } from '../grace.ts';
+import { Heartbeat } from './heartbeat.ts';
 
 type Bull = typeof import('bullmq');
 
-/** The server, or what is on it, can't be used; the message says what to do. */
+/** The server or its data cannot be used. The message says what to do. */
 export class QueueUnusable extends Error {
   override readonly name = 'QueueUnusable';
 }
@@ -16,74 +18,121 @@ export class QueueUnusable extends Error {
 export interface Server {
   readonly bull: Bull;
   readonly client: Redis;
-  /** Its address, without a password. */
+  /** The address without a password. */
   readonly shown: string;
-  /** What the user should know of its settings. */
+  /** A warning about the server's settings. */
   readonly remark: string | undefined;
-  /** Aborts with a `QueueUnusable` once the server was away for too long. */
+  /** Aborts with a `QueueUnusable` when the server has not responded for too long. All connections are then closed. */
   readonly lost: AbortSignal;
+  /** Returns how long the server has not responded, ms. */
+  silence(): number;
   close(): void;
 }
 
-/** How often and for how long the first connection is tried: who mistyped an address should not wait. */
+export interface ServerOptions {
+  /** How long the server may be unreachable or silent, ms. Defaults to a minute, enough for a restart with a long log. */
+  readonly timeout?: number;
+  /** The user's request to stop. It shortens `timeout` to a grace period. */
+  readonly signal?: AbortSignal;
+}
+
+/** The first connection fails early, because the address may be mistyped. */
 const FIRST_TRIES = 3;
 const CONNECT_MS = 5000;
-/** A server that is restarted with a long log needs a while to be back, ms. */
-const PATIENCE_MS = 60_000;
+const FIRST_RESPONSE_MS = 20_000;
 const LONGEST_PAUSE_MS = 2000;
 
 /** Rejects with `QueueUnusable`. */
-export async function openServer(url: string, patience = PATIENCE_MS): Promise<Server> {
+export async function openServer(url: string, options: ServerOptions = {}): Promise<Server> {
+  const { timeout = 60_000, signal = new AbortController().signal } = options;
   const shown = shownUrl(url);
   const { bull, redis } = await packages();
-  const lost = new AbortController();
-  let since: number | undefined;
   let isOpen = false;
-  let last: unknown;
+  let lastError: unknown;
   const client = new redis.Redis(url, {
     lazyConnect: true,
     connectTimeout: CONNECT_MS,
+    // A silent server never acknowledges the end of a connection.
+    disconnectTimeout: 200,
     maxRetriesPerRequest: null,
     retryStrategy: (times) => {
-      if (!isOpen) return times < FIRST_TRIES ? 200 * times : null;
-      return performance.now() - (since ??= performance.now()) < patience
-        ? Math.min(LONGEST_PAUSE_MS, 100 * 2 ** times)
-        : null;
+      if (isOpen) return Math.min(LONGEST_PAUSE_MS, 100 * 2 ** times);
+      return times < FIRST_TRIES ? 200 * times : null;
     },
   });
-  client.on('error', (error) => (last = error));
-  client.on('ready', () => (since = undefined));
-  client.on('end', () => {
-    if (!isOpen) return;
-    const away = `Redis at ${shown} was away for ${Math.round(patience / 1000)} s: ${reasonOf(last, shown)}`;
-    lost.abort(new QueueUnusable(away));
-  });
+  client.on('error', (error) => (lastError = error));
+  const connections = trackDuplicates(client);
+  const limit = Math.min(timeout, FIRST_RESPONSE_MS);
+  const late = new AbortController();
+  const timer = setTimeout(() => late.abort(), limit);
+  let info: string | undefined;
   try {
-    await client.connect();
-    // Where the server refuses the database, the client would go on in database 0.
-    if (client.options.db) await client.select(client.options.db);
-    const info = await client.info();
-    isOpen = true;
-    return {
-      bull,
-      client,
-      shown,
-      remark: remarkOn(info),
-      lost: lost.signal,
-      close: () => {
-        isOpen = false;
-        client.disconnect();
-      },
-    };
+    info = await unlessAborted(connect(client), AbortSignal.any([signal, late.signal]));
   } catch (error) {
-    client.disconnect();
     // A server without TLS takes a handshake for the start of a command, and waits for the rest.
-    if (client.options.tls && String(last).includes('ETIMEDOUT'))
+    if (client.options.tls && String(lastError).includes('ETIMEDOUT'))
       throw new QueueUnusable(
         `Redis at ${shown}: no TLS handshake in ${CONNECT_MS / 1000} s; if it speaks no TLS there, say redis:// instead of rediss://; else a firewall may be between`,
       );
-    throw new QueueUnusable(reasonOf(last ?? error, shown));
+    throw new QueueUnusable(reasonOf(lastError ?? error, shown));
+  } finally {
+    clearTimeout(timer);
+    if (info === undefined) client.disconnect();
   }
+  if (info === undefined)
+    throw new QueueUnusable(
+      `Redis at ${shown} did not respond within ${limit / 1000} s; it may be frozen or still loading`,
+    );
+  isOpen = true;
+  const lost = new AbortController();
+  const close = (): void => {
+    isOpen = false;
+    heartbeat.stop();
+    for (const connection of connections) connection.disconnect();
+  };
+  const heartbeat = new Heartbeat(
+    () => client.ping().then(() => (lastError = undefined)),
+    () => (signal.aborted ? Math.min(timeout, GRACE_MS) : timeout),
+    () => {
+      const seconds = Math.round(heartbeat.silence / 1000);
+      const how =
+        lastError === undefined
+          ? `did not respond for ${seconds} s`
+          : `was away for ${seconds} s: ${reasonOf(lastError, shown)}`;
+      lost.abort(new QueueUnusable(`Redis at ${shown} ${how}`));
+      close();
+    },
+  );
+  return {
+    bull,
+    client,
+    shown,
+    remark: remarkOn(info),
+    lost: lost.signal,
+    silence: () => heartbeat.silence,
+    close,
+  };
+}
+
+/** Resolves with the server's `INFO`. */
+async function connect(client: Redis): Promise<string> {
+  await client.connect();
+  // If the server refused the database, the client would silently continue in database 0.
+  if (client.options.db) await client.select(client.options.db);
+  return client.info();
+}
+
+/** Returns the open connections: `client`, and the copies that BullMQ makes for its blocking commands. */
+function trackDuplicates(client: Redis): ReadonlySet<Redis> {
+  const connections = new Set([client]);
+  const duplicate = client.duplicate.bind(client);
+  client.duplicate = ((...args: Parameters<Redis['duplicate']>) => {
+    const copy = duplicate(...args) as Redis;
+    connections.add(copy);
+    copy.on('end', () => connections.delete(copy)).on('connecting', () => connections.add(copy));
+    return copy;
+  }) as Redis['duplicate'];
+  return connections;
 }
 
 async function packages(): Promise<{ bull: Bull; redis: Pick<typeof import('ioredis'), 'Redis'> }> {
@@ -98,7 +147,7 @@ async function packages(): Promise<{ bull: Bull; redis: Pick<typeof import('iore
   }
 }
 
-/** Without a password. */
+/** Omits the password. */
 function shownUrl(url: string): string {
   const { hostname, port } = new URL(url);
   return `${hostname}:${port || 6379}`;
@@ -126,7 +175,7 @@ const REASONS: readonly (readonly [pattern: RegExp, said: string])[] = [
   [/READONLY/, 'it is a replica, which takes no writes; name the primary'],
 ];
 
-/** Why the server can't be used and what to do, in one line. */
+/** Returns one line that says why the server cannot be used and what to do. */
 export function reasonOf(error: unknown, shown: string): string {
   const { message = String(error), code = '' } = error as { message?: string; code?: string };
   const text = `${code} ${message}`;
@@ -134,7 +183,7 @@ export function reasonOf(error: unknown, shown: string): string {
   return `Redis at ${shown}: ${said === undefined ? message : `${said} (${message})`}`;
 }
 
-/** What BullMQ's documentation asks of a server's settings. */
+/** Returns a warning if the server's settings differ from those that BullMQ requires. */
 function remarkOn(info: string): string | undefined {
   const field = (name: string): string | undefined => new RegExp(`^${name}:(.*?)\\r?$`, 'm').exec(info)?.[1];
   const policy = field('maxmemory_policy') ?? 'noeviction';

@@ -3,12 +3,14 @@
  * campaign has a queue of its own, so that a worker that can't serve one never holds any of its seeds.
  */
 import type { Job, Worker as BullWorker } from 'bullmq';
+import { setMaxListeners } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { builtModule } from '../built.ts';
 import type { SeedOutcome } from '../explore/outcome.ts';
 import { seedThreads, type Threads } from '../explore/threads.ts';
+import { afterGrace, unlessAborted } from '../grace.ts';
 import type { Plan } from '../plan/index.ts';
 import { threadPool } from '../thread-pool.ts';
 import { Board, pause } from './board.ts';
@@ -65,6 +67,9 @@ interface Served {
 export async function work(options: WorkerOptions): Promise<void> {
   const { server, name, able, threads, idle, onEvent, startThreads = seedThreads } = options;
   const signal = AbortSignal.any([options.signal, server.lost]);
+  /** Aborts when batches in progress are to be handed back unfinished. */
+  const giveUp = AbortSignal.any([afterGrace(options.signal), server.lost]);
+  setMaxListeners(0, giveUp);
   const campaigns = new Board<CampaignNotice>(server.client, 'campaigns');
   const notices = new Board<WorkerNotice>(server.client, 'workers');
   const served = new Map<string, Served>();
@@ -78,14 +83,14 @@ export async function work(options: WorkerOptions): Promise<void> {
   let alone: Promise<unknown> = Promise.resolve();
 
   while (!signal.aborted && (busy > 0 || performance.now() - last < idle)) {
-    const there = await unlessAborted(campaigns.read(), signal);
+    const there = await unlessAborted(campaigns.read(), signal).catch(() => undefined);
     for (const [id, campaign] of there ?? []) {
       if (served.has(id) || refuses[id] !== undefined) continue;
       const why = whyUnfit(campaign, able);
       if (why === undefined) served.set(id, serve(campaign));
       else refuses[id] = why;
       onEvent(why === undefined ? { kind: 'joined', campaign } : { kind: 'refused', campaign, why });
-      await notices.post(name, notice()).catch(() => undefined);
+      await unlessAborted(notices.post(name, notice()), signal).catch(() => undefined);
     }
     for (const [id, one] of served) {
       if (there === undefined || there.has(id)) continue;
@@ -96,10 +101,10 @@ export async function work(options: WorkerOptions): Promise<void> {
     await pause(500, signal);
   }
   // What is being worked on is finished and handed over.
-  await unlessAborted(Promise.all([...served.values()].map(leave)), server.lost);
+  await Promise.all([...served.values()].map(leave));
   here.abort();
+  await unlessAborted(posted, server.lost);
   if (server.lost.aborted) throw server.lost.reason as QueueUnusable;
-  await posted;
 
   function serve(campaign: CampaignNotice): Served {
     const pool = startThreads({
@@ -140,7 +145,7 @@ export async function work(options: WorkerOptions): Promise<void> {
   }
 
   async function leave({ worker, threads: pool }: Served): Promise<void> {
-    await worker.close().catch(() => undefined);
+    await unlessAborted(worker.close(server.lost.aborted), server.lost).catch(() => undefined);
     await pool.close();
   }
 
@@ -157,15 +162,22 @@ export async function work(options: WorkerOptions): Promise<void> {
     if (data.kind !== 'seeds') {
       const { kind } = data;
       const plan = fitted(data.plan);
-      const run = await inFolder((out) => inThread({ kind, plan, out }, options.memory));
+      const run = await inFolder((out) => inThread({ kind, plan, out }, options.memory, giveUp));
       return { kind: 'run', run };
     }
     const run = async (plan: Plan): Promise<SeedResult> => {
-      if (campaign.host === 'sim') return { outcome: await pool.run(plan, new AbortController().signal) };
-      const result = alone.then(() => inFolder((folder) => runReally(plan, folder, options.signal)));
+      if (campaign.host === 'sim') {
+        // A signal per seed, because a long-lived signal keeps every signal derived from it.
+        const seed = new AbortController();
+        const outcome = await unlessAborted(pool.run(plan, seed.signal), giveUp);
+        if (outcome !== undefined) return { outcome };
+        seed.abort();
+        throw new Error('the worker was stopped');
+      }
+      const result = alone.then(() => inFolder((folder) => runReally(plan, folder, signal)));
       alone = result.catch(() => undefined);
       return result.catch((error: unknown) => {
-        options.signal.throwIfAborted(); // another worker runs it
+        signal.throwIfAborted(); // another worker runs it
         return { outcome: crashed(error) };
       });
     };
@@ -182,10 +194,14 @@ function crashed(error: unknown): SeedOutcome {
 const FOLDER_WORKER = builtModule(import.meta.url, 'folder-worker');
 
 /** Takes up to a minute, in which the worker must be able to say that it lives. */
-async function inThread(task: FolderTask, memory: number): Promise<PackedRun | undefined> {
+async function inThread(
+  task: FolderTask,
+  memory: number,
+  signal: AbortSignal,
+): Promise<PackedRun | undefined> {
   const pool = threadPool(FOLDER_WORKER, 1, memory);
   try {
-    return (await pool.run(task)) as PackedRun | undefined;
+    return (await pool.run(task, { signal })) as PackedRun | undefined;
   } finally {
     await pool.destroy();
   }
@@ -198,18 +214,4 @@ async function inFolder<T>(use: (folder: string) => Promise<T>): Promise<T> {
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
-}
-
-/** Undefined where the signal comes first, or `work` fails: a command waits for a server that is away. */
-function unlessAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T | undefined> {
-  return new Promise((resolve) => {
-    const done = (result?: T): void => {
-      signal.removeEventListener('abort', abort);
-      resolve(result);
-    };
-    const abort = (): void => done();
-    signal.addEventListener('abort', abort, { once: true });
-    if (signal.aborted) abort();
-    work.then(done, abort);
-  });
 }

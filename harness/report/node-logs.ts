@@ -1,7 +1,8 @@
 /** What nodes logged around a moment, from the logs in a run's folder. A log that can't be read is left out. */
-import { closeSync, existsSync, openSync, readSync, readdirSync, statSync } from 'node:fs';
-import { join } from 'node:path';
-import { timedLogIn } from '../store/node-logs.ts';
+import { closeSync, openSync, readSync, statSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { nodesIn, timedLogIn } from '../store/node-logs.ts';
+import { isSafeFile } from '../store/run-files.ts';
 import type { LogLine } from './page/data.ts';
 
 /** Lines of one node, and characters of one line. */
@@ -20,15 +21,12 @@ export function logsAround(
   until: number,
   epoch: number | undefined,
 ): { readonly [node: string]: readonly LogLine[] } {
-  if (!existsSync(folder)) return {};
-  const found = readdirSync(folder)
-    .sort()
-    .flatMap((node) => {
-      const file = timedLogIn(join(folder, node));
-      if (!existsSync(file)) return [];
-      const lines = linesOf(file, epoch ?? 0).filter(({ time }) => time >= from && time <= until);
-      return [[node, lines.slice(-MAX_LINES)] as const];
-    });
+  const found = nodesIn(folder).flatMap((node) => {
+    const file = timedLogIn(join(folder, node));
+    if (!isSafeFile(dirname(folder), file)) return [];
+    const lines = linesOf(file, epoch ?? 0).filter(({ time }) => time >= from && time <= until);
+    return [[node, lines.slice(-MAX_LINES)] as const];
+  });
   return Object.fromEntries(found);
 }
 

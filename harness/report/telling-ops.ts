@@ -12,9 +12,14 @@ export function tellingOps(checks: RunVerdict['checks']): readonly number[] {
   const everywhere = checks.find(({ checker, verdict }) => checker === 'everywhere' && verdict === 'invalid');
   // The checker documents its details so.
   const details = everywhere?.details as unknown as EverywhereDetails | null | undefined;
-  return [
-    ...(blocked === undefined ? [] : [blocked]),
-    ...others.map(({ invoke }) => invoke).reverse(),
-    ...(details?.lost.first ?? []).flatMap(({ acknowledged }) => acknowledged?.index ?? []),
-  ].slice(0, MOST);
+  return (
+    [
+      ...(blocked === undefined ? [] : [blocked]),
+      ...others.map(({ invoke }) => invoke).reverse(),
+      ...(details?.lost.first ?? []).flatMap(({ acknowledged }) => acknowledged?.index ?? []),
+    ]
+      // These numbers appear in suggested commands, and a verdict from elsewhere may hold anything.
+      .filter(Number.isSafeInteger)
+      .slice(0, MOST)
+  );
 }

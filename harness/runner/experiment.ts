@@ -32,7 +32,7 @@ import { keepAsking, recordStatuses, type NodeLook } from './statuses.ts';
 import type { Timeline } from './timeline.ts';
 
 /** How long after the last heal the system may take until every final read is answered, ms. */
-export const SETTLE_MS = 15_000;
+const SETTLE_MS = 15_000;
 
 export interface Stage {
   readonly system: SystemTraits;
@@ -257,6 +257,13 @@ function makeLoad(
       seconds?.add(completion, latency);
     },
   });
+}
+
+/** Returns how long the experiment can take if every final read uses all its time, ms. */
+export function longestDuration(plan: Plan): number {
+  const { time, settle = SETTLE_MS, workload } = plan;
+  const { after, times } = readsAgain(plan);
+  return time + workload.opTimeout + after + (1 + times) * (settle + workload.opTimeout);
 }
 
 /** What the plan's checks ask for beyond the first final reads. */

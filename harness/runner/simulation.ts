@@ -14,7 +14,7 @@ import { SimHost, type FateListener } from '../hosts/sim/index.ts';
 import { nodesNamed } from '../hosts/system.ts';
 import { workloadNamed, type Plan } from '../plan/index.ts';
 import type { RunEvent } from './events.ts';
-import { experiment, hostEntry, SETTLE_MS, type Stage } from './experiment.ts';
+import { experiment, hostEntry, longestDuration, type Stage } from './experiment.ts';
 import { watchRequired } from './reached.ts';
 import { seedOf } from './seeds.ts';
 
@@ -132,7 +132,7 @@ export async function virtually(
   const over = new AbortController();
   watchRequired(plan.require.marks ?? [], host, history, AbortSignal.any([signal, over.signal]));
   onEvent?.({ kind: 'up', ms: timeline.now() });
-  const limit = plan.time + SETTLE_MS + plan.workload.opTimeout + MARGIN_MS;
+  const limit = longestDuration(plan) + MARGIN_MS;
   try {
     const happened = await drive(limit, experiment(plan, stage, { signal, onEvent, schedule }));
     return { schedule: happened, virtual: timeline.now(), seen: seen() };

@@ -1,8 +1,8 @@
 /**
- * A shrunk plan becomes a run like any other: it is run once more, with a folder of its own, which also
- * keeps how it was shrunk. That the recorded run shows the violation again, and that its plan does so from
- * the file that people get, is part of the promise, so both are looked at and not taken for granted.
+ * Runs a shrunk plan once more into a run folder, with a report of the steps that shrank it. Verifies that the recorded run
+ * shows the violation, and that the saved plan file repeats that run.
  */
+import { afterGrace } from '../grace.ts';
 import { formatProblems, loadCatalogue, loadPlan } from '../plan/index.ts';
 import type { Op } from '../../history/op.ts';
 import { readHistory } from '../../history/reader.ts';
@@ -16,7 +16,9 @@ import { shows, violationText } from './violation.ts';
 export interface RecordOptions {
   /** Where run folders go. */
   readonly out: string;
-  /** Commands that show it again, given the folder. */
+  /** Stops the recording after a grace period. The folder then has the plan, and a verdict marked as interrupted. */
+  readonly signal?: AbortSignal;
+  /** Returns the commands that repeat the run in `folder`. */
   readonly reproduce: (folder: string) => readonly string[];
 }
 
@@ -26,34 +28,37 @@ export interface RecordedShrink extends RunOutcome {
 
 export async function recordShrunk(
   shrunk: Shrunk,
-  { out, reproduce }: RecordOptions,
+  { out, reproduce, signal: interrupt = new AbortController().signal }: RecordOptions,
 ): Promise<RecordedShrink> {
+  const signal = afterGrace(interrupt);
   const outcome = await runPlan(shrunk.smallest.plan, {
     out,
     reproduce,
-    signal: new AbortController().signal,
+    signal,
     onEvent: () => undefined,
   });
   const folder = new RunFolder(outcome.folder);
+  const report = reportOf(shrunk);
+  folder.write(folder.shrink, `${JSON.stringify(report, null, 2)}\n`);
+  if (outcome.verdict.interrupted) return { ...outcome, report };
   const history = [...readHistory(folder.history)];
   if (!shows({ checks: outcome.verdict.checks, history }, shrunk.violation)) {
     throw new Error(
       `the shrunk plan failed in memory, and its recorded run does not: no ${violationText(shrunk.violation)} in ${outcome.folder}`,
     );
   }
-  await repeatFromFile(folder, history);
-  const report = reportOf(shrunk);
-  folder.write(folder.shrink, `${JSON.stringify(report, null, 2)}\n`);
+  await repeatFromFile(folder, history, interrupt);
   return { ...outcome, report };
 }
 
-/** Throws where the plan in the folder can't be read, or is not the one that was run. */
-async function repeatFromFile(folder: RunFolder, history: readonly Op[]): Promise<void> {
+/** Throws if the plan in the folder cannot be loaded or produces another history. */
+async function repeatFromFile(folder: RunFolder, history: readonly Op[], signal: AbortSignal): Promise<void> {
   const loaded = loadPlan(folder.plan, {}, await loadCatalogue([folder.plan]));
   if ('problems' in loaded) {
     throw new Error(`the shrunk plan can't be read again:\n${formatProblems(loaded.problems)}`);
   }
-  const again = await simulate(loaded.plan, { explained: false });
+  const again = await simulate(loaded.plan, { explained: false, signal });
+  if (signal.aborted) return;
   const isSame =
     again.history.length === history.length &&
     again.history.every((op, index) => JSON.stringify(op) === JSON.stringify(history[index]));

@@ -13,8 +13,9 @@ import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import type { Plan } from '../plan/index.ts';
 import type { Simulated } from '../runner/run-in-memory.ts';
+import { userErrorText } from '../user-error.ts';
 import { sizeOf, type Failing, type Pass, type Size } from './failing.ts';
-import { shows, type Violation } from './violation.ts';
+import { crashesOf, shows, type Violation } from './violation.ts';
 
 /** So many other draws each candidate gets, in one stage after the other. */
 const REDRAWS = [0, 2, 8, 24];
@@ -60,6 +61,8 @@ export async function search(start: Failing, violation: Violation, options: Sear
   const { simulate, passes, isOneDraw = false, signal, goOn, onProgress } = options;
   /** Under how many draws a plan was tried and did not fail. */
   const missed = new Map<string, number>();
+  /** A candidate whose nodes crash in a new way fails for another reason. */
+  const crashes = crashesOf(start.run);
   const steps: Step[] = [];
   let smallest = start;
   let drawn = start;
@@ -73,10 +76,16 @@ export async function search(start: Failing, violation: Violation, options: Sear
     for (let draw = missed.get(key) ?? 0; draw <= redraws && !isOver(); draw++) {
       const plan = draw === 0 ? candidate : redrawn(candidate, draw);
       if (draw > 0 && isDeepStrictEqual(plan.seeds, candidate.seeds)) continue;
-      const run = await simulate(plan, { signal });
+      const run = await simulate(plan, { signal }).catch((error: unknown) => {
+        // The user's `prepare` or other code may reject a candidate, such as one with default options.
+        if (userErrorText(error) === undefined) throw error;
+      });
       if (signal.aborted) return undefined;
       tried++;
-      const isFailing = shows(run, violation);
+      const isFailing =
+        run !== undefined &&
+        shows(run, violation) &&
+        crashesOf(run).every((crash) => crashes.includes(crash));
       if (isFailing) {
         failed++;
         smallest = { plan, run };

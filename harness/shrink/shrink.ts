@@ -74,7 +74,11 @@ const LARGE = 0.1;
 /** The large pieces first, so that the many small attempts after them are cheap. */
 function passesFor(plan: Plan, { checker }: Violation, { systems }: Catalogue): readonly Pass[] {
   if (isInLockstep(plan)) return passesOnNodes(checker);
-  const { nodes, options } = systems[plan.system.name]!;
+  const { nodes, options: all } = systems[plan.system.name]!;
+  // A text usually names the code or data under test, so another value would be another system.
+  const options = Object.fromEntries(
+    Object.entries(all).filter(([, { kind, fixed }]) => fixed !== true && kind !== 'text'),
+  );
   return [
     onlyCheck(checker),
     endsWithViolation,

@@ -8,6 +8,7 @@
  */
 import type { InvariantsDetails } from '../../checkers/invariants/invariants.ts';
 import type { LinearizableDetails, OperationDetails } from '../../checkers/linearizable/linearizable.ts';
+import { listAt, memberOf } from '../../history/json.ts';
 import { isClientOp, type Json, type Op } from '../../history/op.ts';
 import type { Simulated } from '../runner/run-in-memory.ts';
 
@@ -49,6 +50,14 @@ export function shows(run: Pick<Simulated, 'checks' | 'history'>, { checker, kin
       other.checker === checker &&
       (kinds.length === 0 ? other.kinds.length === 0 : kinds.some((kind) => other.kinds.includes(kind))),
   );
+}
+
+/** Returns the errors with which nodes exited or halted without a fault that excuses it, with numbers removed. */
+export function crashesOf({ checks }: Pick<Simulated, 'checks'>): readonly string[] {
+  const ended = listAt(checks.find(({ checker }) => checker === 'nodes')?.details, 'ended');
+  return ended
+    .filter((end) => memberOf(end, 'because') === null)
+    .map((end) => String(memberOf(end, 'reason')).replace(/\d+/g, '#'));
 }
 
 export function violationText({ checker, kinds }: Violation): string {

@@ -6,6 +6,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { z } from 'zod';
 import { Unprepared } from '../hosts/prepare.ts';
+import { isSafeFile } from './run-files.ts';
 
 /** Raised when a reader of the older format would misread the folder; what is only added does not count. */
 const FORMAT = 1;
@@ -48,6 +49,7 @@ function isThere(path: string): boolean {
 }
 
 function aboutOf(folder: string): About | undefined {
+  if (!isSafeFile(folder, join(folder, ABOUT))) return undefined;
   try {
     return aboutSchema.safeParse(JSON.parse(readFileSync(join(folder, ABOUT), 'utf8'))).data;
   } catch {

@@ -1,6 +1,11 @@
 /** The log files in a node's folder. */
-import { existsSync } from 'node:fs';
+import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+
+/** Returns the names of the nodes in a run's `nodes` folder, sorted. */
+export function nodesIn(folder: string): readonly string[] {
+  return existsSync(folder) && statSync(folder).isDirectory() ? readdirSync(folder).sort() : [];
+}
 
 /** The timestamped copy of a Maelstrom node's output, whose `node.log` is plain text. */
 export const TIMED_OUTPUT = 'output.jsonl';

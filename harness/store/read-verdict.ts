@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { z } from 'zod';
+import { whyUnsafe } from './run-files.ts';
 import { RunFolder } from './run-folder.ts';
 import { seeAgain } from './see-again.ts';
 import { runVerdictSchema, type RunVerdict } from './verdict.ts';
@@ -18,6 +19,8 @@ const readSchema = runVerdictSchema.extend({
 });
 
 export function readVerdict(file: string): ReadVerdict {
+  const unsafe = whyUnsafe(dirname(file), file);
+  if (unsafe !== undefined) return { problem: `${file} ${unsafe}`, missing: false };
   let text: string;
   try {
     text = readFileSync(file, 'utf8');

@@ -1,31 +1,21 @@
-/**
- * A run's folder: `<out>/<plan>/<time>-<seed>/`. What is in it is named here and nowhere else.
- */
-import {
-  closeSync,
-  existsSync,
-  fsyncSync,
-  mkdirSync,
-  openSync,
-  renameSync,
-  rmSync,
-  symlinkSync,
-  writeSync,
-} from 'node:fs';
+/** The layout of a run folder, `<out>/<plan>/<time>-<seed>/`. */
+import { existsSync, mkdirSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
+import { Unprepared } from '../hosts/prepare.ts';
 import { ABOUT, refuseNewer } from './about-run.ts';
 import { makeFolder } from './make-folder.ts';
+import { replaceFileAtomically, whyUnsafe } from './run-files.ts';
 
-/** Beside the history. */
+/** The name of the message log, which is next to the history. */
 export const MESSAGES = 'messages.jsonl';
 
 export class RunFolder {
-  /** Absolute. */
+  /** An absolute path. */
   readonly path: string;
   constructor(path: string) {
     this.path = resolve(path);
   }
-  /** The format's version, and where the system is. */
+  /** The format version and the location of the system's module. */
   get about(): string {
     return join(this.path, ABOUT);
   }
@@ -43,19 +33,19 @@ export class RunFolder {
   get verdict(): string {
     return join(this.path, 'verdict.json');
   }
-  /** Every event and every draw of a simulation, where that was asked for. */
+  /** Every event and random number of a simulation, written with `--trace`. */
   get trace(): string {
     return join(this.path, 'trace.txt');
   }
-  /** What nodes said to each other; only where the host carries whole messages. */
+  /** The messages between nodes, on hosts that see whole messages. */
   get messages(): string {
     return join(this.path, MESSAGES);
   }
-  /** How the run's plan was made from a larger one; only of runs that were shrunk. */
+  /** The steps by which `shrink` derived the run's plan. */
   get shrink(): string {
     return join(this.path, 'shrink.json');
   }
-  /** What the clients' own programs printed; only where they did. */
+  /** The output of client programs, if any. */
   get clientLog(): string {
     return join(this.path, 'clients.log');
   }
@@ -63,34 +53,22 @@ export class RunFolder {
     return join(this.path, 'nodes');
   }
 
-  /** Removes what the nodes stored; their logs stay. */
+  /** Removes the nodes' data and keeps their logs. */
   dropData(nodes: number): void {
     for (let node = 1; node <= nodes; node++) {
       rmSync(join(this.nodes, `n${node}`, 'data'), { recursive: true, force: true });
     }
   }
 
-  /** Writes a file whole or not at all. Throws the system's error, e.g. on a full disk. */
+  /** Writes a file completely or not at all. Throws file system errors. */
   write(file: string, text: string): void {
-    const draft = `${file}.draft`;
-    const fd = openSync(draft, 'w');
-    try {
-      const bytes = Buffer.from(text);
-      for (let at = 0; at < bytes.length;) at += writeSync(fd, bytes, at);
-      fsyncSync(fd);
-    } catch (error) {
-      rmSync(draft, { force: true });
-      throw error;
-    } finally {
-      closeSync(fd);
-    }
-    renameSync(draft, file);
+    replaceFileAtomically(file, text);
   }
 }
 
 /**
- * Makes a new folder for a run that starts at `start`, and points `<out>/latest` at it. Two runs of one
- * plan and seed in the same second get folders of their own: an existing run is never written to.
+ * Creates a folder for a run that starts at `start`, and points `<out>/latest` at it. Never reuses an existing folder, even for
+ * the same plan, seed and second.
  */
 export function createRunFolder(out: string, plan: string, seed: number, start: Date): RunFolder {
   const stamp = start
@@ -112,7 +90,7 @@ export function createRunFolder(out: string, plan: string, seed: number, start: 
   }
 }
 
-/** Replaces the link in one step, so that two harnesses at once both leave a link that works. */
+/** Replaces the link atomically, so that concurrent runs always leave a valid link. */
 function pointLatest(out: string, path: string): void {
   const link = join(out, 'latest');
   const draft = join(out, `.latest-${process.pid}-${basename(path)}`);
@@ -120,16 +98,29 @@ function pointLatest(out: string, path: string): void {
   try {
     renameSync(draft, link);
   } catch {
-    // A user's own file or folder of that name: it stays, and the link is not worth a failed run.
+    // The user has a folder of that name. Keep it; a missing link must not fail the run.
     rmSync(draft, { force: true });
   }
 }
 
-/** A run given by its folder or by any file in it; undefined where there is none. Throws `Unprepared` for a newer format. */
+/**
+ * Returns the run at `path`, which is its folder or a file in it, or undefined if there is none. Throws `Unprepared` if the
+ * folder has a newer format or its files are unsafe to read.
+ */
 export function findRunFolder(path: string): RunFolder | undefined {
   for (const candidate of [path, dirname(path)]) {
     const folder = new RunFolder(candidate);
     if (!existsSync(folder.history)) continue;
+    const records = [folder.about, folder.plan, folder.schedule, folder.verdict, folder.shrink];
+    // A history that the user names may be a pipe or a link, unless it is part of a run.
+    const isRun = candidate === path || records.some(existsSync);
+    for (const file of isRun ? [folder.history, ...records] : []) {
+      const why = whyUnsafe(folder.path, file);
+      if (why !== undefined)
+        throw new Unprepared(
+          `${join(candidate, basename(file))} ${why}; a run folder must hold the file itself`,
+        );
+    }
     refuseNewer(folder.path);
     return folder;
   }

@@ -57,3 +57,22 @@ test('a folder of a newer format is refused in words, one without a version open
   rmSync(folder.about);
   expect(findRunFolder(folder.path)?.path).toBe(folder.path);
 });
+
+test.each([
+  ' ; echo hello',
+  ' $(echo hello)',
+  " 'a",
+  ' --out /etc',
+  ' -n',
+  '\necho hello',
+  " -n '\u001b[201~'",
+])('a stored command that ends in %j is not offered', (ending) => {
+  const folder = run('run');
+  expect(seeAgain(folder, [`faultline replay ${shown(folder.path)}${ending}`])).toEqual([]);
+});
+
+test('only known verbs are offered, and values stay quoted', () => {
+  const folder = run('run');
+  const command = `faultline run ${shown(folder.plan)} --set 'name=it'\\''s; $x' --seed 7`;
+  expect(seeAgain(folder, [command, `faultline init ${shown(folder.path)}`])).toEqual([command]);
+});

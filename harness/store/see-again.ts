@@ -1,43 +1,66 @@
 /**
- * The commands that show a run again, as they work from here and now: a run's folder may have been moved,
- * renamed or downloaded since they were written, and not every run can be replayed.
+ * The commands that repeat a run, adjusted to where its folder is now. The folder may have been moved or downloaded, so the
+ * stored commands are untrusted: only known verbs and options are kept, and every word is quoted again.
  */
 import { existsSync, realpathSync } from 'node:fs';
 import { relative } from 'node:path';
-import { fromShellWord, shellWord } from '../words/shell-words.ts';
+import { shellWord, shellWords } from '../words/shell-words.ts';
 import { movedModule } from './about-run.ts';
 import { RunFolder } from './run-folder.ts';
 
-interface Named {
+interface Command {
   readonly verb: string;
   readonly path: string;
-  readonly rest: string;
+  /** Alternating names and values. */
+  readonly options: readonly string[];
 }
 
-/** `written`: as `verdict.json` has them, the closest first. */
+/** The options that Faultline itself writes, by verb. Each takes one value. */
+const OPTIONS = new Map([
+  ['replay', ['--host', '-n']],
+  ['run', ['--set', '--time', '--host', '--seed']],
+]);
+
+/** Returns the commands in `written`, as stored in `verdict.json`, that work from the current directory. */
 export function seeAgain(run: RunFolder, written: readonly string[]): readonly string[] {
-  const commands = written.flatMap((command) => named(command) ?? []);
-  // Where the folder was then: what is replayed first is the run itself.
+  const commands = written.flatMap((command) => parse(command) ?? []);
+  // The first `replay` names the run's original folder.
   const before = commands.find(({ verb }) => verb === 'replay')?.path;
-  // Not by a link such as `latest`, which soon leads elsewhere.
+  // Resolve links, because `latest` soon points elsewhere.
   const here = relative(process.cwd(), realpathSync(run.path)) || '.';
   const now = (path: string): string =>
     before !== undefined && (path === before || path.startsWith(`${before}/`))
       ? here + path.slice(before.length)
       : path;
-  const working = commands
-    .map(({ verb, path, rest }) => ({ verb, path: now(path), rest }))
-    .filter(({ verb, path }) => (verb === 'replay' ? canBeReplayed(path) : existsSync(path)));
-  return working.map(({ verb, path, rest }) => `faultline ${verb} ${shellWord(path)}${rest}`);
+  return commands
+    .map((command) => ({ ...command, path: now(command.path) }))
+    .filter(({ verb, path }) => (verb === 'replay' ? canBeReplayed(path) : existsSync(path)))
+    .map(format);
 }
 
-/** What `faultline replay` reads; a run that ended at its start has less. */
+/** Returns the commands in `written` that are safe to offer, for a run whose folder is not here. */
+export function safeCommands(written: readonly string[]): readonly string[] {
+  return written.flatMap((command) => parse(command) ?? []).map(format);
+}
+
+/** A run that ended during its start lacks some of these files. */
 function canBeReplayed(path: string): boolean {
   const run = new RunFolder(path);
   return [run.plan, run.history, run.schedule].every(existsSync) && movedModule(run.path) !== 'missing';
 }
 
-function named(command: string): Named | undefined {
-  const [, verb, word, rest] = /^faultline (\w+) ('(?:[^']|'\\'')*'|\S+)(.*)$/s.exec(command) ?? [];
-  return verb === undefined ? undefined : { verb, path: fromShellWord(word!), rest: rest! };
+function parse(command: string): Command | undefined {
+  // A control character could end a terminal's bracketed paste.
+  const words = /\p{Cc}/u.test(command) ? undefined : shellWords(command);
+  const [program, verb = '', path, ...options] = words ?? [];
+  const known = OPTIONS.get(verb);
+  if (program !== 'faultline' || known === undefined || path === undefined) return undefined;
+  const areKnown =
+    options.length % 2 === 0 && options.every((word, at) => at % 2 === 1 || known.includes(word));
+  return areKnown ? { verb, path, options } : undefined;
+}
+
+function format({ verb, path, options }: Command): string {
+  const operand = path.startsWith('-') ? `./${path}` : path;
+  return ['faultline', verb, operand, ...options].map(shellWord).join(' ');
 }

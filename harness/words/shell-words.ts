@@ -5,7 +5,11 @@ export function shellWord(text: string): string {
   return /^[\w./:=@%+,-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
 }
 
-/** The inverse of `shellWord`. */
-export function fromShellWord(word: string): string {
-  return word.startsWith("'") ? word.slice(1, -1).replaceAll(`'\\''`, "'") : word;
+const WORD = /(?:[\w./:=@%+,-]|'[^']*'|\\')+/g;
+
+/** Splits a command whose words `shellWord` quoted. Returns undefined if it contains any other shell syntax. */
+export function shellWords(command: string): readonly string[] | undefined {
+  const words = command.match(WORD) ?? [];
+  if (words.join(' ') !== command) return undefined;
+  return words.map((word) => word.replace(/'([^']*)'|\\'/g, (_, quoted?: string) => quoted ?? "'"));
 }

@@ -1,16 +1,15 @@
-/** Lets a simulation's time pass for as long as some work, which waits by its timeline, takes. */
+/** Advances a simulation's virtual time until some work that waits on its timeline is done. */
 import { nextTick } from 'node:process';
 import { setImmediate } from 'node:timers/promises';
 import type { EventQueue } from './event-queue.ts';
 import type { VirtualTimeline } from './timeline.ts';
 
-/** After so many events the real event loop gets a turn, so that a signal or a message gets in. */
-const BURST = 50_000;
+/** The real event loop gets a turn this often, so that signals are handled; ms. Turns do not affect the order of events. */
+const TURN_MS = 100;
+/** The real clock is read once in this many events. */
+const CLOCK_STRIDE = 8;
 
-/**
- * Resolves or rejects as `work` does. Throws when nothing is left to happen, and when virtual
- * time has passed `limit` ms: then the simulation hangs.
- */
+/** Resolves or rejects as `work` does. Throws if no event is left, or if virtual time passes `limit` ms. */
 export async function drive<T>(
   queue: EventQueue,
   timeline: VirtualTimeline,
@@ -20,23 +19,24 @@ export async function drive<T>(
   const end = { reached: false };
   const done = (): void => void (end.reached = true);
   work.then(done, done);
-  for (let left = 0; ; left--) {
-    if (left > 0) await promisesSettle();
+  let nextTurn = 0;
+  for (;;) {
+    if (performance.now() < nextTurn) await promisesSettle();
     else {
       await setImmediate();
-      left = BURST;
+      nextTurn = performance.now() + TURN_MS;
     }
     if (end.reached) return work;
-    for (; left > 0; left--) {
-      if (!queue.step(limit)) {
-        throw new Error(`the simulation came to no end within ${limit / 1000} s of virtual time`);
-      }
+    for (let events = 1; ; events++) {
+      if (!queue.step(limit))
+        throw new Error(`the simulation did not end within ${limit / 1000} s of virtual time`);
       if (timeline.takeSettled()) break;
+      if (events % CLOCK_STRIDE === 0 && performance.now() >= nextTurn) break;
     }
   }
 }
 
-/** Resolves after every promise that can settle has settled: what a promise asks for comes after all of them. */
+/** Resolves after all pending microtasks, including those that they queue. */
 function promisesSettle(): Promise<void> {
   return new Promise((resolve) => queueMicrotask(() => nextTick(resolve)));
 }

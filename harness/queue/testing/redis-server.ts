@@ -13,6 +13,8 @@ export const needsRedis = hasRedis
 
 export interface TestServer {
   readonly url: string;
+  /** Stops the process, which leaves its connections open. */
+  freeze(): void;
   end(): Promise<void>;
 }
 
@@ -28,6 +30,7 @@ export async function startRedis(folder: string, ...settings: readonly string[])
     if (line.includes('Ready to accept connections')) break;
   return {
     url: `redis://127.0.0.1:${port}`,
+    freeze: () => void server.kill('SIGSTOP'),
     end: async () => {
       server.kill('SIGKILL');
       await server;

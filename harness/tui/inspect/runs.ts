@@ -3,6 +3,7 @@ import { isRunHistory } from '../../../history/long.ts';
 import { lstatSync, readdirSync, readFileSync, realpathSync, statSync, type Dirent } from 'node:fs';
 import { basename, join, relative, resolve } from 'node:path';
 import { z } from 'zod';
+import { whyUnsafe } from '../../store/run-files.ts';
 import { RunFolder } from '../../store/run-folder.ts';
 import { runVerdictSchema } from '../../store/verdict.ts';
 
@@ -67,9 +68,12 @@ export function findRuns(root: string): readonly RunPlace[] {
 }
 
 export function stateOf({ path }: RunPlace): RunState {
+  const { verdict } = new RunFolder(path);
+  const unsafe = whyUnsafe(path, verdict);
+  if (unsafe !== undefined) return { problem: `verdict.json ${unsafe}` };
   let text: string;
   try {
-    text = readFileSync(new RunFolder(path).verdict, 'utf8');
+    text = readFileSync(verdict, 'utf8');
   } catch {
     return { problem: 'not finished' };
   }

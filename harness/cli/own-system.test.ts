@@ -1,0 +1,122 @@
+/** A user's system that throws, is slow, or has options that `shrink` must not change. */
+import { execaNode } from 'execa';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { faultlineIn } from './testing/in-process.ts';
+
+const dist = (path: string): URL => new URL(`../../dist/${path}`, import.meta.url);
+
+/** `raft-kv`, with the given members replaced. */
+const moduleWith = (members: string): string => `
+import { writeFileSync } from 'node:fs';
+import { system as base } from '${dist('systems/raft-kv/index.js').href}';
+const flag = (more) => ({ about: '', kind: 'flag', default: false, ...more });
+export const system = { ...base, ${members} };
+`;
+
+let folder: string;
+beforeAll(() => {
+  folder = mkdtempSync(join(tmpdir(), 'faultline-own-'));
+});
+afterAll(() => rmSync(folder, { recursive: true }));
+
+/** Writes a module and its plan, and returns the plan's name. */
+function project(name: string, members: string, options = '{}', more = 'time: 2s'): string {
+  writeFileSync(join(folder, `${name}.mjs`), moduleWith(members));
+  const plan = `
+system: { name: ./${name}.mjs, nodes: 1, options: ${options} }
+host: sim
+workload: { name: kv, clients: 1, rate: 20/s, keys: 1 }
+seed: 1
+${more}`;
+  writeFileSync(join(folder, `${name}.yaml`), plan);
+  return `${name}.yaml`;
+}
+
+test.each([
+  ['client', "createClient() { throw new Error('my mistake'); }"],
+  ['prepare', "async prepare() { throw new Error('my mistake'); }"],
+  ['invariant', "invariants: [() => { throw new Error('my mistake'); }]"],
+])('an error in its %s is reported as the user’s', async (name, members) => {
+  const plan = project(name, members);
+  for (const command of [['run'], ['shrink'], ['explore', '--seeds', '1', '--jobs', '1']]) {
+    const { stdout, stderr, exitCode } = await faultlineIn(folder, ...command, plan);
+    expect(stdout + stderr).toMatch(new RegExp(`my mistake \\(.*${name}.mjs:5\\)`));
+    expect([command[0], exitCode]).toEqual([command[0], 254]);
+  }
+});
+
+test('shrink keeps options that prepare needs, that are fixed, or without which nodes crash', async () => {
+  const members = `
+    options: { ...base.options, prepared: flag(), fixed: flag({ fixed: true }), alive: flag(), idle: flag() },
+    async prepare({ options }) { if (!options.prepared) throw new Error('not prepared'); },
+    createNode(env, config) {
+      const node = base.createNode(env, config);
+      const onRequest = node.onRequest.bind(node);
+      node.onRequest = (...args) => {
+        if (env.now() < 1500) onRequest(...args);
+        else if (!config.options.alive) throw new Error('crash');
+      };
+      return node;
+    }`;
+  const plan = project('options', members, '{ prepared: true, fixed: true, alive: true, idle: true }');
+  const shrunk = await faultlineIn(folder, 'shrink', plan);
+  expect(shrunk.exitCode, shrunk.stderr).toBe(0);
+  const result = readFileSync(join(folder, 'results/latest/plan.yaml'), 'utf8');
+  expect(result.match(/(prepared|fixed|alive|idle): true/g)).toEqual([
+    'prepared: true',
+    'fixed: true',
+    'alive: true',
+  ]);
+});
+
+test('a stuck simulation is a violation however long it may settle', async () => {
+  const members = `createNode: (env, config) => Object.assign(base.createNode(env, config), { onRequest() {} })`;
+  const run = await faultlineIn(folder, 'run', project('stuck', members, '{}', 'time: 1s\nsettle: 6m'));
+  expect(run.stdout, run.stderr).toContain('within 360 s of virtual time');
+  expect(run.exitCode).toBe(1);
+});
+
+test.each(['explore', 'shrink', 'repeat'])(
+  '%s of real programs does not blame an option',
+  async (command) => {
+    writeFileSync(
+      join(folder, 'real.yaml'),
+      'system: { protocol: maelstrom, command: ./node }\nworkload: { name: echo }\ntime: 1s',
+    );
+    const { stderr, exitCode } = await faultlineIn(folder, command, 'real.yaml');
+    expect(stderr).not.toContain('--host');
+    expect(exitCode).toBe(254);
+  },
+);
+
+describe('SIGTERM ends a simulation that would take hours', { tags: ['deep'] }, () => {
+  test.each(['run', 'explore', 'shrink', 'repeat'])('in %s', async (command) => {
+    const members = `createNode(env, config) {
+      const node = base.createNode(env, config);
+      const onRequest = node.onRequest.bind(node);
+      node.onRequest = (...args) => {
+        writeFileSync('${command}.started', '');
+        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 200);
+        onRequest(...args);
+      };
+      return node;
+    }`;
+    const args = [command, project(`slow-${command}`, members, '{}', 'time: 1h')];
+    const main = fileURLToPath(dist('harness/cli/main.js'));
+    const harness = execaNode(main, args, {
+      cwd: folder,
+      reject: false,
+      ipc: false,
+      nodeOptions: [],
+      forceKillAfterDelay: 60_000,
+    });
+    await vi.waitFor(() => expect(existsSync(join(folder, `${command}.started`))).toBe(true), 60_000);
+    harness.kill();
+    const { exitCode, stderr } = await harness;
+    expect(exitCode, stderr).toBe(130);
+  });
+});

@@ -1,0 +1,48 @@
+/** Tells errors in the user's own modules from errors in Faultline. */
+import { relative } from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+/** The folder of Faultline's own modules: `dist/`, or the repository under test. */
+const OWN_CODE = fileURLToPath(new URL('../', import.meta.url));
+/** Libraries, and the kit that users build systems from. Their caller is responsible for what they throw. */
+const LIBRARY = /[\\/](systems[\\/]kit|checkers[\\/]porcupine)[\\/]/;
+const PACKAGE = /[\\/]node_modules[\\/]/;
+const FRAME = /^\s+at (?:async )?(?:.*? \()?((?:file:\/\/|\/|[A-Za-z]:\\).*?):(\d+):\d+\)?$/gm;
+
+/** Errors whose message already names what the user has to change. */
+const EXPLAINED = ['Unprepared', 'ModelError'];
+
+/** Returns a one-line description if the user's plan or code caused `error`, and undefined otherwise. */
+export function userErrorText(error: unknown): string | undefined {
+  if (!(error instanceof Error)) return undefined;
+  if (EXPLAINED.includes(error.name)) return error.message;
+  const frames = framesOf(error);
+  if (error.name === 'NondeterminismError') return `${error.message}${placeText(frames)}`;
+  if (frames[0]?.isOwn !== false) return undefined;
+  return `your code threw ${error.name}: ${error.message}${placeText(frames)}`;
+}
+
+/** Returns the message of an error that the user's code is known to have thrown, with its place in that code. */
+export function thrownText(error: unknown): string {
+  return error instanceof Error ? `${error.message}${placeText(framesOf(error))}` : String(error);
+}
+
+interface Frame {
+  readonly file: string;
+  readonly line: string;
+  readonly isOwn: boolean;
+}
+
+/** Returns the calls in Faultline and in the user's code, innermost first. */
+function framesOf({ stack = '' }: Error): readonly Frame[] {
+  return [...stack.matchAll(FRAME)].flatMap(([, where = '', line = '']) => {
+    const file = where.startsWith('file:') ? fileURLToPath(where) : where;
+    const isOwn = file.startsWith(OWN_CODE);
+    return LIBRARY.test(file) || (!isOwn && PACKAGE.test(file)) ? [] : [{ file, line, isOwn }];
+  });
+}
+
+function placeText(frames: readonly Frame[]): string {
+  const frame = frames.find(({ isOwn }) => !isOwn);
+  return frame === undefined ? '' : ` (${relative(process.cwd(), frame.file)}:${frame.line})`;
+}
