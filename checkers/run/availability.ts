@@ -83,7 +83,9 @@ export class Availability implements Checker {
       inside: served((segment) => [...segment.faults].some(wasOn)),
       outside: served((segment) => ![...segment.faults].some(wasOn)),
     };
-    return { checker: 'availability', verdict: 'valid', summary: summaryOf(details), details };
+    const others = [...this.#log.unrecognized];
+    const note = others.length === 0 ? '' : `; not counted as faults: ${others.join(', ')}`;
+    return { checker: 'availability', verdict: 'valid', summary: summaryOf(details) + note, details };
   }
 
   /** Whether the set of faults that are on may have changed. */

@@ -49,6 +49,8 @@ export class FaultLog {
   readonly faults: Fault[] = [];
   readonly #current = new Map<string, Fault>();
   readonly #jepsen = new JepsenNemesis();
+  /** Actions of Jepsen's nemesis that are not among `faults`. */
+  readonly unrecognized: ReadonlySet<string> = this.#jepsen.unrecognized;
 
   /** The fault that the op says something of, if any. */
   push(op: Op): Fault | undefined {

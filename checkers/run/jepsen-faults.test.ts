@@ -56,3 +56,17 @@ test('that they took effect is neither asked for nor claimed', () => {
   );
   expect([verdict, summary]).toEqual(['valid', '1 ok ops, 1 fault recorded']);
 });
+
+test('a fault lasts until every node that left has joined again', () => {
+  const actions = ['leave', 'leave', 'join', 'join'].flatMap((f, at) =>
+    [10, 15].map((time) => `${10 * at + time} nemesis info ${f}`),
+  );
+  expect(windowsOf(actions.join('\n'))).toEqual([['membership', null, 10, 45]]);
+});
+
+test('a kill that threw is no fault, and an unknown action is named', () => {
+  const history = ops(
+    ['kill', 'kill', 'start', 'start', 'bitflip', 'bitflip'].map((f, at) => `${at} nemesis info ${f}`).join('\n'),
+  ).map((op, at) => (at === 1 ? { ...op, error: 'indeterminate: No implementation of method' } : op));
+  expect(judge(new Availability(), history).summary).toMatch(/^0 ok[^:]*; not counted as faults: bitflip$/);
+});

@@ -1,9 +1,6 @@
 /**
- * The faults of Jepsen's nemesis in the terms of ours. Its process is called `nemesis`, it writes one `info`
- * as it begins to do something and another when that is done, and it names each thing that it does:
- * `start-partition` and `stop-partition`, `kill` and `start`, `pause` and `resume`.
- *
- * Whether a fault took effect such a history does not say.
+ * Converts the ops of Jepsen's nemesis to those of ours. Its process is named `nemesis`, and it records one `info` when it
+ * begins an action and another when the action is done. Such a history does not say whether a fault took effect.
  */
 import type { Json, Op } from '../../history/op.ts';
 
@@ -22,37 +19,59 @@ const STEPS: { readonly [f: string]: Step } = {
   'bump-clock': ['clock', 'start'],
   'strobe-clock': ['clock', 'start'],
   'reset-clock': ['clock', 'stop'],
+  leave: ['membership', 'start'],
+  shrink: ['membership', 'start'],
+  'remove-node': ['membership', 'start'],
+  join: ['membership', 'stop'],
+  grow: ['membership', 'stop'],
+  'add-node': ['membership', 'stop'],
   stop: [UNNAMED, 'stop'],
 };
 
+/** Actions that only observe. */
+const HARMLESS = /^(?:check|log|sleep|status|wait)\b/;
+
 /** Takes the ops of a history in order. */
 export class JepsenNemesis {
-  readonly #on = new Set<string>();
-  /** What it has begun to do, and not done yet. */
-  #doing: { readonly f: string; readonly step: Step } | undefined;
+  /** Actions that may be faults, but whose beginning and end are not known. */
+  readonly unrecognized = new Set<string>();
+  /** How often each fault is on. Only `membership` exceeds 1: it counts the nodes that have left. */
+  readonly #on = new Map<string, number>();
+  #hasKills = false;
+  /** The action in progress. `isRecorded` is false if it neither starts nor stops a fault. */
+  #doing: { readonly f: string; readonly step: Step; readonly isRecorded: boolean } | undefined;
 
-  /** As our nemesis would have written it, in a lane for each kind of fault; undefined for anything else. */
+  /** Returns the op as our nemesis would record it, in one lane per kind of fault, or undefined for any other op. */
   read(op: Op): Op | undefined {
     if (op.process !== PROCESS) return undefined;
     if (this.#doing?.f === op.f && op.type !== 'invoke') {
-      const { step } = this.#doing;
+      const { step, isRecorded } = this.#doing;
       this.#doing = undefined;
-      return inOurTerms(op, step, op.error === undefined ? 'ok' : 'info');
+      const hasFailed = op.error !== undefined || op.type === 'fail';
+      if (!hasFailed) this.#count(step);
+      // A fault whose stop failed is still on.
+      if (!isRecorded || (hasFailed && step[1] === 'stop')) return undefined;
+      return inOurTerms(op, step, hasFailed ? 'info' : 'ok');
     }
     const step = this.#stepOf(op.f);
-    if (step === undefined) return undefined;
-    const [fault, way] = step;
-    // What is on can't begin, and what is off can't end.
-    if (this.#on.has(fault) === (way === 'start')) return undefined;
-    if (way === 'start') this.#on.add(fault);
-    else this.#on.delete(fault);
-    this.#doing = { f: op.f, step };
-    return inOurTerms(op, step, 'invoke');
+    if (step === undefined) {
+      if (!HARMLESS.test(op.f)) this.unrecognized.add(op.f);
+      return undefined;
+    }
+    const isRecorded = (this.#on.get(step[0]) ?? 0) === (step[1] === 'start' ? 0 : 1);
+    this.#doing = { f: op.f, step, isRecorded };
+    return isRecorded ? inOurTerms(op, step, 'invoke') : undefined;
+  }
+
+  #count([fault, way]: Step): void {
+    const before = fault === 'membership' ? (this.#on.get(fault) ?? 0) : 0;
+    this.#on.set(fault, way === 'start' ? before + 1 : Math.max(0, before - 1));
   }
 
   #stepOf(f: string): Step | undefined {
-    // It starts what was killed, or a fault without a name.
-    if (f === 'start') return this.#on.has('crash') ? ['crash', 'stop'] : [UNNAMED, 'start'];
+    this.#hasKills ||= f === 'kill';
+    // `start` restarts killed nodes or, in older tests, starts an unnamed fault.
+    if (f === 'start') return this.#hasKills ? ['crash', 'stop'] : [UNNAMED, 'start'];
     if (Object.hasOwn(STEPS, f)) return STEPS[f];
     const [, way, fault] = /^(start|stop)-(.+)$/.exec(f) ?? [];
     return fault === undefined ? undefined : [fault, way as Step[1]];
@@ -65,7 +84,7 @@ function inOurTerms(op: Op, [fault, way]: Step, type: Op['type']): Op {
   return { ...op, process: `${PROCESS}-${fault}`, f: `${fault}.${way}`, type, value };
 }
 
-/** `{"n1" :killed}`, or of a partition, by node, those that it no longer hears. */
+/** Reads `{"n1" :killed}` or, for a partition, a map from each node to the nodes it cannot reach. */
 function targetsOf(fault: string, value: Json): readonly string[] {
   if (Array.isArray(value)) return (value as readonly Json[]).flatMap((part) => targetsOf(fault, part));
   if (typeof value !== 'object' || value === null) return [];
@@ -78,7 +97,7 @@ function targetsOf(fault: string, value: Json): readonly string[] {
   if (fault !== 'partition') return named.map(([node]) => node);
   const unheard = named.map(([node, others]) => [node, membersOf(others)] as const);
   const all = new Set(unheard.flatMap(([node, others]) => [node, ...others]));
-  // Cut off is the smaller side.
+  // The smaller side counts as isolated.
   return unheard.filter(([, others]) => others.length > (all.size - 1) / 2).map(([node]) => node);
 }
 

@@ -3,11 +3,14 @@
  * matters: then the order of the array is the order of the ops.
  */
 import { z } from 'zod';
-import type { Op } from '../../history/op.ts';
+import { historyValue, UnsupportedValue } from './native-values.ts';
+import type { Json, Op } from '../../history/op.ts';
 import type { Entry } from '../../history/recorder.ts';
 
 /** `history/op.ts` says what each member means. */
-export interface GivenOp extends Entry {
+export interface GivenOp extends Omit<Entry, 'value'> {
+  /** JSON, or a `Set`, `Map`, `Buffer`, `Date` or bigint, at any depth. */
+  readonly value?: unknown;
   readonly index?: number | undefined;
   /** Nanoseconds since some start. */
   readonly time?: number | undefined;
@@ -23,7 +26,7 @@ const opSchema = z.object({
   type: z.enum(['invoke', 'ok', 'fail', 'info'], { error: 'expected invoke, ok, fail or info' }),
   f: z.string({ error: 'expected the name of a function' }),
   key: z.string({ error: 'expected a text' }).optional(),
-  value: z.json().optional(),
+  value: z.unknown().optional(),
   node: z.string({ error: 'expected a text' }).optional(),
   error: z.string({ error: 'expected a text' }).optional(),
   index: z.int({ error: 'expected a whole number' }).min(0).optional(),
@@ -34,7 +37,7 @@ const opSchema = z.object({
 const HARNESS = /nemesis|^(?:host|runner)$/i;
 
 /** Throws `HistoryMistake`. */
-export function opsOf(given: readonly GivenOp[]): readonly Op[] {
+export function opsOf(given: readonly GivenOp[], keepBigints = false): readonly Op[] {
   let last = { index: -1, time: -Infinity };
   return given.map((one, at): Op => {
     const read = opSchema.safeParse(one);
@@ -52,11 +55,20 @@ export function opsOf(given: readonly GivenOp[]): readonly Op[] {
     last = { index, time };
     const { key, value, node, error } = rest;
     return {
-      ...{ index, time, process, type, f },
+      index, time, process, type, f,
       ...(key !== undefined && { key }),
-      ...(value !== undefined && { value }),
+      ...(value !== undefined && { value: givenValue(value, `op ${at}: value`, keepBigints) }),
       ...(node !== undefined && { node }),
       ...(error !== undefined && { error }),
     };
   });
+}
+
+/** Throws `HistoryMistake`, whose message begins with `place`. */
+export function givenValue(value: unknown, place: string, keepBigints = false): Json {
+  try {
+    return historyValue(value, keepBigints);
+  } catch (error) {
+    throw error instanceof UnsupportedValue ? new HistoryMistake(`${place}: ${error.message}`) : error;
+  }
 }

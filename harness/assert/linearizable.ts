@@ -5,13 +5,14 @@
 import { createHash } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { stripVTControlCharacters } from 'node:util';
+import { isDeepStrictEqual, stripVTControlCharacters } from 'node:util';
 import { models, type Model } from 'porcupine-ts';
+import { withNativeValues } from './native-values.ts';
 import { formatValue } from '../../history/notation.ts';
 import { modelNamed } from '../../checkers/linearizable/models.ts';
 import type { CheckResult, Verdict } from '../../checkers/types.ts';
 import { userModel } from '../../checkers/user-model/user-model.ts';
-import { isClientOp, type Json, type Op } from '../../history/op.ts';
+import { isClientOp, type Op } from '../../history/op.ts';
 import { HistoryFormatError } from '../../history/reader.ts';
 import { workloads } from '../../workloads/index.ts';
 import { Explainer, type Explanation } from '../explain/index.ts';
@@ -29,7 +30,7 @@ import { checkLines } from '../report/terminal/verdict.ts';
 import { makeFolder } from '../store/make-folder.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 import { shellWord } from '../words/shell-words.ts';
-import { HistoryMistake, opsOf, type GivenOp } from './given-history.ts';
+import { HistoryMistake, opsOf, type GivenOp, givenValue } from './given-history.ts';
 
 /** A history as ops, or the path of a file or of a run's folder; every format that `faultline check` reads. */
 export type GivenHistory = readonly GivenOp[] | string;
@@ -41,7 +42,7 @@ export interface LinearizableOptions {
   /** Where keys are: `none`, `value` (`[key, value]`), or the name of a member. */
   readonly key?: string;
   /** What is there before any write; null unless told. */
-  readonly init?: Json;
+  readonly init?: unknown;
   /** Whether a read of null saw the initial value, or says nothing. */
   readonly nilReads?: NilReads;
   readonly failedCas?: FailedCas;
@@ -90,8 +91,10 @@ export async function judgeHistory(
   if (model === undefined) {
     throw new HistoryMistake(`expected a model: ${Object.keys(models).join(', ')}, or one of your own`);
   }
-  const ops = opsOf(history);
-  const found = await ofOps(ops, model, options);
+  const isOwn = typeof model === 'object';
+  const ops = opsOf(history, isOwn);
+  const hasNativeValues = isOwn && ops.some(({ value }, at) => !isDeepStrictEqual(value, history[at]!.value));
+  const found = await ofOps(ops, hasNativeValues ? withNativeValues(model) : model, options);
   const { verdict } = found;
   const kept = verdict === 'valid' ? undefined : keep(ops, options.keepIn ?? 'results');
   return { verdict, message: messageOf(found, kept && commandFor(kept, model, options)) };
@@ -173,11 +176,12 @@ async function ofFile(
 
 /** Throws `HistoryMistake` where there is no model of that name. */
 function wishesOf(model: GivenModel | undefined, options: LinearizableOptions): Wishes {
-  const { timeout = TIMEOUT_MS, memory = MEMORY, keepIn: _, map, ...said } = options;
+  const { timeout = TIMEOUT_MS, memory = MEMORY, keepIn: _, map, init, ...said } = options;
   if (typeof model === 'string' && modelNamed(model) === undefined && !Object.hasOwn(workloads, model))
     throw new HistoryMistake(`there is no model ${model}: expected one of ${Object.keys(models).join(', ')}`);
   return {
     ...said,
+    ...(init !== undefined && { init: givenValue(init, 'init') }),
     checker: 'linearizable',
     timeout,
     memory,
@@ -226,7 +230,7 @@ function commandFor(
   const options: readonly (readonly [string, string | undefined])[] = [
     ['model', model],
     ['key', key],
-    ['init', init === undefined ? undefined : formatValue(init)],
+    ['init', init === undefined ? undefined : formatValue(givenValue(init, 'init'))],
     ['nil-reads', nilReads],
     ['failed-cas', failedCas],
     ['map', names.length === 0 ? undefined : names.join(',')],

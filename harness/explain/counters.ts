@@ -7,7 +7,7 @@ import { kindOf } from './value.ts';
 
 export function counterIn({ last, acts, about }: Subject): Finding | undefined {
   const read = last.result;
-  if (last.f !== 'read') return undefined;
+  if (last.f !== 'read') return wrongResult({ last, acts, about });
   if (typeof read !== 'number') {
     const hint =
       typeof read === 'string' && read.trim() !== '' && Number.isFinite(Number(read))
@@ -28,6 +28,22 @@ export function counterIn({ last, acts, about }: Subject): Finding | undefined {
   const [low, high] = [sure + sum(open.filter(isDown)), sure + sum(open.filter((act) => !isDown(act)))];
   if (read < low || read > high) return outside(read, [low, high], over, open, initial, about.isOurs);
   return jumped(read, last, acts, changes);
+}
+
+/** An update returned a number that the counter cannot have had before or after it. */
+function wrongResult({ last, acts, about }: Subject): Finding | undefined {
+  const { result } = last;
+  if (typeof result !== 'number') return undefined;
+  const changes = acts.filter((act) => act !== last && mayCount(act) && act.op < last.end);
+  const open = changes.filter((act) => !isBefore(act, last));
+  const sure = (typeof about.initial === 'number' ? about.initial : 0) + sum(changes) - sum(open);
+  const [low, high] = [sure + sum(open.filter(isDown)), sure + sum(open.filter((act) => !isDown(act)))];
+  if ([result, result - amountOf(last)].some((before) => before >= low && before <= high)) return undefined;
+  const range = low === high ? `${low}` : `between ${low} and ${high}`;
+  return {
+    pattern: 'wrong result',
+    sentences: [`The counter was ${range} before this ${last.f}, so ${result} is neither its old nor its new value.`],
+  };
 }
 
 function outside(

@@ -1,0 +1,46 @@
+import { ILLEGAL, type Model } from 'porcupine-ts';
+import { expect, test } from 'vitest';
+import type { GivenOp } from './given-history.ts';
+import { judgeHistory } from './linearizable.ts';
+
+const history = (written: unknown, read: unknown, f = 'write'): readonly GivenOp[] => [
+  { process: 0, type: 'invoke', f, value: written },
+  { process: 0, type: 'ok', f },
+  { process: 1, type: 'invoke', f: 'read' },
+  { process: 1, type: 'ok', f: 'read', value: read },
+];
+const OPTIONS = { keepIn: false } as const;
+
+test.each<[string, unknown, unknown, unknown]>([
+  ['Set', new Set([1, 2]), new Set([2, 1]), new Set([1])],
+  ['Map', new Map([[1, 'a']]).set(2, 'b'), new Map([[2, 'b']]).set(1, 'a'), new Map([['1', 'a']])],
+  ['Buffer', Buffer.from('ab'), new Uint8Array([97, 98]), Buffer.from('ac')],
+  ['Date', new Date(5), new Date(5), new Date(6)],
+  ['bigint', 2n ** 64n, 2n ** 64n, 2n ** 64n + 1n],
+])('a %s is compared by its content', async (_, written, same, other) => {
+  expect((await judgeHistory(history(written, same), 'register', OPTIONS)).verdict).toBe('valid');
+  const { verdict, message } = await judgeHistory(history(written, other), 'register', OPTIONS);
+  expect(verdict).toBe('invalid');
+  expect(message).not.toContain('"#');
+});
+
+test('a set may be read as a Set, and a counter as a bigint', async () => {
+  expect((await judgeHistory(history(1, new Set([1]), 'add'), 'set', OPTIONS)).verdict).toBe('valid');
+  expect((await judgeHistory(history(2n, 2n, 'add'), 'counter', OPTIONS)).verdict).toBe('valid');
+});
+
+test("a model of one's own receives the recorded types", async () => {
+  const sum: Model<bigint, { f: string; value?: bigint }, { value?: Set<bigint> }> = {
+    name: 'sum',
+    init: () => 0n,
+    step: (state, { f, value }, output) =>
+      f === 'add' ? state + value! : (output?.value?.has(state) ?? true) ? state : ILLEGAL,
+  };
+  const verdictOf = async (read: bigint): Promise<string> =>
+    (await judgeHistory(history(2n, new Set([read]), 'add'), sum as Model, OPTIONS)).verdict;
+  expect([await verdictOf(2n), await verdictOf(3n)]).toEqual(['valid', 'invalid']);
+});
+
+test('another value is refused by name', async () => {
+  await expect(judgeHistory(history(/a/, 1), 'register', OPTIONS)).rejects.toThrow(/op 0: value: .*found \/a\//);
+});
