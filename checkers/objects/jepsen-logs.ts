@@ -97,7 +97,13 @@ export class JepsenLogs implements Checker {
   #poll(op: Op, [, messages = null]: Step): void {
     // A poll that did not succeed may still have advanced the consumer.
     if (op.type !== 'ok') return this.#forgetPositions(op);
-    const entries = messages === null ? [] : entriesOf(messages);
+    if (messages === null) {
+      // Some versions of Maelstrom omit the results of the final polls, which may have returned any message.
+      const isSubscribed = this.#consumers.get(op.process)?.isSubscribed === true;
+      this.#consumers.set(op.process, { isSubscribed });
+      return this.#forgetPositions(op);
+    }
+    const entries = entriesOf(messages);
     if (entries === undefined) throw malformed(op, '[:poll {key [[offset value] …]}]');
     const value = Object.fromEntries(entries.map(([key, pairs]) => [nameOf(key), pairs]));
     this.#logs.push({ ...op, f: 'poll', value });

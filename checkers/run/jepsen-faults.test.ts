@@ -66,7 +66,9 @@ test('a fault lasts until every node that left has joined again', () => {
 
 test('a kill that threw is no fault, and an unknown action is named', () => {
   const history = ops(
-    ['kill', 'kill', 'start', 'start', 'bitflip', 'bitflip'].map((f, at) => `${at} nemesis info ${f}`).join('\n'),
+    ['kill', 'kill', 'start', 'start', 'bitflip', 'bitflip']
+      .map((f, at) => `${at} nemesis info ${f}`)
+      .join('\n'),
   ).map((op, at) => (at === 1 ? { ...op, error: 'indeterminate: No implementation of method' } : op));
   expect(judge(new Availability(), history).summary).toMatch(/^0 ok[^:]*; not counted as faults: bitflip$/);
 });

@@ -55,7 +55,11 @@ export function opsOf(given: readonly GivenOp[], keepBigints = false): readonly 
     last = { index, time };
     const { key, value, node, error } = rest;
     return {
-      index, time, process, type, f,
+      index,
+      time,
+      process,
+      type,
+      f,
       ...(key !== undefined && { key }),
       ...(value !== undefined && { value: givenValue(value, `op ${at}: value`, keepBigints) }),
       ...(node !== undefined && { node }),

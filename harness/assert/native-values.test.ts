@@ -42,5 +42,7 @@ test("a model of one's own receives the recorded types", async () => {
 });
 
 test('another value is refused by name', async () => {
-  await expect(judgeHistory(history(/a/, 1), 'register', OPTIONS)).rejects.toThrow(/op 0: value: .*found \/a\//);
+  await expect(judgeHistory(history(/a/, 1), 'register', OPTIONS)).rejects.toThrow(
+    /op 0: value: .*found \/a\//,
+  );
 });

@@ -24,7 +24,8 @@ export function historyValue(value: unknown, keepBigints = false, depth = 0): Js
   if (types.isSet(value)) return { '#set': sorted([...value].map(convert)) };
   if (types.isMap(value)) return { '#map': sorted([...value].map(convert)) };
   if (types.isUint8Array(value)) return { '#tagged': ['bytes', Buffer.from(value).toString('hex')] };
-  if (types.isDate(value) && !Number.isNaN(value.getTime())) return { '#tagged': ['inst', value.toISOString()] };
+  if (types.isDate(value) && !Number.isNaN(value.getTime()))
+    return { '#tagged': ['inst', value.toISOString()] };
   if (isPlainObject(value)) {
     const defined = Object.entries(value).filter(([, member]) => member !== undefined);
     return Object.fromEntries(defined.map(([name, member]) => [name, convert(member)]));
@@ -64,7 +65,9 @@ function nativeValue(value: Json): unknown {
 /** Returns a model that receives the values of inputs and outputs with the types that the test recorded. */
 export function withNativeValues(model: Model): Model {
   const native = (part: unknown): unknown =>
-    isObject(part) && typeof part['value'] === 'object' ? { ...part, value: nativeValue(part['value']) } : part;
+    isObject(part) && typeof part['value'] === 'object'
+      ? { ...part, value: nativeValue(part['value']) }
+      : part;
   const overrides: Partial<Model> = {
     init: () => model.init(),
     step: (state, input, output) => model.step(state, native(input), native(output)),

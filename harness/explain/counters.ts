@@ -42,7 +42,9 @@ function wrongResult({ last, acts, about }: Subject): Finding | undefined {
   const range = low === high ? `${low}` : `between ${low} and ${high}`;
   return {
     pattern: 'wrong result',
-    sentences: [`The counter was ${range} before this ${last.f}, so ${result} is neither its old nor its new value.`],
+    sentences: [
+      `The counter was ${range} before this ${last.f}, so ${result} is neither its old nor its new value.`,
+    ],
   };
 }
 

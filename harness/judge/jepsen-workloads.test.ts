@@ -175,6 +175,11 @@ describe('kafka', () => {
       ['0 txn [[:send 7 :a] [:send 8 :a]] -> [[:send 7 [0 :a]] [:send 8 [4 :a]]]', poll('[0 :a]')],
       /^valid.*2 logs/s,
     ],
+    [
+      'final polls without results',
+      [...sends, poll('[0 :a]'), '1 assign [7] | :seek-to-beginning? true', '1 poll [[:poll]]'],
+      /^valid/,
+    ],
     ['a malformed poll', [...sends, '1 poll [[:poll]] -> [[:poll 5]]'], /^unknown.*expected \[:poll/s],
   ]);
 });
