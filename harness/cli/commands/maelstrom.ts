@@ -28,10 +28,10 @@ export function maelstromCommand(): Command {
     .description('test a Maelstrom node, using the same options as Maelstrom')
     .argument(
       '[words...]',
-      'the optional word `test`; arguments after it, or after `--`, are passed to the node',
+      '`serve` to browse all runs, or the optional word `test`; arguments after `test` or `--` are passed to the node',
     )
     .addOption(new Option('-w, --workload <name>', 'workload to run').choices(WORKLOADS).default('lin-kv'))
-    .requiredOption('--bin <path>', 'node executable')
+    .option('--bin <path>', 'node executable; required for a test')
     .addOption(
       new Option(
         '--challenge <number>',
@@ -88,6 +88,7 @@ export function maelstromCommand(): Command {
     .option('--plain', 'print plain text instead of showing the live dashboard')
     .addOption(verboseOption(RUN_DETAILS))
     .option('--json', 'print the verdict as JSON; progress goes to stderr')
+    .option('-p, --port <number>', 'port for `serve`, on 127.0.0.1', port, 8080)
     .addHelpText(
       'after',
       `
@@ -97,11 +98,23 @@ Examples:
   faultline maelstrom --challenge 3d --bin ./node
   faultline maelstrom -w unique-ids --bin ./node.py --node-count 3 -- --verbose
   faultline maelstrom -w broadcast --bin ./node --node-count 25 --latency 100 --plan > plan.yaml
+  faultline maelstrom serve
   alias maelstrom='faultline maelstrom'        # keeps existing Maelstrom commands working`,
     )
     .action(async (words: string[], given: GivenOptions, command: Command) => {
+      const isGiven = (name: string): boolean => command.getOptionValueSource(name) === 'cli';
+      if (words.join(' ') === 'serve' && !isGiven('bin')) {
+        const unused = command.options.find(
+          (option) => isGiven(option.attributeName()) && !/^(out|port)$/.test(option.name()),
+        );
+        if (unused !== undefined) command.error(`error: ${unused.long} has no effect on \`serve\``);
+        process.exitCode = await (await import('../serve.ts')).serve(given.out, given.port);
+        return;
+      }
+      if (!isGiven('bin')) command.error("error: required option '--bin <path>' not specified");
+      if (isGiven('port')) command.error('error: --port applies only to `serve`');
       const options = { ...given, ...challengeIn(given, command) };
-      const ignored = ignoredOption(options, (name) => command.getOptionValueSource(name) === 'cli');
+      const ignored = ignoredOption(options, isGiven);
       if (ignored !== undefined) command.error(`error: ${ignored}`);
       const { maelstrom } = await import('../maelstrom.ts');
       process.exitCode = await maelstrom(words, options);
@@ -110,6 +123,7 @@ Examples:
 
 interface GivenOptions extends MaelstromCliOptions {
   readonly challenge?: string;
+  readonly port: number;
 }
 
 /** Returns the options of the challenge, except those given explicitly on the command line. */
@@ -124,6 +138,11 @@ function whole(least: number): (text: string) => number {
     if (/^\d+$/.test(text) && Number(text) >= least) return Number(text);
     throw new InvalidArgumentError(`expected an integer of at least ${least}`);
   };
+}
+
+function port(text: string): number {
+  if (/^\d+$/.test(text) && Number(text) <= 65_535) return Number(text);
+  throw new InvalidArgumentError('expected a port from 0 to 65535');
 }
 
 function notNegative(text: string): number {

@@ -29,16 +29,17 @@ func MakePersister() *Persister {
 	return ps
 }
 
+// ReadRaftState and ReadSnapshot never return nil, like the course's persister.
 func (ps *Persister) ReadRaftState() []byte {
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
-	return append([]byte(nil), ps.held.State...)
+	return append([]byte{}, ps.held.State...)
 }
 
 func (ps *Persister) ReadSnapshot() []byte {
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
-	return append([]byte(nil), ps.held.Snapshot...)
+	return append([]byte{}, ps.held.Snapshot...)
 }
 
 func (ps *Persister) RaftStateSize() int { return len(ps.ReadRaftState()) }
