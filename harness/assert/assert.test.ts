@@ -109,7 +109,7 @@ describe('a history in a test', () => {
     [
       [{ process: 1, type: 'invoke', f: 'dequeue' }],
       'register',
-      'the model register knows read, write, cas, and this history has',
+      'op 0: expected a function of the model register',
     ],
     [wroteThenRead(1), 'regster', 'there is no model regster: expected one of'],
     [wroteThenRead(1), undefined, 'expected a model'],

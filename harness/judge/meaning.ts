@@ -214,8 +214,8 @@ function refuseUnknown(
   if (unknown.length === 0) return;
   const fitting = fittingOptions(survey, names);
   const advice = codesAdvice(survey, names) ?? (fitting && `use ${fitting}`);
-  // Otherwise the reader reports the first such op with its line.
-  if (model !== undefined && advice === undefined) return;
+  // If only the model is wrong, the reader reports the first such op with its line.
+  if (model !== undefined && (advice === undefined || advice.startsWith('use --model'))) return;
   const subject = model === undefined ? `check ${checker}` : `model ${model}`;
   const free = known.find((name) => ![...names.values()].includes(name)) ?? known[0];
   throw new Unclear(
