@@ -32,6 +32,7 @@ describe('windows', () => {
         targets: ['n1'],
         observed: true,
         from: 200e6,
+        started: 250e6,
         until: 700e6,
         firstOk: 700,
         ok: 0,

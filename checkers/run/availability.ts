@@ -9,7 +9,7 @@
  */
 import { ByProcess } from '../../history/by-process.ts';
 import { isClientOp, type Json, type Op } from '../../history/op.ts';
-import { FaultLog, wasOn, type Fault } from './faults.ts';
+import { FaultLog, startOf, wasOn, type Fault } from './faults.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { WorkloadPauses } from './workload-pauses.ts';
 
@@ -38,6 +38,8 @@ export type WindowDetails = Served & {
   /** Nanoseconds; `until` is null when the fault was on at the end. */
   readonly from: number;
   readonly until: number | null;
+  /** When the start completed, which is the start time that views show. Absent in verdicts of older releases. */
+  readonly started?: number;
   /** Milliseconds from the start to the first ok of an op that was invoked after it; null if there is none. */
   readonly firstOk: number | null;
 };
@@ -141,6 +143,7 @@ export class Availability implements Checker {
       targets: fault.targets,
       observed: fault.observed ?? null,
       from: fault.from,
+      started: startOf(fault),
       until: fault.until ?? null,
       firstOk: firstOk === undefined ? null : this.#between(fault.from, firstOk) / 1e6,
       ...served,

@@ -1,38 +1,49 @@
 /**
- * The faults of a history, as the nemesis recorded them: each lane (`nemesis-0`, `nemesis-1`, …, and
- * `nemesis-hand` for what a person started) writes `<fault>.start` and `<fault>.stop`, each an invoke and
- * a completion.
+ * Collects the faults of a history, including those of Jepsen's nemesis. Each lane (`nemesis-0`, `nemesis-1`, …, and
+ * `nemesis-hand` for manual faults) records `<fault>.start` and `<fault>.stop`, each as an invocation and a completion.
  *
- * A start that ended `ok` and was not skipped is a fault that was on, from the invoke of its start to the
- * completion of its stop, or to the end of the history. Those of Jepsen's nemesis count as well.
+ * A fault may be active from `from` to `until`. It is certainly active from `started` to `stopping`. Every view that
+ * shows a start time uses `startOf`.
  */
 import type { Json, Op } from '../../history/op.ts';
 import { JepsenNemesis } from './jepsen-faults.ts';
+
+/** An op's position in the history: its index, and its time in nanoseconds. */
+export interface Moment {
+  readonly index: number;
+  readonly time: number;
+}
 
 export interface Fault {
   readonly lane: string;
   /** `partition`, `pause`, … */
   readonly name: string;
-  /** What was asked for: the value of the start's invoke. */
+  /** The value of the start's invocation. */
   readonly parameters: Json;
-  /** Index and time of the start's invoke. */
+  /** Index and time of the start's invocation. */
   readonly index: number;
   readonly from: number;
+  /** The start's completion. */
+  started?: Moment;
+  /** The stop's invocation. */
+  stopping?: Moment;
+  /** The nemesis's short description, such as `n1 | n2 n3`. */
+  about?: string;
   /** Time of the stop's completion. */
   until: number | undefined;
   outcome: FaultOutcome;
   targets: Json;
-  /** Did it take effect? Undefined until that is recorded. */
+  /** Whether the fault took effect. Undefined until that is recorded. */
   observed: boolean | undefined;
-  /** It had nothing to take effect on: it shows nothing either way. */
+  /** True if the fault had nothing to act on. */
   idle: boolean;
-  /** Nodes that may rightly halt because of it. */
+  /** Nodes that are allowed to halt because of the fault. */
   mayHalt: readonly Json[];
-  /** Its stop went as it should: whatever it had done is undone. */
+  /** True if the stop succeeded. */
   undone: boolean;
-  /** What shows that it took effect, or that it did not; null where nothing was said. */
+  /** The measurements behind `observed`; null if none were recorded. */
   evidence: Json;
-  /** What went wrong, or why it was skipped. */
+  /** The error, or the reason for skipping the fault. */
   problem: string | undefined;
 }
 
@@ -44,7 +55,7 @@ const LANE = /^nemesis-(\d+|hand)$/;
 const FOREIGN = /^nemesis-(?!\d+$|hand$)/;
 const PHASE = /^(.+)\.(start|stop)$/;
 
-/** Takes all ops of a history in order; knows the faults so far. */
+/** Takes all ops of a history in order. */
 export class FaultLog {
   readonly faults: Fault[] = [];
   readonly #current = new Map<string, Fault>();
@@ -52,7 +63,7 @@ export class FaultLog {
   /** Actions of Jepsen's nemesis that are not among `faults`. */
   readonly unrecognized: ReadonlySet<string> = this.#jepsen.unrecognized;
 
-  /** The fault that the op says something of, if any. */
+  /** Returns the fault that the op belongs to, if any. */
   push(op: Op): Fault | undefined {
     if (typeof op.process !== 'string') return undefined;
     const foreign = this.#jepsen.read(op);
@@ -65,7 +76,11 @@ export class FaultLog {
     if (!phase) return undefined;
     if (phase[2] === 'start' && op.type === 'invoke') return this.#begin(op, lane, phase[1]!);
     const fault = this.#current.get(lane);
-    if (!fault || op.type === 'invoke') return fault;
+    if (!fault) return undefined;
+    if (op.type === 'invoke') {
+      fault.stopping = { index: op.index, time: op.time };
+      return fault;
+    }
     if (phase[2] === 'start') this.#started(fault, op);
     else this.#stopped(fault, op);
     return fault;
@@ -96,6 +111,9 @@ export class FaultLog {
   #started(fault: Fault, op: Op): void {
     const skipped = field(op.value, 'skipped');
     fault.targets = field(op.value, 'targets') ?? null;
+    fault.started = { index: op.index, time: op.time };
+    const about = field(op.value, 'about');
+    if (typeof about === 'string') fault.about = about;
     const mayHalt = field(op.value, 'mayHalt');
     if (Array.isArray(mayHalt)) fault.mayHalt = mayHalt;
     fault.problem = op.error ?? (typeof skipped === 'string' ? skipped : undefined);
@@ -122,17 +140,22 @@ export class FaultLog {
   }
 }
 
-/** Written by our harness, which says of nodes and faults what there is to say. */
+/** Returns the start time that people see: the start's completion, or its invocation while it is pending. */
+export function startOf({ started, from }: Fault): number {
+  return started?.time ?? from;
+}
+
+/** Returns whether Faultline's harness wrote the op. */
 export function isOurs({ process }: Op): boolean {
   return process === 'host' || process === 'runner' || (typeof process === 'string' && LANE.test(process));
 }
 
-/** A history of others does not say whether its faults took effect, nor which were asked for. */
+/** Histories of other tools do not record whether a fault took effect, nor which faults were planned. */
 export function isForeign({ lane }: Fault): boolean {
   return FOREIGN.test(lane);
 }
 
-/** Was it on at all? */
+/** Returns whether the fault was ever active. */
 export function wasOn({ outcome }: Fault): boolean {
   return outcome === 'on' || outcome === 'stopped';
 }

@@ -12,7 +12,7 @@
  * `details`: `NonVacuityDetails`.
  */
 import { isClientOp, MISMATCH, type Op } from '../../history/op.ts';
-import { FaultLog, isForeign, wasOn, type Fault } from './faults.ts';
+import { FaultLog, isForeign, startOf, wasOn, type Fault } from './faults.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { ErrorCounts, FunctionOutcomes, type FailedFunction } from './function-outcomes.ts';
 import { NodeUse } from './node-use.ts';
@@ -230,8 +230,8 @@ function faultsText(on: readonly Fault[], observed: number): string {
 
 function unproven(fault: Fault): string[] {
   if (isForeign(fault)) return [];
-  const { name, lane, from, outcome, observed, idle, problem } = fault;
-  const which = `${name} of ${lane} at ${(from / 1e9).toFixed(1)} s`;
+  const { name, lane, outcome, observed, idle, problem } = fault;
+  const which = `${name} of ${lane} at ${(startOf(fault) / 1e9).toFixed(1)} s`;
   if (outcome === 'failed') return [`${which} failed${problem === undefined ? '' : `: ${problem}`}`];
   if (outcome === 'starting') return [`${which} was never on`];
   if (outcome === 'skipped' || idle || observed === true) return [];

@@ -60,6 +60,8 @@ export interface Judged {
   /** Levels that don't hold, each with what shows it. */
   readonly broken: ReadonlyMap<Level, Proof>;
   readonly undecided: ReadonlySet<Level>;
+  /** All anomalies that need no cycle, including those that a proof in `broken` makes redundant. */
+  readonly misreads?: readonly Misread[];
 }
 
 const DEPENDENCIES = WRITE_WRITE | WRITE_READ;
@@ -167,7 +169,7 @@ export function judge(recording: Recording, dependencies: Dependencies, likely: 
     if (broken.has(level) || LEVELS.some((other) => holds(other) && implies(other, level)))
       undecided.delete(level);
   }
-  return { broken, undecided };
+  return { broken, undecided, misreads };
 }
 
 function withSessions(recording: Recording, dependencies: Dependencies): Dependencies {

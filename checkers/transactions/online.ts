@@ -5,6 +5,7 @@
  */
 import type { Op } from '../../history/op.ts';
 import type { FoundViolation } from '../linearizable/online.ts';
+import { explanationOf, titleOf } from './explain.ts';
 import type { Level } from './levels.ts';
 import { DEFAULT_LEVEL, Transactions, type TransactionsDetails } from './transactions.ts';
 
@@ -33,20 +34,13 @@ export class OnlineTransactions {
     if (verdict !== 'invalid') return undefined;
     // The checker documents its details so.
     const { broken, level } = details as unknown as TransactionsDetails;
-    const { name, sentences, transactions } = broken[0]!;
+    const anomaly = broken[0]!;
     return {
       checker: 'transactions',
       key: '',
-      index: Math.max(0, ...transactions.map(({ begin }) => begin)),
-      description: `${name}: the transactions are not ${level}`,
-      explanation: {
-        pattern: name,
-        // What went wrong comes first: a small screen has no room for all that the transactions did.
-        sentences: [
-          ...sentences,
-          ...transactions.map(({ process, steps }, at) => `T${at + 1}, process ${process}: ${steps}.`),
-        ],
-      },
+      index: Math.max(0, ...anomaly.transactions.map(({ begin }) => begin)),
+      description: `${titleOf(anomaly)}: the transactions are not ${level}`,
+      explanation: explanationOf(anomaly),
     };
   }
 }

@@ -110,8 +110,8 @@ test('the words of a proof speak of the transactions that it lists', () => {
   const { details } = judged(history('+0 r x, a y 1', '+1 r y, a x 1'));
   const [{ sentences, transactions }] = details!.broken as [TransactionsDetails['broken'][number]];
   expect(sentences).toEqual([
-    'T1 read x without what T2 appended, so T1 came before T2.',
-    'T2 read y without what T1 appended, so T2 came before T1.',
+    'T1 read x without 1, which T2 appended, so T1 came before T2.',
+    'T2 read y without 1, which T1 appended, so T2 came before T1.',
     'No order of these transactions fits all of that.',
   ]);
   expect(transactions.map((one) => one.steps)).toEqual([
@@ -121,20 +121,44 @@ test('the words of a proof speak of the transactions that it lists', () => {
 });
 
 test.each([
-  ['a x 3, r x', 'T1 read x without 3, which it had appended itself.'],
-  ['r x, r x 1', 'T1 read x twice, and it had changed in between.'],
-])('a transaction that disagrees with itself: %s', (steps, sentence) => {
-  const [{ sentences }] = judged(history('+0 a x 1', `+2 ${steps}`, '-2 ok')).details!.broken as [
-    TransactionsDetails['broken'][number],
-  ];
-  expect(sentences).toEqual([sentence]);
+  ['a x 3, r x', 'own write not seen', 'T1 appended 3 to x and then read x without it.'],
+  ['r x, r x 1', 'non-repeatable read', 'T1 read x twice, and 1 appeared between the two reads.'],
+  ['r x, a x 2, r x 1 2', 'non-repeatable read', 'T1 read x twice, and 1 appeared between the two reads.'],
+])('a transaction that disagrees with itself: %s', (steps, title, sentence) => {
+  const { summary, details } = judged(history('+0 a x 1', `+2 ${steps}`, '-2 ok'));
+  expect(details!.broken[0]).toMatchObject({ name: 'internal', title });
+  expect(details!.broken[0]!.sentences[0]).toBe(sentence);
+  expect(summary).toContain(`: ${title};`);
+});
+
+test('the summary names the first proof, and further kinds of anomaly follow it', () => {
+  const ops = history('+0 r z, a z 1', '+1 r z, a z 2', '+2 a x 1, a y 1', '+3 r x 1, r y');
+  const { summary, details } = judged(ops, 'snapshot-isolation');
+  expect(summary).toMatch(/^not snapshot-isolation: fractured read;/);
+  expect(details!.broken.map(({ name }) => name)).toEqual(['fractured read']);
+  expect(details!.others).toMatchObject([{ name: 'lost update', adya: 'P4' }]);
+});
+
+test('an append that was rolled back is reported as lost, with both reads', () => {
+  const lines = ['+0 a x 1', '+0 a x 2', '+0 r x 1 2', '+0 a x 3', '+0 r x 1 3'];
+  const [proof] = judged(history(...lines.flatMap((line) => [line, '-0 ok']))).details!.broken;
+  expect(proof).toMatchObject({ name: 'incompatible order', title: 'lost append' });
+  expect(proof!.sentences[0]).toBe('1 acknowledged append to x is lost: 2.');
+  expect(proof!.transactions.map(({ steps }) => steps)).toEqual(['append 2 to x', 'read x → [1 2]', 'read x → [1 3]']);
+});
+
+test('only committed transactions are counted', () => {
+  const { summary, details } = judged(history('+0 a x 1', '-0 fail', '+0 a x 2', '-0 info', '+1 r x'));
+  expect(summary).toBe('1 transaction on 1 key is strict-serializable; 2 more failed or have an unknown outcome');
+  expect(details).toMatchObject({ transactions: 3, committed: 1 });
+  expect(judged(history('+0 a x 1', '-0 fail')).verdict).toBe('unknown');
 });
 
 test('an element that is there twice: who saw it, and who appended it', () => {
   const [{ sentences, transactions }] = judged(
     history('+0 a x 1', '-0 ok', '+1 a x 2', '-1 ok', '+2 r x 1 2 1'),
   ).details!.broken as [TransactionsDetails['broken'][number]];
-  expect(sentences).toEqual(['T1 returned 1 from x twice, and T2 appended it once.']);
+  expect(sentences).toEqual(['T1 read 1 from x twice, and T2 appended it once.']);
   expect(transactions.map(({ process }) => process)).toEqual([2, 0]);
 });
 
@@ -145,8 +169,8 @@ test('a circle is told in as few steps as its keys and sessions allow', () => {
   const [{ name, sentences }] = judged(ops).details!.broken as [TransactionsDetails['broken'][number]];
   expect(name).toBe('read skew');
   expect(sentences).toEqual([
-    'T2 appended to x after T1, as reads of it show.',
-    'T2 read y without what T1 appended, so T2 came before T1.',
+    "T3 read x with T1's 1 before T2's 22, so T1 appended to x before T2.",
+    'T2 read y without 1, which T1 appended, so T2 came before T1.',
     'No order of these transactions fits all of that.',
   ]);
   const session = Array.from({ length: 20 }, (_, at) => [`+1 a z${at} 1`, '-1 ok']).flat();

@@ -1,33 +1,42 @@
 /**
- * Which isolation do transactions really get? Exact on lists, for every level, in one pass and a few searches for cycles: see
- * `judge.ts`. On registers the order of writes is deduced: see `registers/judge.ts`.
+ * Determines which isolation levels a history of transactions satisfies. `judge.ts` decides lists, and
+ * `registers/judge.ts` decides registers.
  *
- *  - `invalid`: the level that was asked for is broken; the details have the smallest proof that was found.
- *  - `unknown`: it could not be decided, or the transactions can't be judged.
+ *  - `invalid`: the requested level is violated; the details have the smallest proof that was found.
+ *  - `unknown`: the level could not be decided, or the transactions cannot be checked.
  *
- * `details`: `TransactionsDetails`; null where the history could not be read.
+ * `details`: `TransactionsDetails`; null if the history could not be read.
  */
 import type { Op } from '../../history/op.ts';
 import { counted } from '../listed.ts';
 import { MalformedHistoryError, type Paired, Pairing } from '../pairing.ts';
+import { FaultLog } from '../run/faults.ts';
 import type { Checker, CheckResult } from '../types.ts';
-import { type Anomaly, anomalyOf } from './explain.ts';
+import { anomaliesOf, type LevelAnomaly } from './anomalies.ts';
+import { titleOf } from './explain.ts';
 import { judgeLists, type Judged } from './judge.ts';
-import { type Level, LEVELS, strongest, weakest } from './levels.ts';
+import { type Level, LEVELS, strongest } from './levels.ts';
 import { judgeRegisters } from './registers/judge.ts';
 import { FAILED, Recording, UNKNOWN } from './recording.ts';
 import { UnfitTransactions } from './steps.ts';
+import { Timings } from './timings.ts';
 
 export type TransactionsDetails = {
-  /** What was asked for. */
+  /** The requested level. */
   readonly level: Level;
+  /** All transactions that were invoked, and those of them that were acknowledged. */
   readonly transactions: number;
+  readonly committed: number;
   readonly keys: number;
   /** The strongest levels that hold. */
   readonly holds: readonly Level[];
-  /** The weakest levels that don't, each with what rules it out. */
-  readonly broken: readonly (Anomaly & { readonly level: Level })[];
+  /** The weakest levels that are violated, each with a proof. If the requested level is violated, the first proof shows it. */
+  readonly broken: readonly LevelAnomaly[];
+  /** One proof for each further kind of anomaly that violates the requested level. */
+  readonly others: readonly LevelAnomaly[];
   readonly undecided: readonly Level[];
+  /** Op index of the runner's `final-reads` mark, if the history has one. */
+  readonly finalReads: number | null;
 };
 
 export const DEFAULT_LEVEL: Level = 'strict-serializable';
@@ -37,6 +46,9 @@ export class Transactions implements Checker {
   readonly #patience: number | undefined;
   readonly #recording = new Recording();
   readonly #pairing = new Pairing();
+  readonly #timings = new Timings();
+  readonly #faults = new FaultLog();
+  #finalReads: number | undefined;
   /** By process, the transaction that has not ended. */
   readonly #open = new Map<Op['process'], number>();
   /** What is no history counts more than transactions that can't be judged. */
@@ -53,7 +65,8 @@ export class Transactions implements Checker {
     if (this.#malformed !== undefined) return;
     try {
       const paired = this.#pairing.push(op);
-      if (paired !== undefined && this.#unfit === undefined) this.#record(paired);
+      if (paired === undefined) this.#note(op);
+      else if (this.#unfit === undefined) this.#record(paired);
     } catch (error) {
       if (error instanceof MalformedHistoryError) this.#malformed = `malformed history: ${error.message}`;
       else if (error instanceof UnfitTransactions) this.#unfit = error.message;
@@ -73,13 +86,14 @@ export class Transactions implements Checker {
       ? judgeRegisters(this.#recording, this.#patience)
       : judgeLists(this.#recording);
     const details = this.#details(judged);
-    const held = `${counted(details.transactions, 'transaction')} on ${counted(details.keys, 'key')}`;
+    const { committed, transactions } = details;
+    const held = `${counted(committed, 'transaction')} on ${counted(details.keys, 'key')}`;
     const others =
       details.holds.length === 0
         ? 'no level holds'
-        : `${details.holds.join(' and ')} ${details.holds.length === 1 ? 'holds' : 'hold'}`;
+        : `${details.holds.join(' and ')} ${details.holds.length === 1 ? 'holds' : 'hold'} for the ${counted(committed, 'committed transaction')}`;
     if (judged.broken.has(this.#level)) {
-      const { name } = anomalyOf(this.#recording, judged.broken.get(this.#level)!);
+      const name = titleOf(details.broken[0]!);
       return this.#result('invalid', `not ${this.#level}: ${name}; ${others}`, details);
     }
     if (judged.undecided.has(this.#level)) {
@@ -88,22 +102,31 @@ export class Transactions implements Checker {
         : 'the order of appends that no read returned is open; end with a read of every key';
       return this.#result('unknown', `${this.#level} is not decided: ${why}`, details);
     }
+    if (committed === 0) return this.#result('unknown', 'no transaction committed', details);
+    const rest = transactions > committed ? `; ${transactions - committed} more failed or have an unknown outcome` : '';
     const more = details.holds.includes(this.#level) ? '' : `, even ${details.holds.join(' and ')}`;
     return this.#result(
       'valid',
-      `${held} ${details.transactions === 1 ? 'is' : 'are'} ${this.#level}${more}`,
+      `${held} ${committed === 1 ? 'is' : 'are'} ${this.#level}${more}${rest}`,
       details,
     );
+  }
+
+  #note(op: Op): void {
+    if (op.process === 'runner' && op.f === 'final-reads') this.#finalReads = op.index;
+    else this.#faults.push(op);
   }
 
   #record(paired: Paired): void {
     const { index, process, value } = paired.invocation;
     if (paired.kind === 'invoked') {
+      this.#timings.invoked(paired.invocation);
       // Clients are numbers: the pairing gives nothing of others.
       this.#open.set(process, this.#recording.begin(Number(process), index, value));
       return;
     }
     const { completion } = paired;
+    this.#timings.completed(paired.invocation, completion);
     const transaction = this.#open.get(process)!;
     this.#open.delete(process);
     if (completion.type === 'ok') this.#recording.succeed(transaction, completion.index, completion.value);
@@ -113,16 +136,21 @@ export class Transactions implements Checker {
   #details(judged: Judged): TransactionsDetails {
     const { broken, undecided } = judged;
     const holds = LEVELS.filter((level) => !broken.has(level) && !undecided.has(level));
+    const evidence = {
+      recording: this.#recording,
+      timings: this.#timings,
+      faults: this.#faults.faults,
+      finalReads: this.#finalReads,
+    };
     return {
       level: this.#level,
       transactions: this.#recording.length,
+      committed: this.#recording.finished.length,
       keys: this.#recording.keys.length,
       holds: strongest(holds),
-      broken: weakest([...broken.keys()]).map((level) => ({
-        level,
-        ...anomalyOf(this.#recording, broken.get(level)!),
-      })),
+      ...anomaliesOf(evidence, judged, this.#level),
       undecided: [...undecided],
+      finalReads: this.#finalReads ?? null,
     };
   }
 

@@ -95,8 +95,8 @@ ${planText === null ? '<div id="logs" hidden></div>' : LOGS}`;
 
 function proof({ name, level, transactions, sentences, picture }: TransactionProof): string {
   const rows = transactions.map(
-    ({ begin, end, process, steps }, at) =>
-      `<tr><td>T${at + 1}</td><td>process&nbsp;${process}</td><td>${text(steps)}</td><td class="number">op ${begin}${end === null ? '' : ` – ${end}`}</td></tr>`,
+    ({ process, steps, origin }, at) =>
+      `<tr><td>T${at + 1}</td><td>process&nbsp;${process}</td><td>${text(steps)}</td><td class="number">${text(origin)}</td></tr>`,
   );
   const drawn = picture.length === 0 ? '' : `<pre aria-hidden="true">${text(picture.join('\n'))}</pre>`;
   return `<h2>${text(name)}: not ${text(level)}</h2>

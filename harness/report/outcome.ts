@@ -3,6 +3,7 @@ import { stripVTControlCharacters } from 'node:util';
 import type { CheckResult } from '../../checkers/types.ts';
 import type { Explanation } from '../explain/index.ts';
 import type { RunVerdict } from '../store/verdict.ts';
+import { repeatsProof } from './proofs.ts';
 import { proofLines } from './terminal/verdict.ts';
 
 export interface ReportedRun {
@@ -62,10 +63,11 @@ export interface Story {
 export function storyOf({ verdict, failure, folder }: ReportedRun): Story {
   if (verdict === undefined) return { reasons: failure?.split('\n') ?? [], proof: [], commands: [], folder };
   const against = (verdict.checks as readonly CheckResult[]).filter((check) => check.verdict !== 'valid');
+  const { explanation } = verdict;
   return {
     reasons: [
       ...against.map(({ checker, summary }) => `${checker}: ${summary}`),
-      ...(verdict.explanation?.sentences ?? []),
+      ...(explanation == null || repeatsProof(explanation, against) ? [] : explanation.sentences),
     ],
     proof: proofLines(against).map(stripVTControlCharacters),
     commands: verdict.reproduce,

@@ -49,7 +49,7 @@ function data(text: string): ReportData {
       {
         name: text,
         level: text,
-        transactions: [{ begin: 1, end: null, process: 1, steps: text }],
+        transactions: [{ origin: 'op 1', process: 1, steps: text }],
         sentences: [text],
         picture: [text],
       },

@@ -1,4 +1,5 @@
 /** Why transactions are not as isolated as they should be, of a run's checks: a proof for each weakest level that is broken. */
+import { originOf, titleOf } from '../../checkers/transactions/explain.ts';
 import type { TransactionsDetails } from '../../checkers/transactions/transactions.ts';
 import type { CheckResult } from '../../checkers/types.ts';
 import { circleLines } from '../words/circle.ts';
@@ -12,12 +13,28 @@ export function moreLikeIt(more = 0): string {
   return more === 0 ? '' : ` · ${count(more)} more like it`;
 }
 
+/** `write skew (G2-item)` */
+export function headingOf(proof: Proof): string {
+  return `${titleOf(proof)}${proof.adya === undefined ? '' : ` (${proof.adya})`}`;
+}
+
+/** Returns whether an explanation only repeats a proof, so that a view which shows the proof can omit it. */
+export function repeatsProof(
+  { sentences }: { readonly sentences: readonly string[] },
+  checks: Parameters<typeof proofsIn>[0],
+): boolean {
+  const [proof] = proofsIn(checks);
+  return proof?.sentences.every((sentence, at) => sentence === sentences[at]) === true;
+}
+
 /** For a report's page. */
 export function drawnProofs(checks: Parameters<typeof proofsIn>[0]): readonly TransactionProof[] {
-  return proofsIn(checks).map(({ circle, more, ...proof }) => ({
-    ...proof,
-    level: `${proof.level}${moreLikeIt(more)}`,
-    picture: circleLines({ ...(circle && { circle }) }),
+  return proofsIn(checks).map((proof) => ({
+    name: headingOf(proof),
+    level: `${proof.level}${moreLikeIt(proof.more)}`,
+    transactions: proof.transactions.map((row) => ({ process: row.process, steps: row.steps, origin: originOf(row) })),
+    sentences: proof.sentences,
+    picture: circleLines(proof),
   }));
 }
 
@@ -25,5 +42,6 @@ export function drawnProofs(checks: Parameters<typeof proofsIn>[0]): readonly Tr
 export function proofsIn(checks: readonly Pick<CheckResult, 'checker' | 'details'>[]): readonly Proof[] {
   const found = checks.find(({ checker }) => checker === 'transactions')?.details;
   // The checker documents its details so; one that crashed has others.
-  return (found as unknown as Partial<TransactionsDetails> | null | undefined)?.broken ?? [];
+  const { broken = [], others = [] } = (found ?? {}) as Partial<TransactionsDetails>;
+  return [...broken, ...others];
 }

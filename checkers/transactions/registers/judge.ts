@@ -89,7 +89,7 @@ class RegisterJudge {
       if (proof !== undefined) this.#breaks(level, proof);
     }
     const undecided = LEVELS.filter((level) => !this.#isKnown(level));
-    return { broken: this.#broken, undecided: new Set(undecided) };
+    return { broken: this.#broken, undecided: new Set(undecided), misreads: this.#versions.misreads };
   }
 
   #isKnown(level: Level): boolean {

@@ -5,11 +5,12 @@
 import { CIRCLE, shown } from '../words.ts';
 import { READ_WRITE, SESSION, sourceOf, TIME, WRITE_READ, WRITE_WRITE } from '../graph.ts';
 import type { Proof } from '../judge.ts';
+import type { Account } from '../proofs/account.ts';
+import { cycleName } from '../proofs/cycle-names.ts';
 import type { Recording } from '../recording.ts';
 import type { Constraints, Isolation } from './constraints.ts';
 import { pathTo, reasonOf } from './reasons.ts';
 
-type Told = { readonly name: string; readonly sentences: readonly string[] };
 type Naming = (transaction: number) => string;
 
 /** A longer chain of deductions does not convince a reader. */
@@ -19,33 +20,35 @@ export function toldOfRegisters(
   recording: Recording,
   proof: Extract<Proof, { kind: 'forced' | 'cases' }>,
   naming: Naming,
-): Told {
+): Account {
   const sentences = sentencesOf(recording, proof, naming);
   const left = sentences.length - MOST;
   return {
-    name: nameOf(proof),
+    ...nameOf(proof),
     sentences: left > 1 ? [...sentences.slice(0, MOST), `… and ${left} more steps.`] : sentences,
   };
 }
 
 /** A circle at a level is what that level rules out, as the weaker ones were looked at before. */
-const NAMES: { readonly [isolation in Isolation]: string } = {
-  atomic: 'fractured read',
-  causal: 'causality violation',
-  parallel: 'read skew',
-  snapshot: 'long fork',
-  serial: 'write skew',
+const NAMES: { readonly [isolation in Isolation]: Pick<Account, 'name' | 'adya'> } = {
+  atomic: { name: 'fractured read' },
+  causal: { name: 'causality violation' },
+  parallel: { name: 'read skew', adya: 'G-single' },
+  snapshot: { name: 'long fork', adya: 'G2-item' },
+  serial: { name: 'write skew', adya: 'G2-item' },
 };
 
-function nameOf(proof: Proof): string {
+function nameOf(proof: Proof): Pick<Account, 'name' | 'adya'> {
   if (proof.kind === 'cases') return nameOf(proof.proofs[0]!);
-  if (proof.kind !== 'forced') return '';
+  if (proof.kind !== 'forced') return { name: '' };
   const { constraints, edges } = proof;
   const kinds = edges.map((place) => constraints.graph.kind(place));
-  if (kinds.every((kind) => kind === WRITE_READ)) return 'circular information flow';
+  // Without an anti-dependency or a deduced order of writes, a read returned a value from the future: nothing is stale.
+  if (kinds.includes(WRITE_READ) && kinds.every((kind) => (kind & (READ_WRITE | WRITE_WRITE)) === 0))
+    return cycleName(kinds.map((kind) => ({ kind, key: -1 })));
   const { order, isolation } = constraints;
   if (order === 'none') return NAMES[isolation];
-  return order === 'time' ? 'stale read, in real time' : 'stale read, within sessions';
+  return { name: order === 'time' ? 'stale read, in real time' : 'stale read, within sessions' };
 }
 
 function sentencesOf(recording: Recording, proof: Proof, naming: Naming): readonly string[] {
@@ -115,7 +118,7 @@ class Circle {
       this.#say(`${other} read ${this.#what(version)}, which ${one} wrote, so ${other} came after ${one}.`);
     else if (kind === SESSION) this.#say(`${other} came after ${one} in the same session.`);
     else if (kind === TIME)
-      this.#say(`${one} was over (op ${ends.at(from)}) before ${other} began (op ${begins.at(to)}).`);
+      this.#say(`${one} ended (op ${ends.at(from)}) before ${other} began (op ${begins.at(to)}).`);
     else if (kind === WRITE_WRITE) this.#writes(from, version, place);
     else this.#miss(from, to, read < 0 ? versions.all[version]!.key : read, version, place);
   }

@@ -36,10 +36,10 @@ export interface TransactionProof {
   readonly level: string;
   /** Of which the sentences speak as T1, T2, …. */
   readonly transactions: readonly {
-    readonly begin: number;
-    readonly end: number | null;
     readonly process: number;
     readonly steps: string;
+    /** Op indices, node and times. */
+    readonly origin: string;
   }[];
   readonly sentences: readonly string[];
   /** The circle in which they go, drawn in characters; empty where there is none. */

@@ -41,7 +41,7 @@ function windowLines({ windows, inside, outside }: AvailabilityDetails): readonl
   const rows = windows
     .slice(0, MAX_WINDOWS)
     .map((window) => [
-      `${window.fault}${window.lane === `nemesis-${HAND}` ? ' by hand' : ''} ${seconds(window.from)} – ${window.until === null ? 'end' : seconds(window.until)} s`,
+      `${window.fault}${window.lane === `nemesis-${HAND}` ? ' by hand' : ''} ${seconds(window.started ?? window.from)} – ${window.until === null ? 'end' : seconds(window.until)} s`,
       count(window.ok),
       count(window.fail),
       count(window.info),

@@ -1,20 +1,23 @@
 /** Formats an isolation violation, with one anomaly for each of the weakest violated levels. */
 import chalk from 'chalk';
+import { originOf } from '../../../checkers/transactions/explain.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
-import { moreLikeIt, proofsIn } from '../proofs.ts';
+import { headingOf, moreLikeIt, proofsIn } from '../proofs.ts';
 import { ENDLESS, type Room, wrapped } from './room.ts';
 import { circleLines } from '../../words/circle.ts';
 import { printable } from '../../words/printable.ts';
 
 export function transactionLines(check: CheckResult, { columns }: Room = ENDLESS): readonly string[] {
-  return proofsIn([check]).flatMap(({ level, name, sentences, transactions, circle, more }) => {
+  return proofsIn([check]).flatMap((proof) => {
+    const { level, sentences, transactions, circle, more } = proof;
     const width = Math.max(0, ...transactions.map(({ process }) => String(process).length));
     return [
       '',
-      `${chalk.bold(printable(name))} ${chalk.dim(`rules out ${level}${moreLikeIt(more)}`)}`,
-      ...transactions.flatMap(({ begin, end, process, steps }, at) => {
+      `${chalk.bold(printable(headingOf(proof)))} ${chalk.dim(`rules out ${level}${moreLikeIt(more)}`)}`,
+      ...transactions.flatMap((row, at) => {
+        const { process, steps } = row;
         const who = `  T${at + 1}  process ${String(process).padEnd(width)}  `;
-        const ops = `op ${begin}${end === null ? '' : ` – ${end}`}`;
+        const ops = printable(originOf(row));
         return wrapped(`${who}${printable(steps)}  ${chalk.dim(ops)}`, columns, ' '.repeat(who.length));
       }),
       ...sentences.flatMap((sentence) => wrapped(`  ${printable(sentence)}`, columns, '    ')),

@@ -15,6 +15,7 @@ import { nodeWordLines } from './node-words.ts';
 import { ENDLESS, roomOf, wrapped, type Room } from './room.ts';
 import { printable } from '../../words/printable.ts';
 import { shellWord } from '../../words/shell-words.ts';
+import { repeatsProof } from '../proofs.ts';
 import { tellingOps } from '../telling-ops.ts';
 import { stuckLines } from './stuck.ts';
 import { transactionLines } from './transactions.ts';
@@ -150,7 +151,7 @@ export function checkLines(
     ),
   );
   if (verdict !== 'invalid') return lines;
-  if (explanation !== undefined) lines.push('', ...explanationLines(explanation, room));
+  if (explanation !== undefined && !repeatsProof(explanation, checks)) lines.push('', ...explanationLines(explanation, room));
   const recovery = checks.find(({ checker, verdict }) => checker === 'recovery' && verdict === 'invalid');
   // The `recovery` checker always returns `RecoveryDetails`.
   if (recovery?.details != null) {

@@ -1,5 +1,6 @@
 /** Why no order of some transactions is possible, step by step: each step with the transactions that it speaks of. */
-import { moreLikeIt, type Proof } from '../../report/proofs.ts';
+import { originOf } from '../../../checkers/transactions/explain.ts';
+import { headingOf, moreLikeIt, type Proof } from '../../report/proofs.ts';
 import { circleLines } from '../../words/circle.ts';
 import type { KeyHint } from '../key-bar.ts';
 import type { KeyName } from '../keys.ts';
@@ -19,7 +20,7 @@ export class ProofPane implements Pane {
   }
 
   frame({ columns, rows }: Size): readonly Line[] {
-    const { level, name, transactions, sentences, more } = this.#shown;
+    const { level, transactions, sentences, more } = this.#shown;
     const spoken = this.#spokenOf;
     const which = this.#proofs.length > 1 ? ` · proof ${this.#nth + 1} of ${this.#proofs.length}` : '';
     const picture = circleLines(this.#shown);
@@ -32,10 +33,10 @@ export class ProofPane implements Pane {
         ]),
       );
     const lines: readonly Line[] = [
-      ...wrapped(`${name} rules out ${level}${moreLikeIt(more)}${which}`, columns, 'bad'),
+      ...wrapped(`${headingOf(this.#shown)} rules out ${level}${moreLikeIt(more)}${which}`, columns, 'bad'),
       [],
-      ...transactions.flatMap(({ begin, end, process, steps }, at) => {
-        const text = `T${at + 1}  process ${process}  ${steps}  op ${begin}${end === null ? '' : ` – ${end}`}`;
+      ...transactions.flatMap((one, at) => {
+        const text = `T${at + 1}  process ${one.process}  ${one.steps}  ${originOf(one)}`;
         const style = spoken.includes(at) ? 'bold' : 'dim';
         return wrapped(text, Math.max(10, columns - 4), style).map((part, row): Line => [
           span(row === 0 ? '  ' : '      '),

@@ -1,0 +1,157 @@
+/**
+ * Describes the faults that were active around a violation.
+ *
+ * A fault is certainly active only from the completion of its start to the invocation of its stop, so the sentences use
+ * those two times. They report what coincided with the violation and do not claim that it was the cause.
+ */
+import { isList, memberOf } from '../../history/json.ts';
+import { counted } from '../listed.ts';
+import { joined, seconds } from '../wording.ts';
+import { wasOn, type Fault, type Moment } from './faults.ts';
+
+/** The part of a history that a proof covers. Positions are op indices. */
+export interface ProofSpan {
+  /** The invocation of the proof's earliest operation. */
+  readonly from: number;
+  /** The completion that revealed the violation. */
+  readonly completed: number;
+  /** The node that gave the impossible answer, if a single answer is to blame. */
+  readonly answeredBy?: string | undefined;
+  /** The nodes that answered the proof's operations. Empty if the history names none. */
+  readonly nodes: readonly string[];
+  /** If true, prefers the faults right after `from` and includes faults on other nodes, such as replicas. */
+  readonly isLoss?: boolean;
+}
+
+type Started = Fault & { readonly started: Moment };
+
+const MAX_FAULTS = 3;
+/** Faults that end a node's process. */
+const STOPS = ['crash', 'power-loss', 'shutdown'];
+/** Faults whose effect is never undone. */
+const PERMANENT = ['flip'];
+
+const STATES: { readonly [fault: string]: readonly [one: string, several: string] } = {
+  partition: ['was cut off', 'were cut off'],
+  pause: ['was paused', 'were paused'],
+  disk: ['had a disk fault', 'had a disk fault'],
+  clock: ['had a wrong clock', 'had wrong clocks'],
+};
+const NETWORK: { readonly [fault: string]: string } = {
+  partition: 'The network was partitioned',
+  delay: 'Messages were delayed',
+  packet: 'The network was unreliable',
+  nemesis: 'A fault was active',
+};
+
+/** Returns one sentence per fault, in the order in which the faults started. */
+export function faultSentences(faults: readonly Fault[], span: ProofSpan): readonly string[] {
+  const started = faults.filter(hasStarted);
+  const during = started.filter((fault) => overlaps(fault, span));
+  const direct = during.filter((fault) => targetsOf(fault).some((node) => span.nodes.includes(node)));
+  const showsAll = span.nodes.length === 0 || (span.isLoss === true && direct.length === 0);
+  const relevant = during.filter(
+    (fault) => showsAll || direct.includes(fault) || targetsOf(fault).length === 0,
+  );
+  const nearestFirst = span.isLoss === true ? relevant : relevant.toReversed();
+  const chosen = nearestFirst
+    .toSorted((a, b) => Number(direct.includes(b)) - Number(direct.includes(a)))
+    .slice(0, MAX_FAULTS)
+    .sort((a, b) => a.started.index - b.started.index);
+  const omitted = relevant.length - chosen.length;
+  return [
+    ...chosen.map((fault) => describe(fault, started, span)),
+    ...(omitted === 0 ? [] : [`The same period had ${counted(omitted, 'more fault')}.`]),
+  ];
+}
+
+/** Returns the first crash or shutdown of `node` (of any node if undefined) that completed between two op indices. */
+export function stopBetween(
+  faults: readonly Fault[],
+  node: string | undefined,
+  from: number,
+  until: number,
+): Moment | undefined {
+  return faults
+    .filter(hasStarted)
+    .find(
+      (fault) =>
+        STOPS.includes(fault.name) &&
+        fault.started.index > from &&
+        fault.started.index < until &&
+        (node === undefined || targetsOf(fault).includes(node)),
+    )?.started;
+}
+
+function hasStarted(fault: Fault): fault is Started {
+  const failedAction = fault.name === 'do' && fault.observed === false;
+  return wasOn(fault) && fault.started !== undefined && !fault.idle && !failedAction;
+}
+
+function overlaps(fault: Started, { from, completed, answeredBy }: ProofSpan): boolean {
+  const stopping = fault.stopping?.index ?? Infinity;
+  if (fault.started.index > completed) return false;
+  if (stopping < from && !PERMANENT.includes(fault.name)) return false;
+  // A node that was stopped or paused until the answer arrived must have answered before the fault.
+  const silences = STOPS.includes(fault.name) || fault.name === 'pause';
+  const hitsAnswer = answeredBy !== undefined && targetsOf(fault).includes(answeredBy);
+  return !(silences && hitsAnswer && stopping > completed);
+}
+
+function describe(fault: Started, all: readonly Started[], span: ProofSpan): string {
+  const { name, started, about } = fault;
+  const targets = targetsOf(fault);
+  const detail = about === undefined || about === targets.join(' ') ? '' : ` (${about})`;
+  if (targets.length === 0) {
+    const what = Object.hasOwn(NETWORK, name) ? NETWORK[name] : `A ${name} fault was active`;
+    return `${what} ${period(fault)}${detail}.`;
+  }
+  const isOne = targets.length === 1;
+  const who = isOne && targets[0] === span.answeredBy ? `${targets[0]}, which gave this answer,` : joined(targets);
+  if (STOPS.includes(name)) {
+    const how = name === 'shutdown' ? 'had been shut down' : name === 'crash' ? 'had been killed' : 'had lost power';
+    return `${who} ${how} by ${when(started)}${detail}${restart(fault, all, isOne)}.`;
+  }
+  if (name === 'flip') return `${who} had a bit flipped on disk by ${when(started)}.`;
+  if (name === 'do') {
+    const action = about === undefined ? 'an action' : `the action ${about.split(' on ')[0]}`;
+    return `${who} had run ${action} by ${when(started)}.`;
+  }
+  const state = Object.hasOwn(STATES, name) ? STATES[name]![isOne ? 0 : 1] : `had a ${name} fault`;
+  return `${who} ${state} ${period(fault)}${detail}.`;
+}
+
+/** Omits the restart if it failed, or if another fault kept one of the nodes down. */
+function restart(fault: Started, all: readonly Started[], isOne: boolean): string {
+  const { stopping } = fault;
+  if (stopping === undefined || (fault.outcome === 'stopped' && !fault.undone)) return '';
+  const targets = targetsOf(fault);
+  const after = memberOf(fault.evidence, 'after');
+  const stayedDown = targets.some((node) => memberOf(after, node) === 'down');
+  const isHeld = all.some(
+    (other) =>
+      other !== fault &&
+      STOPS.includes(other.name) &&
+      other.index < stopping.index &&
+      (other.stopping?.index ?? Infinity) > stopping.index &&
+      targetsOf(other).some((node) => targets.includes(node)),
+  );
+  if (stayedDown || isHeld) return '';
+  const at = when(stopping) === when(fault.started) ? 'immediately' : `at ${when(stopping)}`;
+  return ` and ${isOne ? 'was' : 'were'} started again ${at}`;
+}
+
+function period({ started, stopping }: Started): string {
+  if (stopping === undefined) return `from ${when(started)} on`;
+  const [from, until] = [when(started), when(stopping)];
+  return from === until ? `for an instant at ${from}` : `from ${from} to ${until}`;
+}
+
+/** A history without times has every op at time 0; there the op index is the only position. */
+function when({ index, time }: Moment): string {
+  return time === 0 ? `op ${index}` : seconds(time);
+}
+
+function targetsOf({ targets }: Fault): readonly string[] {
+  return isList(targets) ? targets.map(String) : [];
+}

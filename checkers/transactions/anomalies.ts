@@ -1,0 +1,64 @@
+/** Chooses which proofs a verdict shows, and in which order. */
+import { type Anomaly, anomalyOf, titleOf } from './explain.ts';
+import { type Judged, type Proof, RULED_OUT } from './judge.ts';
+import { implies, type Level, weakest } from './levels.ts';
+import type { Misread } from './misread.ts';
+import { Cast, type Evidence } from './proofs/cast.ts';
+import { ownAccount } from './proofs/own.ts';
+
+/** An anomaly with the weakest level that it violates. */
+export type LevelAnomaly = Anomaly & { readonly level: Level };
+
+/** If the reads of a key disagree on its contents, anomalies that are derived from its order would be artifacts. */
+const DISORDERS: readonly Misread['name'][] = ['duplicate element', 'incompatible order', 'aborted read'];
+const NEED_ORDER: readonly Misread['name'][] = ['future read', 'intermediate read', 'lost update'];
+
+export function anomaliesOf(
+  evidence: Evidence,
+  { broken, misreads = [] }: Judged,
+  requested: Level,
+): { readonly broken: readonly LevelAnomaly[]; readonly others: readonly LevelAnomaly[] } {
+  const violates = (level: Level): boolean => implies(requested, level);
+  const kindOf = (misread: Misread): string =>
+    misread.name === 'internal' ? ownAccount(new Cast(evidence), misread).title! : misread.name;
+  const kinds = new Map<string, Misread[]>();
+  const disordered = new Set(misreads.filter(({ name }) => DISORDERS.includes(name)).map(({ key }) => key));
+  for (const misread of misreads) {
+    if (NEED_ORDER.includes(misread.name) && disordered.has(misread.key)) continue;
+    const kind = kindOf(misread);
+    if (!kinds.get(kind)?.push(misread)) kinds.set(kind, [misread]);
+  }
+  const described = (level: Level): LevelAnomaly => {
+    const proof = broken.get(level)!;
+    const alike = proof.kind === 'misread' ? kinds.get(kindOf(proof.misread)) : undefined;
+    return { level, ...anomalyOf(evidence, alike ? firstOf(alike) : proof) };
+  };
+  const levels = weakest([...broken.keys()]);
+  const first = levels.toSorted((a, b) => Number(violates(b)) - Number(violates(a))).map(described);
+
+  // The weakest level that each further proof violates.
+  const further = [...broken.keys()].filter(
+    (level) =>
+      violates(level) &&
+      !levels.includes(level) &&
+      ![...broken].some(([other, proof]) => other !== level && proof === broken.get(level) && implies(level, other)),
+  );
+  const candidates = [
+    ...[...kinds.values()]
+      .filter(([misread]) => violates(RULED_OUT[misread!.name]))
+      .map((alike) => ({
+        level: RULED_OUT[alike[0]!.name],
+        ...anomalyOf(evidence, firstOf(alike)),
+      })),
+    ...further.map(described),
+  ];
+  const shown = new Set(first.map(titleOf));
+  const others = candidates.filter((anomaly) => !shown.has(titleOf(anomaly)) && shown.add(titleOf(anomaly)));
+  return { broken: first, others };
+}
+
+/** Returns the first misread as a proof that counts the rest. A transaction that repeats a wrong read counts once. */
+function firstOf(misreads: readonly Misread[]): Proof {
+  const distinct = new Set(misreads.map(({ reader, key, element }) => `${key} ${reader < 0 ? `e${element}` : reader}`));
+  return { kind: 'misread', misread: misreads[0]!, more: distinct.size - 1 };
+}

@@ -1,0 +1,164 @@
+/**
+ * The transactions of one proof. Gives each a label (T1, T2, …) when a sentence first mentions it, so that the table lists
+ * exactly the transactions that the sentences mention.
+ */
+import type { Fault } from '../../run/faults.ts';
+import { OK, type Recording } from '../recording.ts';
+import type { Timing, Timings } from '../timings.ts';
+import { shown } from '../words.ts';
+
+/** Everything that a proof may refer to. */
+export interface Evidence {
+  readonly recording: Recording;
+  readonly timings: Timings;
+  readonly faults: readonly Fault[];
+  /** Op index of the runner's `final-reads` mark. */
+  readonly finalReads: number | undefined;
+}
+
+/** One row of a proof's table. Verdicts of older releases have no timing. */
+export type ProofTransaction = Partial<Timing> & {
+  /** Op indices of the invocation and the completion (null if there is none). */
+  readonly begin: number;
+  readonly end: number | null;
+  readonly process: number;
+  readonly steps: string;
+};
+
+/** A step of a transaction. A read of a register has one element, or none if it returned null. */
+export type Access =
+  | { readonly isRead: true; readonly key: number; readonly elements: readonly number[] }
+  | { readonly isRead: false; readonly key: number; readonly element: number };
+
+export interface Read {
+  readonly reader: number;
+  readonly elements: readonly number[];
+}
+
+/** A long list is shown by its last elements, plus those that a sentence mentions. */
+const TAIL = 8;
+
+export class Cast {
+  readonly evidence: Evidence;
+  readonly recording: Recording;
+  readonly #labelled: number[] = [];
+  readonly #mentioned = new Set<number>();
+
+  constructor(evidence: Evidence) {
+    this.evidence = evidence;
+    this.recording = evidence.recording;
+  }
+
+  label(transaction: number): string {
+    if (!this.#labelled.includes(transaction)) this.#labelled.push(transaction);
+    return `T${this.row(transaction) + 1}`;
+  }
+
+  /** Returns the transaction's position in the table, or -1. */
+  row(transaction: number): number {
+    return this.#labelled.indexOf(transaction);
+  }
+
+  /** Formats an element, and keeps it visible in the table. */
+  value(element: number): string {
+    this.#mentioned.add(element);
+    return this.#text(element);
+  }
+
+  key(key: number): string {
+    return this.recording.keys[key]!.name;
+  }
+
+  timing(transaction: number): Timing {
+    return this.evidence.timings.of(this.recording.begins.at(transaction));
+  }
+
+  /** Returns the steps of a transaction, optionally only those on one key. Only committed transactions have reads. */
+  accesses(transaction: number, onKey?: number): readonly Access[] {
+    const { firsts, stepKeys, stepValues } = this.recording;
+    const accesses: Access[] = [];
+    for (let step = firsts.at(transaction); stepKeys.at(step) >= 0; step++) {
+      const [key, value] = [stepKeys.at(step), stepValues.at(step)];
+      if (onKey !== undefined && key !== onKey) continue;
+      accesses.push(
+        value < 0
+          ? { isRead: true, key, elements: this.#returned(key, -1 - value) }
+          : { isRead: false, key, element: value },
+      );
+    }
+    return accesses;
+  }
+
+  /** Returns the elements that a transaction wrote to a key, in order. */
+  writes(transaction: number, key: number): readonly number[] {
+    return this.accesses(transaction, key).flatMap((access) => (access.isRead ? [] : [access.element]));
+  }
+
+  reads(reader: number, key: number): readonly Read[] {
+    if (this.recording.outcomes.at(reader) !== OK) return [];
+    return this.accesses(reader, key).flatMap((access) =>
+      access.isRead ? [{ reader, elements: access.elements }] : [],
+    );
+  }
+
+  /** Returns a committed read of `key` that satisfies `fits`. Prefers transactions that are already in the table. */
+  findRead(key: number, fits: (read: Read) => boolean): Read | undefined {
+    const listed = this.#labelled.flatMap((reader) => this.reads(reader, key)).find(fits);
+    if (listed !== undefined) return listed;
+    for (let reader = 0; reader < this.recording.length; reader++) {
+      const found = this.reads(reader, key).find(fits);
+      if (found !== undefined) return found;
+    }
+    return undefined;
+  }
+
+  table(): readonly ProofTransaction[] {
+    const { begins, ends, processes, outcomes, isOfRegisters } = this.recording;
+    return this.#labelled.map((transaction) => {
+      const steps = this.accesses(transaction).map((access) =>
+        access.isRead
+          ? `read ${this.key(access.key)} → ${this.#result(access.elements)}`
+          : `${isOfRegisters ? 'write' : 'append'} ${this.#text(access.element)} to ${this.key(access.key)}`,
+      );
+      const end = ends.at(transaction) < 0 ? null : ends.at(transaction);
+      const outcome =
+        outcomes.at(transaction) === OK ? '' : end === null ? ' (never answered)' : ' (not acknowledged)';
+      return {
+        begin: begins.at(transaction),
+        end,
+        process: processes.at(transaction),
+        steps: `${steps.join(', ')}${outcome}`,
+        ...this.timing(transaction),
+      };
+    });
+  }
+
+  #returned(key: number, read: number): readonly number[] {
+    const { reads, odd, keys, isOfRegisters } = this.recording;
+    const length = reads.at(read);
+    if (isOfRegisters) return length === 0 ? [] : [length - 1];
+    return length < 0 ? odd[-1 - length]! : keys[key]!.spine.slice(0, length);
+  }
+
+  /** `[1 2 3]`, or with omitted runs: `[12 more, 13 14]`. */
+  #result(elements: readonly number[]): string {
+    if (this.recording.isOfRegisters) return elements.length === 0 ? 'null' : this.#text(elements[0]!);
+    let text = '';
+    let omitted = 0;
+    for (const [at, element] of elements.entries()) {
+      if (at < elements.length - TAIL && !this.#mentioned.has(element)) {
+        omitted++;
+        continue;
+      }
+      if (omitted > 0) text += `${text === '' ? '' : ', '}${omitted} more, `;
+      else if (text !== '') text += ' ';
+      text += this.#text(element);
+      omitted = 0;
+    }
+    return `[${text}]`;
+  }
+
+  #text(element: number): string {
+    return shown(this.recording.values[element]!);
+  }
+}

@@ -1,0 +1,27 @@
+/** Names a dependency cycle by the kinds of its steps, following Adya and Elle. */
+import { SESSION, TIME, WRITE_READ, WRITE_WRITE } from '../graph.ts';
+import type { Account } from './account.ts';
+import { isMiss, type Step } from './cycle-steps.ts';
+
+export function cycleName(steps: readonly Pick<Step, 'kind' | 'key'>[]): Pick<Account, 'name' | 'adya'> {
+  const has = (kind: number): boolean => steps.some((step) => (step.kind & kind) !== 0);
+  const [suffix, variant] = has(TIME)
+    ? [', in real time', '-realtime']
+    : has(SESSION)
+      ? [', within sessions', '-process']
+      : ['', ''];
+  const named = (name: string, adya: string): Pick<Account, 'name' | 'adya'> => ({
+    name: `${name}${suffix}`,
+    adya: `${adya}${variant}`,
+  });
+  const misses = steps.filter(isMiss);
+  if (misses.length === 0)
+    return has(WRITE_READ) ? named('circular information flow', 'G1c') : named('write cycle', 'G0');
+  if (misses.length === 1) {
+    const isUpdate = steps.length === 2 && has(WRITE_WRITE) && steps.every(({ key }) => key === misses[0]!.key);
+    if (isUpdate) return named('lost update', 'P4');
+    return named(suffix === '' ? 'read skew' : 'stale read', 'G-single');
+  }
+  const isAdjacent = steps.some((step, at) => isMiss(step) && isMiss(steps[(at + 1) % steps.length]!));
+  return named(isAdjacent ? 'write skew' : 'long fork', 'G2-item');
+}

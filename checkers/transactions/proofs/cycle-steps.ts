@@ -1,0 +1,77 @@
+/** Turns the edges of a cycle in the dependency graph into as few steps between transactions as possible. */
+import type { Dependencies } from '../dependencies.ts';
+import type { Line } from '../edges.ts';
+import { GATE, READ_WRITE, SESSION, sourceOf, WRITE_READ, WRITE_WRITE } from '../graph.ts';
+import type { Recording } from '../recording.ts';
+
+export interface Step {
+  readonly from: number;
+  readonly to: number;
+  /** The kind of edge, as in `graph.ts`. */
+  readonly kind: number;
+  /** The element and key that cause the dependency, or -1. */
+  readonly element: number;
+  readonly key: number;
+}
+
+/** Returns whether the step is an anti-dependency: `from` read a key without an append of `to`. */
+export function isMiss({ kind }: Pick<Step, 'kind'>): boolean {
+  return (kind & (READ_WRITE | GATE)) !== 0;
+}
+
+/** A path through auxiliary nodes (gates and points in time) becomes a single step. */
+export function stepsOf(recording: Recording, { graph }: Dependencies, edges: readonly number[]): Step[] {
+  const { length, elementKeys } = recording;
+  const rows = graph.rows();
+  const sources = edges.map((place) => sourceOf(rows, place));
+  // Start at a transaction, so that no step is split.
+  const start = Math.max(
+    0,
+    sources.findIndex((node) => node < length),
+  );
+  const steps: Step[] = [];
+  let open: Step | undefined;
+  for (let at = 0; at < edges.length; at++) {
+    const place = edges[(start + at) % edges.length]!;
+    const from = sources[(start + at) % edges.length]!;
+    const element = graph.element(place);
+    open ??= { from, to: from, kind: graph.kind(place), element, key: -1 };
+    if (graph.to(place) >= length) continue;
+    steps.push({ ...open, to: graph.to(place), key: element < 0 ? -1 : elementKeys.at(element) });
+    open = undefined;
+  }
+  return steps;
+}
+
+/** Merges consecutive steps on one key or in one session. */
+export function merged(recording: Recording, { lines }: Dependencies, steps: readonly Step[]): readonly Step[] {
+  const all = [...steps];
+  const areMisses = (one: Step, next: Step): boolean => isMiss(one) && isMiss(next);
+  const isAdjacent = steps.some((step, at) => areMisses(step, steps[(at + 1) % steps.length]!));
+  for (let at = 0; at + 1 < all.length && all.length > 2;) {
+    const step = asOne(recording, lines, all[at]!, all[at + 1]!);
+    // Snapshot isolation allows a cycle with two adjacent anti-dependencies, so merging must not create one.
+    if (step === undefined || (!isAdjacent && areMisses(step, all[(at + 2) % all.length]!))) at++;
+    else all.splice(at, 2, step);
+  }
+  return all;
+}
+
+function asOne({ writers }: Recording, lines: readonly Line[], one: Step, next: Step): Step | undefined {
+  if (one.kind === SESSION && next.kind === SESSION) return { ...one, to: next.to };
+  if (one.key < 0 || one.key !== next.key) return undefined;
+  const { elements, unread } = lines[one.key]!;
+  if (next.kind === WRITE_READ && one.kind === WRITE_WRITE) {
+    // A read that has the later element has the earlier one too.
+    const element = elements.findLast((element) => writers.at(element) === one.from)!;
+    return { ...next, from: one.from, element };
+  }
+  if (next.kind !== WRITE_WRITE || !(one.kind === WRITE_WRITE || isMiss(one))) return undefined;
+  const start = elements.findIndex((element) => writers.at(element) === one.from);
+  const end = elements.findLastIndex((element) => writers.at(element) === next.to);
+  // In a write cycle the appends of the middle transaction may surround those of the other two.
+  if (one.kind === WRITE_WRITE && end <= start && !unread.includes(next.to)) return undefined;
+  // A read that lacks an element lacks all later ones too.
+  const element = elements.find((element) => writers.at(element) === next.to) ?? -1;
+  return { ...one, to: next.to, element };
+}

@@ -1,0 +1,54 @@
+/** When each transaction ran and which node answered it. Only proofs need this; no verdict depends on it. */
+import type { Op } from '../../history/op.ts';
+import { Integers } from './integers.ts';
+
+export type Timing = {
+  /** Null if the history does not name the node. */
+  readonly node: string | null;
+  /** Nanoseconds. */
+  readonly invoked: number;
+  readonly completed: number | null;
+};
+
+export class Timings {
+  /** Op indices of the invocations, ascending. */
+  readonly #begins = new Integers();
+  readonly #invoked: number[] = [];
+  /** NaN until the transaction completes. */
+  readonly #completed: number[] = [];
+  readonly #nodes: (string | undefined)[] = [];
+
+  invoked({ index, time, node }: Op): void {
+    this.#begins.push(index);
+    this.#invoked.push(time);
+    this.#completed.push(NaN);
+    this.#nodes.push(node);
+  }
+
+  completed(invocation: Op, { time, node }: Op): void {
+    const row = this.#rowOf(invocation.index);
+    this.#completed[row] = time;
+    if (node !== undefined) this.#nodes[row] = node;
+  }
+
+  /** `begin` is the op index of the invocation. */
+  of(begin: number): Timing {
+    const row = this.#rowOf(begin);
+    const completed = this.#completed[row]!;
+    return {
+      node: this.#nodes[row] ?? null,
+      invoked: this.#invoked[row]!,
+      completed: Number.isNaN(completed) ? null : completed,
+    };
+  }
+
+  #rowOf(begin: number): number {
+    let [low, high] = [0, this.#begins.length - 1];
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if (this.#begins.at(middle) < begin) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+}

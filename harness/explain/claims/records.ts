@@ -1,0 +1,62 @@
+/** The history as the claim tests see it. Shares no code with the explanations that the tests verify. */
+import type { Json, Op } from '../../../history/op.ts';
+
+export interface Record {
+  readonly op: number;
+  /** Index of the completion; Infinity if the outcome is unknown. */
+  readonly end: number;
+  readonly type: 'ok' | 'fail' | 'info';
+  readonly process: unknown;
+  readonly node: string | undefined;
+  readonly f: string;
+  readonly key: string | undefined;
+  readonly value: Json;
+  readonly result: Json;
+  /** Seconds, as sentences print them. */
+  readonly invoked: string;
+  readonly completed: string;
+}
+
+export const secondsOf = ({ time }: Op): string => (time / 1e9).toFixed(3);
+
+export function recordsOf(ops: readonly Op[]): readonly Record[] {
+  return ops.flatMap((op, at): Record[] => {
+    if (op.type !== 'invoke' || typeof op.process !== 'number') return [];
+    const completion = ops.slice(at + 1).find(({ process }) => process === op.process);
+    const type = completion === undefined || completion.type === 'invoke' ? 'info' : completion.type;
+    return [
+      {
+        op: op.index,
+        end: type === 'info' ? Infinity : completion!.index,
+        type,
+        process: op.process,
+        node: completion?.node,
+        f: op.f,
+        key: op.key,
+        value: op.value ?? null,
+        result: completion?.value ?? null,
+        invoked: secondsOf(op),
+        completed: completion === undefined ? '' : secondsOf(completion),
+      },
+    ];
+  });
+}
+
+/** A sentence form, and a test of what a sentence of that form claims. `found` has the pattern's groups. */
+export type Claim<Context> = readonly [RegExp, (found: readonly string[], context: Context) => boolean];
+
+/** Returns the sentences that are false, and those that no claim covers, so that a new sentence needs a new claim. */
+export function unproven<Context>(
+  sentences: readonly string[],
+  claims: readonly Claim<Context>[],
+  context: Context,
+): readonly string[] {
+  return sentences.flatMap((sentence) => {
+    const results = claims.flatMap(([pattern, holds]) => {
+      const match = pattern.exec(sentence);
+      return match === null ? [] : [holds(match.slice(1), context)];
+    });
+    if (results.length === 0) return [`no claim covers: ${sentence}`];
+    return results.includes(false) ? [`false: ${sentence}`] : [];
+  });
+}

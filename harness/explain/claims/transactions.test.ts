@@ -1,0 +1,245 @@
+/** Verifies every sentence and table row of transaction proofs against random broken histories. */
+import { expect, test } from 'vitest';
+import { titleOf } from '../../../checkers/transactions/explain.ts';
+import { implies, LEVELS } from '../../../checkers/transactions/levels.ts';
+import { randomTransactions } from '../../../checkers/transactions/testing/random-transactions.ts';
+import { Transactions, type TransactionsDetails } from '../../../checkers/transactions/transactions.ts';
+import type { Op } from '../../../history/op.ts';
+import { randomOf } from '../../../nemesis/random.ts';
+import { draws } from '../../../same-draws.ts';
+import { FAULT_CLAIMS, withFaults, type FaultContext } from './faults.ts';
+import { recordsOf, unproven, type Claim, type Record } from './records.ts';
+
+type Step = readonly [f: string, key: string, value: number | readonly number[] | null];
+
+/** Damages some reads, and turns some commits into failures. */
+function damaged(ops: readonly Op[], seed: number): readonly Op[] {
+  const { int } = randomOf(seed);
+  const damage = (value: Step[2]): Step[2] => {
+    if (typeof value === 'number' || value === null) return [null, 1, 2, 3][int(4)]!;
+    const at = int(value.length + 1);
+    return [value.toSpliced(at, 1), value.toSpliced(at, 0, 1 + int(4)), value.toReversed(), value.slice(0, at)][int(4)]!;
+  };
+  const rate = [4, 12, 1000][seed % 3]!;
+  return ops.map((op) => {
+    if (op.type !== 'ok') return op;
+    if (int(3 * rate) === 0) return { ...op, type: 'fail' };
+    const steps = op.value as readonly Step[];
+    return { ...op, value: steps.map(([f, key, value]) => [f, key, f === 'r' && int(rate) === 0 ? damage(value) : value]) };
+  });
+}
+
+interface Context extends FaultContext {
+  readonly records: readonly Record[];
+  /** The transaction with a label such as `T2`. */
+  of(label: string | undefined): Record;
+}
+
+const stepsOf = ({ type, value, result }: Record): readonly Step[] => (type === 'ok' ? result : value) as readonly Step[];
+const listOf = (value: Step[2]): readonly string[] => [value ?? []].flat().map(String);
+const reads = (one: Record, key: string | undefined): readonly (readonly string[])[] =>
+  one.type === 'ok' ? stepsOf(one).flatMap(([f, k, value]) => (f === 'r' && k === key ? [listOf(value)] : [])) : [];
+const writes = (one: Record, key: string | undefined): readonly string[] =>
+  stepsOf(one).flatMap(([f, k, value]) => (f !== 'r' && k === key ? listOf(value) : []));
+const saw = (one: Record, key: string | undefined, value: string | undefined): boolean =>
+  reads(one, key).some((list) => (value === 'null' ? list.length === 0 : list.includes(value!)));
+const lacked = (one: Record, key: string | undefined, value: string | undefined): boolean =>
+  reads(one, key).some((list) => !list.includes(value!));
+const wrote = (one: Record, key: string | undefined, value: string | undefined): boolean =>
+  writes(one, key).includes(value!);
+
+/** The steps on one key as text, `w1 r1,2 r`, to match against a pattern. */
+const trace = (one: Record, key: string | undefined): string =>
+  stepsOf(one)
+    .flatMap(([f, k, value]) => (k === key ? [`${f === 'r' ? 'r' : 'w'}${listOf(value).join()} `] : []))
+    .join('');
+const follows = (one: Record, key: string | undefined, pattern: string): boolean =>
+  new RegExp(pattern.replaceAll('null', '')).test(trace(one, key));
+
+function lastRead({ records }: Context, key: string | undefined): Record {
+  return records.findLast((one) => reads(one, key).length > 0)!;
+}
+
+function lostIn(context: Context, key: string | undefined): readonly string[] {
+  const last = lastRead(context, key);
+  return context.records
+    .filter(({ type, end }) => type === 'ok' && end < last.op)
+    .flatMap((one) => writes(one, key))
+    .filter((value) => !reads(last, key).at(-1)!.includes(value));
+}
+
+const CLAIMS: readonly Claim<Context>[] = [
+  ...FAULT_CLAIMS,
+  [/^No order of these|^If a transaction that timed out|^Suppose |^… and \d+ more steps/, () => true],
+  [
+    /^(T\d+) read (\d) from (\w), and no transaction \w+ that value/,
+    ([t, value, key], { of, records }) => saw(of(t), key, value) && !records.some((one) => wrote(one, key, value)),
+  ],
+  [
+    /^(T\d+) read (\d) from (\w) (twice|\d times), and (?:(T\d+) appended it once|no transaction)/,
+    ([t, value, key, often, writer], { of, records }) =>
+      reads(of(t), key).some(
+        (list) => list.filter((one) => one === value).length === (often === 'twice' ? 2 : parseInt(often!)),
+      ) && records.find((one) => wrote(one, key, value)) === (writer && of(writer)),
+  ],
+  [
+    /^(T\d+) read (\d) from (\w), which (T\d+) (?:wrote|appended)/,
+    ([t, value, key, writer], { of }) => saw(of(t), key, value) && wrote(of(writer), key, value),
+  ],
+  [/, and (T\d+) failed\.$/, ([t], { of }) => of(t).type === 'fail'],
+  [
+    /^T\d+ read (\d) from (\w), which (T\d+) wrote and then replaced with (\d)/,
+    ([value, key, t, next], { of }) => follows(of(t), key, `w${value} .*w${next} `),
+  ],
+  [
+    /^(T\d+) read (\d) from (\w) without (\d) next to it, although (T\d+) appended both/,
+    ([t, value, key, next, writer], { of }) =>
+      reads(of(t), key).some((list) => list.some((one, at) => one === value && list[at + 1] !== next)) &&
+      follows(of(writer), key, `w${value} .*w${next} `),
+  ],
+  [
+    /^(T\d+) read (\d) from (\w) before it \w+ that value itself/,
+    ([t, value, key], { of }) => follows(of(t), key, `r\\S*${value}\\S* .*w${value} `),
+  ],
+  [
+    /^(T\d+) read (\w) without (\d), which (T\d+) appended/,
+    ([t, key, value, writer], { of }) => lacked(of(t), key, value) && wrote(of(writer), key, value),
+  ],
+  [
+    /^(T\d+) and (T\d+) both read (?:the same|(\w+) from) (\w), and both/,
+    ([a, b, value, key], { of }) =>
+      [a, b].every((t) => writes(of(t), key).length > 0 && (value === undefined || saw(of(t), key, value))) &&
+      reads(of(a), key).some((list) => reads(of(b), key).some((other) => other.join() === list.join())),
+  ],
+  [/^(T\d+) appended (\d) and then (\d) to (\w)\.$/, ([t, a, b, key], { of }) => follows(of(t), key, `w${a} .*w${b} `)],
+  [
+    /^(T\d+) read (\w) with (?:T\d+'s )?(\d) (before|without|and without) (?:T\d+'s )?(\d)/,
+    ([t, key, a, how, b], { of }) =>
+      reads(of(t), key).some(
+        (list) => list.includes(a!) && (how === 'before' ? list.lastIndexOf(b!) > list.indexOf(a!) : !list.includes(b!)),
+      ),
+  ],
+  [
+    /with (T\d+)'s (\d) .* (T\d+)'s (\d), so \1 appended to (\w) before \3\./,
+    ([one, a, other, b, key], { of }) => wrote(of(one), key, a) && wrote(of(other), key, b),
+  ],
+  [
+    /^(T\d+) read (\d) at the position in (\w) where (T\d+) read (\d)\./,
+    ([t, a, key, other, b], { of, records }) => {
+      const kept = (list: readonly string[]): readonly string[] =>
+        list.filter((value) => !records.some((one) => one.type === 'fail' && wrote(one, key, value)));
+      return reads(of(t), key).some((list) =>
+        reads(of(other), key).some((theirs) => kept(list).some((value, at) => value === a && kept(theirs)[at] === b)),
+      );
+    },
+  ],
+  [
+    /^(T\d+) read (\w+) from (\w) and then (\w+), without writing/,
+    ([t, a, key, b], { of }) => a !== b && follows(of(t), key, `r${a} r${b} `),
+  ],
+  [
+    /^(T\d+) wrote (\d) to (\w) and then read (\w+) from it/,
+    ([t, a, key, b], { of }) => a !== b && follows(of(t), key, `w${a} (r\\S* )*r${b} `),
+  ],
+  [
+    /^(T\d+) appended (\d) to (\w) and then read \3 without it/,
+    ([t, value, key], { of }) => follows(of(t), key, `w${value} .*r[^${value} ]* `),
+  ],
+  [
+    /^(T\d+) read (\w) twice, and (\d) (appeared|disappeared) between/,
+    ([t, key, value, how], { of }) => {
+      const [lacks, has] = [`r[^${value} ]* `, `r\\S*${value}\\S* `];
+      const between = `(w[^${value}] )*`;
+      return follows(of(t), key, how === 'appeared' ? lacks + between + has : has + between + lacks);
+    },
+  ],
+  [/^(T\d+) read (\w) twice, and the second read has the elements in/, ([t, key], { of }) => reads(of(t), key).length > 1],
+  [
+    /^(T\d+) appended (.+) to (\w), and then read a list that does not end that way/,
+    ([t, values, key], { of }) => {
+      const own = values!.split(' and then ');
+      return own.every((value) => wrote(of(t), key, value)) && reads(of(t), key).some((list) => !list.join().endsWith(own.join()));
+    },
+  ],
+  [/^(T\d+) (?:wrote|appended) (\d) to (\w)\.$/, ([t, value, key], { of }) => wrote(of(t), key, value)],
+  [
+    /^(T\d+) came after (T\d+) in the same session/,
+    ([b, a], { of }) => of(a).process === of(b).process && of(a).end < of(b).op,
+  ],
+  [
+    /^(T\d+) ended \(op (\d+)\) before (T\d+) began \(op (\d+)\)/,
+    ([a, end, b, begin], { of }) => of(a).end === Number(end) && of(b).op === Number(begin) && of(a).end < of(b).op,
+  ],
+  [
+    /^(\d+) acknowledged appends? to (\w) (?:is|are) lost: (\d)/,
+    ([count, key, first], context) => lostIn(context, key).length === Number(count) && lostIn(context, key).includes(first!),
+  ],
+  [
+    /^(T\d+)'s append of (\d) was acknowledged by (n\d) at (\S+) s/,
+    ([t, value, node, time], { of }) =>
+      of(t).type === 'ok' && of(t).node === node && of(t).completed === time && ['x', 'y'].some((key) => wrote(of(t), key, value)),
+  ],
+  [
+    /^(T\d+) read (\d).* from (n\d)\.$/,
+    ([t, value, node], { of }) => of(t).node === node && ['x', 'y'].some((key) => saw(of(t), key, value)),
+  ],
+  [
+    /^(T\d+), the last read of (\w), answered by (n\d),/,
+    ([t, key, node], context) => context.of(t) === lastRead(context, key) && context.of(t).node === node,
+  ],
+  [
+    /^(T\d+) came after T\d+ and read (\d) from (\w), which (T\d+) wrote/,
+    ([t, value, key, writer], { of }) => saw(of(t), key, value) && wrote(of(writer), key, value),
+  ],
+  [
+    /^(T\d+) replaced (\w+) from (\w), which it had read/,
+    ([t, value, key], { of }) => follows(of(t), key, `r${value} .*w`),
+  ],
+  [
+    /so (T\d+) wrote to (\w) before (T\d+)\.$/,
+    ([a, key, b], { of }) => writes(of(a), key).length > 0 && writes(of(b), key).length > 0,
+  ],
+  [
+    /^(T\d+) read null from (\w), to which (T\d+) wrote/,
+    ([t, key, writer], { of }) => saw(of(t), key, 'null') && writes(of(writer), key).length > 0,
+  ],
+  [
+    /^(T\d+) read (\d) from (\w), and (T\d+) wrote (\d) there later/,
+    ([t, value, key, writer, next], { of }) => saw(of(t), key, value) && wrote(of(writer), key, next),
+  ],
+];
+
+const HISTORIES = { lists: draws(15_000), registers: draws(4000) };
+
+test.for(['lists', 'registers'] as const)('proofs on %s say only what the history shows', { tags: ['drawn'] }, (on) => {
+  const titles = new Set<string>();
+  for (let seed = 1; seed <= HISTORIES[on]; seed++) {
+    const ops = withFaults(damaged(randomTransactions(seed, on, 6), seed), seed);
+    const level = LEVELS[seed % 2 === 0 ? LEVELS.length - 1 : (seed >> 1) % LEVELS.length]!;
+    const checker = new Transactions(level);
+    for (const op of ops) checker.push(op);
+    const { verdict, summary, details } = checker.finish();
+    if (verdict !== 'invalid') continue;
+    const { broken, others } = details as unknown as TransactionsDetails;
+    const records = recordsOf(ops);
+    const dump = (): string => `seed ${seed}\n${ops.map((op) => JSON.stringify(op)).join('\n')}`;
+    expect(summary).toContain(`: ${titleOf(broken[0]!)};`);
+    expect(summary).toMatch(new RegExp(`no level holds|the ${records.filter(({ type }) => type === 'ok').length} committed`));
+    expect(implies(level, broken[0]!.level)).toBe(true);
+    for (const anomaly of [...broken, ...others]) {
+      titles.add(titleOf(anomaly));
+      const { sentences, transactions } = anomaly;
+      const rows = transactions.map(({ begin }) => records.find(({ op }) => op === begin)!);
+      const of = (label: string | undefined): Record => rows[Number(label!.slice(1)) - 1]!;
+      const revealed = Math.max(...transactions.map(({ begin, end }) => end ?? begin));
+      const wrong = unproven(sentences, CLAIMS, { ops, records, of, revealed });
+      if (wrong.length > 0) expect(wrong, `${JSON.stringify(anomaly, null, 1)}\n${dump()}`).toEqual([]);
+      expect(transactions.map(({ node, process }) => [node ?? undefined, process])).toEqual(
+        rows.map(({ node, process }) => [node, process]),
+      );
+    }
+  }
+  expect([...titles]).toEqual(
+    expect.arrayContaining(['non-repeatable read', 'own write not seen', 'aborted read', 'lost update', 'write skew']),
+  );
+});
