@@ -107,9 +107,11 @@ function describe(fault: Started, all: readonly Started[], span: ProofSpan): str
     return `${what} ${period(fault)}${detail}.`;
   }
   const isOne = targets.length === 1;
-  const who = isOne && targets[0] === span.answeredBy ? `${targets[0]}, which gave this answer,` : joined(targets);
+  const who =
+    isOne && targets[0] === span.answeredBy ? `${targets[0]}, which gave this answer,` : joined(targets);
   if (STOPS.includes(name)) {
-    const how = name === 'shutdown' ? 'had been shut down' : name === 'crash' ? 'had been killed' : 'had lost power';
+    const how =
+      name === 'shutdown' ? 'had been shut down' : name === 'crash' ? 'had been killed' : 'had lost power';
     return `${who} ${how} by ${when(started)}${detail}${restart(fault, all, isOne)}.`;
   }
   if (name === 'flip') return `${who} had a bit flipped on disk by ${when(started)}.`;

@@ -41,7 +41,9 @@ export function anomaliesOf(
     (level) =>
       violates(level) &&
       !levels.includes(level) &&
-      ![...broken].some(([other, proof]) => other !== level && proof === broken.get(level) && implies(level, other)),
+      ![...broken].some(
+        ([other, proof]) => other !== level && proof === broken.get(level) && implies(level, other),
+      ),
   );
   const candidates = [
     ...[...kinds.values()]
@@ -59,6 +61,8 @@ export function anomaliesOf(
 
 /** Returns the first misread as a proof that counts the rest. A transaction that repeats a wrong read counts once. */
 function firstOf(misreads: readonly Misread[]): Proof {
-  const distinct = new Set(misreads.map(({ reader, key, element }) => `${key} ${reader < 0 ? `e${element}` : reader}`));
+  const distinct = new Set(
+    misreads.map(({ reader, key, element }) => `${key} ${reader < 0 ? `e${element}` : reader}`),
+  );
   return { kind: 'misread', misread: misreads[0]!, more: distinct.size - 1 };
 }

@@ -41,7 +41,8 @@ export function originOf({ begin, end, node, invoked = 0, completed }: ProofTran
 /** Returns a self-contained explanation, for views that have no table. The argument comes first, for small screens. */
 export function explanationOf(anomaly: Anomaly): { pattern: string; sentences: readonly string[] } {
   const legend = anomaly.transactions.map(
-    (transaction, at) => `T${at + 1}, process ${transaction.process} (${originOf(transaction)}): ${transaction.steps}.`,
+    (transaction, at) =>
+      `T${at + 1}, process ${transaction.process} (${originOf(transaction)}): ${transaction.steps}.`,
   );
   return { pattern: titleOf(anomaly), sentences: [...anomaly.sentences, ...legend] };
 }
@@ -59,7 +60,11 @@ function accountOf(cast: Cast, proof: Proof): Account {
   }
 }
 
-function faultsAround({ faults }: Evidence, rows: readonly ProofTransaction[], isLoss: boolean): readonly string[] {
+function faultsAround(
+  { faults }: Evidence,
+  rows: readonly ProofTransaction[],
+  isLoss: boolean,
+): readonly string[] {
   if (rows.length === 0) return [];
   const last = rows.reduce((a, b) => ((b.end ?? b.begin) > (a.end ?? a.begin) ? b : a));
   return faultSentences(faults, {

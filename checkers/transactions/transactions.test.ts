@@ -144,12 +144,18 @@ test('an append that was rolled back is reported as lost, with both reads', () =
   const [proof] = judged(history(...lines.flatMap((line) => [line, '-0 ok']))).details!.broken;
   expect(proof).toMatchObject({ name: 'incompatible order', title: 'lost append' });
   expect(proof!.sentences[0]).toBe('1 acknowledged append to x is lost: 2.');
-  expect(proof!.transactions.map(({ steps }) => steps)).toEqual(['append 2 to x', 'read x → [1 2]', 'read x → [1 3]']);
+  expect(proof!.transactions.map(({ steps }) => steps)).toEqual([
+    'append 2 to x',
+    'read x → [1 2]',
+    'read x → [1 3]',
+  ]);
 });
 
 test('only committed transactions are counted', () => {
   const { summary, details } = judged(history('+0 a x 1', '-0 fail', '+0 a x 2', '-0 info', '+1 r x'));
-  expect(summary).toBe('1 transaction on 1 key is strict-serializable; 2 more failed or have an unknown outcome');
+  expect(summary).toBe(
+    '1 transaction on 1 key is strict-serializable; 2 more failed or have an unknown outcome',
+  );
   expect(details).toMatchObject({ transactions: 3, committed: 1 });
   expect(judged(history('+0 a x 1', '-0 fail')).verdict).toBe('unknown');
 });

@@ -103,7 +103,8 @@ export class Transactions implements Checker {
       return this.#result('unknown', `${this.#level} is not decided: ${why}`, details);
     }
     if (committed === 0) return this.#result('unknown', 'no transaction committed', details);
-    const rest = transactions > committed ? `; ${transactions - committed} more failed or have an unknown outcome` : '';
+    const rest =
+      transactions > committed ? `; ${transactions - committed} more failed or have an unknown outcome` : '';
     const more = details.holds.includes(this.#level) ? '' : `, even ${details.holds.join(' and ')}`;
     return this.#result(
       'valid',

@@ -9,6 +9,8 @@ export interface About {
   readonly isOurs: boolean;
   /** Index of the mark behind which the runner reads what everything led to. */
   readonly finalReads: number | undefined;
+  /** Returns the op index of a crash of the node that acknowledged `write`, if one happened before `read` ended. */
+  crashBetween(write: Act, read: Act): number | undefined;
   /** A key to which a value was written, other than that of the violation. */
   elsewhere(value: Json): string | undefined;
 }

@@ -21,6 +21,8 @@ export interface Act {
   /** Nanoseconds. */
   readonly invoked: number;
   readonly completed: number | undefined;
+  /** True if the counterexample's table lists the operation. */
+  readonly isInProof?: boolean;
 }
 
 export function actOf({ invocation, completion }: Happening): Act {
@@ -70,9 +72,10 @@ export function isUnderWay(acts: readonly Act[], from: Act, until: Act): boolean
   );
 }
 
-/** The one that was over last. */
+/** Returns the operation that ended last. Prefers those in the counterexample, so that sentences and table agree. */
 export function latest<T extends Act>(acts: readonly T[]): T | undefined {
-  return acts.reduce<T | undefined>(
+  const listed = acts.filter(({ isInProof }) => isInProof);
+  return (listed.length > 0 ? listed : acts).reduce<T | undefined>(
     (last, act) => (last === undefined || act.end > last.end ? act : last),
     undefined,
   );

@@ -6,10 +6,11 @@
  * linearizability found a counterexample.
  */
 import type { KeyDetails, LinearizableDetails } from '../../checkers/linearizable/linearizable.ts';
+import { stopBetween } from '../../checkers/run/fault-sentences.ts';
 import type { CheckResult } from '../../checkers/types.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { readMeant, type Reading } from '../judge/read-meant.ts';
-import { actOf } from './act.ts';
+import { actOf, type Act } from './act.ts';
 import { Excerpt } from './excerpt.ts';
 import { explainFailedRestart } from './failed-restart.ts';
 import { LostExplainer } from './lost/index.ts';
@@ -71,7 +72,8 @@ export class Explainer {
   finish(): Explanation {
     const { blocked, operations } = this.#key.counterexample!;
     const scene = this.#scene;
-    const acts = scene.happenings.map(actOf);
+    const proof = new Set(operations.map(({ invoke }) => invoke));
+    const acts = scene.happenings.map(actOf).map((act) => ({ ...act, isInProof: proof.has(act.op) }));
     const last = acts.find(({ op }) => op === blocked)!;
     const family = familyOf(this.#details.model);
     const at = whereAndWhen(last);
@@ -81,6 +83,8 @@ export class Explainer {
       initial: initialOf(this.#details.initial),
       isOurs: scene.isOurs,
       finalReads: scene.finalReads,
+      crashBetween: (write: Act, read: Act) =>
+        stopBetween(scene.faults, write.node, write.end, read.end)?.index,
       elsewhere: (value: Json) => scene.elsewhere(value),
     };
     const { pattern, sentences } = family?.find({ last, acts, about }) ?? GENERAL;

@@ -11,7 +11,7 @@ import { endOf, isBefore, isUnderWay, latest, mayCount, type Act } from './act.t
 import { overlapping } from './lifetimes.ts';
 import { invokedAt, refused, since, typeHint, who, whose, type Finding } from './say.ts';
 import { isSame, shown, textOf } from './value.ts';
-import { makersOf, type Change, type Sight, type Versions } from './versions.ts';
+import { makersOf, seenBy, type Change, type Sight, type Versions } from './versions.ts';
 
 export function sightIn(last: Sight, versions: Versions, about: About): Finding | undefined {
   return (
@@ -30,7 +30,9 @@ function outOfNowhere(
   about: About,
 ): Finding | undefined {
   if (initial === undefined || isSame(saw, initial)) return undefined;
-  const writers = changes.filter(({ to, act }) => isSame(to, saw) && act !== last).map(({ act }) => act);
+  const attempts = changes.filter(({ to, act }) => isSame(to, saw) && act !== last).map(({ act }) => act);
+  // An attempt that began after the answer and failed wrote nothing at any time.
+  const writers = attempts.filter((act) => act.op < last.end || mayCount(act));
   const inTime = writers.filter(({ op }) => op < last.end);
   if (writers.length === 0) {
     const elsewhere = about.elsewhere(saw);
@@ -61,9 +63,9 @@ function outOfNowhere(
   }
   if (inTime.some(mayCount)) return undefined;
   const only =
-    inTime.length === 1
+    writers.length === 1
       ? 'The only operation that would have written it'
-      : 'Each operation that would have written it was refused. The first';
+      : 'Every attempt to write it before this answer failed. The first';
   return { pattern: 'dirty read', sentences: refused(inTime[0]!, only) };
 }
 
@@ -78,49 +80,65 @@ function replaced(last: Sight, versions: Versions, about: About): Finding | unde
   const { act, saw } = last;
   const makers = makersOf(saw, versions, act).map((maker) => maker.act);
   const made = endOf(makers);
-  const over = latest(
-    versions.changes
-      .filter(
-        (change) =>
-          change.act.outcome === 'ok' &&
-          !isSame(change.to, saw) &&
-          isBefore(change.act, act) &&
-          made < change.act.op,
-      )
-      .map((change) => change.act),
+  const later = versions.changes.filter(
+    (change) =>
+      change.act.outcome === 'ok' &&
+      !isSame(change.to, saw) &&
+      isBefore(change.act, act) &&
+      made < change.act.op,
   );
+  // A compare-and-set that found another value did not overwrite this one.
+  const replacing = later.filter((change) => change.act.f !== 'cas' || isSame(seenBy(change.act)!, saw));
+  const over = latest((replacing.length > 0 ? replacing : later).map((change) => change.act));
   if (over === undefined) return undefined;
   const writer = latest(makers);
-  const what = saw === null ? 'Something had been there' : `${shown(saw)} had been overwritten`;
-  const by = saw === null ? `: ${whose(over)}` : ` by ${whose(over)}`;
-  const isLost = isMissingForGood(over, last, versions, about);
+  const isOnly = versions.changes.every(
+    ({ act: other, to }) =>
+      other === over ||
+      !mayCount(other) ||
+      isSame(to, saw) ||
+      other.op > over.end ||
+      other.end < (writer?.op ?? -1),
+  );
+  const how =
+    saw === null
+      ? 'Something had been there:'
+      : replacing.length === 0
+        ? `${shown(saw)} had been overwritten before`
+        : `${shown(saw)} had been overwritten${isOnly ? '' : ', at the latest'} by`;
+  const loss = lossOf(over, later, last, versions, about);
   return {
-    pattern: isLost ? 'lost write' : 'stale read',
+    pattern: loss === undefined ? 'stale read' : 'lost write',
     sentences: [
-      `${what}${by}, ${since(over, act)}.`,
+      `${how} ${whose(over)}, ${since(over, act)}.`,
       ...(writer === undefined || saw === null
         ? []
         : [`That began after ${shown(saw)} had been written (op ${writer.op}).`]),
-      ...(isLost
-        ? [
-            'It is missing in every read after that too, when all was healed: it was acknowledged, and is lost.',
-          ]
-        : []),
+      ...(loss === undefined ? [] : [loss]),
     ],
   };
 }
 
-/** Still missing in the reads after everything was healed, and in no read that came later. */
-function isMissingForGood(
+/**
+ * Returns a sentence if the write is lost and not merely late: no read sees any of the `later` writes again, and either the
+ * acknowledging node crashed in between or a final read still returns the old value.
+ */
+function lossOf(
   over: Act,
+  later: readonly Change[],
   last: Sight,
-  { changes, sights }: Versions,
-  { finalReads }: About,
-): boolean {
-  if (finalReads === undefined) return false;
-  const written = changes.find(({ act }) => act === over)!.to;
-  const after = sights.filter(({ act }) => act.f !== 'cas' && act.op >= last.act.op);
-  return after.some(({ act }) => act.op > finalReads) && after.every(({ saw }) => !isSame(saw, written));
+  { sights }: Versions,
+  about: About,
+): string | undefined {
+  const crash = about.crashBetween(over, last.act);
+  const written = new Set(later.map(({ to }) => textOf(to)));
+  const after = sights.filter(({ act }) => act.end > Math.min(crash ?? Infinity, last.act.op));
+  if (after.some(({ saw }) => written.has(textOf(saw)))) return undefined;
+  const { finalReads = Infinity } = about;
+  if (after.some(({ act, saw }) => act.op > finalReads && isSame(saw, last.saw)))
+    return 'It is missing in every read after that too, when all was healed: it was acknowledged, and is lost.';
+  if (crash === undefined) return undefined;
+  return `${over.node ?? 'A node'} was stopped after the acknowledgement, and no read returned that write afterwards: it is lost.`;
 }
 
 /** Another value was seen when nothing could write this one any more. */
@@ -191,6 +209,7 @@ function usedTwice({ act: last, saw }: Sight, versions: Versions): Finding | und
   const other = versions.sights.find(
     ({ act, saw: found }) =>
       act !== last &&
+      act.end < last.end &&
       act.f === 'cas' &&
       isSame(found, saw) &&
       !isSame(leftBy(act, versions), saw) &&
@@ -227,7 +246,7 @@ function isMadeOnce(value: Json, versions: Versions, last: Act): boolean {
 function disagreement({ act: last }: Sight, versions: Versions): Finding | undefined {
   // Enough to show it, and few enough to compare each with each.
   const some = versions.sights
-    .filter(({ act }) => act.op <= last.end)
+    .filter(({ act }) => act.end <= last.end)
     .slice(-MAX_SIGHTS)
     .filter(({ saw }) => isMadeOnce(saw, versions, last));
   for (const first of some) {

@@ -34,7 +34,7 @@ export function whose({ process, f, value, op }: Act): string {
 /** `acknowledged at 0.030 s, 10.0 ms before the read began` */
 export function since(act: Act, last: Act): string {
   const acknowledged = `acknowledged${completedAt(act)}`;
-  if (act.completed! > last.invoked) return `${acknowledged}, while the ${nounOf(last)} was under way`;
+  if (act.end > last.op) return `${acknowledged}, while the ${nounOf(last)} was under way`;
   if (!isTimed(act)) return `${acknowledged} before the ${nounOf(last)} began`;
   const ago = milliseconds(Math.max(0, last.invoked - act.completed!) / 1e6);
   return `${acknowledged}, ${ago} before the ${nounOf(last)} began`;

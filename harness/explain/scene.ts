@@ -4,7 +4,7 @@
  * an invalid run pays for it.
  */
 import { memberOf } from '../../history/json.ts';
-import { FaultLog, isOurs, wasOn, type Fault } from '../../checkers/run/faults.ts';
+import { FaultLog, isOurs, type Fault } from '../../checkers/run/faults.ts';
 import { isClientOp, type Json, type Op, type ProcessId } from '../../history/op.ts';
 import { textOf } from './value.ts';
 
@@ -30,7 +30,6 @@ export class Scene {
   readonly #key: string | undefined;
   readonly #open = new Map<ProcessId, Happening>();
   readonly #faults = new FaultLog();
-  readonly #about = new Map<Fault, string>();
   readonly #beliefs = new Map<string, Belief[]>();
   /** Of what was written to other keys: the first of them. */
   readonly #elsewhere = new Map<string, string>();
@@ -45,29 +44,11 @@ export class Scene {
     if (isClientOp(op)) this.#client(op);
     else if (op.process === 'runner' && op.f === 'final-reads') this.finalReads = op.index;
     else if (op.process === 'host' && op.f === 'node.status') this.#believe(op);
-    else {
-      const fault = this.#faults.push(op);
-      const about = memberOf(op.value, 'about');
-      if (fault !== undefined && typeof about === 'string') this.#about.set(fault, about);
-    }
+    else this.#faults.push(op);
   }
 
-  /** Faults that were on for some of the time and hit this node; ns. */
-  faultsOf(
-    node: string,
-    from: number,
-    until: number,
-  ): readonly { readonly fault: Fault; readonly about: string | undefined }[] {
-    return this.#faults.faults
-      .filter(
-        (fault) =>
-          wasOn(fault) &&
-          Array.isArray(fault.targets) &&
-          fault.targets.includes(node) &&
-          fault.from <= until &&
-          (fault.until ?? Infinity) >= from,
-      )
-      .map((fault) => ({ fault, about: this.#about.get(fault) }));
+  get faults(): readonly Fault[] {
+    return this.#faults.faults;
   }
 
   /** What nodes last said of themselves by `time`, if that is no longer than `within` ago; ns. */

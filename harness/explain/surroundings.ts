@@ -4,23 +4,12 @@
  * did. What happened at the same time is no proof that it was the cause, and the words do not claim it.
  */
 import type { CounterexampleDetails } from '../../checkers/linearizable/linearizable.ts';
+import { faultSentences } from '../../checkers/run/fault-sentences.ts';
 import type { Scene } from './scene.ts';
 import { seconds } from './say.ts';
 
 /** A node that was asked longer ago may believe something else by now; ns. */
 const RECENT = 1e9;
-/** As many sentences as are read. */
-const MAX_FAULTS = 3;
-
-const STATES: { readonly [fault: string]: string } = {
-  partition: 'was cut off',
-  pause: 'was paused',
-  crash: 'was down',
-  shutdown: 'was down',
-  disk: 'had trouble with its disk',
-  clock: 'had a wrong clock',
-  flip: 'had a damaged disk',
-};
 
 export interface Surroundings {
   readonly sentences: readonly string[];
@@ -35,22 +24,15 @@ export function surroundingsOf(
 ): Surroundings {
   const last = operations.find(({ invoke }) => invoke === blocked)!;
   const until = last.completed ?? last.invoked;
-  const from = Math.min(...operations.map(({ invoked }) => invoked));
-  // First the node that gave the answer, then the others, each once.
-  const nodes = [...new Set([last, ...operations].flatMap(({ node }) => (node === null ? [] : [node])))];
-  const told = new Set<string>();
-  const faults = nodes.flatMap((node) =>
-    scene.faultsOf(node, from, until).map(({ fault, about }) => {
-      const what = STATES[fault.name] ?? `was hit by ${fault.name}`;
-      const who = node === last.node ? `${node}, which gave this answer,` : node;
-      const how = about === undefined || fault.name !== 'partition' ? '' : ` (${about})`;
-      const end = fault.until === undefined || fault.until >= until ? ' on' : ` to ${seconds(fault.until)}`;
-      return `From ${seconds(fault.from)}${end} ${who} ${what}${how}.`;
-    }),
-  );
-  for (const sentence of faults) if (told.size < MAX_FAULTS) told.add(sentence);
+  const nodes = [...new Set(operations.flatMap(({ node }) => node ?? []))];
+  const faults = faultSentences(scene.faults, {
+    from: Math.min(...operations.map(({ invoke }) => invoke)),
+    completed: last.complete ?? last.invoke,
+    answeredBy: last.node ?? undefined,
+    nodes,
+  });
   const split = leaderRole === undefined ? undefined : splitAt(until, nodes, scene, leaderRole);
-  return { sentences: [...told, ...(split === undefined ? [] : [split])], isSplit: split !== undefined };
+  return { sentences: [...faults, ...(split === undefined ? [] : [split])], isSplit: split !== undefined };
 }
 
 /** Two that lead, of different terms: `n3 believed itself leader of term 4, while n1 led term 5.` */

@@ -10,20 +10,22 @@ export function faultsOf(checks: RunVerdict['checks']): readonly FaultWindow[] {
   const details = checks.find(({ checker }) => checker === 'availability')?.details;
   // So does this one.
   const windows = (details as unknown as AvailabilityDetails | null)?.windows ?? [];
-  return windows.map(({ fault, lane, targets, parameters, from, started, until, ok, fail, info, firstOk }) => {
-    const names = Array.isArray(targets) ? targets.map(String) : [];
-    return {
-      name: fault,
-      targets: names,
-      about: `${names.length > 0 ? names.join(' ') : aboutOf(parameters)}${lane === `nemesis-${HAND}` ? ' (by hand)' : ''}`,
-      from: (started ?? from) / 1e6,
-      until: (until ?? Math.max(...windows.map((other) => other.until ?? other.from))) / 1e6,
-      ok,
-      fail,
-      info,
-      firstOk,
-    };
-  });
+  return windows.map(
+    ({ fault, lane, targets, parameters, from, started, until, ok, fail, info, firstOk }) => {
+      const names = Array.isArray(targets) ? targets.map(String) : [];
+      return {
+        name: fault,
+        targets: names,
+        about: `${names.length > 0 ? names.join(' ') : aboutOf(parameters)}${lane === `nemesis-${HAND}` ? ' (by hand)' : ''}`,
+        from: (started ?? from) / 1e6,
+        until: (until ?? Math.max(...windows.map((other) => other.until ?? other.from))) / 1e6,
+        ok,
+        fail,
+        info,
+        firstOk,
+      };
+    },
+  );
 }
 
 function aboutOf(parameters: Json): string {

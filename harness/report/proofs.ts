@@ -32,7 +32,11 @@ export function drawnProofs(checks: Parameters<typeof proofsIn>[0]): readonly Tr
   return proofsIn(checks).map((proof) => ({
     name: headingOf(proof),
     level: `${proof.level}${moreLikeIt(proof.more)}`,
-    transactions: proof.transactions.map((row) => ({ process: row.process, steps: row.steps, origin: originOf(row) })),
+    transactions: proof.transactions.map((row) => ({
+      process: row.process,
+      steps: row.steps,
+      origin: originOf(row),
+    })),
     sentences: proof.sentences,
     picture: circleLines(proof),
   }));

@@ -18,7 +18,8 @@ export function cycleName(steps: readonly Pick<Step, 'kind' | 'key'>[]): Pick<Ac
   if (misses.length === 0)
     return has(WRITE_READ) ? named('circular information flow', 'G1c') : named('write cycle', 'G0');
   if (misses.length === 1) {
-    const isUpdate = steps.length === 2 && has(WRITE_WRITE) && steps.every(({ key }) => key === misses[0]!.key);
+    const isUpdate =
+      steps.length === 2 && has(WRITE_WRITE) && steps.every(({ key }) => key === misses[0]!.key);
     if (isUpdate) return named('lost update', 'P4');
     return named(suffix === '' ? 'read skew' : 'stale read', 'G-single');
   }

@@ -44,7 +44,11 @@ export function stepsOf(recording: Recording, { graph }: Dependencies, edges: re
 }
 
 /** Merges consecutive steps on one key or in one session. */
-export function merged(recording: Recording, { lines }: Dependencies, steps: readonly Step[]): readonly Step[] {
+export function merged(
+  recording: Recording,
+  { lines }: Dependencies,
+  steps: readonly Step[],
+): readonly Step[] {
   const all = [...steps];
   const areMisses = (one: Step, next: Step): boolean => isMiss(one) && isMiss(next);
   const isAdjacent = steps.some((step, at) => areMisses(step, steps[(at + 1) % steps.length]!));

@@ -62,14 +62,20 @@ function describe(cast: Cast, dependencies: Dependencies, step: Step): Described
   const [one, other] = [cast.label(from), cast.label(to)];
   switch (kind) {
     case WRITE_WRITE:
-      return { sentence: appendOrder(cast, dependencies, step), caption: `appended to ${cast.key(key)} before` };
+      return {
+        sentence: appendOrder(cast, dependencies, step),
+        caption: `appended to ${cast.key(key)} before`,
+      };
     case WRITE_READ:
       return {
         sentence: `${other} read ${cast.value(element)} from ${cast.key(key)}, which ${one} appended, so ${other} came after ${one}.`,
         caption: `its ${cast.value(element)} in ${cast.key(key)} was read by`,
       };
     case SESSION:
-      return { sentence: `${other} came after ${one} in the same session.`, caption: 'earlier in the same session' };
+      return {
+        sentence: `${other} came after ${one} in the same session.`,
+        caption: 'earlier in the same session',
+      };
     case TIME:
       return {
         sentence: `${one} ended (op ${ends.at(from)}) before ${other} began (op ${begins.at(to)}).`,

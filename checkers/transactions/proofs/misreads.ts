@@ -19,7 +19,8 @@ export function misreadAccount(cast: Cast, misread: Misread): Account {
 
 const DESCRIBERS: { readonly [name in Misread['name']]: (cast: Cast, misread: Misread) => Words } = {
   'garbage read'(cast, { reader, key, element }) {
-    const found = reader >= 0 ? reader : cast.findRead(key, ({ elements }) => elements.includes(element))!.reader;
+    const found =
+      reader >= 0 ? reader : cast.findRead(key, ({ elements }) => elements.includes(element))!.reader;
     const sentence = `${cast.label(found)} read ${cast.value(element)} from ${cast.key(key)}, and no transaction ${wrote(cast)} that value to ${cast.key(key)}.`;
     // A lookup in a Go map or a default dictionary yields such a value for a missing key.
     const isDefault = cast.recording.isOfRegisters && ['0', '-1', '""', '[]'].includes(cast.value(element));
@@ -127,7 +128,10 @@ function divergentReads(cast: Cast, { reader, key }: Misread): Words {
   if (loss !== undefined) {
     const lost = new Set(loss.elements);
     const lostIn = (read: Read): number | undefined => read.elements.find((element) => lost.has(element));
-    const earlier = cast.findRead(key, (read) => lostIn(read) !== undefined && forkOf(read, loss.last) !== undefined);
+    const earlier = cast.findRead(
+      key,
+      (read) => lostIn(read) !== undefined && forkOf(read, loss.last) !== undefined,
+    );
     if (earlier !== undefined) {
       const sentences = lossSentences(cast, loss, lostIn(earlier)!, earlier);
       return { title: LOST_APPEND, sentences: [...sentences, fork(earlier, loss.last)] };

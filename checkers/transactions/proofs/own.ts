@@ -16,7 +16,8 @@ export function ownAccount(cast: Cast, { reader, key }: Misread): Words {
 
 function inRegister(cast: Cast, reader: number, key: number): Words | undefined {
   const [who, at] = [cast.label(reader), cast.key(key)];
-  const text = (element: number | undefined): string => (element === undefined ? 'null' : cast.value(element));
+  const text = (element: number | undefined): string =>
+    element === undefined ? 'null' : cast.value(element);
   let known: { readonly isRead: boolean; readonly element: number | undefined } | undefined;
   for (const access of cast.accesses(reader, key)) {
     const element = access.isRead ? access.elements[0] : access.element;
@@ -69,14 +70,18 @@ function changeBetween(
   expected: readonly number[],
   list: readonly number[],
 ): readonly string[] | undefined {
-  if (expected.length === list.length && expected.every((element, at) => element === list[at])) return undefined;
+  if (expected.length === list.length && expected.every((element, at) => element === list[at]))
+    return undefined;
   const twice = `${cast.label(reader)} read ${cast.key(key)} twice, and`;
   const [before, after] = [new Set(expected), new Set(list)];
   const appeared = list.find((element) => !before.has(element));
   const element = appeared ?? expected.find((one) => !after.has(one));
   if (element === undefined) return [`${twice} the second read has the elements in another arrangement.`];
   const how = appeared === undefined ? 'disappeared' : 'appeared';
-  return [`${twice} ${cast.value(element)} ${how} between the two reads.`, ...writerSentence(cast, reader, element)];
+  return [
+    `${twice} ${cast.value(element)} ${how} between the two reads.`,
+    ...writerSentence(cast, reader, element),
+  ];
 }
 
 function writerSentence(cast: Cast, reader: number, element: number): readonly string[] {

@@ -16,7 +16,12 @@ export function withFaults(ops: readonly Op[], seed: number): readonly Op[] {
     const about = name === 'do' ? `compact on ${target}` : target;
     return [
       { process, type: 'invoke', f: `${name}.start` },
-      { process, type: 'ok', f: `${name}.start`, value: int(8) === 0 ? { skipped: 'no' } : { targets: [target], about } },
+      {
+        process,
+        type: 'ok',
+        f: `${name}.start`,
+        value: int(8) === 0 ? { skipped: 'no' } : { targets: [target], about },
+      },
       { process, type: 'invoke', f: `${name}.stop` },
       { process, type: 'ok', f: `${name}.stop`, value: { observed: true } },
     ];
@@ -40,7 +45,13 @@ export interface FaultContext {
 }
 
 /** Was such a fault on `node` complete at `from` and before the violation, and was its stop invoked at `until`? */
-function wasActive(name: string, node: string, from: string, until: string | undefined, context: FaultContext): boolean {
+function wasActive(
+  name: string,
+  node: string,
+  from: string,
+  until: string | undefined,
+  context: FaultContext,
+): boolean {
   const { ops, revealed } = context;
   const start = ops.find((op) => op.f === `${name}.start` && op.type === 'ok' && secondsOf(op) === from);
   if (start === undefined || start.index > revealed || !JSON.stringify(start.value).includes(`["${node}"]`))

@@ -18,14 +18,22 @@ function damaged(ops: readonly Op[], seed: number): readonly Op[] {
   const damage = (value: Step[2]): Step[2] => {
     if (typeof value === 'number' || value === null) return [null, 1, 2, 3][int(4)]!;
     const at = int(value.length + 1);
-    return [value.toSpliced(at, 1), value.toSpliced(at, 0, 1 + int(4)), value.toReversed(), value.slice(0, at)][int(4)]!;
+    return [
+      value.toSpliced(at, 1),
+      value.toSpliced(at, 0, 1 + int(4)),
+      value.toReversed(),
+      value.slice(0, at),
+    ][int(4)]!;
   };
   const rate = [4, 12, 1000][seed % 3]!;
   return ops.map((op) => {
     if (op.type !== 'ok') return op;
     if (int(3 * rate) === 0) return { ...op, type: 'fail' };
     const steps = op.value as readonly Step[];
-    return { ...op, value: steps.map(([f, key, value]) => [f, key, f === 'r' && int(rate) === 0 ? damage(value) : value]) };
+    return {
+      ...op,
+      value: steps.map(([f, key, value]) => [f, key, f === 'r' && int(rate) === 0 ? damage(value) : value]),
+    };
   });
 }
 
@@ -35,10 +43,13 @@ interface Context extends FaultContext {
   of(label: string | undefined): Record;
 }
 
-const stepsOf = ({ type, value, result }: Record): readonly Step[] => (type === 'ok' ? result : value) as readonly Step[];
+const stepsOf = ({ type, value, result }: Record): readonly Step[] =>
+  (type === 'ok' ? result : value) as readonly Step[];
 const listOf = (value: Step[2]): readonly string[] => [value ?? []].flat().map(String);
 const reads = (one: Record, key: string | undefined): readonly (readonly string[])[] =>
-  one.type === 'ok' ? stepsOf(one).flatMap(([f, k, value]) => (f === 'r' && k === key ? [listOf(value)] : [])) : [];
+  one.type === 'ok'
+    ? stepsOf(one).flatMap(([f, k, value]) => (f === 'r' && k === key ? [listOf(value)] : []))
+    : [];
 const writes = (one: Record, key: string | undefined): readonly string[] =>
   stepsOf(one).flatMap(([f, k, value]) => (f !== 'r' && k === key ? listOf(value) : []));
 const saw = (one: Record, key: string | undefined, value: string | undefined): boolean =>
@@ -73,7 +84,8 @@ const CLAIMS: readonly Claim<Context>[] = [
   [/^No order of these|^If a transaction that timed out|^Suppose |^… and \d+ more steps/, () => true],
   [
     /^(T\d+) read (\d) from (\w), and no transaction \w+ that value/,
-    ([t, value, key], { of, records }) => saw(of(t), key, value) && !records.some((one) => wrote(one, key, value)),
+    ([t, value, key], { of, records }) =>
+      saw(of(t), key, value) && !records.some((one) => wrote(one, key, value)),
   ],
   [
     /^(T\d+) read (\d) from (\w) (twice|\d times), and (?:(T\d+) appended it once|no transaction)/,
@@ -111,12 +123,17 @@ const CLAIMS: readonly Claim<Context>[] = [
       [a, b].every((t) => writes(of(t), key).length > 0 && (value === undefined || saw(of(t), key, value))) &&
       reads(of(a), key).some((list) => reads(of(b), key).some((other) => other.join() === list.join())),
   ],
-  [/^(T\d+) appended (\d) and then (\d) to (\w)\.$/, ([t, a, b, key], { of }) => follows(of(t), key, `w${a} .*w${b} `)],
+  [
+    /^(T\d+) appended (\d) and then (\d) to (\w)\.$/,
+    ([t, a, b, key], { of }) => follows(of(t), key, `w${a} .*w${b} `),
+  ],
   [
     /^(T\d+) read (\w) with (?:T\d+'s )?(\d) (before|without|and without) (?:T\d+'s )?(\d)/,
     ([t, key, a, how, b], { of }) =>
       reads(of(t), key).some(
-        (list) => list.includes(a!) && (how === 'before' ? list.lastIndexOf(b!) > list.indexOf(a!) : !list.includes(b!)),
+        (list) =>
+          list.includes(a!) &&
+          (how === 'before' ? list.lastIndexOf(b!) > list.indexOf(a!) : !list.includes(b!)),
       ),
   ],
   [
@@ -129,7 +146,9 @@ const CLAIMS: readonly Claim<Context>[] = [
       const kept = (list: readonly string[]): readonly string[] =>
         list.filter((value) => !records.some((one) => one.type === 'fail' && wrote(one, key, value)));
       return reads(of(t), key).some((list) =>
-        reads(of(other), key).some((theirs) => kept(list).some((value, at) => value === a && kept(theirs)[at] === b)),
+        reads(of(other), key).some((theirs) =>
+          kept(list).some((value, at) => value === a && kept(theirs)[at] === b),
+        ),
       );
     },
   ],
@@ -153,12 +172,18 @@ const CLAIMS: readonly Claim<Context>[] = [
       return follows(of(t), key, how === 'appeared' ? lacks + between + has : has + between + lacks);
     },
   ],
-  [/^(T\d+) read (\w) twice, and the second read has the elements in/, ([t, key], { of }) => reads(of(t), key).length > 1],
+  [
+    /^(T\d+) read (\w) twice, and the second read has the elements in/,
+    ([t, key], { of }) => reads(of(t), key).length > 1,
+  ],
   [
     /^(T\d+) appended (.+) to (\w), and then read a list that does not end that way/,
     ([t, values, key], { of }) => {
       const own = values!.split(' and then ');
-      return own.every((value) => wrote(of(t), key, value)) && reads(of(t), key).some((list) => !list.join().endsWith(own.join()));
+      return (
+        own.every((value) => wrote(of(t), key, value)) &&
+        reads(of(t), key).some((list) => !list.join().endsWith(own.join()))
+      );
     },
   ],
   [/^(T\d+) (?:wrote|appended) (\d) to (\w)\.$/, ([t, value, key], { of }) => wrote(of(t), key, value)],
@@ -168,16 +193,21 @@ const CLAIMS: readonly Claim<Context>[] = [
   ],
   [
     /^(T\d+) ended \(op (\d+)\) before (T\d+) began \(op (\d+)\)/,
-    ([a, end, b, begin], { of }) => of(a).end === Number(end) && of(b).op === Number(begin) && of(a).end < of(b).op,
+    ([a, end, b, begin], { of }) =>
+      of(a).end === Number(end) && of(b).op === Number(begin) && of(a).end < of(b).op,
   ],
   [
     /^(\d+) acknowledged appends? to (\w) (?:is|are) lost: (\d)/,
-    ([count, key, first], context) => lostIn(context, key).length === Number(count) && lostIn(context, key).includes(first!),
+    ([count, key, first], context) =>
+      lostIn(context, key).length === Number(count) && lostIn(context, key).includes(first!),
   ],
   [
     /^(T\d+)'s append of (\d) was acknowledged by (n\d) at (\S+) s/,
     ([t, value, node, time], { of }) =>
-      of(t).type === 'ok' && of(t).node === node && of(t).completed === time && ['x', 'y'].some((key) => wrote(of(t), key, value)),
+      of(t).type === 'ok' &&
+      of(t).node === node &&
+      of(t).completed === time &&
+      ['x', 'y'].some((key) => wrote(of(t), key, value)),
   ],
   [
     /^(T\d+) read (\d).* from (n\d)\.$/,
@@ -211,35 +241,47 @@ const CLAIMS: readonly Claim<Context>[] = [
 
 const HISTORIES = { lists: draws(15_000), registers: draws(4000) };
 
-test.for(['lists', 'registers'] as const)('proofs on %s say only what the history shows', { tags: ['drawn'] }, (on) => {
-  const titles = new Set<string>();
-  for (let seed = 1; seed <= HISTORIES[on]; seed++) {
-    const ops = withFaults(damaged(randomTransactions(seed, on, 6), seed), seed);
-    const level = LEVELS[seed % 2 === 0 ? LEVELS.length - 1 : (seed >> 1) % LEVELS.length]!;
-    const checker = new Transactions(level);
-    for (const op of ops) checker.push(op);
-    const { verdict, summary, details } = checker.finish();
-    if (verdict !== 'invalid') continue;
-    const { broken, others } = details as unknown as TransactionsDetails;
-    const records = recordsOf(ops);
-    const dump = (): string => `seed ${seed}\n${ops.map((op) => JSON.stringify(op)).join('\n')}`;
-    expect(summary).toContain(`: ${titleOf(broken[0]!)};`);
-    expect(summary).toMatch(new RegExp(`no level holds|the ${records.filter(({ type }) => type === 'ok').length} committed`));
-    expect(implies(level, broken[0]!.level)).toBe(true);
-    for (const anomaly of [...broken, ...others]) {
-      titles.add(titleOf(anomaly));
-      const { sentences, transactions } = anomaly;
-      const rows = transactions.map(({ begin }) => records.find(({ op }) => op === begin)!);
-      const of = (label: string | undefined): Record => rows[Number(label!.slice(1)) - 1]!;
-      const revealed = Math.max(...transactions.map(({ begin, end }) => end ?? begin));
-      const wrong = unproven(sentences, CLAIMS, { ops, records, of, revealed });
-      if (wrong.length > 0) expect(wrong, `${JSON.stringify(anomaly, null, 1)}\n${dump()}`).toEqual([]);
-      expect(transactions.map(({ node, process }) => [node ?? undefined, process])).toEqual(
-        rows.map(({ node, process }) => [node, process]),
+test.for(['lists', 'registers'] as const)(
+  'proofs on %s say only what the history shows',
+  { tags: ['drawn'] },
+  (on) => {
+    const titles = new Set<string>();
+    for (let seed = 1; seed <= HISTORIES[on]; seed++) {
+      const ops = withFaults(damaged(randomTransactions(seed, on, 6), seed), seed);
+      const level = LEVELS[seed % 2 === 0 ? LEVELS.length - 1 : (seed >> 1) % LEVELS.length]!;
+      const checker = new Transactions(level);
+      for (const op of ops) checker.push(op);
+      const { verdict, summary, details } = checker.finish();
+      if (verdict !== 'invalid') continue;
+      const { broken, others } = details as unknown as TransactionsDetails;
+      const records = recordsOf(ops);
+      const dump = (): string => `seed ${seed}\n${ops.map((op) => JSON.stringify(op)).join('\n')}`;
+      expect(summary).toContain(`: ${titleOf(broken[0]!)};`);
+      expect(summary).toMatch(
+        new RegExp(`no level holds|the ${records.filter(({ type }) => type === 'ok').length} committed`),
       );
+      expect(implies(level, broken[0]!.level)).toBe(true);
+      for (const anomaly of [...broken, ...others]) {
+        titles.add(titleOf(anomaly));
+        const { sentences, transactions } = anomaly;
+        const rows = transactions.map(({ begin }) => records.find(({ op }) => op === begin)!);
+        const of = (label: string | undefined): Record => rows[Number(label!.slice(1)) - 1]!;
+        const revealed = Math.max(...transactions.map(({ begin, end }) => end ?? begin));
+        const wrong = unproven(sentences, CLAIMS, { ops, records, of, revealed });
+        if (wrong.length > 0) expect(wrong, `${JSON.stringify(anomaly, null, 1)}\n${dump()}`).toEqual([]);
+        expect(transactions.map(({ node, process }) => [node ?? undefined, process])).toEqual(
+          rows.map(({ node, process }) => [node, process]),
+        );
+      }
     }
-  }
-  expect([...titles]).toEqual(
-    expect.arrayContaining(['non-repeatable read', 'own write not seen', 'aborted read', 'lost update', 'write skew']),
-  );
-});
+    expect([...titles]).toEqual(
+      expect.arrayContaining([
+        'non-repeatable read',
+        'own write not seen',
+        'aborted read',
+        'lost update',
+        'write skew',
+      ]),
+    );
+  },
+);

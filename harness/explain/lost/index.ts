@@ -3,7 +3,7 @@
  * between the nodes.
  */
 import type { EverywhereDetails, LostElement } from '../../../checkers/objects/everywhere.ts';
-import { FaultLog, type Fault } from '../../../checkers/run/faults.ts';
+import { FaultLog, startOf, type Fault } from '../../../checkers/run/faults.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { identity } from '../../../checkers/identity.ts';
 import type { Op, ProcessId } from '../../../history/op.ts';
@@ -142,7 +142,7 @@ export class LostExplainer {
         name === 'crash' && from >= since && from <= read && Array.isArray(targets) && targets.includes(node),
     );
     if (killed === undefined) return `but the last read of ${node} does not contain it`;
-    return `and ${node} forgot it when it was killed at ${seconds(killed.from)}`;
+    return `and ${node} forgot it when it was killed at ${seconds(startOf(killed))}`;
   }
 
   #on(name: string, time: number): readonly Fault[] {

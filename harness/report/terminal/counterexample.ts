@@ -61,7 +61,9 @@ export function counterexampleLines(
       : ', none of which can be left out';
   return [
     ...wrapped(
-      `${count(needed)} of the ${count(operations)} operations${namedText(key, kept, model)} ${enough}${size}:`,
+      needed === kept.length
+        ? `${count(needed)} of the ${count(operations)} operations${namedText(key, kept, model)} ${enough}${size}:`
+        : `${count(kept.length)} of the ${count(operations)} operations${namedText(key, kept, model)} are enough to show it; the proof needs ${count(needed)}, and the rest give context:`,
       columns,
     ),
     ...(distinct.length > shown.length

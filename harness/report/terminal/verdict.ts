@@ -151,7 +151,8 @@ export function checkLines(
     ),
   );
   if (verdict !== 'invalid') return lines;
-  if (explanation !== undefined && !repeatsProof(explanation, checks)) lines.push('', ...explanationLines(explanation, room));
+  if (explanation !== undefined && !repeatsProof(explanation, checks))
+    lines.push('', ...explanationLines(explanation, room));
   const recovery = checks.find(({ checker, verdict }) => checker === 'recovery' && verdict === 'invalid');
   // The `recovery` checker always returns `RecoveryDetails`.
   if (recovery?.details != null) {
