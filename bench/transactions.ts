@@ -71,6 +71,7 @@ async function measureAll(only: string): Promise<void> {
         goal === undefined ? '' : `goal ${goal[0]} s${goal[1] < Infinity ? `, ${goal[1]} MB` : ''}`;
       print(name, `${seconds.toFixed(2)} s, ${megabytes.toFixed(0)} MB, ${verdict}`, wanted);
     }
+    await measureRegisterFiles(folder, only);
     if ('a file of a million'.includes(only)) await measureFiles(folder);
   } finally {
     rmSync(folder, { recursive: true, force: true });
@@ -119,6 +120,31 @@ async function measureFiles(folder: string): Promise<void> {
     const { verdict, cpuMs, peakBytes } = await runCheckCommand(join(folder, name), 'list-append');
     const figure = `${(cpuMs / 1000).toFixed(1)} s, ${(peakBytes / 1e6).toFixed(0)} MB in all, ${verdict}`;
     print(`a million, ${name} read and judged`, figure, 'goal 10 s to read it');
+  }
+}
+
+/** Measures `faultline check` on register histories of a snapshot store, from the command to the verdict. */
+async function measureRegisterFiles(folder: string, only: string): Promise<void> {
+  const main = fileURLToPath(new URL('../harness/cli/main.js', import.meta.url));
+  const file = join(folder, 'registers.jsonl');
+  for (const [transactions, level, isTimed] of [
+    [5e4, 'session-causal', true],
+    [1e6, 'session-causal', true],
+    [1e3, 'session-snapshot-isolation', false],
+    [1e4, 'session-snapshot-isolation', false],
+  ] as const) {
+    const name = `register file, ${transactions}, ${level}`;
+    if (!name.includes(only)) continue;
+    const ops = simulate({ transactions, on: 'registers', isolation: 'strong-snapshot-isolation' });
+    // Research data sets have no times: they list one session after another.
+    const listed = isTimed ? ops : ops.toSorted((a, b) => Number(a.process) - Number(b.process));
+    writePieces(file, listed, (some) =>
+      some.map(({ process, type, f, value }) => `${JSON.stringify({ process, type, f, value })}\n`).join(''),
+    );
+    const { durationMs, exitCode } = await execa(process.execPath, [main, 'check', file, '--level', level], {
+      reject: false,
+    });
+    print(name, `${(durationMs / 1000).toFixed(1)} s of wall time, exit code ${exitCode}`, '');
   }
 }
 

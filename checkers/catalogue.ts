@@ -1,6 +1,7 @@
 /** The checkers that people can ask for by name, in plans and on the command line. */
 import type { Model, ModelOptions } from 'porcupine-ts';
 import { JEPSEN_LOGS_FUNCTIONS, JepsenLogs } from './objects/jepsen-logs.ts';
+import type { Json } from '../history/op.ts';
 import { BANK_FUNCTIONS, bank } from './objects/bank.ts';
 import { COUNTER_FUNCTIONS, counterBounds, type CounterOptions } from './objects/counter-bounds.ts';
 import { ECHO_FUNCTIONS, echo } from './objects/echo.ts';
@@ -45,6 +46,8 @@ export interface MakeOptions
   readonly level?: Level;
   /** Milliseconds, for what searches. */
   readonly timeout: number;
+  /** See `TransactionOptions`. */
+  readonly onDecided?: ((verdict: string) => void) | undefined;
   /** Makes `linearizable` work in segments, in bounded memory. */
   readonly long?: LongOptions | undefined;
 }
@@ -79,11 +82,11 @@ const catalogue = {
     name: 'sequential',
     summary: 'all keys have one order that each process and the model allow; small histories',
     functions: undefined,
-    make: ({ model, timeout, modelOptions }) =>
+    make: ({ model, timeout, deadline, memory, modelOptions }) =>
       audited(
         'sequential',
         model,
-        new Sequential(needed(model), { timeout, nullReads: modelOptions?.nullReads }),
+        new Sequential(needed(model), { timeout, deadline, memory, nullReads: modelOptions?.nullReads }),
       ),
   },
   set: {
@@ -168,7 +171,14 @@ const catalogue = {
     name: 'transactions',
     summary: 'transactions are as isolated as they should be; which levels hold, and why others don’t',
     functions: ['txn', 'transaction'],
-    make: ({ level }) => new Transactions(level),
+    make: ({ level, modelOptions, timeout, deadline, memory, onDecided }) =>
+      new Transactions(level, {
+        initial: modelOptions?.initial as Json | undefined,
+        timeout,
+        deadline,
+        memory,
+        onDecided,
+      }),
   },
   invariants: {
     name: 'invariants',

@@ -3,18 +3,36 @@
  */
 import { withoutTags } from '../history/notation.ts';
 import type { Op } from '../history/op.ts';
+import { OutOfBudget } from './budget.ts';
+import { type Limits, LimitWatch } from './limits.ts';
 import type { Checker, CheckResult } from './types.ts';
 
+/** Limits are checked once per this many ops. */
+const OPS_PER_LOOK = 256;
+/** These checkers watch the deadline themselves, and share state or threads that an interruption would corrupt. */
+const UNINTERRUPTED = ['linearizable', 'sequential', 'draws'];
+
 export class CheckerSet {
+  readonly #watch: LimitWatch | undefined;
+  #exceeded: OutOfBudget | undefined;
+  #ops = 0;
   readonly #checkers: readonly (readonly [name: string, checker: Checker])[];
   readonly #failures = new Map<string, unknown>();
 
   /** By name; results come in this order. */
-  constructor(checkers: { readonly [name: string]: Checker }) {
+  constructor(checkers: { readonly [name: string]: Checker }, limits?: Limits) {
+    this.#watch = limits && new LimitWatch(limits);
     this.#checkers = Object.entries(checkers);
   }
 
+  /** Whether a limit was reached, so that further ops are ignored. */
+  get isStopped(): boolean {
+    return this.#exceeded !== undefined;
+  }
+
   push(op: Op): void {
+    if (++this.#ops % OPS_PER_LOOK === 0) this.#exceeded ??= this.#watch?.exceeded();
+    if (this.#exceeded !== undefined) return;
     for (const [name, checker] of this.#checkers) {
       if (this.#failures.size > 0 && this.#failures.has(name)) continue;
       try {
@@ -32,14 +50,23 @@ export class CheckerSet {
   }
 
   async #resultOf(name: string, checker: Checker): Promise<CheckResult> {
+    if (this.#exceeded !== undefined) return overLimit(name, this.#exceeded);
     if (this.#failures.has(name)) return crashed(name, this.#failures.get(name));
     try {
-      const result = await checker.finish();
+      const result = await (this.#watch === undefined || UNINTERRUPTED.includes(name)
+        ? checker.finish()
+        : this.#watch.run(() => checker.finish()));
       return { ...result, summary: withoutTags(result.summary) };
     } catch (error) {
-      return crashed(name, error);
+      return error instanceof OutOfBudget ? overLimit(name, error) : crashed(name, error);
     }
   }
+}
+
+function overLimit(checker: string, { resource }: OutOfBudget): CheckResult {
+  const [limit, option] = resource === 'memory' ? ['memory', '--memory'] : ['time', '--timeout'];
+  const summary = `no verdict within the ${limit} limit; allow more with faultline check ${option}`;
+  return { checker, verdict: 'unknown', summary, details: null };
 }
 
 function crashed(checker: string, error: unknown): CheckResult {

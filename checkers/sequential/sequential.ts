@@ -20,6 +20,7 @@
 import { checkRecording, type Model } from 'porcupine-ts';
 import { withoutTags } from '../../history/notation.ts';
 import type { Json, Op, ProcessId } from '../../history/op.ts';
+import { timeLeft } from '../limits.ts';
 import { counted } from '../listed.ts';
 import { OperationPairing, type NullReads } from '../linearizable/operations.ts';
 import { MalformedHistoryError } from '../pairing.ts';
@@ -37,6 +38,10 @@ import type { Checker, CheckResult, Verdict } from '../types.ts';
 export interface SequentialOptions {
   /** Milliseconds for everything. Default: a minute. */
   readonly timeout?: number;
+  /** A value of `performance.now()` that shortens `timeout`. */
+  readonly deadline?: number | undefined;
+  /** Bytes; lowers `configurations`. */
+  readonly memory?: number | undefined;
   /** How many configurations a search may remember, about 100 bytes each. Default: half a million. */
   readonly configurations?: number;
   /** What a read of nil says; that the object holds it unless told. */
@@ -93,6 +98,8 @@ export class Sequential implements Checker {
       timeout: DEFAULT_TIMEOUT,
       configurations: DEFAULT_CONFIGURATIONS,
       nullReads: 'null',
+      deadline: Infinity,
+      memory: Infinity,
       ...options,
     };
     this.#pairing = new OperationPairing(model, options.nullReads);
@@ -112,7 +119,12 @@ export class Sequential implements Checker {
     if (this.#malformed) return result('unknown', `malformed history: ${this.#malformed.message}`, null);
     const { recording } = this.#pairing.finish();
     if (recording.length === 0) return result('unknown', 'no operation to check', null);
-    return new Judgement(recording, this.#limits).result();
+    const { timeout, deadline, configurations, memory = Infinity } = this.#limits;
+    return new Judgement(recording, {
+      ...this.#limits,
+      timeout: timeLeft(timeout, deadline),
+      configurations: Math.min(configurations, Math.ceil(memory / 100)),
+    }).result();
   }
 }
 
@@ -141,7 +153,12 @@ class Judgement {
   result(): CheckResult {
     // A third of the time: what is not linearizable is mostly found to be so at once.
     const timeout = this.#limits.timeout / 3;
-    const linear = checkRecording(this.#recording, { timeout, longest: false });
+    const { memory = Infinity } = this.#limits;
+    const linear = checkRecording(this.#recording, {
+      timeout,
+      longest: false,
+      ...(memory < Infinity && { memory }),
+    });
     if (linear.verdict === 'valid') return this.#valid('linearizability', null);
     const doubtful = new Set(
       linear.partitions.filter(({ verdict }) => verdict !== 'valid').map(({ label }) => label),

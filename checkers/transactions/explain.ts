@@ -56,6 +56,7 @@ function accountOf(cast: Cast, proof: Proof): Account {
       return cycleAccount(cast, proof);
     case 'forced':
     case 'cases':
+    case 'exhausted':
       return toldOfRegisters(cast.recording, proof, (transaction) => cast.label(transaction));
   }
 }

@@ -35,6 +35,10 @@ export class Graph {
     this.#elements = new Integers(edges);
   }
 
+  get edges(): number {
+    return this.#from.length;
+  }
+
   copy(): Graph {
     const copy = new Graph(this.nodes, this.#from.length);
     for (let edge = 0; edge < this.#from.length; edge++) {

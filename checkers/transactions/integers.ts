@@ -1,9 +1,9 @@
-/** A list of 32-bit integers that grows: millions of them without an object each. */
+/** A growable list of 32-bit integers. */
 export class Integers {
   length = 0;
   #values: Int32Array;
 
-  /** `expected`: how many there will be, about. */
+  /** `expected` is the initial capacity. */
   constructor(expected = 64) {
     this.#values = new Int32Array(expected);
   }
@@ -19,6 +19,11 @@ export class Integers {
 
   at(index: number): number {
     return this.#values[index]!;
+  }
+
+  /** Returns a view, which is valid until the next `push`. */
+  toArray(): Int32Array {
+    return this.#values.subarray(0, this.length);
   }
 
   set(index: number, value: number): void {

@@ -10,6 +10,7 @@
  * Only the order of two appends that no read returned stays open. Serializability never needs it; for snapshot isolation
  * a schedule is tried that fits all else. Where there is one, the level holds; else it is not known.
  */
+import type { Resource } from '../budget.ts';
 import { dependenciesOf, type Dependencies } from './dependencies.ts';
 import { addSessions } from './edges.ts';
 import type { Misread } from './misread.ts';
@@ -33,28 +34,38 @@ import type { Recording } from './recording.ts';
 import type { Constraints } from './registers/constraints.ts';
 import type { Versions } from './registers/versions.ts';
 
-export type Proof =
+/** `mayBreakWeaker` is set if a weaker level than the one that the proof rules out is undecided. */
+export type Proof = { readonly mayBreakWeaker?: boolean } &
   /** `more`: others of the same name. */
-  | { readonly kind: 'misread'; readonly misread: Misread; readonly more?: number }
-  /** Edges of the graph, each from where the one before leads. `more`: other transactions that go in circles, apart from these. */
-  | {
-      readonly kind: 'cycle';
-      readonly dependencies: Dependencies;
-      readonly edges: readonly number[];
-      readonly more?: number;
-    }
-  | { readonly kind: 'lack'; readonly dependencies: Dependencies; readonly lack: Lack }
-  /** The same for registers, of whose writes the order is deduced. */
-  | { readonly kind: 'forced'; readonly constraints: Constraints; readonly edges: readonly number[] }
-  /** Whichever of two versions was written first, something is wrong. */
-  | {
-      readonly kind: 'cases';
-      readonly versions: Versions;
-      readonly one: number;
-      readonly other: number;
-      /** With `other` first, and with `one` first. */
-      readonly proofs: readonly Proof[];
-    };
+  (
+    | { readonly kind: 'misread'; readonly misread: Misread; readonly more?: number }
+    /** Edges of the graph, each from where the one before leads. `more`: other transactions that go in circles, apart from these. */
+    | {
+        readonly kind: 'cycle';
+        readonly dependencies: Dependencies;
+        readonly edges: readonly number[];
+        readonly more?: number;
+      }
+    | { readonly kind: 'lack'; readonly dependencies: Dependencies; readonly lack: Lack }
+    /** The same for registers, of whose writes the order is deduced. */
+    | { readonly kind: 'forced'; readonly constraints: Constraints; readonly edges: readonly number[] }
+    /** Whichever of two versions was written first, something is wrong. */
+    | {
+        readonly kind: 'cases';
+        readonly versions: Versions;
+        readonly one: number;
+        readonly other: number;
+        /** With `other` first, and with `one` first. */
+        readonly proofs: readonly Proof[];
+      }
+    /** A search tried every order of writes, or every source of a repeated value, for these keys and transactions. */
+    | {
+        readonly kind: 'exhausted';
+        readonly keys: readonly number[];
+        readonly transactions: readonly number[];
+        readonly isAboutRepeats: boolean;
+      }
+  );
 
 export interface Judged {
   /** Levels that don't hold, each with what shows it. */
@@ -62,6 +73,8 @@ export interface Judged {
   readonly undecided: ReadonlySet<Level>;
   /** All anomalies that need no cycle, including those that a proof in `broken` makes redundant. */
   readonly misreads?: readonly Misread[];
+  /** The resource that ran out, if that is why the requested level is undecided. */
+  readonly exhausted?: Resource | undefined;
 }
 
 const DEPENDENCIES = WRITE_WRITE | WRITE_READ;
@@ -70,6 +83,7 @@ const ALL = DEPENDENCIES | READ_WRITE | GATE;
 /** The weakest level that each kind of misread rules out. */
 export const RULED_OUT: { readonly [name in Misread['name']]: Level } = {
   'garbage read': 'read-uncommitted',
+  'initial value lost': 'read-uncommitted',
   'duplicate element': 'read-uncommitted',
   'incompatible order': 'read-uncommitted',
   'aborted read': 'read-committed',

@@ -2,6 +2,7 @@
 export interface Misread {
   readonly name:
     | 'garbage read'
+    | 'initial value lost'
     | 'duplicate element'
     | 'incompatible order'
     | 'aborted read'

@@ -12,8 +12,8 @@ import { DEFAULT_LEVEL, Transactions, type TransactionsDetails } from './transac
 /** Committed transactions before the first look. */
 const FIRST = 50;
 const GROWTH = 1.25;
-/** Nodes that may be looked at for a level of registers: far fewer than afterwards, as the run waits for it. */
-const PATIENCE = 1e5;
+/** Milliseconds of work for one look at registers. It is small because the run waits for the result. */
+const TIMEOUT = 200;
 
 export class OnlineTransactions {
   readonly #checker: Transactions;
@@ -21,7 +21,7 @@ export class OnlineTransactions {
   #next = FIRST;
 
   constructor(level: Level = DEFAULT_LEVEL) {
-    this.#checker = new Transactions(level, PATIENCE);
+    this.#checker = new Transactions(level, { timeout: TIMEOUT });
   }
 
   /** Takes the ops of a history one by one, in order. */

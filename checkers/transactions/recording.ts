@@ -1,11 +1,12 @@
 /**
- * The transactions of a history, in columns: what each wrote, and what it read. On lists, per key the longest one that any
- * read returned is kept, its *spine*. Nearly every other read returned a beginning of it, so its length says everything; the
- * few that did not are kept whole. On registers a read has a single element.
+ * Stores the transactions of a history in columns. An *element* is one write of a value to a key, or a value that was only
+ * read. For each list, the longest value read is kept as its *spine*. Almost every other read returns a prefix of the spine
+ * and is stored as a length; the rest are stored in full. A read of a register has one element.
  */
 import { isList } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
 import { identity } from '../identity.ts';
+import { initialValueOf } from './initial-values.ts';
 import { Integers } from './integers.ts';
 import { functionOf, keyOf, type RawStep, stepsOf, UnfitTransactions } from './steps.ts';
 
@@ -13,28 +14,31 @@ export const OK = 0;
 export const FAILED = 1;
 export const UNKNOWN = 2;
 
-/** A read that has no answer yet, in place of one. */
+/** The step value of a read that has not completed. */
 const UNANSWERED = -(2 ** 31);
 
 interface Key {
   readonly name: string;
-  /** The longest list read, and its elements by number. */
+  /** The value before the first transaction, and its element (-1 for null). */
+  readonly initialValue: Json;
+  initial: number;
+  /** The longest list read, as values and as elements. */
   longest: readonly Json[];
   readonly spine: number[];
-  /** By value, where values are counted up, as most are; all others by their identity. */
+  /** Elements by value: an array for small integers, which most values are, and a map for all others. */
   readonly counted: (number | undefined)[];
   readonly elements: Map<string | number, number>;
 }
 
 export class Recording {
   readonly keys: Key[] = [];
-  /** By transaction: process, first and last op (`ends`: none, -1), how it ended, where its steps begin. */
+  /** By transaction: the process, the first and last op (-1 if it has not completed), the outcome, the first step. */
   readonly processes = new Integers();
   readonly begins = new Integers();
   readonly ends = new Integers();
   readonly outcomes = new Integers();
   readonly firsts = new Integers();
-  /** Those that succeeded, in the order in which they ended. */
+  /** Committed transactions, in the order of completion. */
   readonly finished = new Integers();
   /** By step: the key, and the element written (0 and more) or the read (`-1 - read`). */
   readonly stepKeys = new Integers();
@@ -42,14 +46,26 @@ export class Recording {
   /** By read of a list: its length, or `-1 - place` in `odd`. By read of a register: 0 for null, or 1 + its element. */
   readonly reads = new Integers();
   readonly odd: (readonly number[])[] = [];
-  /** By element: its key, who appended it (-1: no transaction did), and as it was given. */
+  /** By element: its key, its writer (-1 if none), and its value. */
   readonly elementKeys = new Integers();
   readonly writers = new Integers();
   readonly values: Json[] = [];
-  /** By transaction: where the steps that it was asked for begin. */
+  /** For each value that was written more than once: all its writes, by the first. Reads refer to the first write. */
+  readonly repeats = new Map<number, number[]>();
+  /** Reads of a list that does not start with its initial value. */
+  readonly truncatedReads: { readonly reader: number; readonly key: number }[] = [];
+  /** The first write of the same value, by each later write. */
+  readonly #originals = new Map<number, number>();
+  readonly #initial: Json;
+  /** By transaction: the first step of its invocation. */
   readonly #asked = new Integers();
   readonly #keysByName = new Map<string, number>();
   #holds: 'lists' | 'registers' | undefined;
+
+  /** For `initial`, see `initialValueOf`. */
+  constructor(initial: Json = null) {
+    this.#initial = initial;
+  }
 
   get isOfRegisters(): boolean {
     return this.#holds === 'registers';
@@ -59,7 +75,12 @@ export class Recording {
     return this.processes.length;
   }
 
-  /** Its appends are known from the beginning, so that reads which return them early find them. */
+  /** Returns the element by which reads refer to the value of `element`. */
+  canonical(element: number): number {
+    return this.#originals.size === 0 ? element : (this.#originals.get(element) ?? element);
+  }
+
+  /** Records an invocation. Writes are recorded now, because a read can return them before they complete. */
   begin(process: number, op: number, value: Json | undefined): number {
     const transaction = this.length;
     this.processes.push(process);
@@ -70,30 +91,26 @@ export class Recording {
     this.#asked.push(this.stepKeys.length);
     for (const step of stepsOf(op, value)) {
       const f = functionOf(op, step);
-      const key = this.#key(keyOf(step));
+      const key = this.key(keyOf(step));
       this.stepKeys.push(key);
       if (f === 'read') {
         this.stepValues.push(UNANSWERED);
         continue;
       }
       this.#on(f === 'append' ? 'lists' : 'registers', op);
-      const element = this.#element(key, step[2] ?? null);
-      const other = this.writers.at(element);
-      if (other >= 0) {
-        throw new UnfitTransactions(
-          `${JSON.stringify(step[2])} is ${f === 'append' ? 'appended' : 'written'} to ${this.keys[key]!.name} twice, by op ${this.begins.at(other)} and by op ${op}: only ${f === 'append' ? 'elements' : 'values'} that are unique per key tell who read what`,
-        );
-      }
+      if (f === 'append') this.#prefixOf(key);
+      const first = this.#element(key, step[2] ?? null);
+      const element = this.writers.at(first) < 0 ? first : this.#repeat(key, first);
       this.writers.set(element, transaction);
       this.stepValues.push(element);
     }
-    // Where the next one's begin; a mark of its own, as those without an answer are written down again.
+    // An explicit terminator, because `miss` stores steps again out of order.
     this.stepKeys.push(-1);
     this.stepValues.push(0);
     return transaction;
   }
 
-  /** What it read and wrote, in the steps that it was asked for. */
+  /** Records a commit. Its steps must match those of the invocation. */
   succeed(transaction: number, op: number, value: Json | undefined): void {
     const steps = stepsOf(op, value);
     const first = this.#asked.at(transaction);
@@ -101,7 +118,8 @@ export class Recording {
     for (const step of steps) {
       const key = this.stepKeys.at(at);
       if (key < 0 || !this.#isAsked(op, step, at)) this.#refuse(transaction, op);
-      if (this.stepValues.at(at) < 0) this.stepValues.set(at, -1 - this.#read(key, step[2] ?? null, op));
+      if (this.stepValues.at(at) < 0)
+        this.stepValues.set(at, -1 - this.#read(transaction, key, step[2] ?? null, op));
       at++;
     }
     if (this.stepKeys.at(at) >= 0) this.#refuse(transaction, op);
@@ -112,8 +130,8 @@ export class Recording {
   }
 
   /**
-   * It failed, or how it ended is unknown: its reads say nothing. `op`: -1 where there is none. One of which nothing is known yet may still
-   * succeed.
+   * Records a failure or an unknown outcome, and drops the reads. `op` is -1 if the transaction has not completed; `succeed`
+   * may then still follow.
    */
   miss(transaction: number, op: number, outcome: typeof FAILED | typeof UNKNOWN): void {
     const { stepKeys, stepValues } = this;
@@ -131,7 +149,7 @@ export class Recording {
     this.firsts.set(transaction, first);
   }
 
-  /** Whether a step of an answer is the one that was asked for. */
+  /** Whether a step of a completion matches the step of the invocation. */
   #isAsked(op: number, step: RawStep, at: number): boolean {
     const f = functionOf(op, step);
     const element = this.stepValues.at(at);
@@ -145,33 +163,51 @@ export class Recording {
 
   #refuse(transaction: number, op: number): never {
     throw new UnfitTransactions(
-      `op ${op}: its steps are others than those of op ${this.begins.at(transaction)}, which it completes`,
+      `op ${op}: its steps differ from those of op ${this.begins.at(transaction)}, which it completes`,
     );
   }
 
-  #read(key: number, value: Json, op: number): number {
-    if (value !== null && this.#holds === undefined) this.#on(isList(value) ? 'lists' : 'registers', op);
-    // Nothing is 0 of both.
-    if (value === null || this.isOfRegisters) {
-      this.reads.push(value === null ? 0 : 1 + this.#element(key, value));
-      return this.reads.length - 1;
-    }
-    if (!isList(value)) {
+  #read(reader: number, key: number, value: Json, op: number): number {
+    const { name, initialValue } = this.keys[key]!;
+    const sample = value ?? initialValue;
+    if (sample !== null && this.#holds === undefined) this.#on(isList(sample) ? 'lists' : 'registers', op);
+    if (sample === null) this.reads.push(0);
+    else if (this.isOfRegisters) this.reads.push(1 + this.#element(key, value));
+    else if (value === null || isList(value))
+      this.reads.push(this.#lengthOf(key, this.#withoutPrefix(reader, key, value ?? [])));
+    else {
       throw new UnfitTransactions(
-        `op ${op}: expected a list from the read of ${this.keys[key]!.name}, but found ${JSON.stringify(value)}`,
+        `op ${op}: expected a list from the read of ${name}, but found ${JSON.stringify(value)}`,
       );
     }
-    this.reads.push(this.#lengthOf(key, value));
     return this.reads.length - 1;
   }
 
-  /** As in `reads`. Nearly every list is a beginning of the longest one, or goes on where that ends. */
+  /** Returns the initial value of a list. */
+  #prefixOf(key: number): readonly Json[] {
+    const { name, initialValue } = this.keys[key]!;
+    if (initialValue === null || isList(initialValue)) return initialValue ?? NO_PREFIX;
+    throw new UnfitTransactions(
+      `${name} is a list, but its initial value (--init) is ${JSON.stringify(initialValue)}`,
+    );
+  }
+
+  #withoutPrefix(reader: number, key: number, list: readonly Json[]): readonly Json[] {
+    const prefix = this.#prefixOf(key);
+    if (prefix.length === 0) return list;
+    if (prefix.every((value, at) => at < list.length && identity(value) === identity(list[at]!)))
+      return list.slice(prefix.length);
+    this.truncatedReads.push({ reader, key });
+    return list;
+  }
+
+  /** Encodes a list for `reads`, and extends the spine if the list continues it. */
   #lengthOf(key: number, list: readonly Json[]): number {
     const { spine, longest } = this.keys[key]!;
     const common = Math.min(list.length, longest.length);
     let same = 0;
     while (same < common && list[same] === longest[same]) same++;
-    // The rest may hold the same without being the same.
+    // Objects can be equal without being identical.
     while (same < common && this.#element(key, list[same]!) === spine[same]) same++;
     if (same < common) {
       this.odd.push(list.map((element) => this.#element(key, element)));
@@ -184,22 +220,33 @@ export class Recording {
     return list.length;
   }
 
-  /** What the first one shows that tells; all others must be alike. */
+  /** The first step that shows the data type fixes it for the whole history. */
   #on(what: 'lists' | 'registers', op: number): void {
     this.#holds ??= what;
     if (this.#holds !== what) {
       throw new UnfitTransactions(
-        `op ${op}: these transactions are on ${this.#holds}, and this one is on ${what}; they can be judged only apart`,
+        `op ${op}: these transactions are on ${this.#holds}, and this one is on ${what}; check them separately`,
       );
     }
   }
 
-  #key(name: string): number {
+  /** Returns the number of a key, and adds the key if it is new. */
+  key(name: string): number {
     let key = this.#keysByName.get(name);
     if (key === undefined) {
       key = this.keys.length;
       this.#keysByName.set(name, key);
-      this.keys.push({ name, longest: [], spine: [], counted: [], elements: new Map() });
+      const initialValue = initialValueOf(this.#initial, name);
+      this.keys.push({
+        name,
+        initialValue,
+        initial: -1,
+        longest: [],
+        spine: [],
+        counted: [],
+        elements: new Map(),
+      });
+      if (initialValue !== null) this.keys[key]!.initial = this.#element(key, initialValue);
     }
     return key;
   }
@@ -218,15 +265,28 @@ export class Recording {
       while (counted.length <= value) counted.push(undefined);
       counted[value] = element;
     } else elements.set(same, element);
-    this.values.push(value);
+    return this.#add(key, value);
+  }
+
+  #repeat(key: number, first: number): number {
+    const element = this.#add(key, this.values[first]!);
+    this.#originals.set(element, first);
+    const writes = this.repeats.get(first);
+    if (writes === undefined) this.repeats.set(first, [first, element]);
+    else writes.push(element);
+    return element;
+  }
+
+  #add(key: number, value: Json): number {
     this.elementKeys.push(key);
     this.writers.push(-1);
-    return element;
+    return this.values.push(value) - 1;
   }
 }
 
-/** Whether a place in the list is worth keeping for the value. */
+/** Whether the value is small enough to index the array. */
 function isNear(value: Json, { length }: readonly unknown[]): value is number {
   return Number.isInteger(value) && (value as number) >= 0 && (value as number) < length + GAP;
 }
 const GAP = 64;
+const NO_PREFIX: readonly Json[] = [];

@@ -201,7 +201,6 @@ test('a level that was asked for is enough', () => {
 });
 
 test.each([
-  ['an element twice', history('+0 a x 1', '+1 a x 1'), /1 is appended to x twice, by op 0 and by op 1/],
   ['no transactions', [], /no transaction/],
   [
     'counters',

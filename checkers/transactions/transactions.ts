@@ -8,15 +8,15 @@
  * `details`: `TransactionsDetails`; null if the history could not be read.
  */
 import type { Op } from '../../history/op.ts';
+import { OutOfBudget, withinBudget } from '../budget.ts';
 import { counted } from '../listed.ts';
 import { MalformedHistoryError, type Paired, Pairing } from '../pairing.ts';
 import { FaultLog } from '../run/faults.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { anomaliesOf, type LevelAnomaly } from './anomalies.ts';
 import { titleOf } from './explain.ts';
-import { judgeLists, type Judged } from './judge.ts';
 import { type Level, LEVELS, strongest } from './levels.ts';
-import { judgeRegisters } from './registers/judge.ts';
+import { type Checked, checkLevels, EXCEEDED, type TransactionOptions } from './limits.ts';
 import { FAILED, Recording, UNKNOWN } from './recording.ts';
 import { UnfitTransactions } from './steps.ts';
 import { Timings } from './timings.ts';
@@ -43,8 +43,8 @@ export const DEFAULT_LEVEL: Level = 'strict-serializable';
 
 export class Transactions implements Checker {
   readonly #level: Level;
-  readonly #patience: number | undefined;
-  readonly #recording = new Recording();
+  readonly #options: TransactionOptions;
+  readonly #recording: Recording;
   readonly #pairing = new Pairing();
   readonly #timings = new Timings();
   readonly #faults = new FaultLog();
@@ -55,10 +55,10 @@ export class Transactions implements Checker {
   #malformed: string | undefined;
   #unfit: string | undefined;
 
-  /** `patience`: how many nodes may be looked at for a level that is not decided at once. */
-  constructor(level: Level = DEFAULT_LEVEL, patience?: number) {
+  constructor(level: Level = DEFAULT_LEVEL, options: TransactionOptions = {}) {
     this.#level = level;
-    this.#patience = patience;
+    this.#options = options;
+    this.#recording = new Recording(options.initial);
   }
 
   push(op: Op): void {
@@ -82,10 +82,10 @@ export class Transactions implements Checker {
     if (problem !== undefined) return this.#result('unknown', problem, null);
     if (this.#recording.length === 0)
       return this.#result('unknown', 'there is no transaction to judge', null);
-    const judged = this.#recording.isOfRegisters
-      ? judgeRegisters(this.#recording, this.#patience)
-      : judgeLists(this.#recording);
-    const details = this.#details(judged);
+    const checked = withinBudget(() => checkLevels(this.#recording, this.#level, this.#options));
+    if (checked instanceof OutOfBudget) return this.#result('unknown', EXCEEDED[checked.resource], null);
+    const { judged } = checked;
+    const details = this.#details(checked);
     const { committed, transactions } = details;
     const held = `${counted(committed, 'transaction')} on ${counted(details.keys, 'key')}`;
     const others =
@@ -97,9 +97,11 @@ export class Transactions implements Checker {
       return this.#result('invalid', `not ${this.#level}: ${name}; ${others}`, details);
     }
     if (judged.undecided.has(this.#level)) {
-      const why = this.#recording.isOfRegisters
-        ? 'reads leave open in which order values were written, and too many orders would have to be tried; lists show theirs'
-        : 'the order of appends that no read returned is open; end with a read of every key';
+      const why = judged.exhausted
+        ? EXCEEDED[judged.exhausted]
+        : this.#recording.repeats.size > 0
+          ? 'values were written more than once, so reads do not show which write they returned; write unique values'
+          : 'the order of appends that no read returned is open; end with a read of every key';
       return this.#result('unknown', `${this.#level} is not decided: ${why}`, details);
     }
     if (committed === 0) return this.#result('unknown', 'no transaction committed', details);
@@ -134,22 +136,26 @@ export class Transactions implements Checker {
     else this.#recording.miss(transaction, completion.index, completion.type === 'fail' ? FAILED : UNKNOWN);
   }
 
-  #details(judged: Judged): TransactionsDetails {
+  #details({ judged, recording, notes }: Checked): TransactionsDetails {
     const { broken, undecided } = judged;
     const holds = LEVELS.filter((level) => !broken.has(level) && !undecided.has(level));
     const evidence = {
-      recording: this.#recording,
+      recording,
       timings: this.#timings,
       faults: this.#faults.faults,
       finalReads: this.#finalReads,
     };
+    const anomalies = anomaliesOf(evidence, judged, this.#level);
     return {
       level: this.#level,
       transactions: this.#recording.length,
       committed: this.#recording.finished.length,
       keys: this.#recording.keys.length,
       holds: strongest(holds),
-      ...anomaliesOf(evidence, judged, this.#level),
+      ...anomalies,
+      broken: anomalies.broken.map((anomaly, at) =>
+        at === 0 ? { ...anomaly, sentences: [...anomaly.sentences, ...notes] } : anomaly,
+      ),
       undecided: [...undecided],
       finalReads: this.#finalReads ?? null,
     };

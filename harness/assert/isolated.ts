@@ -1,21 +1,38 @@
 /** Whether transactions are as isolated as a test expects: judged as `faultline check --level` does, and told in its words. */
 import { stripVTControlCharacters } from 'node:util';
+import type { Value } from 'porcupine-ts';
 import type { Level } from '../../checkers/transactions/levels.ts';
 import type { CheckResult } from '../../checkers/types.ts';
 import { HistoryFormatError } from '../../history/reader.ts';
-import { prepare, type Wishes } from '../judge/history-question.ts';
+import { limitsOf, prepare, type Wishes } from '../judge/history-question.ts';
 import { Judgement } from '../judge/judge.ts';
 import { judgePrepared } from '../judge/judged.ts';
+import { CHECK_MEMORY, CHECK_TIMEOUT_MS } from '../judge/limits.ts';
 import { Unclear } from '../judge/unclear.ts';
 import { checkLines } from '../report/terminal/verdict.ts';
 import { HistoryMistake, opsOf } from './given-history.ts';
-import type { GivenHistory, Judged } from './linearizable.ts';
+import type { GivenHistory, Judged, LinearizableOptions } from './linearizable.ts';
 
-const LIMITS = { timeout: 120_000, memory: 2 ** 30 };
+/** The options of `faultline check` with the same names; `timeout` is in milliseconds and `memory` in bytes. */
+export type IsolationOptions = Pick<LinearizableOptions, 'timeout' | 'memory'> & Pick<Wishes, 'init'>;
 
 /** Of ops `txn`, on lists or registers. Rejects with `HistoryMistake` for what is no history. */
-export async function judgeTransactions(history: GivenHistory, level: Level): Promise<Judged> {
-  const checks = typeof history === 'string' ? await ofFile(history, level) : await ofOps(history, level);
+export async function judgeTransactions(
+  history: GivenHistory,
+  level: Level,
+  { init, timeout, memory }: IsolationOptions = {},
+): Promise<Judged> {
+  const wishes: Wishes = {
+    checker: 'transactions',
+    level,
+    ...(init !== undefined && { init }),
+    timeout: timeout ?? CHECK_TIMEOUT_MS,
+    isTimeoutDefault: timeout === undefined,
+    memory: memory ?? CHECK_MEMORY,
+    isMemoryDefault: memory === undefined,
+  };
+  const checks =
+    typeof history === 'string' ? await ofFile(history, wishes) : await ofOps(history, level, wishes);
   const { verdict } = checks.find(({ checker }) => checker === 'transactions')!;
   const told = checks.filter((check) => check.checker === 'transactions');
   const said = { valid: `${level}`, invalid: `not ${level}`, unknown: `unknown whether ${level}` }[verdict];
@@ -23,18 +40,26 @@ export async function judgeTransactions(history: GivenHistory, level: Level): Pr
   return { verdict, message };
 }
 
-async function ofOps(history: Exclude<GivenHistory, string>, level: Level): Promise<readonly CheckResult[]> {
+async function ofOps(
+  history: Exclude<GivenHistory, string>,
+  level: Level,
+  wishes: Wishes,
+): Promise<readonly CheckResult[]> {
   const judgement = new Judgement({
-    ...{ workload: {}, checks: ['transactions'], require: undefined, timeout: LIMITS.timeout },
+    workload: {},
+    checks: ['transactions'],
+    require: undefined,
+    timeout: wishes.timeout,
+    limits: limitsOf(wishes, { model: undefined }),
+    linearizable: { memory: wishes.memory, modelOptions: { initial: (wishes.init ?? null) as Value } },
     level,
   });
   for (const op of opsOf(history)) judgement.push(op);
   return (await judgement.finish()).checks as readonly CheckResult[];
 }
 
-async function ofFile(path: string, level: Level): Promise<readonly CheckResult[]> {
+async function ofFile(path: string, wishes: Wishes): Promise<readonly CheckResult[]> {
   const silent = { read: () => {}, checked: () => {}, clear: () => {} };
-  const wishes: Wishes = { ...LIMITS, checker: 'transactions', level };
   try {
     const { judged } = await judgePrepared(await prepare(path, wishes, false, silent), wishes, silent);
     return judged.checks as readonly CheckResult[];

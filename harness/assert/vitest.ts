@@ -8,7 +8,7 @@
  */
 import { expect } from 'vitest';
 import type { Level } from '../../checkers/transactions/levels.ts';
-import { judgeTransactions } from './isolated.ts';
+import { type IsolationOptions, judgeTransactions } from './isolated.ts';
 import {
   judgeHistory,
   type GivenHistory,
@@ -23,8 +23,8 @@ interface Linearizability<R> {
   /** A matcher that is awaited. What could not be decided is not linearizable, and not `not` linearizable either. */
   toBeLinearizable(model?: GivenModel, options?: LinearizableOptions): Promise<R>;
   /** The same of transactions (`f: 'txn'`), whatever real time says; `toSatisfyLevel` names any level. */
-  toBeSerializable(): Promise<R>;
-  toSatisfyLevel(level: Level): Promise<R>;
+  toBeSerializable(options?: IsolationOptions): Promise<R>;
+  toSatisfyLevel(level: Level, options?: IsolationOptions): Promise<R>;
 }
 
 declare module 'vitest' {
@@ -38,11 +38,11 @@ expect.extend({
   async toBeLinearizable(history: GivenHistory, model?: GivenModel, options?: LinearizableOptions) {
     return matched(await judgeHistory(history, model, options), this.isNot);
   },
-  async toBeSerializable(history: GivenHistory) {
-    return matched(await judgeTransactions(history, 'serializable'), this.isNot);
+  async toBeSerializable(history: GivenHistory, options?: IsolationOptions) {
+    return matched(await judgeTransactions(history, 'serializable', options), this.isNot);
   },
-  async toSatisfyLevel(history: GivenHistory, level: Level) {
-    return matched(await judgeTransactions(history, level), this.isNot);
+  async toSatisfyLevel(history: GivenHistory, level: Level, options?: IsolationOptions) {
+    return matched(await judgeTransactions(history, level, options), this.isNot);
   },
 });
 

@@ -25,7 +25,14 @@ export interface CheckCliOptions extends Wishes {
 /** Reads and validates all histories before checking the first, so that input errors are reported early. */
 export async function check(paths: readonly string[], options: CheckCliOptions): Promise<ExitCode> {
   const results: JudgedHistory[] = [];
-  const progress = progressOf(stderr);
+  const status = progressOf(stderr);
+  const progress = {
+    ...status,
+    decided(history: string, verdict: string): void {
+      status.clear();
+      stderr.line(`${printableLine(history)}: ${verdict}; checking the other levels until --timeout`);
+    },
+  };
   try {
     const all: Prepared[] = [];
     for (const path of paths) all.push(await prepare(path, options, paths.length > 1, progress));

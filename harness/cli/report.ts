@@ -55,7 +55,13 @@ async function ofHistory(
   typed: readonly string[],
 ): Promise<string> {
   const progress = progressOf(stderr);
-  const wishes = { ...said, timeout: CHECK_TIMEOUT_MS, isTimeoutDefault: true, memory: CHECK_MEMORY };
+  const wishes = {
+    ...said,
+    timeout: CHECK_TIMEOUT_MS,
+    isTimeoutDefault: true,
+    isMemoryDefault: true,
+    memory: CHECK_MEMORY,
+  };
   try {
     const { history, html } = await reportOfHistory(path, wishes, typed, progress);
     const file = out ?? join(path === '-' ? '.' : dirname(history), 'report.html');

@@ -3,6 +3,8 @@ export interface Progress {
   read(history: string, bytes: number): void;
   /** How many keys have their verdict. */
   checked(history: string, decided: number, keys: number): void;
+  /** Reports a verdict early, on a line of its own. */
+  decided?(history: string, verdict: string): void;
   /** Before anything else is written. */
   clear(): void;
 }

@@ -27,6 +27,8 @@ export interface Wishes extends Said {
   readonly isTimeoutDefault?: boolean;
   /** Bytes. */
   readonly memory: number;
+  /** Set if the user chose no memory limit. The default then limits only searches. */
+  readonly isMemoryDefault?: boolean;
   readonly algorithm?: NonNullable<Question['linearizable']>['algorithm'];
   /** A file. */
   readonly witness?: string;
@@ -76,6 +78,8 @@ export async function prepare(
     question: (progress) => ({
       ...asked,
       isTimeoutDefault: wishes.isTimeoutDefault === true,
+      limits: limitsOf(wishes, meaning),
+      onDecided: (verdict) => progress.decided?.(history, verdict),
       linearizable: {
         ...asked.linearizable,
         memory,
@@ -92,6 +96,18 @@ export async function prepare(
         },
       },
     }),
+  };
+}
+
+/** Returns the limits that the user set, starting now. With a model, `memory` limits the search of each key instead. */
+export function limitsOf(
+  { timeout, isTimeoutDefault, memory, isMemoryDefault }: Wishes,
+  { model }: Pick<Meaning, 'model'>,
+): Question['limits'] {
+  if (isTimeoutDefault && isMemoryDefault) return undefined;
+  return {
+    deadline: isTimeoutDefault ? undefined : performance.now() + timeout,
+    memory: isMemoryDefault || model !== undefined ? undefined : memory,
   };
 }
 

@@ -16,6 +16,7 @@ import { Nodes } from '../../checkers/run/nodes.ts';
 import { NonVacuity, type Requirements } from '../../checkers/run/non-vacuity.ts';
 import { Recovery } from '../../checkers/run/recovery.ts';
 import { Stats } from '../../checkers/run/stats.ts';
+import type { Limits } from '../../checkers/limits.ts';
 import { NotChecked } from '../../checkers/not-checked.ts';
 import { composeVerdicts, type Checker } from '../../checkers/types.ts';
 import { builtModule } from '../built.ts';
@@ -56,6 +57,10 @@ export interface Question {
   readonly timeout: number;
   /** Set if the user chose no timeout. A history that is checked in segments then gets time in proportion to its size. */
   readonly isTimeoutDefault?: boolean;
+  /** Limits that the user set. They apply to every checker, and include reading the history. */
+  readonly limits?: Limits | undefined;
+  /** Called with the verdict on the requested isolation level if other levels keep the check running. */
+  readonly onDecided?: (verdict: string) => void;
   /** Whether it is also measured how long operations took, and what was served under faults. True unless told. */
   readonly measured?: boolean;
   /** Further options of the check `linearizable`. */
@@ -89,7 +94,7 @@ export async function judge(file: string, question: Question): Promise<Judged> {
     ...notes.listeners,
     onProgress: (bytes) => {
       isLong = maySegment && bytes > LONG_HISTORY_BYTES;
-      return isLong ? 'stop' : asked.reading?.onProgress?.(bytes);
+      return isLong || judgement.isStopped ? 'stop' : asked.reading?.onProgress?.(bytes);
     },
   });
   if (isLong) return judgeInSegments(file, asked);
@@ -134,8 +139,13 @@ export class Judgement {
   #endedEarly: boolean;
 
   constructor(question: Omit<Question, 'reading'>, long?: LongOptions) {
-    this.#checkers = new CheckerSet(checkersFor(question, long));
     this.#endedEarly = question.require !== undefined;
+    this.#checkers = new CheckerSet(checkersFor(question, long), long ? undefined : question.limits);
+  }
+
+  /** Whether a limit was reached, so that reading can stop. */
+  get isStopped(): boolean {
+    return this.#checkers.isStopped;
   }
 
   push(op: Op): void {
@@ -167,6 +177,8 @@ function checkersFor(
     logPattern,
     logs,
     timeout,
+    limits,
+    onDecided,
     level,
     measured = true,
     linearizable,
@@ -188,6 +200,8 @@ function checkersFor(
                 logPattern,
                 logs,
                 timeout,
+                ...(long === undefined && limits?.deadline !== undefined && { deadline: limits.deadline }),
+                ...(check === 'transactions' && { onDecided }),
                 long,
                 ...(level && { level }),
                 startThreads: (threads, memory) => threadPool(PARTITION_WORKER, threads, memory),

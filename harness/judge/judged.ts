@@ -1,4 +1,5 @@
 /** A history's verdict with all that is said of it: why, and which other choice would turn it. */
+import { timeLeft } from '../../checkers/limits.ts';
 import type { CheckResult } from '../../checkers/types.ts';
 import { HistoryFormatError } from '../../history/reader.ts';
 import { explainFile, type Explanation } from '../explain/index.ts';
@@ -21,6 +22,7 @@ export async function judgePrepared(
   progress: Progress,
 ): Promise<JudgedHistory> {
   const question = prepared.question(progress);
+  const deadline = question.limits?.deadline;
   try {
     const judged = await judge(prepared.history, question);
     const explanation = await explainFile(
@@ -32,7 +34,7 @@ export async function judgePrepared(
       const again = {
         ...wishes,
         ...said,
-        timeout: Math.min(wishes.timeout, PATIENCE_MS),
+        timeout: timeLeft(Math.min(wishes.timeout, PATIENCE_MS), deadline),
         isTimeoutDefault: false,
       };
       const { linearizable, ...asked } = (await prepare(prepared.history, again, false, progress)).question(

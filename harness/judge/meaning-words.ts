@@ -6,7 +6,8 @@ import type { Decided, Keys, Meaning, Source } from './meaning.ts';
 
 export function aboutOf(meaning: Meaning): string {
   const { model, checks, initial, nilReads, failedCas, functions, level, transactionsOn } = meaning;
-  if (level !== undefined) return `transactions on ${transactionsOn}, expected to be ${level.value}`;
+  if (level !== undefined)
+    return `transactions on ${transactionsOn}, expected to be ${level.value}${initial.value === null ? '' : `, from ${formatValue(initial.value)}`}`;
   const held =
     model === undefined
       ? checks.join(', ')

@@ -173,7 +173,7 @@ function checksOf(survey: Survey, plan: Plan | undefined, said: Said): readonly 
   // A model has no `drain`, which ends Jepsen's queue workload. `answers` needs the errors that Faultline's clients record.
   if (workload !== undefined && (workload.model === undefined || survey.functions.has('drain')))
     return workload.checks.filter((check) => check !== 'answers');
-  const hasModel = (said.ownModel ?? said.model ?? said.workload ?? said.init) !== undefined;
+  const hasModel = (said.ownModel ?? said.model ?? said.workload) !== undefined;
   const isTransactional =
     survey.transactions === 'many' || (survey.transactions === 'single' && said.level !== undefined);
   return isTransactional && !survey.hasOtherSteps && !hasModel ? ['transactions'] : ['linearizable'];
@@ -253,7 +253,7 @@ function modelOf(survey: Survey, plan: Plan | undefined, said: Said): Decided<st
 }
 
 const TRANSACTIONS =
-  'these are transactions, and their isolation can be judged where all they do is r with append, or r with w, on keys that hold nothing at first; where they only read and write, --model multi-register asks for one order of them all that real time allows, and takes --init';
+  'these are transactions, and their isolation can be judged where all they do is r with append, or r with w; where they only read and write, --model multi-register asks for one order of them all that real time allows, and takes --init';
 
 /** What leaves no doubt; else throws `Unclear`. */
 function guessed(survey: Survey, { map = new Map(), init }: Said): string {

@@ -4,6 +4,7 @@ import type { Json } from '../../../history/op.ts';
 import { times } from '../../wording.ts';
 import type { Misread } from '../misread.ts';
 import { FAILED } from '../recording.ts';
+import { shown } from '../words.ts';
 import { LOST_APPEND, type Account } from './account.ts';
 import type { Cast, Read } from './cast.ts';
 import { lossIn, lossSentences } from './lost.ts';
@@ -27,6 +28,12 @@ const DESCRIBERS: { readonly [name in Misread['name']]: (cast: Cast, misread: Mi
     const hint = isDefault ? ['A key that was never written reads `null`.'] : [];
     return { sentences: [sentence, ...hint, ...typeHint(cast, key, element)] };
   },
+
+  'initial value lost': (cast, { reader, key }) => ({
+    sentences: [
+      `${cast.label(reader)} read a list from ${cast.key(key)} that does not start with the initial value ${shown(cast.recording.keys[key]!.initialValue)}.`,
+    ],
+  }),
 
   'duplicate element'(cast, { key, element }) {
     const countIn = ({ elements }: Read): number => elements.filter((other) => other === element).length;

@@ -20,7 +20,7 @@ function inRegister(cast: Cast, reader: number, key: number): Words | undefined 
     element === undefined ? 'null' : cast.value(element);
   let known: { readonly isRead: boolean; readonly element: number | undefined } | undefined;
   for (const access of cast.accesses(reader, key)) {
-    const element = access.isRead ? access.elements[0] : access.element;
+    const element = access.isRead ? access.elements[0] : cast.recording.canonical(access.element);
     if (!access.isRead || known === undefined) known = { isRead: access.isRead, element };
     if (known.element === element) continue;
     const sentence = known.isRead
@@ -87,7 +87,7 @@ function changeBetween(
 function writerSentence(cast: Cast, reader: number, element: number): readonly string[] {
   const { writers, elementKeys, isOfRegisters } = cast.recording;
   const writer = writers.at(element);
-  if (writer < 0 || writer === reader) return [];
+  if (writer < 0 || writer === reader || cast.recording.repeats.has(element)) return [];
   const verb = isOfRegisters ? 'wrote' : 'appended';
   return [`${cast.label(writer)} ${verb} ${cast.value(element)} to ${cast.key(elementKeys.at(element))}.`];
 }

@@ -1,4 +1,4 @@
-/** Numbers with ranks; the lowest rank comes out first. */
+/** A binary heap of integers, ordered by `ranks[item]`, lowest first. */
 export class Heap {
   readonly #ranks: Int32Array;
   readonly #items: number[] = [];
@@ -18,6 +18,10 @@ export class Heap {
       at = parent;
     }
     items[at] = item;
+  }
+
+  peek(): number | undefined {
+    return this.#items[0];
   }
 
   pop(): number | undefined {

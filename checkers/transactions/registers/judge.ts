@@ -1,25 +1,30 @@
 /**
- * Which levels transactions on registers satisfy. Reads don't show in which order values were written, so a level holds where
- * some order of them fits, and is broken where none does.
- *
- *  - An order is guessed as a store would have made it, and judged like lists, which show theirs: what holds so, holds.
- *  - What reads force of the order is deduced (`constraints.ts`). Where it goes in a circle, the level is broken.
- *  - Where neither decides, pairs of writes are tried both ways, up to a limit. Beyond it the answer is that it is not known.
+ * Determines which levels a register history satisfies. Reads do not show the order of writes, so each level is decided
+ * separately (`decide.ts`), which can take exponential time from parallel snapshot isolation up. This file divides the budget:
+ * the requested level comes first, and the other levels get what is left.
  */
-import type { Dependencies } from '../dependencies.ts';
-import { addLines, addMisses, addTime, edgesOf, type OutsideRead } from '../edges.ts';
-import { components, Graph, shortCycle, WRITE_READ } from '../graph.ts';
-import { judge, type Judged, othersLike, type Proof, RULED_OUT } from '../judge.ts';
+import { type Budget, OutOfBudget, type Resource, WORK_PER_MS, withinBudget } from '../../budget.ts';
+import { type Judged, othersLike, type Proof, RULED_OUT } from '../judge.ts';
 import { implies, LEVELS, type Level } from '../levels.ts';
 import type { Recording } from '../recording.ts';
-import { Constraints, type Isolation, type Order } from './constraints.ts';
-import { orderOfWrites, placed } from './order.ts';
-import { type Pair, type Versions, versionsOf } from './versions.ts';
+import { decideBySources } from './ambiguous-reads.ts';
+import type { Isolation, Order } from './constraints.ts';
+import { decide } from './decide.ts';
+import { RegisterHistory } from './history.ts';
 
-/** Before a level is given up: about 10 s. */
-const LIMIT = 3e7;
+export interface Effort {
+  readonly requested: Level;
+  readonly budget: Budget;
+  /** How much of the budget the other levels may use: about as much as reading the history took, or all that is left. */
+  readonly otherLevels: 'brief' | 'unlimited';
+  /** Called if the requested level is decided and other levels are about to use the rest of the budget. */
+  readonly onDecided?: ((holds: boolean) => void) | undefined;
+}
 
-const FORMS: { readonly [level in Level]?: readonly [Isolation, Order] } = {
+type Decidable = Exclude<Level, 'read-uncommitted'>;
+
+const FORMS: { readonly [level in Decidable]: readonly [Isolation, Order] } = {
+  'read-committed': ['committed', 'none'],
   'read-atomic': ['atomic', 'none'],
   causal: ['causal', 'none'],
   'parallel-snapshot-isolation': ['parallel', 'none'],
@@ -32,182 +37,154 @@ const FORMS: { readonly [level in Level]?: readonly [Isolation, Order] } = {
   'strict-serializable': ['serial', 'time'],
 };
 
-/** Nothing more follows, and no order of writes that was guessed holds. */
-interface Open {
-  readonly kind: 'open';
-  readonly constraints: Constraints;
-  /** Versions that may have to be in another order than the guess had them. */
-  readonly pairs: readonly Pair[];
-}
+/** Stronger levels are often easier to decide, because sessions and real time leave fewer orders to try. */
+const EASIER: { readonly [level in Decidable]?: readonly Decidable[] } = {
+  causal: ['session-causal'],
+  'parallel-snapshot-isolation': [
+    'strong-snapshot-isolation',
+    'session-snapshot-isolation',
+    'snapshot-isolation',
+  ],
+  'snapshot-isolation': ['strong-snapshot-isolation', 'session-snapshot-isolation'],
+  serializable: ['strict-serializable', 'session-serializable'],
+  'session-snapshot-isolation': ['strong-snapshot-isolation'],
+  'session-serializable': ['strict-serializable'],
+};
 
-/** `limit`: nodes that may be looked at for one level. */
-export function judgeRegisters(recording: Recording, limit = LIMIT): Judged {
-  return new RegisterJudge(recording, limit).run();
+/** The order for the other levels: those that are cheap and settle many others come first. */
+const OTHERS: readonly Decidable[] = [
+  'strict-serializable',
+  'strong-snapshot-isolation',
+  'session-causal',
+  'read-committed',
+  'read-atomic',
+  'causal',
+  'session-snapshot-isolation',
+  'session-serializable',
+  'snapshot-isolation',
+  'serializable',
+  'parallel-snapshot-isolation',
+];
+
+/** The first attempt at a level gets this much work, plus some per step of the history. Each later round gets more. */
+const ATTEMPT = 100 * WORK_PER_MS;
+const ATTEMPT_PER_STEP = 600;
+const GROWTH = 4;
+/**
+ * The work for all other levels together, unless their effort is unlimited. They get more if the requested level does not
+ * hold, because the weakest broken level then names the anomaly.
+ */
+const BRIEF = 300 * WORK_PER_MS;
+const BRIEF_PER_STEP = { holding: 60, otherwise: 1500 };
+
+export function judgeRegisters(recording: Recording, effort: Effort): Judged {
+  return new RegisterJudge(recording).run(effort);
 }
 
 class RegisterJudge {
-  readonly #recording: Recording;
-  readonly #versions: Versions;
-  readonly #limit: number;
-  readonly #broken = new Map<Level, Proof>();
-  readonly #holds = new Set<Level>();
+  readonly #history: RegisterHistory;
+  readonly #proofs = new Map<Level, Proof>();
+  readonly #holding = new Set<Level>();
+  /** Levels that more work would not decide, with the resource that ran out, if any. */
+  readonly #abandoned = new Map<Level, Resource | undefined>();
+  readonly #attempt: number;
+  #isOutOfTime = false;
 
-  constructor(recording: Recording, limit: number) {
-    this.#recording = recording;
-    this.#limit = limit;
-    this.#versions = versionsOf(recording);
+  constructor(recording: Recording) {
+    this.#history = new RegisterHistory(recording);
+    this.#attempt = ATTEMPT + ATTEMPT_PER_STEP * recording.stepKeys.length;
+    const { misreads } = this.#history.versions;
+    for (const misread of misreads) {
+      const level = RULED_OUT[misread.name];
+      if (!this.#proofs.has(level))
+        this.#proofs.set(level, { kind: 'misread', misread, more: othersLike(misread, misreads) });
+    }
+    if (!this.#proofs.has('read-uncommitted')) this.#holding.add('read-uncommitted');
   }
 
-  run(): Judged {
-    for (const { name } of this.#versions.misreads) this.#misread(RULED_OUT[name]);
-    // Most histories hold at the strongest level, and others at some: what does, needs no proof of its own.
-    if (this.#versions.misreads.length === 0) this.#guess(this.#constraints('strict-serializable'), true);
-    this.#decide('read-uncommitted', () => undefined);
-    this.#decide('read-committed', () => this.#circle(this.#constraints('read-atomic'), WRITE_READ));
-    for (const level of ['read-atomic', 'causal', 'session-causal'] as const) {
-      this.#decide(level, () => {
-        const constraints = this.#constraints(level);
-        constraints.deduce(placed(this.#recording, this.#versions, constraints, false).order);
-        return this.#circle(constraints);
-      });
+  run({ requested, budget, otherLevels, onDecided }: Effort): Judged {
+    if (requested !== 'read-uncommitted') this.#decideRequested(requested, budget);
+    const perStep = BRIEF_PER_STEP[this.#holds(requested) ? 'holding' : 'otherwise'];
+    const brief = budget.part(BRIEF + perStep * this.#history.recording.stepKeys.length);
+    for (const level of OTHERS) this.#try(level, brief.part(brief.left / 2));
+    if (otherLevels === 'unlimited' && !this.#isOutOfTime && OTHERS.some((level) => this.#isOpen(level))) {
+      if (this.#isKnown(requested)) onDecided?.(this.#holds(requested));
+      this.#inRounds(OTHERS, budget, () => OTHERS.some((level) => this.#isOpen(level)));
     }
-    // The strongest first: where one holds, nothing is to be asked of the weaker ones.
-    const open: (readonly [Level, Open])[] = [];
-    for (const level of [...LEVELS].reverse()) {
-      if (this.#isKnown(level)) continue;
-      const found = this.#deduce(level, this.#constraints(level), { left: this.#limit });
-      if (found?.kind === 'open') open.push([level, found]);
-      else if (found !== undefined) this.#broken.set(level, found);
+    return this.#judged(requested);
+  }
+
+  #decideRequested(requested: Decidable, budget: Budget): void {
+    const easier = (EASIER[requested] ?? []).filter(
+      (level) => this.#history.isTimed || FORMS[level][1] !== 'time',
+    );
+    // A weak level that is broken settles the question without a search.
+    const weaker = (['session-causal', 'causal'] as const).filter(
+      (level) => level !== requested && implies(requested, level),
+    );
+    if (easier.length === 0 && weaker.length === 0) this.#try(requested, budget);
+    else this.#inRounds([...easier, requested, ...weaker], budget, () => this.#isOpen(requested), requested);
+  }
+
+  /** Tries each level in turn with a growing share of the budget, so that a hard level does not starve the others. */
+  #inRounds(levels: readonly Decidable[], budget: Budget, isNeeded: () => boolean, favoured?: Level): void {
+    for (let work = this.#attempt; isNeeded() && !this.#isOutOfTime; work *= GROWTH) {
+      const isLast = work >= budget.left;
+      for (const level of levels) {
+        if (isNeeded())
+          this.#try(level, budget.part(level === favoured ? GROWTH * work : Math.min(work, budget.left / 4)));
+      }
+      if (isLast) return;
     }
-    // Of circles, those of the weakest levels tell most.
-    const circles = new Map(this.#broken);
-    this.#broken.clear();
-    for (const level of LEVELS) if (circles.has(level)) this.#breaks(level, circles.get(level)!);
-    for (const [level, found] of open.reverse()) {
-      if (this.#isKnown(level)) continue;
-      const proof = this.#try(level, found, { left: this.#limit });
-      if (proof !== undefined) this.#breaks(level, proof);
-    }
-    const undecided = LEVELS.filter((level) => !this.#isKnown(level));
-    return { broken: this.#broken, undecided: new Set(undecided), misreads: this.#versions.misreads };
+  }
+
+  #try(level: Decidable, budget: Budget): void {
+    if (this.#isOutOfTime || !this.#isOpen(level)) return;
+    const [isolation, order] = FORMS[level];
+    const isBySources = this.#history.versions.ambiguous.length > 0 && !implies(level, 'snapshot-isolation');
+    const decision = withinBudget(() =>
+      (isBySources ? decideBySources : decide)(this.#history, isolation, order, budget),
+    );
+    if (decision === 'holds') this.#holding.add(level);
+    else if (decision === undefined) this.#abandoned.set(level, undefined);
+    else if (!(decision instanceof OutOfBudget)) this.#proofs.set(level, decision);
+    else if (decision.resource === 'memory') this.#abandoned.set(level, 'memory');
+    else this.#isOutOfTime = decision.resource === 'time';
+  }
+
+  #holds(level: Level): boolean {
+    return [...this.#holding].some((other) => implies(other, level));
+  }
+
+  /** Returns the weakest level with a proof that also rules out `level`. */
+  #brokenAt(level: Level): Level | undefined {
+    return LEVELS.find((other) => this.#proofs.has(other) && implies(level, other));
   }
 
   #isKnown(level: Level): boolean {
-    return this.#broken.has(level) || this.#holds.has(level);
+    return this.#holds(level) || this.#brokenAt(level) !== undefined;
   }
 
-  #misread(level: Level): void {
-    const misread = this.#versions.misreads.find(({ name }) => RULED_OUT[name] === level)!;
-    if (!this.#broken.has(level))
-      this.#breaks(level, { kind: 'misread', misread, more: othersLike(misread, this.#versions.misreads) });
+  #isOpen(level: Level): boolean {
+    return !this.#isKnown(level) && !this.#abandoned.has(level);
   }
 
-  /** Where the answer is always found. */
-  #decide(level: Level, proofOf: () => Proof | undefined): void {
-    if (this.#isKnown(level)) return;
-    const proof = proofOf();
-    if (proof === undefined) this.#hold(level);
-    else this.#breaks(level, proof);
-  }
-
-  #constraints(level: Level): Constraints {
-    return new Constraints(this.#recording, this.#versions, ...FORMS[level]!);
-  }
-
-  #breaks(level: Level, proof: Proof): void {
-    for (const other of LEVELS) {
-      if (implies(other, level) && !this.#broken.has(other)) this.#broken.set(other, proof);
+  #judged(requested: Level): Judged {
+    const undecided = new Set(LEVELS.filter((level) => !this.#isKnown(level)));
+    const broken = new Map<Level, Proof>();
+    for (const level of LEVELS) {
+      const weakest = this.#brokenAt(level);
+      if (weakest === undefined) continue;
+      const proof = broken.get(weakest) ?? this.#proofs.get(weakest)!;
+      const mayBreakWeaker = weakest === level && [...undecided].some((other) => implies(level, other));
+      broken.set(level, mayBreakWeaker ? { ...proof, mayBreakWeaker } : proof);
     }
+    const lacking = this.#abandoned.has(requested) ? this.#abandoned.get(requested) : 'work';
+    return {
+      broken,
+      undecided,
+      misreads: this.#history.versions.misreads,
+      exhausted: this.#isOutOfTime ? 'time' : lacking,
+    };
   }
-
-  /** All that follows without trying: a circle, or what is left to try. Undefined where the level holds. */
-  #deduce(level: Level, constraints: Constraints, work: { left: number }): Proof | Open | undefined {
-    for (let isDone = false; ;) {
-      const pairs = this.#guess(constraints, true);
-      if (this.#holds.has(level)) return undefined;
-      work.left -= constraints.graph.nodes;
-      if (isDone || work.left < 0) return { kind: 'open', constraints, pairs };
-      const { order, isWhole } = placed(this.#recording, this.#versions, constraints, false);
-      if (!isWhole) return this.#circle(constraints);
-      isDone = !constraints.deduce(order);
-    }
-  }
-
-  /** Both orders of a pair; undefined where the level holds, as `#holds` then says, or where the work came to its limit. */
-  #try(level: Level, { constraints, pairs }: Open, work: { left: number }): Proof | undefined {
-    const more = pairs.some((pair) => !constraints.isDecided(pair)) ? [] : this.#guess(constraints, false);
-    const pair = [...pairs, ...more].find((pair) => !constraints.isDecided(pair));
-    if (pair === undefined || this.#holds.has(level)) return undefined;
-    const [one, other] = pair;
-    const proofs: Proof[] = [];
-    for (const tried of [[other, one] as const, pair]) {
-      const found = this.#deduce(level, constraints.with(tried), work);
-      if (found === undefined || work.left < 0) return undefined;
-      const proof = found.kind === 'open' ? this.#try(level, found, work) : found;
-      if (proof === undefined) return undefined;
-      proofs.push(proof);
-    }
-    return { kind: 'cases', versions: this.#versions, one, other, proofs };
-  }
-
-  #hold(level: Level): void {
-    for (const other of LEVELS) if (implies(level, other)) this.#holds.add(other);
-  }
-
-  #circle(constraints: Constraints, kinds = -1): Proof | undefined {
-    const { graph, transactions, scale } = constraints;
-    const found = components(graph, { kinds });
-    if (found.cyclic.length === 0) return undefined;
-    const edges = shortCycle(graph, { kinds }, found, transactions * scale);
-    return { kind: 'forced', constraints, edges };
-  }
-
-  /** Judges an order of writes that fits what is known. Pairs of versions that may have to be the other way round. */
-  #guess(constraints: Constraints, isCareful: boolean): readonly Pair[] {
-    const found = placed(this.#recording, this.#versions, constraints, isCareful);
-    if (!found.isWhole) return found.stuck;
-    const writes = orderOfWrites(this.#versions, constraints, found.order);
-    const lists = asLists(this.#recording, this.#versions, writes);
-    const { broken, undecided } = judge(this.#recording, lists, 'strict-serializable');
-    for (const level of LEVELS) if (!broken.has(level) && !undecided.has(level)) this.#hold(level);
-    return writes.flatMap((versions) =>
-      versions.slice(1).map((version, at): Pair => [versions[at]!, version]),
-    );
-  }
-}
-
-/** With the order of writes known, a read of a version is one of all writes up to it. */
-function asLists(
-  recording: Recording,
-  { all, live, read, written }: Versions,
-  writes: readonly (readonly number[])[],
-): Dependencies {
-  const graph = new Graph(recording.length, edgesOf(recording));
-  const lines = writes.map((versions) => ({
-    elements: versions.map((version) => all[version]!.element),
-    unread: [],
-  }));
-  const lengths = new Int32Array(all.length);
-  for (const versions of writes) versions.forEach((version, place) => (lengths[version] = place + 1));
-  const places = new Int32Array(recording.values.length).fill(-1);
-  const { firsts, stepKeys, stepValues } = recording;
-  for (const [one, mine] of written.entries()) {
-    // Values that a transaction replaced itself are where its last one is.
-    for (let step = firsts.at(one); mine.length > 0 && stepKeys.at(step) >= 0; step++) {
-      const last = mine.find((version) => all[version]!.key === stepKeys.at(step));
-      if (stepValues.at(step) >= 0) places[stepValues.at(step)] = lengths[last!]! - 1;
-    }
-  }
-  const outside: OutsideRead[] = [];
-  for (const [reader, mine] of read.entries()) {
-    for (const version of mine) {
-      const { key, element, writer } = all[version]!;
-      outside.push({ reader, key, length: lengths[version]! });
-      if (writer >= 0) graph.add(writer, reader, WRITE_READ, element);
-    }
-  }
-  addLines(recording, lines, graph);
-  addMisses(recording, lines, outside, graph, []);
-  addTime(recording, live, graph);
-  return { graph, misreads: [], lines, outside, places, live };
 }

@@ -1,177 +1,207 @@
-/**
- * Puts the beginnings and commits of transactions in an order that fits all constraints. `isCareful`: no transaction overwrites what
- * others have yet to read, as a store would have it, so that the order of writes that comes of it is likely to hold.
- */
-import { OK, type Recording } from '../recording.ts';
+/** Topological orders of a constraint graph. An order is a candidate execution: it fixes the order of all writes. */
+import type { Budget } from '../../budget.ts';
 import type { Constraints } from './constraints.ts';
 import { Heap } from './heap.ts';
-import type { Pair, Versions } from './versions.ts';
 
-export interface Placed {
-  /** All nodes of the graph, or as many as could be placed. */
-  readonly order: Int32Array;
-  readonly isWhole: boolean;
-  /** Where it came to no end: versions that were written too early, perhaps, each with one that waits for its readers. */
-  readonly stuck: readonly Pair[];
+export interface Ordering {
+  /** The nodes in order, and the position of each node. */
+  readonly nodes: Int32Array;
+  readonly positions: Int32Array;
 }
 
-export function placed(
-  recording: Recording,
-  versions: Versions,
-  constraints: Constraints,
-  isCareful: boolean,
-): Placed {
-  return new Placement(recording, versions, constraints, isCareful).run();
+/** The work of sorting, per node and edge. */
+const SORT_WORK = 12;
+/** After this many waits a writer is no longer woken, which keeps scheduling near-linear on hot keys. */
+const MOST_WAITS = 32;
+
+/**
+ * Returns an order that is likely to be a valid execution, or undefined if the graph has a cycle. Also updates
+ * `constraints.positions`.
+ */
+export function likelyOrder(constraints: Constraints, budget: Budget): Ordering | undefined {
+  budget.hold(constraints.bytes);
+  budget.spend(SORT_WORK * constraints.size);
+  const { isTimed, due } = constraints.history;
+  const ranks = isTimed ? due : depthsOf(constraints);
+  const nodes = ranks && new Scheduler(constraints, ranks, budget).run();
+  if (nodes === undefined) return undefined;
+  const positions = new Int32Array(nodes.length);
+  for (let position = 0; position < nodes.length; position++) positions[nodes[position]!] = position;
+  constraints.positions = positions;
+  return { nodes, positions };
 }
 
-class Placement {
-  readonly #versions: Versions;
+function inDegreesOf({ graph }: Constraints): Int32Array {
+  graph.rows();
+  const degrees = new Int32Array(graph.nodes);
+  for (let place = 0; place < graph.edges; place++) degrees[graph.to(place)]!++;
+  return degrees;
+}
+
+/**
+ * Estimates when each transaction ran in a history without real times: the longest path that leads to it, minus the
+ * longest path that starts from it. Returns undefined if the graph has a cycle.
+ */
+function depthsOf(constraints: Constraints): Int32Array | undefined {
+  const { graph, transactions } = constraints;
+  const rows = graph.rows();
+  const degrees = inDegreesOf(constraints);
+  const queue = new Int32Array(graph.nodes);
+  const depths = new Int32Array(graph.nodes);
+  const heights = new Int32Array(graph.nodes);
+  let count = 0;
+  for (let node = 0; node < graph.nodes; node++) if (degrees[node] === 0) queue[count++] = node;
+  for (let at = 0; at < count; at++) {
+    const node = queue[at]!;
+    for (let place = rows[node]!; place < rows[node + 1]!; place++) {
+      const target = graph.to(place);
+      depths[target] = Math.max(depths[target]!, depths[node]! + 1);
+      if (--degrees[target]! === 0) queue[count++] = target;
+    }
+  }
+  if (count < graph.nodes) return undefined;
+  for (let at = count - 1; at >= 0; at--) {
+    const node = queue[at]!;
+    for (let place = rows[node]!; place < rows[node + 1]!; place++)
+      heights[node] = Math.max(heights[node]!, heights[graph.to(place)]! + 1);
+  }
+  const ranks = new Int32Array(transactions);
+  for (let one = 0; one < transactions; one++)
+    ranks[one] = depths[constraints.commit(one)]! - heights[constraints.commit(one)]!;
+  return ranks;
+}
+
+/**
+ * Schedules nodes as a database would: a writer waits until the current version of each of its keys has no readers left,
+ * and holds a lock from its begin to its commit. If all writers wait, the one with the lowest rank proceeds anyway.
+ */
+class Scheduler {
   readonly #constraints: Constraints;
-  readonly #isCareful: boolean;
-  readonly #before: Int32Array;
-  readonly #order: Int32Array;
-  #count = 0;
-  /** What can't stand in the way of anything. */
+  readonly #budget: Budget;
+  readonly #degrees: Int32Array;
+  /** Ready nodes that write nothing, and so can be placed at once. */
   readonly #free: number[] = [];
   readonly #writers: Heap;
-  /** By key: the version it holds, and who is about to write to it. */
-  readonly #held: Int32Array;
-  readonly #locks: Int32Array;
-  /** By version: how many have yet to read it. */
+  /** Every node that has waited, including those placed since. */
+  readonly #blocked: Heap;
+  readonly #ranks: Int32Array;
+  /** By key: the current version, whether the key is locked, and the nodes that wait for it. */
+  readonly #current: Int32Array;
+  readonly #isLocked: Uint8Array;
+  readonly #waiting: (number[] | undefined)[];
+  /** By node: how often it has waited. */
+  readonly #waits: Uint8Array;
+  /** By version: the readers that have not been placed. */
   readonly #unread: Int32Array;
-  readonly #waiting = new Map<number, number[]>();
 
-  constructor(recording: Recording, versions: Versions, constraints: Constraints, isCareful: boolean) {
-    this.#versions = versions;
+  constructor(constraints: Constraints, ranks: Int32Array, budget: Budget) {
+    const { versions, scale, transactions, history } = constraints;
     this.#constraints = constraints;
-    this.#isCareful = isCareful;
-    const { graph, scale } = constraints;
-    const rows = graph.rows();
-    this.#before = new Int32Array(graph.nodes);
-    for (let edge = 0; edge < rows[graph.nodes]!; edge++) this.#before[graph.to(edge)]!++;
-    this.#order = new Int32Array(graph.nodes);
-    const ranks = new Int32Array(recording.length * scale);
-    const due = constraints.order === 'time' ? dueOf(recording, versions) : endsOf(recording);
-    for (let node = 0; node < ranks.length; node++) ranks[node] = due[Math.floor(node / scale)]!;
-    this.#writers = new Heap(ranks);
-    this.#held = Int32Array.from(versions.ofKey, (_, key) => key);
-    this.#locks = new Int32Array(versions.ofKey.length).fill(-1);
-    this.#unread = Int32Array.from(versions.all, ({ readers }) => readers.length);
+    this.#budget = budget;
+    this.#degrees = inDegreesOf(constraints);
+    this.#ranks = new Int32Array(transactions * scale);
+    for (let node = 0; node < this.#ranks.length; node++) this.#ranks[node] = ranks[node >> (scale - 1)]!;
+    this.#writers = new Heap(this.#ranks);
+    this.#blocked = new Heap(this.#ranks);
+    this.#current = Int32Array.from(versions.ofKey, (_, key) => key);
+    this.#isLocked = new Uint8Array(versions.ofKey.length);
+    this.#waiting = versions.ofKey.map(() => undefined);
+    this.#waits = new Uint8Array(this.#ranks.length);
+    this.#unread = history.readerCounts.slice();
   }
 
-  run(): Placed {
-    const { graph } = this.#constraints;
+  run(): Int32Array | undefined {
+    const { graph, isolation } = this.#constraints;
     const rows = graph.rows();
-    for (let node = graph.nodes - 1; node >= 0; node--) if (this.#before[node] === 0) this.#ready(node);
+    const degrees = this.#degrees;
+    const nodes = new Int32Array(graph.nodes);
+    // At these levels any topological order will do.
+    const hasLocks = isolation !== 'committed' && isolation !== 'atomic';
+    let count = 0;
+    for (let node = graph.nodes - 1; node >= 0; node--) if (degrees[node] === 0) this.#ready(node);
     for (;;) {
-      const node = this.#free.pop() ?? this.#writers.pop();
-      if (node === undefined) break;
-      if (this.#isCareful && !this.#canPlace(node)) continue;
-      this.#order[this.#count++] = node;
-      for (let edge = rows[node]!; edge < rows[node + 1]!; edge++) {
-        if (--this.#before[graph.to(edge)]! === 0) this.#ready(graph.to(edge));
+      const ready = this.#free.pop() ?? (this.#isOverdue() ? undefined : this.#writers.pop());
+      const node = ready ?? this.#blocked.pop();
+      if (node === undefined) return count === graph.nodes ? nodes : undefined;
+      if (hasLocks && node < this.#ranks.length && !this.#tryToRun(node, ready === undefined)) continue;
+      degrees[node] = -1;
+      nodes[count++] = node;
+      for (let place = rows[node]!; place < rows[node + 1]!; place++) {
+        if (--degrees[graph.to(place)]! === 0) this.#ready(graph.to(place));
       }
     }
-    const isWhole = this.#count === graph.nodes;
-    return { order: this.#order, isWhole, stuck: isWhole ? [] : this.#stuck() };
+  }
+
+  /** Whether, by the history's real times, a waiting writer had committed before the next ready writer began. */
+  #isOverdue(): boolean {
+    const { history, scale } = this.#constraints;
+    const [waiting, next] = [this.#blocked.peek(), this.#writers.peek()];
+    if (!history.isTimed || waiting === undefined || next === undefined) return false;
+    return this.#ranks[waiting]! < history.recording.begins.at(next >> (scale - 1));
   }
 
   #ready(node: number): void {
-    const { transactions, scale } = this.#constraints;
-    const isWriter =
-      node < transactions * scale && this.#versions.written[Math.floor(node / scale)]!.length > 0;
-    if (isWriter) this.#writers.push(node);
+    const one = this.#constraints.transactionOf(node);
+    if (one >= 0 && this.#constraints.versions.written[one]!.length > 0) this.#writers.push(node);
     else this.#free.push(node);
   }
 
-  /** If so, the registers are what they are after it; else it waits for one of them. */
-  #canPlace(node: number): boolean {
-    const { transactions, scale } = this.#constraints;
-    if (node >= transactions * scale) return true;
-    const { all, written, read } = this.#versions;
-    const one = Math.floor(node / scale);
-    const isBegin = scale === 1 || (node & 1) === 0;
+  /** Returns false if the node has to wait, or has been placed already. */
+  #tryToRun(node: number, isForced: boolean): boolean {
+    if (this.#degrees[node]! < 0) return false;
+    const key = isForced ? -1 : this.#blockingKey(node);
+    if (key < 0) {
+      this.#apply(node);
+      return true;
+    }
+    this.#budget.spend(2 * SORT_WORK);
+    if (this.#waits[node]!++ === 0) this.#blocked.push(node);
+    if (this.#waits[node]! < MOST_WAITS) (this.#waiting[key] ??= []).push(node);
+    return false;
+  }
+
+  #blockingKey(node: number): number {
+    const { versions, scale } = this.#constraints;
+    const { all, written } = versions;
+    const one = node >> (scale - 1);
+    for (const version of written[one]!) {
+      const { key } = all[version]!;
+      const current = this.#current[key]!;
+      if (scale === 1 || (node & 1) === 0) {
+        const updater = all[current]!.updaters[0] ?? one;
+        if (this.#isLocked[key] === 1 || (updater !== one && this.#degrees[updater * scale]! >= 0))
+          return key;
+      }
+      if ((scale === 1 || (node & 1) === 1) && this.#unread[current]! > 0) return key;
+    }
+    return -1;
+  }
+
+  #apply(node: number): void {
+    const { versions, scale } = this.#constraints;
+    const { all, written, read } = versions;
+    const one = node >> (scale - 1);
     const isCommit = scale === 1 || (node & 1) === 1;
-    for (const version of written[one]!) {
-      const { key } = all[version]!;
-      const { updaters } = all[this.#held[key]!]!;
-      const isFree =
-        (!isBegin || (this.#locks[key]! < 0 && (updaters.length === 0 || updaters.includes(one)))) &&
-        (!isCommit || this.#unread[this.#held[key]!] === 0);
-      if (isFree) continue;
-      const waiting = this.#waiting.get(key);
-      if (waiting === undefined) this.#waiting.set(key, [node]);
-      else waiting.push(node);
-      return false;
-    }
-    if (isBegin) {
+    if (scale === 1 || !isCommit) {
       for (const version of read[one]!) {
-        if (all[version]!.updaters.includes(one)) continue;
-        if (--this.#unread[version]! === 0) this.#wake(all[version]!.key);
+        const { key, updaters } = all[version]!;
+        if (updaters[0] === one || --this.#unread[version]! > 0 || version !== this.#current[key]) continue;
+        this.#wake(key);
       }
     }
     for (const version of written[one]!) {
       const { key } = all[version]!;
-      if (!isCommit) {
-        this.#locks[key] = version;
-        continue;
-      }
-      this.#locks[key] = -1;
-      this.#held[key] = version;
+      this.#isLocked[key] = isCommit ? 0 : 1;
+      if (!isCommit) continue;
+      this.#current[key] = version;
       this.#wake(key);
     }
-    return true;
   }
 
   #wake(key: number): void {
-    const waiting = this.#waiting.get(key);
+    const waiting = this.#waiting[key];
     if (waiting === undefined) return;
-    this.#waiting.delete(key);
+    this.#waiting[key] = undefined;
     for (const node of waiting) this.#writers.push(node);
   }
-
-  #stuck(): readonly Pair[] {
-    const { all, written } = this.#versions;
-    const pairs: Pair[] = [];
-    for (const [key, nodes] of this.#waiting) {
-      const early = this.#held[key]!;
-      for (const node of all[early]!.writer < 0 ? [] : nodes) {
-        const mine = written[Math.floor(node / this.#constraints.scale)]!;
-        pairs.push([early, mine.find((version) => all[version]!.key === key)!]);
-      }
-    }
-    return pairs;
-  }
-}
-
-const NEVER = 2 ** 31 - 1;
-
-/** By transaction, when it must have committed: before it ended, and before any that read what it wrote did. */
-function dueOf({ ends, outcomes, length }: Recording, { all, written }: Versions): Int32Array {
-  const endOf = (one: number): number => (outcomes.at(one) === OK ? ends.at(one) : NEVER);
-  return Int32Array.from({ length }, (_, one) => {
-    let due = endOf(one);
-    for (const version of written[one]!) {
-      for (const reader of all[version]!.readers) due = Math.min(due, endOf(reader));
-      for (const reader of all[version]!.updaters) due = Math.min(due, endOf(reader));
-    }
-    return due;
-  });
-}
-
-/** By transaction, when it ended; unknown ones last. */
-function endsOf({ ends, length }: Recording): Int32Array {
-  return Int32Array.from({ length }, (_, one) => (ends.at(one) < 0 ? NEVER : ends.at(one)));
-}
-
-/** The versions of each key in the order of their commits. */
-export function orderOfWrites(
-  { all, ofKey }: Versions,
-  constraints: Constraints,
-  order: Int32Array,
-): readonly (readonly number[])[] {
-  const places = new Int32Array(order.length);
-  for (let place = 0; place < order.length; place++) places[order[place]!] = place;
-  const at = (version: number): number => places[constraints.commit(all[version]!.writer)]!;
-  return ofKey.map((versions) => [...versions].sort((a, b) => at(a) - at(b)));
 }

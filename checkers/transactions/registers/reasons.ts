@@ -1,73 +1,93 @@
-/** Why one write came before another: what `Constraints` deduced, found again from what was known before. */
-import type { Constraints } from './constraints.ts';
+/** Reconstructs why one write preceded another, from the edges that the graph had before the deduction. */
+import type { Budget } from '../../budget.ts';
+import { ASSUMED, type Constraints, NEXT, OVERLAP } from './constraints.ts';
+import { visibleKinds } from './visibility.ts';
 
 export type Reason =
-  /** `reader` read the later version, and had come after the earlier one by `path`. */
+  /** `reader` read the later version, and `path` leads to it from the earlier writer. */
   | { readonly kind: 'seen'; readonly reader: number; readonly path: readonly number[] }
-  /** The earlier one had begun before the later one committed, by `path`. */
+  /** `path` leads from the begin of the earlier writer to the commit of the later writer. */
   | { readonly kind: 'overlap'; readonly path: readonly number[] }
-  /** The writer of the earlier one had read `version`, which was written before the later one by `path`. */
+  /** The earlier writer replaced `version`, and `path` leads from the writer of `version` to the later writer. */
   | { readonly kind: 'next'; readonly version: number; readonly path: readonly number[] }
   | { readonly kind: 'assumed' };
 
-/** Of the step at `place`, from the writer of `earlier` to that of `later`. */
-export function reasonOf(constraints: Constraints, place: number, earlier: number, later: number): Reason {
-  const { graph, versions } = constraints;
-  const { all } = versions;
+/** Returns the reason for the edge at `place`, which leads from the writer of `earlier` to the writer of `later`. */
+export function reasonOf(
+  constraints: Constraints,
+  place: number,
+  earlier: number,
+  later: number,
+  budget?: Budget,
+): Reason {
+  const { graph, versions, history } = constraints;
   const limit = graph.edge(place);
-  const [one, other] = [all[earlier]!.writer, all[later]!.writer];
-  const from = constraints.commit(one);
-  const readers = [...all[later]!.readers, ...all[later]!.updaters].filter((reader) => reader !== one);
-  const seen = pathTo(
-    constraints,
-    from,
-    readers.map((reader) => constraints.begin(reader)),
-    limit,
+  const path = (start: number, targets: readonly number[]): readonly number[] => {
+    const found = pathTo(constraints, start, targets, limit, budget);
+    if (found === undefined) throw new Error('a deduced order of writes has no justification');
+    return found;
+  };
+  const rule = constraints.ruleOf(limit);
+  if (rule === ASSUMED) return { kind: 'assumed' };
+  if (rule === OVERLAP)
+    return { kind: 'overlap', path: path(constraints.beginOf(earlier), [constraints.commitOf(later)]) };
+  if (rule === NEXT) {
+    const version = history.chains.previous[earlier]!;
+    if (history.writers[version]! < 0) return { kind: 'next', version, path: [] };
+    return { kind: 'next', version, path: path(constraints.commitOf(version), [constraints.beginOf(later)]) };
+  }
+  const { readers, updaters } = versions.all[later]!;
+  const others = [...readers, ...updaters].filter((reader) => reader !== history.writers[earlier]);
+  const seen = path(
+    constraints.commitOf(earlier),
+    others.map((reader) => constraints.begin(reader)),
   );
-  if (seen !== undefined) {
-    const reader = constraints.transactionOf(seen.length === 0 ? from : graph.to(seen.at(-1)!));
-    return { kind: 'seen', reader, path: seen };
-  }
-  for (const version of versions.read[one]!) {
-    const { key, writer } = all[version]!;
-    if (key !== all[later]!.key) continue;
-    if (writer < 0) return { kind: 'next', version, path: [] };
-    const path = pathTo(constraints, constraints.commit(writer), [constraints.begin(other)], limit);
-    if (path !== undefined) return { kind: 'next', version, path };
-  }
-  const overlap = pathTo(constraints, constraints.begin(one), [constraints.commit(other)], limit);
-  return overlap === undefined ? { kind: 'assumed' } : { kind: 'overlap', path: overlap };
+  return { kind: 'seen', reader: constraints.transactionOf(graph.to(seen.at(-1)!)), path: seen };
 }
 
-/** Places of a shortest way to one of `targets` through edges that were there before the edge `limit`. */
+/**
+ * Returns the places of a short path to one of `targets` that uses only edges older than the edge `limit`. Prefers a path
+ * without deduced edges, because each of those needs a proof of its own.
+ */
 export function pathTo(
-  { graph }: Constraints,
+  constraints: Constraints,
   start: number,
   targets: readonly number[],
   limit: number,
+  budget?: Budget,
 ): readonly number[] | undefined {
   const wanted = new Set(targets);
   if (wanted.has(start)) return [];
+  const direct = shortestPath(constraints, start, wanted, Math.min(limit, constraints.given), budget);
+  return direct ?? shortestPath(constraints, start, wanted, limit, budget);
+}
+
+function shortestPath(
+  constraints: Constraints,
+  start: number,
+  wanted: ReadonlySet<number>,
+  limit: number,
+  budget: Budget | undefined,
+): readonly number[] | undefined {
+  const { graph, positions } = constraints;
   const rows = graph.rows();
-  const by = new Map<number, { readonly from: number; readonly place: number }>();
-  let frontier = [start];
-  while (frontier.length > 0 && wanted.size > 0) {
-    const reached: number[] = [];
-    for (const node of frontier) {
-      for (let place = rows[node]!; place < rows[node + 1]!; place++) {
-        const target = graph.to(place);
-        if (graph.edge(place) >= limit || target === start || by.has(target)) continue;
-        by.set(target, { from: node, place });
-        if (!wanted.has(target)) {
-          reached.push(target);
-          continue;
-        }
-        const path: number[] = [];
-        for (let at = target; at !== start; at = by.get(at)!.from) path.push(by.get(at)!.place);
-        return path.reverse();
-      }
+  const kinds = visibleKinds(constraints);
+  let end = 0;
+  for (const target of wanted) end = Math.max(end, positions?.[target] ?? 0);
+  // Iterating over a map also visits the entries added meanwhile, so the map is the queue.
+  const reached = new Map([[start, { from: -1, place: -1 }]]);
+  for (const node of reached.keys()) {
+    budget?.spend(20 + 3 * (rows[node + 1]! - rows[node]!));
+    for (let place = rows[node]!; place < rows[node + 1]!; place++) {
+      const target = graph.to(place);
+      if ((positions?.[target] ?? 0) > end || (graph.kind(place) & kinds) === 0) continue;
+      if (graph.edge(place) >= limit || reached.has(target)) continue;
+      reached.set(target, { from: node, place });
+      if (!wanted.has(target)) continue;
+      const path: number[] = [];
+      for (let at = target; at !== start; at = reached.get(at)!.from) path.push(reached.get(at)!.place);
+      return path.reverse();
     }
-    frontier = reached;
   }
   return undefined;
 }

@@ -3,12 +3,13 @@
  * after what it was deduced from.
  */
 import { CIRCLE, shown } from '../words.ts';
-import { READ_WRITE, SESSION, sourceOf, TIME, WRITE_READ, WRITE_WRITE } from '../graph.ts';
+import { joined } from '../../wording.ts';
+import { GATE, READ_WRITE, SESSION, sourceOf, TIME, WRITE_READ, WRITE_WRITE } from '../graph.ts';
 import type { Proof } from '../judge.ts';
 import type { Account } from '../proofs/account.ts';
 import { cycleName } from '../proofs/cycle-names.ts';
 import type { Recording } from '../recording.ts';
-import type { Constraints, Isolation } from './constraints.ts';
+import { type Constraints, type Isolation, OWN } from './constraints.ts';
 import { pathTo, reasonOf } from './reasons.ts';
 
 type Naming = (transaction: number) => string;
@@ -18,9 +19,10 @@ const MOST = 14;
 
 export function toldOfRegisters(
   recording: Recording,
-  proof: Extract<Proof, { kind: 'forced' | 'cases' }>,
+  proof: Extract<Proof, { kind: 'forced' | 'cases' | 'exhausted' }>,
   naming: Naming,
 ): Account {
+  if (proof.kind === 'exhausted') return exhaustedAccount(recording, proof, naming);
   const sentences = sentencesOf(recording, proof, naming);
   const left = sentences.length - MOST;
   return {
@@ -29,8 +31,29 @@ export function toldOfRegisters(
   };
 }
 
+function exhaustedAccount(
+  recording: Recording,
+  { keys, transactions, isAboutRepeats }: Extract<Proof, { kind: 'exhausted' }>,
+  naming: Naming,
+): Account {
+  const where = joined(
+    keys.slice(0, MOST).map((key) => recording.keys[key]!.name),
+    MOST,
+    keys.length,
+  );
+  const who = joined(transactions.slice(0, MOST).map(naming), MOST, transactions.length);
+  const tried = isAboutRepeats
+    ? 'way to match reads with the writes of repeated values in'
+    : 'order of the writes to';
+  return {
+    name: 'no valid order',
+    sentences: [`Every ${tried} ${where} leads to a contradiction. This involves ${who}.`],
+  };
+}
+
 /** A circle at a level is what that level rules out, as the weaker ones were looked at before. */
 const NAMES: { readonly [isolation in Isolation]: Pick<Account, 'name' | 'adya'> } = {
+  committed: { name: 'circular information flow', adya: 'G1c' },
   atomic: { name: 'fractured read' },
   causal: { name: 'causality violation' },
   parallel: { name: 'read skew', adya: 'G-single' },
@@ -38,14 +61,18 @@ const NAMES: { readonly [isolation in Isolation]: Pick<Account, 'name' | 'adya'>
   serial: { name: 'write skew', adya: 'G2-item' },
 };
 
-function nameOf(proof: Proof): Pick<Account, 'name' | 'adya'> {
-  if (proof.kind === 'cases') return nameOf(proof.proofs[0]!);
+function nameOf(proof: Proof, mayBreakWeaker = proof.mayBreakWeaker): Pick<Account, 'name' | 'adya'> {
+  if (proof.kind === 'cases') return nameOf(proof.proofs[0]!, mayBreakWeaker);
   if (proof.kind !== 'forced') return { name: '' };
   const { constraints, edges } = proof;
   const kinds = edges.map((place) => constraints.graph.kind(place));
   // Without an anti-dependency or a deduced order of writes, a read returned a value from the future: nothing is stale.
   if (kinds.includes(WRITE_READ) && kinds.every((kind) => (kind & (READ_WRITE | WRITE_WRITE)) === 0))
     return cycleName(kinds.map((kind) => ({ kind, key: -1 })));
+  // The level names the anomaly only if all weaker levels hold. Otherwise the shape of the cycle does.
+  const steps = kinds.filter((kind) => kind !== GATE && kind !== OWN).map((kind) => ({ kind, key: -1 }));
+  if (mayBreakWeaker && !kinds.includes(READ_WRITE)) return { name: 'dependency cycle' };
+  if (mayBreakWeaker && !kinds.includes(TIME)) return cycleName(steps.map((step, key) => ({ ...step, key })));
   const { order, isolation } = constraints;
   if (order === 'none') return NAMES[isolation];
   return { name: order === 'time' ? 'stale read, in real time' : 'stale read, within sessions' };
@@ -71,6 +98,8 @@ class Circle {
   readonly #constraints: Constraints;
   readonly #name: Naming;
   readonly #told = new Set<string>();
+  /** Steps already explained. A proof can use one deduction many times. */
+  readonly #explained = new Set<string>();
 
   constructor(recording: Recording, constraints: Constraints, naming: Naming) {
     this.#recording = recording;
@@ -104,7 +133,11 @@ class Circle {
       }
       const to = this.#constraints.transactionOf(graph.to(place));
       if (to < 0) continue;
-      if (from !== to) this.#step(from, to, kind, place, read);
+      const step = `${from} ${place}`;
+      if (from !== to && !this.#explained.has(step)) {
+        this.#explained.add(step);
+        this.#step(from, to, kind, place, read);
+      }
       from = -1;
     }
   }
@@ -149,9 +182,7 @@ class Circle {
     const { writer } = all[read]!;
     const [one, other] = [this.#name(from), this.#name(to)];
     if (writer < 0) {
-      this.#say(
-        `${one} read null from ${this.#key(read)}, to which ${other} wrote, so ${one} came before ${other}.`,
-      );
+      this.#say(`${one} read ${this.#what(read)}, to which ${other} wrote, so ${one} came before ${other}.`);
       return;
     }
     const path = pathTo(

@@ -1,134 +1,233 @@
 /**
- * Who wrote, read and replaced each value of each register. A read names who wrote what it returned; in which order values
- * followed each other is for others to find (`order.ts`). What no order can explain is found on the way.
+ * Indexes a register history by version: who wrote each value, and who read it. Reads that no order of transactions can
+ * explain are collected as misreads.
  */
 import type { Misread } from '../misread.ts';
 import { FAILED, OK, type Recording, UNKNOWN } from '../recording.ts';
 
-/** What a register held between two transactions that wrote to it. */
+/** The initial value of a register, or the last value that one transaction wrote to it. */
 export interface Version {
   readonly key: number;
-  /** -1: nothing had been written. */
+  /** -1 for null. */
   readonly element: number;
+  /** -1 for the initial version. */
   readonly writer: number;
-  /** Committed transactions that read it, without those that wrote to the same key. */
+  /** Committed transactions that read the version and did not write the key. */
   readonly readers: readonly number[];
-  /** Who read it and wrote to the same key, and so comes next. More than one: a lost update. */
+  /** Committed transactions that read the version and wrote the key. More than one is a lost update. */
   readonly updaters: readonly number[];
 }
 
-/** While its readers are found. */
-interface Found extends Version {
+/** Two versions of one register. */
+export type Pair = readonly [one: number, other: number];
+
+/** A read of a value that several versions have. */
+export interface AmbiguousRead {
+  readonly reader: number;
+  readonly key: number;
+  /** The versions with that value. The list is shared between reads, so it can include the reader's own version. */
+  readonly candidates: readonly number[];
+}
+
+export interface Versions {
+  /** The initial version of key `k` is `all[k]`. */
+  readonly all: readonly Version[];
+  /** By key, without the initial version. */
+  readonly ofKey: readonly (readonly number[])[];
+  /** By transaction: 1 if it committed, or if its outcome is unknown and a read may have returned one of its writes. */
+  readonly live: Uint8Array;
+  /** By transaction: the versions that it read from other transactions, and the versions that it wrote. */
+  readonly read: readonly (readonly number[])[];
+  readonly written: readonly (readonly number[])[];
+  readonly misreads: readonly Misread[];
+  /** These reads are missing from `read`, `readers` and `updaters`. */
+  readonly ambiguous: readonly AmbiguousRead[];
+}
+
+interface MutableVersion extends Version {
+  element: number;
   readers: number[];
   updaters: number[];
 }
 
-/** Versions of one register, by number. */
-export type Pair = readonly [one: number, other: number];
-
-export interface Versions {
-  /** Those that held before anything was written come first, by key. */
-  readonly all: readonly Version[];
-  /** By key, without the first. */
-  readonly ofKey: readonly (readonly number[])[];
-  /** By transaction: 1 where it took effect, as far as anything shows. */
-  readonly live: Uint8Array;
-  /** By transaction: the versions that it read from others, and those that it left. */
-  readonly read: readonly (readonly number[])[];
-  readonly written: readonly (readonly number[])[];
-  readonly misreads: readonly Misread[];
-}
-
-/** One for all, as there are millions; never added to. */
+/** Shared by millions of versions to save memory; never modified. */
 const NONE: number[] = [];
 
-export function versionsOf(recording: Recording): Versions {
-  const { length, keys, outcomes, writers, reads, firsts, stepKeys, stepValues } = recording;
-  const live = new Uint8Array(length);
-  for (let one = 0; one < length; one++) if (outcomes.at(one) === OK) live[one] = 1;
-  for (let read = 0; read < reads.length; read++) {
-    const writer = reads.at(read) === 0 ? -1 : writers.at(reads.at(read) - 1);
-    if (writer >= 0 && outcomes.at(writer) === UNKNOWN) live[writer] = 1;
-  }
-  const all: Found[] = keys.map((_, key) => ({
-    key,
-    element: -1,
-    writer: -1,
-    readers: NONE,
-    updaters: NONE,
-  }));
-  const ofKey: number[][] = keys.map(() => []);
-  const versionOf = new Int32Array(recording.values.length).fill(-1);
-  const written: (readonly number[])[] = [];
-  for (let one = 0; one < length; one++) {
-    const mine: number[] = [];
-    for (let step = firsts.at(one); live[one] === 1 && stepKeys.at(step) >= 0; step++) {
-      const element = stepValues.at(step);
-      if (element < 0) continue;
-      const key = stepKeys.at(step);
-      // Of several values for one key the last one stays.
-      const at = mine.findIndex((version) => all[version]!.key === key);
-      const version = { key, element, writer: one, readers: NONE, updaters: NONE };
-      if (at >= 0) {
-        versionOf[all[mine[at]!]!.element] = -1;
-        all[mine[at]!] = version;
-        versionOf[element] = mine[at]!;
-        continue;
-      }
-      versionOf[element] = all.length;
-      ofKey[key]!.push(all.length);
-      mine.push(all.length);
-      all.push(version);
-    }
-    written.push(mine.length === 0 ? NONE : mine);
-  }
-  const misreads: Misread[] = [];
-  const read: (readonly number[])[] = [];
-  /** By key: who wrote or read it last, and what. */
-  const knownBy = new Int32Array(keys.length).fill(-1);
-  const known = new Int32Array(keys.length);
-  for (let one = 0; one < length; one++) {
-    if (outcomes.at(one) !== OK) {
-      read.push(NONE);
-      continue;
-    }
-    const sources: number[] = [];
-    for (let step = firsts.at(one); stepKeys.at(step) >= 0; step++) {
-      const key = stepKeys.at(step);
-      const value = stepValues.at(step);
-      const element = value >= 0 ? value : reads.at(-1 - value) - 1;
-      const before = knownBy[key] === one ? known[key] : undefined;
-      if (value >= 0 || before === undefined) {
-        knownBy[key] = one;
-        known[key] = element;
-      }
-      if (value >= 0 || before === element) continue;
-      const other = element < 0 ? -1 : writers.at(element);
-      const about = { reader: one, key, element, other };
-      if (before !== undefined) misreads.push({ ...about, name: 'internal', element: before });
-      if (element >= 0 && other < 0) misreads.push({ ...about, name: 'garbage read' });
-      else if (other === one && before === undefined) misreads.push({ ...about, name: 'future read' });
-      else if (other >= 0 && outcomes.at(other) === FAILED) misreads.push({ ...about, name: 'aborted read' });
-      else if (element >= 0 && versionOf[element] === -1 && other !== one)
-        misreads.push({ ...about, name: 'intermediate read' });
-      else if (other !== one) sources.push(element < 0 ? key : versionOf[element]!);
-    }
-    for (const source of sources) {
-      const version = all[source]!;
-      const group = writesTo(version.key, written[one]!, all) ? 'updaters' : 'readers';
-      if (version[group] === NONE) version[group] = [one];
-      else version[group].push(one);
-    }
-    read.push(sources.length === 0 ? NONE : sources);
-  }
-  for (const { key, element, updaters } of all) {
-    if (updaters.length < 2) continue;
-    misreads.push({ name: 'lost update', reader: updaters[1]!, key, element, other: updaters[0]! });
-  }
-  return { all, ofKey, live, read, written, misreads };
+/** `sources` assigns a version to each ambiguous read, in the order of `ambiguous`. */
+export function versionsOf(recording: Recording, sources?: readonly number[]): Versions {
+  return new Indexer(recording, sources).index();
 }
 
-function writesTo(key: number, written: readonly number[], all: readonly Version[]): boolean {
-  for (const version of written) if (all[version]!.key === key) return true;
-  return false;
+class Indexer {
+  readonly #recording: Recording;
+  readonly #sources: Iterator<number, undefined> | undefined;
+  readonly #live: Uint8Array;
+  readonly #all: MutableVersion[];
+  readonly #ofKey: number[][];
+  /** By element; -1 if its transaction overwrote it or is not live. */
+  readonly #versionOf: Int32Array;
+  /** By repeated value. */
+  readonly #candidates = new Map<number, readonly number[]>();
+  readonly #misreads: Misread[] = [];
+  readonly #ambiguous: AmbiguousRead[] = [];
+
+  constructor(recording: Recording, sources: readonly number[] | undefined) {
+    this.#recording = recording;
+    this.#sources = sources?.values();
+    this.#live = liveOf(recording);
+    this.#all = recording.keys.map(({ initial }, key) => ({
+      key,
+      element: initial,
+      writer: -1,
+      readers: NONE,
+      updaters: NONE,
+    }));
+    this.#ofKey = recording.keys.map(() => []);
+    this.#versionOf = new Int32Array(recording.values.length).fill(-1);
+  }
+
+  index(): Versions {
+    const written = this.#indexWrites();
+    const read = this.#indexReads(written);
+    const [all, misreads] = [this.#all, this.#misreads];
+    for (const { key, element, updaters } of all) {
+      if (updaters.length < 2) continue;
+      misreads.push({ name: 'lost update', reader: updaters[1]!, key, element, other: updaters[0]! });
+    }
+    return { all, ofKey: this.#ofKey, live: this.#live, read, written, misreads, ambiguous: this.#ambiguous };
+  }
+
+  #indexWrites(): (readonly number[])[] {
+    const { length, keys, firsts, stepKeys, stepValues } = this.#recording;
+    const all = this.#all;
+    const latest = Int32Array.from(keys, (_, key) => key);
+    const written: (readonly number[])[] = [];
+    const own: number[] = [];
+    for (let writer = 0; writer < length; writer++) {
+      let count = 0;
+      for (let step = firsts.at(writer); this.#live[writer] === 1 && stepKeys.at(step) >= 0; step++) {
+        const element = stepValues.at(step);
+        if (element < 0) continue;
+        const key = stepKeys.at(step);
+        const previous = all[latest[key]!]!;
+        if (previous.writer === writer) {
+          this.#versionOf[previous.element] = -1;
+          previous.element = element;
+        } else {
+          own[count++] = latest[key] = all.length;
+          this.#ofKey[key]!.push(all.length);
+          all.push({ key, element, writer, readers: NONE, updaters: NONE });
+        }
+        this.#versionOf[element] = latest[key]!;
+      }
+      written.push(count === 0 ? NONE : own.slice(0, count));
+    }
+    return written;
+  }
+
+  #indexReads(written: readonly (readonly number[])[]): (readonly number[])[] {
+    const recording = this.#recording;
+    const { length, keys, outcomes, reads, firsts, stepKeys, stepValues } = recording;
+    const read: (readonly number[])[] = [];
+    // By key: the last transaction that accessed the key, the value that it should see there, and the last writer.
+    const accessedBy = new Int32Array(keys.length).fill(-1);
+    const expected = new Int32Array(keys.length);
+    const writtenBy = new Int32Array(keys.length).fill(-1);
+    const own: number[] = [];
+    for (let reader = 0; reader < length; reader++) {
+      let count = 0;
+      for (const version of written[reader]!) writtenBy[this.#all[version]!.key] = reader;
+      for (let step = firsts.at(reader); outcomes.at(reader) === OK && stepKeys.at(step) >= 0; step++) {
+        const key = stepKeys.at(step);
+        const value = stepValues.at(step);
+        const element = value >= 0 ? recording.canonical(value) : reads.at(-1 - value) - 1;
+        const isFirst = accessedBy[key] !== reader;
+        accessedBy[key] = reader;
+        if (value >= 0 || isFirst) expected[key] = element;
+        if (value >= 0 || (!isFirst && expected[key] === element)) continue;
+        if (!isFirst) this.#misread('internal', reader, key, expected[key]!, element);
+        const source = this.#sourceOf(reader, key, element, isFirst);
+        if (source < 0) continue;
+        own[count++] = source;
+        const version = this.#all[source]!;
+        if (writtenBy[key] !== reader) version.readers = appended(version.readers, reader);
+        else if (version.updaters.at(-1) !== reader) version.updaters = appended(version.updaters, reader);
+      }
+      read.push(count === 0 ? NONE : own.slice(0, count));
+    }
+    return read;
+  }
+
+  /** Returns the version that a read returned, or -1 after recording why there is no single such version. */
+  #sourceOf(reader: number, key: number, element: number, isFirst: boolean): number {
+    const { keys, writers, repeats } = this.#recording;
+    const isInitial = element === keys[key]!.initial;
+    const writer = element < 0 ? -1 : writers.at(element);
+    if (isInitial && writer < 0) return key;
+    if (isInitial || (repeats.size > 0 && repeats.has(element)))
+      return this.#sourceOfRepeated(reader, key, element, isFirst);
+    if (writer !== reader && this.#versionOf[element]! >= 0) return this.#versionOf[element]!;
+    return this.#unreadable(reader, key, element, isFirst);
+  }
+
+  #sourceOfRepeated(reader: number, key: number, element: number, isFirst: boolean): number {
+    const { keys, writers, outcomes, repeats } = this.#recording;
+    const writes = repeats.get(element) ?? [element];
+    let candidates = this.#candidates.get(element);
+    if (candidates === undefined) {
+      const versions = writes.map((write) => this.#versionOf[write]!).filter((version) => version >= 0);
+      candidates = element === keys[key]!.initial ? [key, ...versions] : versions;
+      this.#candidates.set(element, candidates);
+    }
+    // A later read may have returned the transaction's own write.
+    if (!isFirst && writes.some((write) => writers.at(write) === reader)) return -1;
+    // At most one candidate is the reader's own, so the first three show whether two others exist.
+    const others = candidates.slice(0, 3).filter((version) => this.#all[version]!.writer !== reader);
+    if (others.length === 1) return others[0]!;
+    if (others.length === 0) {
+      const write = writes.find((one) => outcomes.at(writers.at(one)) !== FAILED) ?? element;
+      return this.#unreadable(reader, key, write, isFirst);
+    }
+    if (this.#sources !== undefined) return this.#sources.next().value!;
+    this.#ambiguous.push({ reader, key, candidates });
+    return -1;
+  }
+
+  #unreadable(reader: number, key: number, element: number, isFirst: boolean): -1 {
+    const { writers, outcomes } = this.#recording;
+    const writer = writers.at(element);
+    if (writer < 0) this.#misread('garbage read', reader, key, element);
+    else if (outcomes.at(writer) === FAILED) this.#misread('aborted read', reader, key, element);
+    else if (writer !== reader) this.#misread('intermediate read', reader, key, element);
+    else if (isFirst) this.#misread('future read', reader, key, element);
+    return -1;
+  }
+
+  #misread(name: Misread['name'], reader: number, key: number, element: number, returned = element): void {
+    const other = returned < 0 ? -1 : this.#recording.writers.at(returned);
+    this.#misreads.push({ name, reader, key, element, other });
+  }
+}
+
+function appended(list: number[], item: number): number[] {
+  if (list === NONE) return [item];
+  list.push(item);
+  return list;
+}
+
+/**
+ * Including a transaction of unknown outcome never breaks a level by itself: it has no reads and no end, so it can be
+ * ordered last.
+ */
+function liveOf({ length, outcomes, writers, reads, repeats, values }: Recording): Uint8Array {
+  const live = new Uint8Array(length);
+  for (let one = 0; one < length; one++) if (outcomes.at(one) === OK) live[one] = 1;
+  const wasRead = new Uint8Array(values.length);
+  for (let read = 0; read < reads.length; read++) if (reads.at(read) > 0) wasRead[reads.at(read) - 1] = 1;
+  for (const [element, writes] of repeats) for (const write of writes) wasRead[write] = wasRead[element]!;
+  for (let element = 0; element < values.length; element++) {
+    const writer = writers.at(element);
+    if (wasRead[element] === 1 && writer >= 0 && outcomes.at(writer) === UNKNOWN) live[writer] = 1;
+  }
+  return live;
 }

@@ -1,5 +1,5 @@
 /** What the checker says of a small history beside what holds by definition. */
-import type { Op } from '../../../history/op.ts';
+import type { Json, Op } from '../../../history/op.ts';
 import { implies, type Level } from '../levels.ts';
 import { Transactions, type TransactionsDetails } from '../transactions.ts';
 import { holdsByDefinition } from './definition.ts';
@@ -16,15 +16,19 @@ interface Comparison {
 const MOST_ORDERS = 12;
 
 /** Empty where there is nothing to judge: transactions that only read. */
-export function compared(ops: readonly Op[], on: 'lists' | 'registers'): readonly Comparison[] {
-  const checker = new Transactions();
+export function compared(
+  ops: readonly Op[],
+  on: 'lists' | 'registers',
+  initial: Json = null,
+): readonly Comparison[] {
+  const checker = new Transactions(undefined, { initial });
   for (const op of ops) checker.push(op);
   // The checker documents its details so.
   const details = checker.finish().details as unknown as TransactionsDetails | null;
   if (details === null) return [];
-  const isKnown = ops.every(({ type }) => type !== 'info');
+  const isKnown = initial === null && ops.every(({ type }) => type === 'ok' || type === 'invoke');
   const some = on === 'registers' && isKnown ? holdsInSomeOrder(ops, MOST_ORDERS) : undefined;
-  const wanted = new Map<Level, boolean>([...(some ?? []), ...holdsByDefinition(ops)]);
+  const wanted = new Map<Level, boolean>([...(some ?? []), ...holdsByDefinition(ops, initial)]);
   return [...wanted].map(([level, holds]) => ({
     level,
     holds,

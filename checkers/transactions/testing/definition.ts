@@ -3,6 +3,7 @@
  * that works so, in which every transaction reads what it did? Tries all of them, so only for a few transactions.
  */
 import type { Json, Op } from '../../../history/op.ts';
+import { initialValueOf } from '../initial-values.ts';
 import type { Level } from '../levels.ts';
 
 interface Transaction {
@@ -22,11 +23,12 @@ const ORDERS: readonly (readonly [Order, serializable: Level, snapshot: Level])[
   ['time', 'strict-serializable', 'strong-snapshot-isolation'],
 ];
 
-export function holdsByDefinition(ops: readonly Op[]): ReadonlyMap<Level, boolean> {
+export function holdsByDefinition(ops: readonly Op[], initial: Json = null): ReadonlyMap<Level, boolean> {
   const transactions: Transaction[] = [];
   for (const op of ops) {
     if (op.type !== 'invoke') continue;
     const end = ops.find(({ index, process }) => index > op.index && process === op.process);
+    if (end?.type === 'fail') continue;
     const isKnown = end?.type === 'ok';
     transactions.push({
       process: Number(op.process),
@@ -37,6 +39,11 @@ export function holdsByDefinition(ops: readonly Op[]): ReadonlyMap<Level, boolea
   }
   const known = transactions.filter(({ end }) => end !== Infinity);
   const unknown = transactions.filter(({ end }) => end === Infinity);
+  const start: State = new Map(
+    transactions
+      .flatMap(({ steps }) => steps)
+      .map(([, key]) => [key, [initialValueOf(initial, key) ?? []].flat()]),
+  );
   const holds = new Map<Level, boolean>();
   for (const [order, serializable, snapshot] of ORDERS) {
     for (const [level, isSerial] of [
@@ -50,14 +57,14 @@ export function holdsByDefinition(ops: readonly Op[]): ReadonlyMap<Level, boolea
       ]);
       holds.set(
         level,
-        choices.some((all) => hasSchedule(all, order, isSerial)),
+        choices.some((all) => hasSchedule(all, order, isSerial, start)),
       );
     }
   }
   return holds;
 }
 
-function hasSchedule(all: readonly Transaction[], order: Order, isSerial: boolean): boolean {
+function hasSchedule(all: readonly Transaction[], order: Order, isSerial: boolean, start: State): boolean {
   const comesBefore = (one: Transaction, other: Transaction): boolean =>
     one.end < other.begin && (order === 'time' || (order === 'session' && one.process === other.process));
   const search = (
@@ -81,7 +88,7 @@ function hasSchedule(all: readonly Transaction[], order: Order, isSerial: boolea
       return search(rest, new Map(running).set(one, committed), committed);
     });
   };
-  return search(all, new Map(), new Map());
+  return search(all, new Map(), start);
 }
 
 /** Whether it read what this snapshot and its own appends give. */

@@ -25,7 +25,7 @@ export function checkCommand(names: MeaningNames): Command {
     .addOption(
       new Option(
         '--memory <bytes>',
-        'memory limit for the search of one key, such as 512MB; the verdict is unknown if it is exceeded',
+        'memory limit for checking (with a model: for the search of one key), such as 512MB; the verdict is unknown if it is exceeded',
       )
         .argParser(toBytes)
         .default(CHECK_MEMORY, '1GB'),
@@ -70,7 +70,11 @@ Exit codes: 0 valid, 1 invalid, 2 unknown, 254 invalid arguments or unreadable h
     .action(async (files: string[], options: CheckCliOptions) => {
       const { inLargerHeap } = await import('../larger-heap.ts');
       const elsewhere = await inLargerHeap(files);
-      const wishes = { ...options, isTimeoutDefault: command.getOptionValueSource('timeout') === 'default' };
+      const wishes = {
+        ...options,
+        isTimeoutDefault: command.getOptionValueSource('timeout') === 'default',
+        isMemoryDefault: command.getOptionValueSource('memory') === 'default',
+      };
       process.exitCode = elsewhere ?? (await (await import('../check.ts')).check(files, wishes));
     });
 }

@@ -1,0 +1,82 @@
+/**
+ * Time, work and memory limits for a check. Work is counted in units of about one graph edge visited, so a limit on work
+ * gives the same verdict on every machine.
+ */
+
+/** Approximate work per millisecond of CPU time. */
+export const WORK_PER_MS = 100_000;
+/** Reading the clock costs more than a unit of work. */
+const WORK_PER_CLOCK_READ = 200_000;
+
+export type Resource = 'time' | 'work' | 'memory';
+
+export class OutOfBudget extends Error {
+  readonly resource: Resource;
+
+  constructor(resource: Resource) {
+    super(`out of ${resource}`);
+    this.resource = resource;
+  }
+}
+
+export interface BudgetLimits {
+  /** A value of `performance.now()`. */
+  readonly deadline?: number;
+  readonly work?: number;
+  /** Bytes. */
+  readonly memory?: number;
+}
+
+export class Budget {
+  readonly #deadline: number;
+  readonly #memory: number;
+  readonly #parent: Budget | undefined;
+  #left: number;
+  #sinceClockRead = 0;
+
+  constructor(
+    { deadline = Infinity, work = Infinity, memory = Infinity }: BudgetLimits = {},
+    parent?: Budget,
+  ) {
+    this.#deadline = deadline;
+    this.#left = work;
+    this.#memory = memory;
+    this.#parent = parent;
+  }
+
+  /** The work that remains. */
+  get left(): number {
+    return this.#left;
+  }
+
+  /** Returns a budget of at most `work` that also draws on this one, with `reserved` bytes less memory. */
+  part(work: number, reserved = 0): Budget {
+    return new Budget({ work: Math.min(work, this.#left), memory: this.#memory - reserved }, this);
+  }
+
+  /** Call before doing the work. Throws `OutOfBudget`; work that is refused is not charged. */
+  spend(work: number): void {
+    if (work > this.#left) throw new OutOfBudget('work');
+    this.#parent?.spend(work);
+    this.#left -= work;
+    this.#sinceClockRead += work;
+    if (this.#sinceClockRead < WORK_PER_CLOCK_READ || this.#deadline === Infinity) return;
+    if (performance.now() > this.#deadline) throw new OutOfBudget('time');
+    this.#sinceClockRead = 0;
+  }
+
+  /** Call before allocating, with the total that the caller will then hold. Throws `OutOfBudget`. */
+  hold(bytes: number): void {
+    if (bytes > this.#memory) throw new OutOfBudget('memory');
+  }
+}
+
+/** Returns the result of `task`, or the error if its budget ran out. */
+export function withinBudget<T>(task: () => T): T | OutOfBudget {
+  try {
+    return task();
+  } catch (error) {
+    if (error instanceof OutOfBudget) return error;
+    throw error;
+  }
+}

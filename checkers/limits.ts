@@ -1,0 +1,62 @@
+/** Enforces an explicit time or memory limit on checkers that have no search of their own to interrupt. */
+import { getHeapStatistics, setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+import { OutOfBudget } from './budget.ts';
+
+export interface Limits {
+  /** A value of `performance.now()`. */
+  readonly deadline?: number | undefined;
+  /** Bytes that the checkers may add to the process. */
+  readonly memory?: number | undefined;
+}
+
+/** Gives a checker that watches the deadline itself the time to report what it has found. */
+const GRACE_MS = 700;
+
+export class LimitWatch {
+  readonly #deadline: number;
+  readonly #memory: number;
+  readonly #baseline = bytesInUse();
+  /** The use at which garbage is collected next, to measure what is really held. */
+  #threshold: number;
+
+  constructor({ deadline = Infinity, memory = Infinity }: Limits) {
+    this.#deadline = deadline + GRACE_MS;
+    this.#memory = this.#threshold = memory;
+  }
+
+  /** Returns the error for a limit that is exceeded. */
+  exceeded(): OutOfBudget | undefined {
+    if (performance.now() > this.#deadline) return new OutOfBudget('time');
+    if (this.#memory === Infinity || bytesInUse() - this.#baseline <= this.#threshold) return undefined;
+    setFlagsFromString('--expose-gc');
+    (runInNewContext('gc') as () => void)();
+    const held = bytesInUse() - this.#baseline;
+    this.#threshold = Math.max(this.#memory, held + this.#memory / 10);
+    return held > this.#memory ? new OutOfBudget('memory') : undefined;
+  }
+
+  /** Runs synchronous code, and terminates it at the deadline by throwing `OutOfBudget`. */
+  run<T>(task: () => T): T {
+    if (this.#deadline === Infinity) return task();
+    const timeout = Math.ceil(Math.min(Math.max(this.#deadline - performance.now(), 100), 2 ** 31 - 1));
+    try {
+      return runInNewContext('task()', { task }, { timeout }) as T;
+    } catch (error) {
+      const isTimeout = (error as { code?: unknown } | null)?.code === 'ERR_SCRIPT_EXECUTION_TIMEOUT';
+      throw isTimeout ? new OutOfBudget('time') : error;
+    }
+  }
+}
+
+function bytesInUse(): number {
+  const { used_heap_size: heap, external_memory: external } = getHeapStatistics();
+  return heap + external;
+}
+
+/** Returns what is left of `timeout` before `deadline`, in milliseconds. */
+export function timeLeft(timeout: number, deadline = Infinity): number {
+  const left = deadline - performance.now();
+  // A small difference is ignored, so that messages name the limit that the user set.
+  return left > timeout - GRACE_MS / 2 ? timeout : Math.max(1, Math.round(left));
+}

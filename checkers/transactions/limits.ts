@@ -1,0 +1,83 @@
+/** Chooses the check for a recording, and applies the time and memory limits to it. */
+import type { Json } from '../../history/op.ts';
+import { Budget, type Resource, WORK_PER_MS } from '../budget.ts';
+import { initialValueHint } from './initial-values.ts';
+import { type Judged, judgeLists, type Proof } from './judge.ts';
+import { type Level, LEVELS } from './levels.ts';
+import type { Recording } from './recording.ts';
+import { judgeRegisters } from './registers/judge.ts';
+import { judgeRepeatedElements } from './repeated-elements.ts';
+
+export interface TransactionOptions {
+  /** One value for all keys, or an object with a value per key. */
+  readonly initial?: Json | undefined;
+  /** Milliseconds. Converted to an amount of work, so that the verdict does not depend on the machine's load. */
+  readonly timeout?: number | undefined;
+  /** A value of `performance.now()`. Replaces `timeout`, and lets the other levels use all the time that is left. */
+  readonly deadline?: number | undefined;
+  /** Bytes. */
+  readonly memory?: number | undefined;
+  /** Called with the verdict on the requested level if other levels keep the check running. */
+  readonly onDecided?: ((verdict: string) => void) | undefined;
+}
+
+export interface Checked {
+  readonly judged: Judged;
+  /** The recording that the proofs refer to. */
+  readonly recording: Recording;
+  /** Sentences to add to the proofs. */
+  readonly notes: readonly string[];
+}
+
+export const EXCEEDED: { readonly [resource in Resource]: string } = {
+  time: 'the time limit was reached; allow more with faultline check --timeout',
+  work: 'the search reached its limit; allow more time with faultline check --timeout',
+  memory: 'the memory limit was reached; allow more with faultline check --memory',
+};
+
+/** The work for trying which append each repeated element of a list stands for. */
+const ASSIGNMENT_WORK = 2000 * WORK_PER_MS;
+
+/** Throws `OutOfBudget` if a limit is reached before any level is decided. */
+export function checkLevels(recording: Recording, requested: Level, options: TransactionOptions): Checked {
+  const { initial = null, timeout = 120_000, deadline, memory = Infinity, onDecided } = options;
+  const budget = new Budget(
+    deadline === undefined ? { work: timeout * WORK_PER_MS, memory } : { deadline, memory },
+  );
+  const hints = ({ misreads = [] }: Judged): readonly string[] => {
+    const hasGarbage = initial === null && misreads.some(({ name }) => name === 'garbage read');
+    const hint = hasGarbage ? initialValueHint(recording) : undefined;
+    return hint === undefined ? [] : [hint];
+  };
+  if (recording.isOfRegisters) {
+    const judged = judgeRegisters(recording, {
+      requested,
+      budget,
+      otherLevels: deadline === undefined ? 'brief' : 'unlimited',
+      onDecided: (holds) => onDecided?.(`${requested} ${holds ? 'holds' : 'is broken'}`),
+    });
+    return { judged, recording, notes: hints(judged) };
+  }
+  const notes = initial === null ? [] : ['Lists are shown without their initial elements.'];
+  const [truncated] = recording.truncatedReads;
+  if (truncated !== undefined) {
+    const proof: Proof = {
+      kind: 'misread',
+      misread: { name: 'initial value lost', ...truncated, element: -1, other: -1 },
+    };
+    const broken = new Map(LEVELS.map((level) => [level, proof]));
+    return { judged: { broken, undecided: new Set() }, recording, notes: [] };
+  }
+  budget.hold(60 * recording.stepKeys.length);
+  if (recording.repeats.size === 0) {
+    const judged = judgeLists(recording);
+    return { judged, recording, notes: [...notes, ...hints(judged)] };
+  }
+  const lists = judgeRepeatedElements(
+    recording,
+    budget,
+    budget.part(deadline === undefined ? ASSIGNMENT_WORK : Infinity),
+  );
+  if (lists.omitsElements) notes.push('Values that were appended to a list more than once are not shown.');
+  return { ...lists, notes: [...notes, ...hints(lists.judged)] };
+}

@@ -1,0 +1,68 @@
+/**
+ * Decides the levels below snapshot isolation if reads returned values that were written more than once. A level that is
+ * broken without those reads is broken with them; a level that holds for some choice of their sources holds.
+ */
+import type { Budget } from '../../budget.ts';
+import { combinations } from '../combinations.ts';
+import { OK } from '../recording.ts';
+import type { Isolation, Order } from './constraints.ts';
+import { decide, type Decision } from './decide.ts';
+import { RegisterHistory } from './history.ts';
+import { countBelow } from './visibility.ts';
+
+/** With more combinations of sources than this, only the most likely combination is tried. */
+const MOST_COMBINATIONS = 1024;
+
+/** Returns undefined if the level cannot be decided. Throws `OutOfBudget`. */
+export function decideBySources(
+  history: RegisterHistory,
+  isolation: Isolation,
+  order: Order,
+  budget: Budget,
+): Decision | undefined {
+  const relaxed = decide(history, isolation, order, budget);
+  if (relaxed !== 'holds') return relaxed;
+  const { recording, writers } = history;
+  const { ambiguous } = history.versions;
+  const isExhaustive =
+    ambiguous.reduce((count, { candidates }) => count * candidates.length, 1) <= MOST_COMBINATIONS;
+  const lists = likelySources(history).map((likely, at) => {
+    const { candidates, reader } = ambiguous[at]!;
+    const others = isExhaustive ? candidates.filter((one) => one !== likely && writers[one] !== reader) : [];
+    return [likely, ...others];
+  });
+  for (const sources of combinations(lists)) {
+    budget.spend(10_000 + 50 * recording.stepKeys.length);
+    const chosen = new RegisterHistory(recording, sources);
+    if (isolation === 'parallel' && chosen.versions.misreads.length > 0) continue;
+    if (decide(chosen, isolation, order, budget) === 'holds') return 'holds';
+  }
+  if (!isExhaustive) return undefined;
+  return {
+    kind: 'exhausted',
+    keys: [...new Set(ambiguous.map(({ key }) => key))],
+    transactions: [...new Set(ambiguous.map(({ reader }) => reader))],
+    isAboutRepeats: true,
+  };
+}
+
+/** For each ambiguous read: the candidate that completed last before the reader did, or else the first to complete. */
+function likelySources({ recording, versions, writers }: RegisterHistory): readonly number[] {
+  const { outcomes, ends } = recording;
+  const endOf = (version: number): number => {
+    const writer = writers[version]!;
+    return writer < 0 ? -1 : outcomes.at(writer) === OK ? ends.at(writer) : 2 ** 31;
+  };
+  const sorted = new Map<
+    readonly number[],
+    { readonly byEnd: readonly number[]; readonly times: readonly number[] }
+  >();
+  return versions.ambiguous.map(({ reader, candidates }) => {
+    if (!sorted.has(candidates)) {
+      const byEnd = candidates.toSorted((a, b) => endOf(a) - endOf(b));
+      sorted.set(candidates, { byEnd, times: byEnd.map(endOf) });
+    }
+    const { byEnd, times } = sorted.get(candidates)!;
+    return byEnd[countBelow(times, ends.at(reader)) - 1] ?? byEnd.find((one) => writers[one] !== reader)!;
+  });
+}

@@ -1,0 +1,43 @@
+/**
+ * Groups the versions of each register into chains. From parallel snapshot isolation up, a transaction that reads a version
+ * and writes the same key creates the next version, so only the order of whole chains is open (Cobra's "combining writes").
+ * A chain is identified by its first version, the head. Requires a history without lost updates.
+ */
+import type { Versions } from './versions.ts';
+
+export interface Chains {
+  /** By version: its neighbours in the chain, or -1. */
+  readonly next: Int32Array;
+  readonly previous: Int32Array;
+  /** By version: the first version of its chain. */
+  readonly head: Int32Array;
+  /** By head: the last version of the chain. */
+  readonly tail: Int32Array;
+  /** By key: the heads, except that of the chain that starts at the initial version. */
+  readonly ofKey: readonly (readonly number[])[];
+}
+
+export function chainsOf({ all, ofKey, read, written }: Versions): Chains {
+  const next = new Int32Array(all.length).fill(-1);
+  const previous = new Int32Array(all.length).fill(-1);
+  const own = new Int32Array(ofKey.length);
+  for (let one = 0; one < read.length; one++) {
+    for (const version of written[one]!) own[all[version]!.key] = version;
+    for (const version of read[one]!) {
+      const update = own[all[version]!.key]!;
+      if (all[update]!.writer !== one) continue;
+      next[version] = update;
+      previous[update] = version;
+    }
+  }
+  const head = new Int32Array(all.length);
+  const tail = new Int32Array(all.length);
+  for (let first = 0; first < all.length; first++) {
+    if (previous[first]! >= 0) continue;
+    for (let version = first; version >= 0; version = next[version]!) {
+      head[version] = first;
+      tail[first] = version;
+    }
+  }
+  return { next, previous, head, tail, ofKey: ofKey.map((list) => list.filter((one) => previous[one]! < 0)) };
+}

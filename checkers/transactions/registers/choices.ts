@@ -1,0 +1,134 @@
+/**
+ * Turns what an order violates into choices for the solver. Choices are created only when violated, so the solver never sees
+ * most of the quadratic number of pairs.
+ */
+import type { Budget } from '../../budget.ts';
+import { OK } from '../recording.ts';
+import type { Constraints } from './constraints.ts';
+import { conflicts, sortedChains } from './pruning.ts';
+import type { Choice, ChoiceSource } from './solver/solver.ts';
+import type { AmbiguousRead, Pair } from './versions.ts';
+import { countBelow } from './visibility.ts';
+
+export interface RegisterChoice extends Choice {
+  readonly key: number;
+  /** The transactions that the choice is about. */
+  readonly transactions: readonly number[];
+  /** The chains to order; undefined if the choice is about the source of an ambiguous read. */
+  readonly pair?: Pair;
+}
+
+export class Choices implements ChoiceSource<RegisterChoice> {
+  readonly #constraints: Constraints;
+  readonly #budget: Budget;
+  readonly #ambiguous = new Map<number, AmbiguousRead[]>();
+  /** Keys with a node that has moved since the last scan. */
+  readonly #changed: Set<number>;
+  readonly #keysOfReader = new Map<number, number[]>();
+
+  constructor(constraints: Constraints, budget: Budget) {
+    this.#constraints = constraints;
+    this.#budget = budget;
+    this.#changed = new Set(constraints.versions.ofKey.keys());
+    for (const read of constraints.versions.ambiguous) {
+      listIn(this.#ambiguous, read.key).push(read);
+      listIn(this.#keysOfReader, read.reader).push(read.key);
+    }
+  }
+
+  moved(node: number): void {
+    const constraints = this.#constraints;
+    const { all, written } = constraints.versions;
+    const one = constraints.transactionOf(node);
+    if (one >= 0) {
+      for (const version of written[one]!) this.#changed.add(all[version]!.key);
+      for (const key of this.#keysOfReader.get(one) ?? []) this.#changed.add(key);
+    } else if (node < constraints.behind(all.length))
+      this.#changed.add(all[node - constraints.behind(0)]!.key);
+  }
+
+  violated(positions: Int32Array): RegisterChoice[] {
+    const found: RegisterChoice[] = [];
+    for (const key of this.#changed) {
+      const before = found.length;
+      const heads = sortedChains(this.#constraints, positions, key);
+      this.#budget.spend(10 + 20 * heads.length);
+      for (let at = 1; at < heads.length; at++) {
+        if (conflicts(this.#constraints, positions, heads[at - 1]!, heads[at]!))
+          found.push(this.#orderOf(key, heads[at - 1]!, heads[at]!));
+      }
+      if (this.#ambiguous.has(key)) this.#findWrongReads(key, positions, found);
+      if (found.length === before) this.#changed.delete(key);
+    }
+    return found;
+  }
+
+  #orderOf(key: number, one: number, other: number): RegisterChoice {
+    const constraints = this.#constraints;
+    const { chains, writers, readerCounts } = constraints.history;
+    const edgesOf = (earlier: number, later: number): number[] => {
+      const tail = chains.tail[earlier]!;
+      const edges = [constraints.commitOf(tail), constraints.beginOf(later)];
+      if (readerCounts[tail]! > 0) edges.push(constraints.behind(tail), constraints.commitOf(later));
+      return edges;
+    };
+    return {
+      id: Math.min(one, other) * writers.length + Math.max(one, other),
+      options: [edgesOf(one, other), edgesOf(other, one)],
+      key,
+      transactions: [writers[one]!, writers[other]!],
+      pair: [one, other],
+    };
+  }
+
+  #findWrongReads(key: number, positions: Int32Array, found: RegisterChoice[]): void {
+    const constraints = this.#constraints;
+    const { all, ofKey } = constraints.versions;
+    const { recording } = constraints.history;
+    const positionOf = (version: number): number => positions[constraints.commitOf(version)]!;
+    const valueOf = (version: number): number => recording.canonical(all[version]!.element);
+    const versions = ofKey[key]!.toSorted((a, b) => positionOf(a) - positionOf(b));
+    const places = versions.map(positionOf);
+    const reads = this.#ambiguous.get(key)!;
+    this.#budget.spend(20 * (versions.length + reads.length));
+    for (const read of reads) {
+      const current = versions[countBelow(places, positions[constraints.begin(read.reader)]!) - 1] ?? key;
+      if (valueOf(current) !== valueOf(read.candidates[0]!)) found.push(this.#sourceOf(read, current));
+    }
+  }
+
+  /** Either the read precedes the version `wrong`, or a version with the right value lies between the two. */
+  #sourceOf({ reader, key, candidates }: AmbiguousRead, wrong: number): RegisterChoice {
+    const constraints = this.#constraints;
+    const { writers } = constraints.history;
+    const begin = constraints.begin(reader);
+    const isInitial = wrong === key;
+    const options = isInitial ? [] : [[begin, constraints.commitOf(wrong)]];
+    this.#budget.spend(4 * candidates.length);
+    for (const version of candidates) {
+      const writer = writers[version]!;
+      if (writer < 0 || writer === reader || this.#endsBefore(reader, writer)) continue;
+      if (!isInitial && this.#endsBefore(writer, writers[wrong]!)) continue;
+      const edges = [constraints.commit(writer), begin];
+      if (!isInitial) edges.push(constraints.commitOf(wrong), constraints.begin(writer));
+      options.push(edges);
+    }
+    this.#budget.spend(20 * options.length);
+    const transactions = isInitial ? [reader] : [reader, writers[wrong]!];
+    return { id: -1 - (reader * writers.length + wrong), options, key, transactions };
+  }
+
+  /** Whether session order or real time, as far as the level respects them, puts `one` before `other`. */
+  #endsBefore(one: number, other: number): boolean {
+    const { order, history } = this.#constraints;
+    const { outcomes, begins, ends, processes } = history.recording;
+    if (order === 'none' || (order === 'session' && processes.at(one) !== processes.at(other))) return false;
+    return outcomes.at(one) === OK && ends.at(one) < begins.at(other);
+  }
+}
+
+function listIn<T>(lists: Map<number, T[]>, key: number): T[] {
+  let list = lists.get(key);
+  if (list === undefined) lists.set(key, (list = []));
+  return list;
+}

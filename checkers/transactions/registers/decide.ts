@@ -1,0 +1,207 @@
+/** Decides one isolation level for a register history. Every answer of a search is verified before it is returned. */
+import { type Budget, OutOfBudget, withinBudget } from '../../budget.ts';
+import { components, shortCycle } from '../graph.ts';
+import { Integers } from '../integers.ts';
+import type { Proof } from '../judge.ts';
+import { Choices, type RegisterChoice } from './choices.ts';
+import { Constraints, type Isolation, type Order } from './constraints.ts';
+import type { RegisterHistory } from './history.ts';
+import { likelyOrder, type Ordering } from './order.ts';
+import { suspectPairs } from './parallel.ts';
+import { verifyCycle, verifyPaths } from './proof-check.ts';
+import { NEIGHBOURS, orderInitialChains, prune } from './pruning.ts';
+import { pathTo } from './reasons.ts';
+import { verifyRefutation } from './solver/refutation.ts';
+import { solve } from './solver/solver.ts';
+import type { Pair } from './versions.ts';
+import { deduceFromVisibility, type MissedWrite } from './visibility.ts';
+import { isExecution } from './witness.ts';
+
+/** `holds`, or the proof that the level is broken. */
+export type Decision = 'holds' | Proof;
+
+/** The solver's first attempt, before any pruning, gets this much work per node and edge. */
+const FIRST_ATTEMPT = 40;
+/** A refutation that depends on more pairs than this is not explained case by case. */
+const MOST_CASES = 6;
+
+/**
+ * Below snapshot isolation, ambiguous reads are ignored. The history must have no misread that breaks the level. Throws
+ * `OutOfBudget`.
+ */
+export function decide(
+  history: RegisterHistory,
+  isolation: Isolation,
+  order: Order,
+  budget: Budget,
+): Decision {
+  const { stepKeys } = history.recording;
+  budget.hold(100 * stepKeys.length);
+  budget.spend(10 * stepKeys.length);
+  const constraints = new Constraints(history, isolation, order);
+  if (isolation === 'committed')
+    return likelyOrder(constraints, budget) ? 'holds' : cycleIn(constraints, budget);
+  if (isolation === 'atomic' || isolation === 'causal') {
+    const found = saturate(constraints, budget);
+    return 'kind' in found ? found : 'holds';
+  }
+  orderInitialChains(constraints, budget);
+  return isolation === 'parallel' ? decideParallel(constraints, budget) : decideStrong(constraints, budget);
+}
+
+/** Snapshot isolation and serializability. */
+function decideStrong(constraints: Constraints, budget: Budget): Decision {
+  const first = likelyOrder(constraints, budget);
+  if (first === undefined) return cycleIn(constraints, budget);
+  // With real times the first order is usually almost right, and repairing it costs less than a round of pruning.
+  if (constraints.history.isTimed) {
+    const part = budget.part(FIRST_ATTEMPT * constraints.size, constraints.bytes);
+    const attempt = withinBudget(() => solve(constraints.graph, first, new Choices(constraints, part), part));
+    if ('ordering' in attempt) return verifyWitness(constraints, attempt.ordering);
+  }
+  const pruned = pruneFully(constraints, first, budget);
+  if ('kind' in pruned) return pruned;
+  const rest = budget.part(Infinity, constraints.bytes);
+  const solution = solve(constraints.graph, pruned, new Choices(constraints, rest), rest);
+  if ('ordering' in solution) return verifyWitness(constraints, solution.ordering);
+  const { choices, paths } = verifyRefutation(
+    constraints.graph,
+    solution.contradiction,
+    solution.options,
+    budget,
+  );
+  verifyPaths(constraints, paths, budget);
+  return explainRefutation(constraints, choices, rest);
+}
+
+function verifyWitness(constraints: Constraints, { nodes }: Ordering): 'holds' {
+  const { history, versions, scale, order } = constraints;
+  const events = new Integers(2 * constraints.transactions);
+  for (const node of nodes) {
+    const one = constraints.transactionOf(node);
+    if (one < 0 || versions.live[one] !== 1) continue;
+    if (scale === 1) events.push(2 * one);
+    events.push(scale === 1 ? 2 * one + 1 : node);
+  }
+  if (isExecution(history.recording, events.toArray(), order)) return 'holds';
+  throw new Error('the order found for a level failed verification');
+}
+
+/** Prunes until nothing more follows. Returns the last order, or a proof if a cycle appears. */
+function pruneFully(constraints: Constraints, first: Ordering | undefined, budget: Budget): Ordering | Proof {
+  // With real times, most anomalies show among the violated pairs alone, which are far fewer.
+  let neighbours = constraints.history.isTimed ? 0 : NEIGHBOURS;
+  for (let ordering = first; ordering !== undefined; ordering = likelyOrder(constraints, budget)) {
+    if (prune(constraints, ordering, budget, neighbours) === 0 && neighbours > 0) return ordering;
+    neighbours = NEIGHBOURS;
+  }
+  return cycleIn(constraints, budget);
+}
+
+/** Applies the visibility rule until nothing more follows. Returns the last order, or a proof. */
+function saturate(constraints: Constraints, budget: Budget): Ordering | Proof {
+  for (let isComplete = false; ;) {
+    const ordering = likelyOrder(constraints, budget);
+    if (ordering === undefined) return cycleIn(constraints, budget);
+    if (isComplete) return ordering;
+    const deduced = deduceFromVisibility(constraints, ordering, budget);
+    if (typeof deduced === 'object') return missedWriteProof(constraints, deduced, budget);
+    if (deduced === 'unchanged') return ordering;
+    isComplete = deduced === 'complete';
+  }
+}
+
+/** Parallel snapshot isolation is not a matter of acyclicity alone, so it is decided by case splits instead of the solver. */
+function decideParallel(constraints: Constraints, budget: Budget): Decision {
+  let ordering: Ordering | Proof;
+  do {
+    ordering = saturate(constraints, budget);
+    if ('kind' in ordering) return ordering;
+  } while (prune(constraints, ordering, budget) > 0);
+  const suspects = suspectPairs(constraints, ordering, budget);
+  if (suspects === undefined) return 'holds';
+  const { head } = constraints.history.chains;
+  const pairs = suspects.map(([one, other]): Pair => [head[one]!, head[other]!]);
+  const pair = pairs.find((chains) => isOpen(constraints, chains));
+  if (pair === undefined) throw new OutOfBudget('work');
+  return split(constraints, pair, budget, decideParallel);
+}
+
+function isOpen(constraints: Constraints, [one, other]: Pair): boolean {
+  return one !== other && !constraints.precedes(one, other) && !constraints.precedes(other, one);
+}
+
+/** Decides both orders of two chains, the reversed order first. */
+function split(
+  constraints: Constraints,
+  [one, other]: Pair,
+  budget: Budget,
+  decideCase: (assumed: Constraints, budget: Budget) => Decision,
+): Decision {
+  const proofs: Proof[] = [];
+  for (const pair of [[other, one] as const, [one, other] as const]) {
+    budget.spend(10 * constraints.size);
+    // The graphs of finished cases stay alive in their proofs.
+    const held = constraints.bytes * (1 + proofs.reduce((sum, proof) => sum + caseCount(proof), 0));
+    const decision = decideCase(constraints.assuming(pair), budget.part(Infinity, held));
+    if (decision === 'holds') return decision;
+    proofs.push(decision);
+  }
+  return { kind: 'cases', versions: constraints.versions, one, other, proofs };
+}
+
+function caseCount(proof: Proof): number {
+  return proof.kind === 'cases' ? caseCount(proof.proofs[0]!) + caseCount(proof.proofs[1]!) : 1;
+}
+
+/** Restates a verified refutation as cases if it is small, and otherwise names the transactions involved. */
+function explainRefutation(
+  constraints: Constraints,
+  choices: readonly RegisterChoice[],
+  budget: Budget,
+): Proof {
+  const pairs = choices.flatMap(({ pair }) => (pair === undefined ? [] : [pair]));
+  const byCases = (assumed: Constraints, part: Budget): Decision => {
+    const pruned = pruneFully(assumed, likelyOrder(assumed, part), part);
+    if ('kind' in pruned) return pruned;
+    const pair = pairs.find((chains) => isOpen(assumed, chains));
+    return pair === undefined ? 'holds' : split(assumed, pair, part, byCases);
+  };
+  if (pairs.length === choices.length && pairs.length <= MOST_CASES) {
+    const proof = withinBudget(() => byCases(constraints, budget));
+    if (proof === 'holds') throw new Error('the cases of a refutation failed verification');
+    if (!(proof instanceof OutOfBudget)) return proof;
+  }
+  return {
+    kind: 'exhausted',
+    keys: [...new Set(choices.map(({ key }) => key))],
+    transactions: [...new Set(choices.flatMap(({ transactions }) => transactions))].sort((a, b) => a - b),
+    isAboutRepeats: pairs.length < choices.length,
+  };
+}
+
+function cycleIn(constraints: Constraints, budget: Budget): Proof {
+  const { graph, transactions, scale } = constraints;
+  budget.spend(10 * constraints.size);
+  const rule = { kinds: -1 };
+  const edges = shortCycle(graph, rule, components(graph, rule), transactions * scale);
+  verifyCycle(constraints, edges, budget);
+  return { kind: 'forced', constraints, edges };
+}
+
+/** The cycle from a writer to a reader that sees it, and back because the reader returned the initial value. */
+function missedWriteProof(constraints: Constraints, { version }: MissedWrite, budget: Budget): Proof {
+  const { graph, versions } = constraints;
+  const { key, writer } = versions.all[version]!;
+  const { readers, updaters } = versions.all[key]!;
+  const targets = [...readers, ...updaters].filter((reader) => reader !== writer);
+  const limit = graph.edges;
+  const reader = graph.to(pathTo(constraints, writer, targets, limit, budget)!.at(-1)!);
+  constraints.orderInitialRead(reader, version);
+  // New edges change all places. Each new edge is the last in its row.
+  const rows = graph.rows();
+  const path = pathTo(constraints, writer, [reader], limit, budget)!;
+  const edges = [...path, rows[reader + 1]! - 1, rows[constraints.behind(key) + 1]! - 1];
+  verifyCycle(constraints, edges, budget);
+  return { kind: 'forced', constraints, edges };
+}

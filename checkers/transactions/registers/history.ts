@@ -1,0 +1,48 @@
+/** A register history with the indexes that the checks of all levels share. */
+import type { Recording } from '../recording.ts';
+import { type Chains, chainsOf } from './chains.ts';
+import { type Versions, versionsOf } from './versions.ts';
+
+export class RegisterHistory {
+  readonly recording: Recording;
+  readonly versions: Versions;
+  /** By version, as typed arrays for the inner loops: the writer, and the number of readers that are not updaters. */
+  readonly writers: Int32Array;
+  readonly readerCounts: Int32Array;
+  /** False if a transaction read a value whose writer began later, which suggests that the history has no real times. */
+  readonly isTimed: boolean;
+  /** By transaction: the op by which it must have committed, which is its own end or the end of its first reader. */
+  readonly due: Int32Array;
+  #chains: Chains | undefined;
+
+  /** For `sources`, see `versionsOf`. */
+  constructor(recording: Recording, sources?: readonly number[]) {
+    this.recording = recording;
+    this.versions = versionsOf(recording, sources);
+    const { all, read } = this.versions;
+    const { begins, ends, finished, length } = recording;
+    this.writers = new Int32Array(all.length);
+    this.readerCounts = new Int32Array(all.length);
+    for (let version = 0; version < all.length; version++) {
+      this.writers[version] = all[version]!.writer;
+      this.readerCounts[version] = all[version]!.readers.length;
+    }
+    this.due = new Int32Array(length).fill(2 ** 31 - 1);
+    let isTimed = true;
+    for (let at = finished.length - 1; at >= 0; at--) {
+      const reader = finished.at(at);
+      const end = (this.due[reader] = ends.at(reader));
+      for (const version of read[reader]!) {
+        const writer = this.writers[version]!;
+        if (writer < 0) continue;
+        this.due[writer] = end;
+        if (begins.at(writer) > end) isTimed = false;
+      }
+    }
+    this.isTimed = isTimed;
+  }
+
+  get chains(): Chains {
+    return (this.#chains ??= chainsOf(this.versions));
+  }
+}

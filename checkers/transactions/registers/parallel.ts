@@ -1,0 +1,60 @@
+/** Verifies an order of writes under parallel snapshot isolation, with the check for lists. */
+import type { Budget } from '../../budget.ts';
+import type { Dependencies } from '../dependencies.ts';
+import { addLines, addMisses, edgesOf, type OutsideRead } from '../edges.ts';
+import { Graph, WRITE_READ, WRITE_WRITE } from '../graph.ts';
+import { lackOf } from '../lacks.ts';
+import type { Constraints } from './constraints.ts';
+import type { Ordering } from './order.ts';
+import type { Pair } from './versions.ts';
+
+/**
+ * Returns undefined if no transaction misses a write that it depends on. Otherwise returns pairs of versions, in their current
+ * order, of which at least one has to be reversed.
+ */
+export function suspectPairs(
+  constraints: Constraints,
+  { positions }: Ordering,
+  budget: Budget,
+): readonly Pair[] | undefined {
+  const { history, versions, size, transactions } = constraints;
+  const { all, ofKey, read } = versions;
+  // The check makes one pass per 32 readers.
+  budget.spend(size * (30 + transactions / 128));
+  const positionOf = (version: number): number => positions[constraints.commitOf(version)]!;
+  const writes = ofKey.map((list) => list.toSorted((a, b) => positionOf(a) - positionOf(b)));
+  const lists = asLists(constraints, writes);
+  const lack = lackOf(history.recording, lists, WRITE_READ | WRITE_WRITE);
+  if (lack === undefined) return undefined;
+  const versionOf = (element: number, offset = 0): number =>
+    writes[history.recording.elementKeys.at(element)]![lists.places[element]! + offset]!;
+  const overwrites = lack.path
+    .filter((place) => lists.graph.kind(place) === WRITE_WRITE)
+    .map((place): Pair => [versionOf(lists.graph.element(place), -1), versionOf(lists.graph.element(place))]);
+  const stale = read[lack.reader]!.find((version) => all[version]!.key === lack.key)!;
+  return [[stale, versionOf(lack.element)], ...overwrites];
+}
+
+/** Once the order of writes is fixed, reading a version is like reading the list of all writes up to it. */
+function asLists({ history, versions }: Constraints, writes: readonly (readonly number[])[]): Dependencies {
+  const { recording } = history;
+  const { all, live, read } = versions;
+  const graph = new Graph(recording.length, edgesOf(recording));
+  const lines = writes.map((list) => ({
+    elements: list.map((version) => all[version]!.element),
+    unread: [],
+  }));
+  const places = new Int32Array(recording.values.length).fill(-1);
+  for (const { elements } of lines) elements.forEach((element, place) => (places[element] = place));
+  const outside: OutsideRead[] = [];
+  for (const [reader, sources] of read.entries()) {
+    for (const version of sources) {
+      const { key, element, writer } = all[version]!;
+      outside.push({ reader, key, length: writer < 0 ? 0 : places[element]! + 1 });
+      if (writer >= 0) graph.add(writer, reader, WRITE_READ, element);
+    }
+  }
+  addLines(recording, lines, graph);
+  addMisses(recording, lines, outside, graph, []);
+  return { graph, misreads: [], lines, outside, places, live };
+}

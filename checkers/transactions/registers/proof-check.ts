@@ -1,0 +1,148 @@
+/**
+ * Verifies a proof edge by edge. A given edge is compared with the recording. A deduced edge needs a path of older edges
+ * that matches its rule, and that path is verified in turn.
+ */
+import type { Budget } from '../../budget.ts';
+import { GATE, READ_WRITE, SESSION, sourceOf, TIME, WRITE_READ, WRITE_WRITE } from '../graph.ts';
+import { OK } from '../recording.ts';
+import { type Constraints, OWN } from './constraints.ts';
+import { pathTo, reasonOf } from './reasons.ts';
+
+/** Throws unless the edges form a cycle and each edge is justified. */
+export function verifyCycle(constraints: Constraints, edges: readonly number[], budget: Budget): void {
+  const rows = constraints.graph.rows();
+  const start = edges.findIndex((place) => constraints.transactionOf(sourceOf(rows, place)) >= 0);
+  const cycle = [...edges.slice(start), ...edges.slice(0, start)];
+  ensure(start >= 0 && sourceOf(rows, cycle[0]!) === constraints.graph.to(cycle.at(-1)!));
+  verifyPaths(constraints, [cycle], budget);
+}
+
+/** Throws unless each edge of the paths is justified. */
+export function verifyPaths(
+  constraints: Constraints,
+  paths: readonly (readonly number[])[],
+  budget: Budget,
+): void {
+  new Verifier(constraints, budget).verify(paths);
+}
+
+function ensure(condition: boolean): void {
+  if (!condition) throw new Error('the proof that a level is broken failed verification');
+}
+
+class Verifier {
+  readonly #constraints: Constraints;
+  readonly #budget: Budget;
+  /** The places of all edges that the proof uses. */
+  readonly #used = new Set<number>();
+
+  constructor(constraints: Constraints, budget: Budget) {
+    this.#constraints = constraints;
+    this.#budget = budget;
+  }
+
+  verify(paths: readonly (readonly number[])[]): void {
+    for (const path of paths) this.#follow(path);
+    // Iterating over a set also visits the entries added meanwhile.
+    for (const place of this.#used) ensure(this.#isJustified(place));
+  }
+
+  /** Checks that the edges are consecutive. Real time is checked here, since one step of it spans several edges. */
+  #follow(path: readonly number[]): void {
+    const constraints = this.#constraints;
+    const { graph, history } = constraints;
+    const { outcomes, begins, ends } = history.recording;
+    let left = -1;
+    for (const [at, place] of path.entries()) {
+      this.#budget.spend(100);
+      this.#used.add(place);
+      const [from, to] = [sourceOf(graph.rows(), place), graph.to(place)];
+      ensure(at === 0 || graph.to(path[at - 1]!) === from);
+      if (constraints.transactionOf(from) >= 0) left = constraints.transactionOf(from);
+      const entered = constraints.transactionOf(to);
+      if (graph.kind(place) === TIME && entered >= 0)
+        ensure(outcomes.at(left) === OK && ends.at(left) < begins.at(entered));
+    }
+  }
+
+  #isJustified(place: number): boolean {
+    const constraints = this.#constraints;
+    const { graph, versions, order, history } = constraints;
+    const { outcomes, processes } = history.recording;
+    const [from, to] = [sourceOf(graph.rows(), place), graph.to(place)];
+    const [one, other] = [constraints.transactionOf(from), constraints.transactionOf(to)];
+    const version = graph.element(place);
+    const isCommitToBegin =
+      (one < 0 || from === constraints.commit(one)) && (other < 0 || to === constraints.begin(other));
+    switch (graph.kind(place)) {
+      case OWN:
+        return one === other && from < to;
+      case TIME:
+        return order === 'time' && isCommitToBegin;
+      case SESSION: {
+        const isEarlier = one < other && outcomes.at(one) === OK && processes.at(one) === processes.at(other);
+        return order === 'session' && isCommitToBegin && isEarlier;
+      }
+      case WRITE_READ:
+        return isCommitToBegin && this.#wrote(one, version) && this.#read(other, version);
+      case READ_WRITE:
+        return (
+          from === constraints.begin(one) && to === constraints.behind(version) && this.#read(one, version)
+        );
+      case GATE:
+        return (
+          to === constraints.commit(other) && this.#isOverwrite(place, from - constraints.behind(0), version)
+        );
+      case WRITE_WRITE: {
+        const { key } = versions.all[version]!;
+        const earlier = versions.written[one]!.find((own) => versions.all[own]!.key === key) ?? -1;
+        const areWrites = earlier >= 0 && this.#wrote(one, earlier) && this.#wrote(other, version);
+        return isCommitToBegin && areWrites && this.#isOrdered(place, earlier, version);
+      }
+      default:
+        return false;
+    }
+  }
+
+  /** Whether `later` is a later version of the same key as `read`. */
+  #isOverwrite(place: number, read: number, later: number): boolean {
+    const constraints = this.#constraints;
+    const { graph, versions } = constraints;
+    const { key, writer } = versions.all[read]!;
+    if (key !== versions.all[later]!.key || !this.#wrote(constraints.transactionOf(graph.to(place)), later))
+      return false;
+    if (writer < 0) return true;
+    const targets = [constraints.beginOf(later)];
+    const path = pathTo(constraints, constraints.commit(writer), targets, graph.edge(place), this.#budget);
+    this.#follow(path ?? []);
+    return constraints.hasAntiDependencies && path !== undefined && path.length > 0;
+  }
+
+  #isOrdered(place: number, earlier: number, later: number): boolean {
+    const { isolation, versions } = this.#constraints;
+    const reason = reasonOf(this.#constraints, place, earlier, later, this.#budget);
+    if (reason.kind === 'assumed') return true;
+    this.#follow(reason.path);
+    if (reason.kind === 'seen')
+      return this.#read(reason.reader, later) && (isolation !== 'atomic' || reason.path.length === 1);
+    if (isolation === 'atomic' || isolation === 'causal') return false;
+    return reason.kind === 'overlap' || this.#read(versions.all[earlier]!.writer, reason.version);
+  }
+
+  #wrote(transaction: number, version: number): boolean {
+    const { history, versions } = this.#constraints;
+    return transaction >= 0 && history.recording.writers.at(versions.all[version]!.element) === transaction;
+  }
+
+  #read(transaction: number, version: number): boolean {
+    const { recording } = this.#constraints.history;
+    const { firsts, stepKeys, stepValues, reads } = recording;
+    const { key, element } = this.#constraints.versions.all[version]!;
+    for (let step = firsts.at(transaction); transaction >= 0 && stepKeys.at(step) >= 0; step++) {
+      const value = stepValues.at(step);
+      if (stepKeys.at(step) === key && value < 0 && reads.at(-1 - value) - 1 === recording.canonical(element))
+        return true;
+    }
+    return false;
+  }
+}

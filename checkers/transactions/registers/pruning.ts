@@ -1,0 +1,130 @@
+/**
+ * Pruning, as in Cobra (OSDI 2020) and PolySI (VLDB 2023): if one order of two chains would close a cycle, the other order
+ * is certain. Those checkers examine every pair. This one examines only pairs that are close in the current order or that
+ * the order violates, so a round is not quadratic; the solver handles any pair that is left.
+ */
+import type { Budget } from '../../budget.ts';
+import { Integers } from '../integers.ts';
+import { type Constraints, OVERLAP, SEEN } from './constraints.ts';
+import type { Ordering } from './order.ts';
+import { Reachability } from './reachability.ts';
+
+/** Each chain is compared with this many successors, and with up to `MOST_VIOLATED` that conflict with it. */
+export const NEIGHBOURS = 4;
+const MOST_VIOLATED = 30;
+/** Pairs that are further apart than this many positions are left alone unless they conflict. */
+const HORIZON = 50_000;
+
+/** Orders the chain that starts at each initial version before all other chains of its key. */
+export function orderInitialChains(constraints: Constraints, budget: Budget): void {
+  for (const [key, heads] of constraints.history.chains.ofKey.entries()) {
+    for (const head of heads) {
+      const edges = constraints.graph.edges;
+      constraints.orderRestOfChain(key, head);
+      budget.spend(4 * (constraints.graph.edges - edges));
+      budget.hold(constraints.bytes);
+    }
+  }
+}
+
+/** The heads of a key's chains in the order of their commits. */
+export function sortedChains(
+  constraints: Constraints,
+  positions: Int32Array,
+  key: number,
+): readonly number[] {
+  const heads = constraints.history.chains.ofKey[key]!;
+  if (heads.length < 2) return heads;
+  return heads.toSorted((a, b) => positions[constraints.commitOf(a)]! - positions[constraints.commitOf(b)]!);
+}
+
+/** Whether the chain `later` starts before the chain `earlier` has been written and read. */
+export function conflicts(
+  constraints: Constraints,
+  positions: Int32Array,
+  earlier: number,
+  later: number,
+): boolean {
+  const { chains, readerCounts } = constraints.history;
+  const tail = chains.tail[earlier]!;
+  if (positions[constraints.commitOf(tail)]! > positions[constraints.beginOf(later)]!) return true;
+  return (
+    readerCounts[tail]! > 0 && positions[constraints.behind(tail)]! > positions[constraints.commitOf(later)]!
+  );
+}
+
+/** Runs one round, and returns the number of pairs that it ordered. */
+export function prune(
+  constraints: Constraints,
+  ordering: Ordering,
+  budget: Budget,
+  neighbours = NEIGHBOURS,
+): number {
+  const { positions } = ordering;
+  const { chains, readerCounts } = constraints.history;
+  const paths = new Reachability(constraints, ordering, -1, budget);
+  /** Queues the two queries that can show that `one` precedes `other`: by `OVERLAP`, then by `SEEN`. */
+  const ask = (one: number, other: number): number => {
+    const tail = chains.tail[other]!;
+    const query = paths.ask(positions[constraints.beginOf(one)]!, positions[constraints.commitOf(tail)]!);
+    paths.ask(
+      positions[constraints.commitOf(one)]!,
+      readerCounts[tail]! > 0 ? positions[constraints.behind(tail)]! : 0,
+    );
+    return query;
+  };
+  // Four numbers per pair: the two chains, their distance in the order (negative if reversed), and the query or `KNOWN`.
+  const pairs = new Integers();
+  const add = (one: number, other: number, distance: number): void => {
+    pairs.push(one);
+    pairs.push(other);
+    pairs.push(distance);
+    pairs.push(constraints.precedes(one, other) ? KNOWN : ask(one, other));
+  };
+  for (let key = 0; key < chains.ofKey.length; key++) {
+    const heads = sortedChains(constraints, positions, key);
+    budget.spend(60 * heads.length);
+    for (let at = heads.length - 2; at >= 0; at--) {
+      const one = heads[at]!;
+      const horizon = positions[constraints.commitOf(one)]! + HORIZON;
+      for (let distance = 1; distance <= MOST_VIOLATED && at + distance < heads.length; distance++) {
+        const other = heads[at + distance]!;
+        const isViolated = conflicts(constraints, positions, one, other);
+        if (!isViolated && (distance > neighbours || positions[constraints.commitOf(other)]! > horizon))
+          break;
+        add(one, other, distance);
+        if (isViolated) add(other, one, -distance);
+      }
+    }
+  }
+  return orderPairs(constraints, pairs, paths.answer(), budget);
+}
+
+const KNOWN = -1;
+
+/** Skips pairs that follow from two others. Later chains come first in `pairs`, so their successors are known by then. */
+function orderPairs(constraints: Constraints, pairs: Integers, answers: Uint8Array, budget: Budget): number {
+  // By chain: bit `d` is set if the chain precedes the one at distance `d`.
+  const successors = new Int32Array(constraints.versions.all.length);
+  let ordered = 0;
+  for (let at = 0; at < pairs.length; at += 4) {
+    const [one, other, distance, query] = [
+      pairs.at(at),
+      pairs.at(at + 1),
+      pairs.at(at + 2),
+      pairs.at(at + 3),
+    ];
+    if (query !== KNOWN && answers[query] === 0 && answers[query + 1] === 0) continue;
+    const isImplied = distance > 0 && ((successors[one]! >> distance) & 1) === 1;
+    if (distance > 0) successors[one]! |= (successors[other]! | 1) << distance;
+    if (query === KNOWN || isImplied) continue;
+    const edges = constraints.graph.edges;
+    // With one node per transaction, `OVERLAP` is a plain path between the writers, which is the shorter argument.
+    const isSeen = answers[query + 1] === 1 && (constraints.scale === 2 || answers[query] === 0);
+    constraints.orderChains(one, other, isSeen ? SEEN : OVERLAP);
+    budget.spend(20 + 4 * (constraints.graph.edges - edges));
+    budget.hold(constraints.bytes);
+    ordered++;
+  }
+  return ordered;
+}

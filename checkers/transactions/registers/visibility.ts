@@ -1,0 +1,193 @@
+/**
+ * The rule of the weak levels: if a reader of version V sees another writer of the same key, that writer precedes V. The
+ * levels differ in what a reader sees, and need no search (Biswas and Enea, OOPSLA 2019; Møldrup and Pavlogiannis, "AWDIT",
+ * PLDI 2025).
+ */
+import type { Budget } from '../../budget.ts';
+import { READ_WRITE, SESSION, WRITE_READ, WRITE_WRITE } from '../graph.ts';
+import { Integers } from '../integers.ts';
+import { type Constraints, SEEN } from './constraints.ts';
+import type { Ordering } from './order.ts';
+import { Reachability, sessionsOf } from './reachability.ts';
+
+/** A transaction that read the initial version of a key, although it sees the writer of `version`. */
+export interface MissedWrite {
+  readonly version: number;
+}
+
+/** `complete`: every consequence is in the graph. `partial`: call again with a new order. `unchanged`: the order is valid. */
+export type Deduced = 'complete' | 'partial' | 'unchanged' | MissedWrite;
+
+/** With more sessions than this, checking only the pairs that the order violates is faster than vector clocks. */
+const MOST_CLOCKS = 64;
+
+/** The kinds of edges along which a transaction sees another. */
+export function visibleKinds({ isolation }: Constraints): number {
+  if (isolation === 'atomic' || isolation === 'causal') return WRITE_READ | SESSION;
+  return isolation === 'parallel' ? WRITE_READ | WRITE_WRITE : -1;
+}
+
+export function deduceFromVisibility(constraints: Constraints, ordering: Ordering, budget: Budget): Deduced {
+  if (constraints.isolation === 'atomic') return fromSources(constraints, budget);
+  const paths = new Reachability(constraints, ordering, visibleKinds(constraints) | READ_WRITE, budget);
+  const observations = observationsOf(constraints, ordering, budget);
+  const sessions = constraints.order === 'session' ? sessionsOf(constraints) : undefined;
+  return sessions !== undefined && sessions.length <= MOST_CLOCKS
+    ? fromClocks(constraints, ordering, paths, observations, sessions, budget)
+    : fromViolations(constraints, ordering, paths, observations, budget);
+}
+
+/** Read atomic: a transaction sees the transactions that it read from. */
+function fromSources(constraints: Constraints, budget: Budget): Deduced {
+  const { all, ofKey, read, written } = constraints.versions;
+  const readBy = new Int32Array(ofKey.length).fill(-1);
+  const readVersion = new Int32Array(ofKey.length);
+  const seenBy = new Int32Array(read.length).fill(-1);
+  const indexes = new Map<number, ReadonlyMap<number, number>>();
+  /** Iterates over the shorter side, because one transaction may have loaded every key. */
+  const relevantWrites = (writer: number, reads: readonly number[]): readonly number[] => {
+    const writes = written[writer]!;
+    if (writes.length <= 8 * reads.length) return writes;
+    const index = indexes.get(writer) ?? new Map(writes.map((version) => [all[version]!.key, version]));
+    indexes.set(writer, index);
+    return reads.flatMap((version) => index.get(all[version]!.key) ?? []);
+  };
+  for (const [reader, reads] of read.entries()) {
+    for (const version of reads) {
+      readBy[all[version]!.key] = reader;
+      readVersion[all[version]!.key] = version;
+    }
+    for (const source of reads) {
+      const { writer } = all[source]!;
+      if (writer < 0 || seenBy[writer] === reader) continue;
+      seenBy[writer] = reader;
+      const writes = relevantWrites(writer, reads);
+      budget.spend(4 * writes.length);
+      for (const version of writes) {
+        const { key } = all[version]!;
+        if (readBy[key] !== reader || readVersion[key] === version) continue;
+        if (readVersion[key] === key) return { version };
+        constraints.orderVersions(version, readVersion[key]!, SEEN);
+      }
+    }
+  }
+  return 'complete';
+}
+
+/** The reads of each key, as positions. All plain readers of a version count as one observation. */
+interface Observations {
+  /** By key: its first observation. */
+  readonly rows: Int32Array;
+  readonly versions: Integers;
+  /** The position of the version's writer (-1 if initial), and of the reader. */
+  readonly writtenAt: Integers;
+  readonly readAt: Integers;
+}
+
+function observationsOf(constraints: Constraints, { positions }: Ordering, budget: Budget): Observations {
+  const { all, ofKey } = constraints.versions;
+  budget.spend(10 * all.length);
+  const rows = new Int32Array(ofKey.length + 1);
+  const [versions, writtenAt, readAt] = [new Integers(), new Integers(), new Integers()];
+  const observe = (version: number, writer: number, node: number): void => {
+    versions.push(version);
+    writtenAt.push(writer < 0 ? -1 : positions[writer]!);
+    readAt.push(positions[node]!);
+  };
+  const add = (version: number): void => {
+    const { writer, readers, updaters } = all[version]!;
+    if (readers.length > 0) observe(version, writer, constraints.behind(version));
+    for (const updater of updaters) observe(version, writer, updater);
+  };
+  for (let key = 0; key < ofKey.length; key++) {
+    add(key);
+    for (const version of ofKey[key]!) add(version);
+    rows[key + 1] = versions.length;
+  }
+  return { rows, versions, writtenAt, readAt };
+}
+
+/** Causal consistency with sessions: for each read and each session, only the last visible write of the key matters. */
+function fromClocks(
+  constraints: Constraints,
+  { positions }: Ordering,
+  paths: Reachability,
+  { rows, versions, writtenAt, readAt }: Observations,
+  sessions: readonly (readonly number[])[],
+  budget: Budget,
+): Deduced {
+  const { all, written } = constraints.versions;
+  for (const session of sessions) {
+    const byKey = new Map<number, { readonly versions: number[]; readonly positions: number[] }>();
+    for (const writer of session) {
+      for (const version of written[writer]!) {
+        let writes = byKey.get(all[version]!.key);
+        if (writes === undefined) byKey.set(all[version]!.key, (writes = { versions: [], positions: [] }));
+        writes.versions.push(version);
+        writes.positions.push(positions[writer]!);
+      }
+    }
+    if (byKey.size === 0) continue;
+    const clock = paths.clockOf(session);
+    for (const [key, writes] of byKey) {
+      budget.spend(6 * (rows[key + 1]! - rows[key]!));
+      for (let at = rows[key]!; at < rows[key + 1]!; at++) {
+        // An updater does not see its own write.
+        const last = countBelow(writes.positions, Math.min(clock[readAt.at(at)]!, readAt.at(at))) - 1;
+        if (last < 0) continue;
+        const version = writes.versions[last]!;
+        if (writtenAt.at(at) < 0) return { version };
+        if (clock[writtenAt.at(at)]! <= writes.positions[last]!)
+          constraints.orderVersions(version, versions.at(at), SEEN);
+      }
+    }
+    budget.hold(constraints.bytes);
+  }
+  return 'complete';
+}
+
+/** Applies the rule only to writes that the order places between a version and one of its readers. */
+function fromViolations(
+  constraints: Constraints,
+  { positions }: Ordering,
+  paths: Reachability,
+  { rows, versions, writtenAt, readAt }: Observations,
+  budget: Budget,
+): Deduced {
+  const { all, ofKey } = constraints.versions;
+  const positionOf = (version: number): number => positions[constraints.commitOf(version)]!;
+  // By query.
+  const [observed, seen] = [new Integers(), new Integers()];
+  for (const [key, unsorted] of ofKey.entries()) {
+    budget.spend(20 * unsorted.length);
+    const writes = unsorted.toSorted((a, b) => positionOf(a) - positionOf(b));
+    const places = writes.map(positionOf);
+    for (let at = rows[key]!; at < rows[key + 1]!; at++) {
+      const end = countBelow(places, readAt.at(at));
+      for (let write = countBelow(places, writtenAt.at(at) + 1); write < end; write++) {
+        paths.ask(places[write]!, readAt.at(at));
+        observed.push(versions.at(at));
+        seen.push(writes[write]!);
+      }
+    }
+  }
+  const answers = paths.answer();
+  for (let query = 0; query < answers.length; query++) {
+    if (answers[query] === 0) continue;
+    if (all[observed.at(query)]!.writer < 0) return { version: seen.at(query) };
+    constraints.orderVersions(seen.at(query), observed.at(query), SEEN);
+  }
+  return answers.includes(1) ? 'partial' : 'unchanged';
+}
+
+/** The number of items of an ascending list that are less than `limit`. */
+export function countBelow(sorted: readonly number[], limit: number): number {
+  let low = 0;
+  let high = sorted.length;
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (sorted[middle]! < limit) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
