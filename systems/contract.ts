@@ -1,13 +1,12 @@
 /**
- * The node contract: what a target system is written to, so that the same code runs as a child
- * process, in a simulation with virtual time, or under a test's hand.
+ * The node contract: the interfaces that a system implements, so that the same code can run as a child process, in a
+ * simulation with virtual time, or in a unit test.
  *
- * A node is a deterministic state machine. The host calls one handler at a time, to its end; the node
- * touches the world only through its `Env`. It never imports `node:*`, reads no clock, and uses no
- * promises, timers or randomness of its own. Two runs that feed a node the same calls with the same
- * answers from `Env` do exactly the same.
+ * A node is a deterministic state machine. The host calls one handler at a time and lets it run to completion. The node
+ * does all I/O through its `Env`: it must not import `node:*` modules, read a clock, or use its own promises, timers or
+ * randomness. Given the same calls and the same results from `Env`, a node behaves identically.
  *
- * A client is written the same way, on a `ClientEnv`.
+ * Clients follow the same rules with a `ClientEnv`.
  */
 import type { Json } from '../history/op.ts';
 
@@ -15,9 +14,8 @@ export type { Json };
 export type NodeId = string;
 
 /**
- * What nodes and clients say to each other: JSON. An object may carry bytes besides, in its own member
- * `bytes` and nowhere deeper, so that data need not become text. The sender gives the bytes away:
- * they are not changed after.
+ * A message between nodes and clients is JSON. An object may also carry binary data in a top-level `bytes` property,
+ * which avoids encoding it as text. The sender must not modify the bytes after sending.
  */
 export type Message = Json | WithBytes;
 export interface WithBytes {
@@ -25,41 +23,42 @@ export interface WithBytes {
   readonly bytes: Uint8Array;
 }
 
-/** The bytes of a message; undefined where it has none. */
+/** Returns the message's binary data, or undefined if it has none. */
 export function bytesOf(message: Message | undefined): Uint8Array | undefined {
   if (typeof message !== 'object' || message === null || !('bytes' in message)) return undefined;
   return message.bytes instanceof Uint8Array ? message.bytes : undefined;
 }
 
-/** A timer that was set; names one firing. */
+/** Identifies a one-shot timer. */
 export type TimerId = number;
-/** A disk operation whose completion will be reported; names one completion. */
+/** Identifies a pending `sync` or `replace`. */
 export type DiskToken = number;
-/** Names a request until it is answered. */
+/** Identifies a client request until the node replies. */
 export type RequestId = number;
 
 /**
- * A node's files, flat names, its own only. Operations on the same file take effect in the order they
- * were asked for. Nothing is durable before the completion of a `sync` or `replace` asked for after it:
- * on a crash any suffix of what was not yet synced may be missing, and the last piece may be torn.
+ * A node's private files, with flat names. Operations on one file take effect in call order. Data is durable only once
+ * a later `sync` or `replace` completes. A crash may lose any suffix of the unsynced data and may tear the last write.
  */
 export interface Disk {
-  /** The whole content now, unsynced writes included; undefined when there is no such file. */
+  /** Returns the current content, including unsynced writes, or undefined if the file does not exist. */
   read(file: string): Uint8Array | undefined;
-  /** Adds bytes at the end; creates the file. The host takes the array over: do not change it after. */
+  /**
+   * Appends bytes, creating the file if needed. The host takes ownership of the array, so do not modify it afterwards.
+   */
   append(file: string, bytes: Uint8Array): void;
-  /** Asks that everything appended to `file` so far be durable. Answered by `onDisk`. */
+  /** Starts making everything appended so far durable. The host calls `onDisk` on completion. */
   sync(file: string): DiskToken;
-  /** Replaces the whole file by `bytes`, atomically and durably. Answered by `onDisk`. */
+  /** Replaces the file's content atomically and durably. The host calls `onDisk` on completion. */
   replace(file: string, bytes: Uint8Array): DiskToken;
-  /** Cuts the file to `size` bytes; durable with the next `sync`. */
+  /** Truncates the file to `size` bytes. The change becomes durable with the next `sync`. */
   truncate(file: string, size: number): void;
   remove(file: string): void;
-  /** Names of all files, sorted. */
+  /** Returns the sorted names of all files. */
   list(): readonly string[];
 }
 
-/** The end of a `sync` or `replace`. With `error`, nothing may be assumed about what is durable. */
+/** The result of a `sync` or `replace`. If `error` is set, it is unknown which data is durable. */
 export interface DiskCompletion {
   readonly token: DiskToken;
   readonly error?: string;
@@ -67,54 +66,56 @@ export interface DiskCompletion {
 
 export interface Env {
   readonly id: NodeId;
-  /** The other members at start, sorted; without `id`. */
+  /** The sorted IDs of the other nodes at startup. */
   readonly peers: readonly NodeId[];
-  /** Milliseconds on this node's clock, fractions allowed. Clock faults show here, and only here. */
+  /** Returns this node's clock in ms, possibly fractional. This is the only value that clock faults affect. */
   now(): number;
-  /** Calls `onTimer(id)` once, after `delay` ms or later. */
+  /** Schedules one call of `onTimer(id)` after at least `delay` ms. */
   setTimer(delay: number): TimerId;
   cancelTimer(timer: TimerId): void;
   /**
-   * Sends to another node; fire and forget. May arrive late, twice, out of order or never; never
-   * corrupted. The host bounds what waits for a slow peer and drops beyond that.
+   * Sends a message without acknowledgment. It may be delayed, duplicated, reordered or lost, but never corrupted. The
+   * host drops messages if the queue for a slow peer is full.
    */
   send(to: NodeId, message: Message): void;
-  /** Answers a request of `onRequest`; at most once for each. */
+  /** Replies to a request from `onRequest`. Call at most once per request. */
   reply(request: RequestId, response: Message): void;
-  /** Uniform in [0, 1), seeded by the host. `label` names the draw when two runs are compared. */
+  /** Returns a seeded random number in [0, 1). `label` identifies the call in traces. */
   random(label: string): number;
   readonly disk: Disk;
-  /** A line in the node's log: what happened, and its data. */
+  /** Writes an event with optional data to the node's log. */
   log(event: string, data?: { readonly [key: string]: Json }): void;
-  /** Marks that an interesting state was reached, e.g. `voted`. Hosts count marks; faults can wait for one. */
+  /**
+   * Reports that a notable state was reached, such as `voted`. Marks are counted for coverage and can trigger faults.
+   */
   reached(mark: string): void;
   /**
-   * This node can't go on (its data is corrupt, its disk fails): the host ends it at once, says why,
-   * and it serves no more. Nothing of the node runs after this call's handler returns.
+   * Stops the node permanently after an unrecoverable error, such as corrupt data. The host records the reason, and
+   * calls no more handlers once the current one returns.
    */
   halt(reason: string): void;
 }
 
-/** What any node may say of itself, also a program that tells little (`program.ts`). */
+/** The status that any node can report, including an external program (see `program.ts`). */
 export interface ProgramStatus {
-  /** `leader`, `follower`, `candidate`, `primary`, … */
+  /** For example `leader`, `follower`, `candidate` or `primary`. */
   readonly role: string;
-  /** The node that it takes for the leader; null when it knows none. */
+  /** The node that this node believes is the leader, or null if it knows of none. */
   readonly leader: NodeId | null;
   /** Term, epoch or view. */
   readonly term?: number;
-  /** Last position in its log, and up to where that is committed and applied. */
+  /** The last, last committed and last applied positions in the node's log. */
   readonly logEnd?: number;
   readonly commit?: number;
   readonly applied?: number;
   /**
-   * What the system's invariants are checked against, in a form of its own. Nodes are asked a few times a
-   * second, so tell what stays true: the terms that it has led, not whether it leads now.
+   * System-specific data for invariants. Status is sampled only a few times per second, so report facts that stay true,
+   * such as the terms a node has led rather than whether it leads now.
    */
   readonly facts?: Json;
 }
 
-/** What a node says of itself, for targeted faults, the dashboard and the report. */
+/** A node's status, used to target faults and shown in the dashboard and report. */
 export interface NodeStatus extends ProgramStatus {
   readonly term: number;
   readonly logEnd: number;
@@ -123,101 +124,100 @@ export interface NodeStatus extends ProgramStatus {
 }
 
 export interface Node {
-  /** Once, first: recover from `env.disk`, set timers. */
+  /** Called once before any other handler. Recover from `env.disk` and set timers here. */
   onStart(): void;
   onMessage(from: NodeId, message: Message): void;
   onTimer(timer: TimerId): void;
-  /** A client's request: `env.reply(request, …)` now, later or never. */
+  /** Handles a client request. Call `env.reply(request, …)` immediately, later or never. */
   onRequest(request: RequestId, body: Message): void;
   onDisk(completion: DiskCompletion): void;
   status(): NodeStatus;
 }
 
-/** The answer of one node to one question for its status, as the history has it. */
+/** One sample of a node's status, as recorded in the history. */
 export interface NodeSample<Facts = Json> {
   readonly node: NodeId;
-  /** When it was recorded: ns since the run began, and the index of the op. */
+  /** When the sample was recorded: ns since the start of the run, and the index of its op. */
   readonly time: number;
   readonly index: number;
-  /** `up`, `paused`, …: what the host knows. */
+  /** The node's state according to the host, such as `up` or `paused`. */
   readonly state: string;
-  /** Undefined when the node did not answer. */
+  /** Undefined if the node did not respond. */
   readonly status: (Omit<ProgramStatus, 'facts'> & { readonly facts?: Facts }) | undefined;
 }
 
-/** How an invariant was broken. */
+/** Describes a violated invariant. */
 export interface Broken {
-  /** One line for people: `n2 and n4 both led term 7`. */
+  /** A one-line description, such as `n2 and n4 both led term 7`. */
   readonly what: string;
   readonly nodes: readonly NodeId[];
-  /** What the line was made from. */
+  /** The data that shows the violation. */
   readonly evidence: Json;
 }
 
 /**
- * Something that never happens in a correct system, checked during one run. Nodes are asked one after another,
- * not at one moment, so compare only what stays true: who led a term, what was committed at a position.
+ * A property that a correct system never violates, checked during one run. Nodes are sampled at different times, so
+ * compare only facts that stay true, such as who led a term or what was committed at a position.
  *
- * Keep what must be remembered in the invariant itself, never in a variable of its module: other runs use that
- * too.
+ * Keep state in the invariant object. Module-level variables are shared with other runs.
  */
 export interface Invariant<Facts = Json> {
-  /** `one-leader-a-term`. */
+  /** A short identifier, such as `one-leader-a-term`. */
   readonly name: string;
-  /** In a line: what never happens. */
+  /** A one-line description of the property. */
   readonly about: string;
-  /** Called for each sample in order, until one breaks it; returns how, or undefined. */
+  /** Called with each sample in order, until it returns a violation. */
   observe(sample: NodeSample<Facts>): Broken | undefined;
   /**
-   * How often one node's facts were compared with another's. An invariant that counts this and compared
-   * nothing has shown nothing: its check is `unknown`.
+   * The number of comparisons made between different nodes. If this is 0, the invariant was never tested and its
+   * verdict is `unknown`.
    */
   readonly compared?: number;
 }
 
-/** How one request of a client ended, as seen from the client. */
+/** The outcome of one request, from the client's point of view. */
 export type Answer =
   | { readonly kind: 'reply'; readonly body: Message }
-  /** It certainly never left this client. */
+  /** The request definitely never left the client. */
   | { readonly kind: 'not-sent' }
-  /** It may have arrived and may still take effect. */
+  /** The request may have arrived and may still take effect. */
   | { readonly kind: 'no-answer'; readonly why: 'timeout' | 'closed' };
 
 export interface ClientEnv {
-  /** All nodes that a client may ask, sorted. */
+  /** The sorted IDs of the nodes that the client can contact. */
   readonly nodes: readonly NodeId[];
-  /** The node that this client keeps to, where its host wants that. */
+  /** The node that this client should always use, if the host assigns one. */
   readonly home?: NodeId;
-  /** Milliseconds on the harness's monotonic clock. */
+  /** Returns the harness's monotonic clock in ms. */
   now(): number;
-  /** Calls `fire` once after `delay` ms; the result cancels it. */
+  /** Calls `fire` once after `delay` ms. Returns a function that cancels the timer. */
   after(delay: number, fire: () => void): () => void;
-  /** Uniform in [0, 1), seeded. */
+  /** Returns a seeded random number in [0, 1). */
   random(label: string): number;
   /**
-   * One request to one node. It arrives at most once, so a refusal is final.
-   * `done` is called exactly once, at the latest after `timeout` ms, never before this returns.
+   * Sends a request to one node. The request is delivered at most once, so a rejection is definite. `done` is called
+   * exactly once, asynchronously, within `timeout` ms.
    */
   request(node: NodeId, body: Message, timeout: number, done: (answer: Answer) => void): void;
-  /** Where a client connects to a port of a node; only where nodes are programs (`program.ts`). */
+  /** Returns the address at which a client reaches a node's port. Available only for external programs. */
   reach?(
     node: NodeId,
     port: number,
   ): { readonly host: string; readonly port: number; readonly localAddress?: string };
 }
 
-/** What a client is asked to do; also the `f`, `key` and `value` of the history's `invoke`. */
+/** An operation for a client to perform. Its `f`, `key` and `value` are recorded in the history's `invoke` op. */
 export interface Invocation {
   readonly f: string;
   readonly key?: string;
   readonly value?: Json;
-  /** The node to ask, where each node is asked the same. */
+  /** The node to contact, for operations that are repeated on every node. */
   readonly node?: NodeId;
-  /** One of the last reads, after all was healed. Only clients are told; the history does not say it of an operation. */
+  /** Marks a final read, made after all faults are healed. This flag is not recorded in the history. */
   readonly final?: true;
 }
 
-/** How it ended. `fail` only when it certainly took no effect; every doubt is `info`. */
+/** The outcome of an operation. Use `fail` only if it definitely had no effect, and `info` if there is any doubt. */
 export interface Completion {
   readonly type: 'ok' | 'fail' | 'info';
   readonly value?: Json;
@@ -225,16 +225,16 @@ export interface Completion {
   readonly error?: string;
 }
 
-/** One logical client: one invocation at a time. After an `info` it is closed and never used again. */
+/** A logical client that performs one operation at a time. After an `info` outcome it is closed and not reused. */
 export interface Client {
-  /** Calls `done` exactly once, at the latest `timeout` ms from now (give or take timer precision). */
+  /** Must call `done` exactly once, within about `timeout` ms. */
   invoke(invocation: Invocation, timeout: number, done: (completion: Completion) => void): void;
   /** For a client that gives each request of an operation its own `timeout`: the age of the pending request, ms. */
   waited?(): number;
   close(): void;
 }
 
-/** An option of a system that a plan may set under `system.options`. */
+/** Declares an option that a plan can set under `system.options`. */
 export type OptionSpec = {
   readonly about: string;
   /** If true, `shrink` keeps the plan's value. It always keeps options of kind `text`. */
@@ -249,60 +249,60 @@ export type OptionSpec = {
 export type OptionValue = number | boolean | string;
 export type OptionValues = { readonly [name: string]: OptionValue };
 
-/** Everything a node or client is made from, besides its env. */
+/** The configuration passed to nodes and clients when they are created. */
 export interface SystemConfig {
-  /** Seeded bugs that are switched on. */
+  /** The enabled seeded bugs. */
   readonly bugs: readonly string[];
-  /** Every option of the system, defaults filled in. */
+  /** The value of every option, with defaults applied. */
   readonly options: OptionValues;
-  /** Clients are told the name of the workload: a store with sets and counters has an `add` for each. */
+  /** The workload's name, so that a client can tell a set's `add` from a counter's, for example. */
   readonly workload?: string;
 }
 
-/** A step that a plan may take by name, with the fault `do`: add a member, hand over leadership. */
+/** An administrative action that a plan can run with the `do` fault, such as adding a member. */
 export interface NodeAction {
   readonly about: string;
-  /** Asks nodes as a client does. Calls `done` once. */
+  /** Sends requests to nodes like a client does. Must call `done` exactly once. */
   run(env: ClientEnv, node: NodeId, done: (ended: ActionEnd) => void): void;
 }
 export type ActionEnd =
-  /** It was done. */
+  /** The action succeeded. */
   | { readonly answer: Json }
-  /** There was nothing to do, or no node that could do it, which says nothing of the system. */
+  /** The action was unnecessary or no node could perform it. This is not a failure of the system. */
   | { readonly idle: string }
   | { readonly error: string };
 
-/** What all systems have, those made of programs too. */
+/** The properties shared by all systems, including external programs. */
 export interface SystemTraits {
   readonly name: string;
   readonly about: string;
-  /** Roles that `NodeStatus.role` may name and faults may target. */
+  /** The values of `NodeStatus.role`, which faults can target. */
   readonly roles: readonly string[];
-  /** The role that serves: what `target: leader` means. */
+  /** The role that `target: leader` selects. */
   readonly leaderRole: string;
   readonly nodes: { readonly default: number; readonly min: number; readonly max: number };
-  /** What a client can invoke: `get`, `put`, … */
+  /** The operations that the client supports, such as `get` and `put`. */
   readonly operations: readonly string[];
-  /** Seeded bugs: name → one line on what goes wrong. */
+  /** A one-line description of each seeded bug, by name. */
   readonly bugs: { readonly [name: string]: string };
   readonly options: { readonly [name: string]: OptionSpec };
-  /** The marks that its nodes may reach (`env.reached`): name → what it means. Others are counted too. */
+  /** A description of each mark that nodes report with `env.reached`. Undeclared marks are counted too. */
   readonly marks?: { readonly [name: string]: string };
-  /** The check `invariants` makes a new one of each for every run. */
+  /** Factories for the system's invariants. The `invariants` check creates new instances for every run. */
   readonly invariants?: readonly (() => Invariant)[];
   /**
-   * What has to be done before a node or a client is made; a host awaits it, once in each process that
-   * makes any. `load` imports a module that the user named, by its path. Rejects with a message for people.
+   * Asynchronous setup that the host awaits once per process, before creating any node or client. `load` imports a user
+   * module by path. Reject with a readable error message on failure.
    */
   prepare?(config: SystemConfig, load: (path: string) => PromiseLike<unknown>): PromiseLike<void>;
   createClient(env: ClientEnv, config: SystemConfig): Client;
-  /** Each node has a state of its own to show: the final reads are done on every one. */
+  /** If true, the final reads are made on every node, because each has its own copy of the state. */
   readonly readsEachNode?: boolean;
 }
 
 /**
- * A target system, as its folder's `index.ts` exports it: made of nodes that are written to this contract. One
- * whose nodes are an existing program is a `ProgramSystem` (`program.ts`).
+ * A system whose nodes implement this contract, as exported by its `index.ts`. For nodes that are an external program,
+ * see `ProgramSystem` in `program.ts`.
  */
 export interface System extends SystemTraits {
   createNode(env: Env, config: SystemConfig): Node;

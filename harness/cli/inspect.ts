@@ -5,7 +5,7 @@ import { historyIn } from '../../history/find.ts';
 import { HistoryFormatError } from '../../history/reader.ts';
 import type { Said } from '../judge/meaning.ts';
 import { openInspector } from '../tui/inspect/open.ts';
-import type { Pane, Stage } from '../tui/inspect/pane.ts';
+import type { Pane, PaneHost } from '../tui/inspect/pane.ts';
 import { ComparePane } from '../tui/inspect/compare-pane.ts';
 import { NothingThereError, openRun } from '../tui/inspect/run.ts';
 import { RunPane } from '../tui/inspect/run-pane.ts';
@@ -34,7 +34,7 @@ export async function inspect(path: string | undefined, options: InspectCliOptio
       await print(path, filter, options);
       return EXIT.met;
     }
-    const signal = await openInspector((stage) => firstPane(path, filter, options, stage));
+    const signal = await openInspector((host) => firstPane(path, filter, options, host));
     return signal === undefined ? EXIT.met : EXIT.interrupted;
   } catch (error) {
     if (!isUsageError(error)) throw error;
@@ -46,7 +46,7 @@ export async function inspect(path: string | undefined, options: InspectCliOptio
 
 /** Opens the inspector on one run and resolves when the user quits. Throws if the run cannot be opened. */
 export async function inspectRun(folder: string): Promise<void> {
-  await openInspector((stage) => new RunPane(openRun(folder), stage));
+  await openInspector((host) => new RunPane(openRun(folder), host));
 }
 
 async function print(
@@ -67,16 +67,16 @@ function firstPane(
   path: string | undefined,
   filter: string,
   { out, diff, ...options }: InspectCliOptions,
-  stage: Stage,
+  host: PaneHost,
 ): Pane {
-  if (diff !== undefined) return new ComparePane(openRun(runAt(path, out)), openRun(diff), stage);
+  if (diff !== undefined) return new ComparePane(openRun(runAt(path, out)), openRun(diff), host);
   const asked = filter === '' ? (path ?? out) : runAt(path, out);
   // With no argument, show the run list even if it is empty. An explicit path must exist.
   if (!isFolderOfRuns(asked) && (path !== undefined || filter !== ''))
-    return new RunPane(openRun(asked, saidBy(options)), stage, filter);
-  return new RunsPane(asked, findRuns(asked), stage, {
-    open: (run) => stage.open(new RunPane(openRun(run), stage)),
-    compare: (one, other) => stage.open(new ComparePane(openRun(one), openRun(other), stage)),
+    return new RunPane(openRun(asked, saidBy(options)), host, filter);
+  return new RunsPane(asked, findRuns(asked), host, {
+    open: (run) => host.open(new RunPane(openRun(run), host)),
+    compare: (one, other) => host.open(new ComparePane(openRun(one), openRun(other), host)),
   });
 }
 

@@ -91,7 +91,7 @@ test(
     // A second of it can be told from one that has only just begun.
     await terminal.until(/faults +.*‖/);
     terminal.type('p');
-    await terminal.until('workload goes on');
+    await terminal.until('workload resumed');
 
     terminal.type('f');
     await terminal.until('Start a fault by hand');

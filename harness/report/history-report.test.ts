@@ -19,6 +19,6 @@ test('a history of others, with what its user says of it, and nothing that it do
   rmSync(folder, { recursive: true });
   expect(html).toContain('lock given twice');
   expect(html).toContain(`locks.edn --model mutex`);
-  expect(html).toContain('The history names no fault.');
+  expect(html).not.toContain('Operations during faults');
   expect(html).not.toContain('<h2>The plan</h2>');
 });

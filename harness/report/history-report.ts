@@ -1,5 +1,6 @@
 /** The report of a history that was judged just now: no run's folder says more of it than its ops do. */
 import type { CheckResult } from '../../checkers/types.ts';
+import type { Op } from '../../history/op.ts';
 import type { Progress } from '../judge/check-progress.ts';
 import { prepare, type Wishes } from '../judge/history-question.ts';
 import { judgePrepared } from '../judge/judged.ts';
@@ -9,6 +10,8 @@ import type { RunVerdict } from '../store/verdict.ts';
 import { shellWord } from '../words/shell-words.ts';
 import { plural } from '../words/text.ts';
 import { counterexampleOf, cut } from './counterexample.ts';
+import { evidenceOf } from './evidence.ts';
+import { Excerpt } from './excerpt.ts';
 import { faultsOf } from './faults-of.ts';
 import { drawnProofs } from './proofs.ts';
 import { reportHtml } from './html.ts';
@@ -35,8 +38,13 @@ export async function reportOfHistory(
   const { history, about } = prepared;
   const question = prepared.question(progress);
   const series = new Series();
-  await readMeant(history, (op) => series.push(op), question.reading);
   const checks = judged.checks as readonly CheckResult[] as RunVerdict['checks'];
+  const excerpt = judged.verdict === 'invalid' ? new Excerpt(evidenceOf(checks, explanation)) : undefined;
+  const push = (op: Op): void => {
+    series.push(op);
+    excerpt?.push(op);
+  };
+  await readMeant(history, push, question.reading);
   const html = reportHtml({
     plan: path,
     about: `${plural(judged.ops, 'operation')} · ${about} · Faultline ${version()}`,
@@ -44,6 +52,7 @@ export async function reportOfHistory(
     explanation: explanation ?? null,
     checks: checks.map(({ checker, verdict, summary }) => ({ checker, verdict, summary: cut(summary) })),
     counterexample: counterexampleOf(checks, question.workload.model) ?? null,
+    history: excerpt?.finish() ?? null,
     proofs: drawnProofs(checks),
     diagrams: [],
     series: series.finish(),

@@ -7,6 +7,8 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { builtModule } from '../built.ts';
 import { typeable } from '../words/own-name.ts';
+import { escapeHtml as text } from './escape-html.ts';
+import { excerptHtml, involvedHtml } from './excerpt-html.ts';
 import type { ReportData, TransactionProof } from './page/data.ts';
 import { STYLE } from './style.ts';
 
@@ -27,7 +29,9 @@ export function reportHtml(data: ReportData): string {
     head(data),
     data.counterexample === null ? '' : counterexample(data),
     ...data.proofs.map(proof),
+    excerpt(data),
     diagrams(data),
+    logs(data),
     measures(data),
     rest(data),
     `<script type="application/json" id="data">${inScript(JSON.stringify(data))}</script>`,
@@ -39,13 +43,22 @@ export function reportHtml(data: ReportData): string {
 }
 
 /** Modules of the page, each after those that it imports; as one script, since a page alone can't import any. */
-const SCRIPTS = ['dom', 'charts', 'main'];
+const SCRIPTS = ['dom', 'ticks', 'charts', 'history', 'main'];
 
 function scriptOf(name: string): string {
   return readFileSync(builtModule(import.meta.url, `page/${name}`), 'utf8')
     .replaceAll(/^import .*$/gm, '')
     .replaceAll(/^export /gm, '')
     .replace(/^\/\/# sourceMappingURL.*$/m, '');
+}
+
+/** These checks only measure, so "valid" would suggest a result that they do not provide. */
+const MEASUREMENTS = ['stats', 'availability'];
+
+function verdictCell({ checker, verdict }: ReportData['checks'][number]): string {
+  return verdict === 'valid' && MEASUREMENTS.includes(checker)
+    ? '<td class="soft">measured</td>'
+    : `<td class="verdict ${verdict}">${verdict}</td>`;
 }
 
 function head({ plan, about, verdict, explanation, checks, reproduce }: ReportData): string {
@@ -63,34 +76,42 @@ function head({ plan, about, verdict, explanation, checks, reproduce }: ReportDa
   return `<header><h1>${text(plan)}: <span class="verdict ${verdict}">${verdict}</span></h1>
 <p class="soft">${text(about)}</p></header>
 ${why}
-<h2>See it again</h2>${commands}
+<h2>Reproduce</h2>${commands}
 <h2>Checks</h2><div class="scroll"><table>${checks
     .map(
       (check) =>
-        `<tr><td>${text(check.checker)}</td><td class="verdict ${check.verdict}">${check.verdict}</td><td>${text(check.summary)}</td></tr>`,
+        `<tr><td>${text(check.checker)}</td>${verdictCell(check)}<td>${text(check.summary)}</td></tr>`,
     )
     .join('')}</table></div>`;
 }
 
-const LOGS = `<h2>What nodes logged</h2>
-<p class="soft">Choose an operation above to see what the node that answered it logged meanwhile.</p>
-<div id="logs"></div>`;
+/** The table is omitted if a counterexample or a proof already lists the operations. */
+function excerpt({ history, counterexample, proofs }: ReportData): string {
+  if (history === null) return '';
+  return `${counterexample === null && proofs.length === 0 ? involvedHtml(history) : ''}${excerptHtml(history)}`;
+}
 
-function counterexample({ counterexample, planText }: ReportData): string {
+function logs({ logs, counterexample }: ReportData): string {
+  if (Object.values(logs).every((lines) => lines.length === 0)) return '';
+  const hint =
+    '<p class="soft">Select an operation of the counterexample to see the log of the node that answered it.</p>';
+  return `<h2>Node logs</h2>${counterexample === null ? '' : hint}<div id="logs"></div>`;
+}
+
+function counterexample({ counterexample }: ReportData): string {
   const { key, of, operations, minimal, orders } = counterexample!;
   const others = operations.filter(({ needed }) => needed === false).map(({ id }) => `op ${id}`);
   const options = orders
     .map((_, at) => `<option value="${at}">order ${at + 1} of ${orders.length}</option>`)
     .join('');
-  return `<h2>The counterexample</h2>
-<p>${operations.length - others.length} of the ${of.toLocaleString('en')} operations${key === '' ? '' : ` of key <code>${text(key)}</code>`} are enough to show it${minimal ? ', none of which can be left out' : ''}${others.length === 0 ? '' : `; ${others.join(', ')} ${others.length === 1 ? 'tells' : 'tell'} what went before`}. Step through the order in which they can have taken effect: no order has room for the one marked ✗.</p>
+  return `<h2>Counterexample</h2>
+<p>${operations.length - others.length} of the ${of.toLocaleString('en')} operations${key === '' ? '' : ` of key <code>${text(key)}</code>`} are enough to show it${minimal ? ', none of which can be left out' : ''}${others.length === 0 ? '' : `; ${others.join(', ')} ${others.length === 1 ? 'is' : 'are'} shown for context`}. Step through their possible orders: none can include the operation marked ✗.</p>
 <div class="controls"><button id="earlier">◀ earlier</button><button id="later">later ▶</button><span id="place"></span>
 <select id="orders" aria-label="which order">${options}</select>
 <button id="zoom-out" aria-label="zoom out">−</button><button id="zoom-in" aria-label="zoom in">+</button><button id="scale">by time</button></div>
 <div id="timeline" tabindex="0" aria-label="timeline; left and right step, plus and minus zoom"></div>
 <p id="state" aria-live="polite"></p>
-<ul id="remaining"></ul>
-${planText === null ? '<div id="logs" hidden></div>' : LOGS}`;
+<ul id="remaining"></ul>`;
 }
 
 function proof({ name, level, transactions, sentences, picture }: TransactionProof): string {
@@ -113,10 +134,10 @@ function diagrams({ diagrams }: ReportData): string {
         .join('\n')}</pre></details>`,
   );
   return `<h2>Messages</h2>
-<p class="soft">What clients, nodes and services said to each other for an operation, from its request on.</p>${drawn.join('')}`;
+<p class="soft">The messages that clients, nodes and services exchanged for an operation.</p>${drawn.join('')}`;
 }
 
-function measures({ faults, counterexample, planText }: ReportData): string {
+function measures({ faults, series }: ReportData): string {
   const rows = faults
     .map(
       ({ name, about, targets, from, until, ok, fail, info, firstOk }) =>
@@ -131,13 +152,14 @@ function measures({ faults, counterexample, planText }: ReportData): string {
           .join('')}</tr>`,
     )
     .join('');
-  const table =
-    faults.length === 0
-      ? `<p>${planText === null ? 'The history names no fault.' : 'There was no fault.'}</p>`
-      : `<div class="scroll"><table><tr><th>fault</th><th>on</th>${['when', 'ok', 'fail', 'unknown', 'first ok after'].map((title) => `<th class="number">${title}</th>`).join('')}</tr>${rows}</table></div>`;
-  return `<h2>Operations and latency</h2>
-<p class="soft">Faults are shaded.</p>${['rate', 'latency'].map(plot).join('')}
-<h2>What clients got during faults</h2>${table}${counterexample === null ? '<div id="logs"></div>' : ''}`;
+  const titles = ['when', 'ok', 'fail', 'unknown', 'first ok after'].map(
+    (title) => `<th class="number">${title}</th>`,
+  );
+  const table = `<h2>Operations during faults</h2>
+<div class="scroll"><table><tr><th>fault</th><th>on</th>${titles.join('')}</tr>${rows}</table></div>`;
+  const charts = `<h2>Throughput and latency</h2>
+${faults.length === 0 ? '' : '<p class="soft">Faults are shaded.</p>'}${['rate', 'latency'].map(plot).join('')}`;
+  return `${series.buckets.length === 0 ? '' : charts}${faults.length === 0 ? '' : table}`;
 }
 
 function plot(id: string): string {
@@ -150,18 +172,8 @@ function rest({ planText, environment }: ReportData): string {
   const rows = Object.entries(environment).map(
     ([name, value]) => `<tr><td>${text(name)}</td><td>${text(value)}</td></tr>`,
   );
-  return `<h2>The plan</h2><pre>${text(planText)}</pre>
-<h2>Where it ran</h2><div class="scroll"><table>${rows.join('')}</table></div>`;
-}
-
-/** Text of a page, or of an attribute in double quotes. */
-function text(value: string): string {
-  return value
-    .replaceAll('&', '&amp;')
-    .replaceAll('<', '&lt;')
-    .replaceAll('>', '&gt;')
-    .replaceAll('"', '&quot;')
-    .replaceAll("'", '&#39;');
+  return `<h2>Plan</h2><pre>${text(planText)}</pre>
+<h2>Environment</h2><div class="scroll"><table>${rows.join('')}</table></div>`;
 }
 
 /** JSON that nothing in it can end early. */

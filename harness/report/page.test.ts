@@ -45,6 +45,22 @@ function data(text: string): ReportData {
         { steps: [step(undefined, 'nothing', [1, 5, 9]), step(1, 'one', [5, 9])] },
       ],
     },
+    history: {
+      hasTimes: true,
+      focus: 100,
+      operations: Array.from({ length: 100 }, (_, at) => ({
+        id: 2 * at,
+        process: String(at % 3),
+        key: at % 2 === 0 ? text : 'other',
+        text,
+        outcome: 'ok' as const,
+        node: text,
+        from: 10 * at,
+        until: 10 * at + 25,
+        isInvolved: at === 50,
+      })),
+      involved: [],
+    },
     proofs: [
       {
         name: text,
@@ -147,22 +163,22 @@ describe.runIf(executablePath !== '')('in a browser', () => {
   test('steps back and forth, by buttons and by keys, in each order', async () => {
     const page = await open('plain');
     const state = page.locator('#state');
-    expect(await state.textContent()).toBe('After op 5: second, it is two');
+    expect(await state.textContent()).toBe('After op 5: second, the state is two');
     expect(await page.locator('#later').isDisabled()).toBe(true);
     await page.click('#earlier');
-    expect(await state.textContent()).toBe('After op 1: first plain, it is one plain');
+    expect(await state.textContent()).toBe('After op 1: first plain, the state is one plain');
     expect(await page.locator('#remaining li').allTextContents()).toEqual([
       'op 5: second plain',
       'op 9: third plain',
     ]);
     await page.focus('#timeline');
     await page.keyboard.press('ArrowLeft');
-    expect(await state.textContent()).toBe('Before any of them, it is nothing');
+    expect(await state.textContent()).toBe('Before any operation, the state is nothing');
     expect(await page.locator('#earlier').isDisabled()).toBe(true);
     await page.keyboard.press('ArrowRight');
     expect(await page.locator('.bar.placed').count()).toBe(1);
     await page.selectOption('#orders', '1');
-    expect(await state.textContent()).toBe('After op 1: first plain, it is one');
+    expect(await state.textContent()).toBe('After op 1: first plain, the state is one');
     expect(complaints).toEqual([]);
     await page.close();
   });
@@ -179,7 +195,7 @@ describe.runIf(executablePath !== '')('in a browser', () => {
     await page.click('#scale');
     expect(await page.locator('#scale').textContent()).toBe('by order');
     await page.locator('.bar').first().press('Enter');
-    expect(await page.locator('#logs summary').allTextContents()).toEqual(['n1 while op 1 went on: 1 lines']);
+    expect(await page.locator('#logs summary').allTextContents()).toEqual(['n1 during op 1: 1 line']);
     expect(await page.locator('#logs pre').textContent()).toContain('early plain');
     await page.close();
   });
@@ -198,6 +214,41 @@ describe.runIf(executablePath !== '')('in a browser', () => {
     expect(await page.locator('#latency-values').textContent()).toMatch(/^0\.\d00 s: p50 1, p99 (–|9) ms/);
     expect(complaints).toEqual([]);
     await page.close();
+  });
+
+  test('the history starts at the violation, and can be zoomed, moved and filtered', async () => {
+    const page = await open('plain');
+    const bars = page.locator('#history .operation');
+    const initial = await bars.count();
+    expect(initial).toBeLessThan(30);
+    expect(await page.locator('#history .involved').count()).toBe(1);
+    for (let press = 0; press < 4; press++) await page.click('[data-history="-"]');
+    expect(await bars.count()).toBe(100);
+    await page.click('[data-history="Home"]');
+    expect(await bars.count()).toBe(initial);
+    for (let press = 0; press < 4; press++) await page.locator('#history').press('ArrowLeft');
+    expect(await page.locator('#history .involved').count()).toBe(0);
+    await page.check('#history-key');
+    for (let press = 0; press < 4; press++) await page.locator('#history').press('-');
+    expect(await bars.count()).toBe(50);
+    expect(complaints).toEqual([]);
+    await page.close();
+  });
+
+  test('axes have round ticks, and sections without content are omitted', async () => {
+    const page = await open('plain');
+    expect(await page.locator('#rate .tick').allTextContents()).toEqual(
+      [0, 5, 10, 15, 20, 25, 30].map((s) => `${s} s`),
+    );
+    await page.close();
+    const empty = await open(
+      'plain',
+      {},
+      { faults: [], logs: { n1: [] }, series: { width: 1, buckets: [] } },
+    );
+    expect((await empty.locator('h2').allTextContents()).join()).not.toMatch(/logs|faults|latency/);
+    expect(complaints).toEqual([]);
+    await empty.close();
   });
 
   test('a run of one moment has a chart all the same', async () => {

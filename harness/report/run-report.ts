@@ -10,6 +10,8 @@ import { readVerdict } from '../store/read-verdict.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 import { counterexampleOf, cut, modelOf } from './counterexample.ts';
 import { diagramsOf } from './diagrams.ts';
+import { evidenceOf } from './evidence.ts';
+import { Excerpt } from './excerpt.ts';
 import { faultsOf } from './faults-of.ts';
 import { drawnProofs } from './proofs.ts';
 import { reportHtml } from './html.ts';
@@ -36,15 +38,22 @@ async function reportData(folder: RunFolder): Promise<ReportData> {
   const verdict = verdictOf(folder);
   const series = new Series();
   const telling = new AskedOps(tellingOps(verdict.checks));
+  const excerpt =
+    verdict.verdict === 'invalid' ? new Excerpt(evidenceOf(verdict.checks, verdict.explanation)) : undefined;
   let invoked = 0;
   await readOps(folder.history, (op) => {
     series.push(op);
     telling.push(op);
+    excerpt?.push(op);
     if (isClientOp(op) && op.type === 'invoke') invoked++;
   });
   const shorter = shorterThan(verdict, invoked);
   const counterexample = counterexampleOf(verdict.checks, await modelOf(folder));
-  const around = counterexample ? rangeOf(counterexample) : undefined;
+  const history = excerpt?.finish() ?? null;
+  const focus = history?.operations.find(({ id }) => id === history.focus);
+  const around = counterexample
+    ? rangeOf(counterexample)
+    : focus && { from: focus.from, until: focus.until ?? focus.from };
   const epoch = verdict.host === 'sim' ? undefined : Date.parse(verdict.started);
   return {
     plan: verdict.plan,
@@ -58,6 +67,7 @@ async function reportData(folder: RunFolder): Promise<ReportData> {
         : [{ checker: 'history', verdict: 'unknown' as const, summary: shorter }]),
     ],
     counterexample: counterexample ?? null,
+    history,
     proofs: drawnProofs(verdict.checks),
     diagrams: await diagramsOf(folder.history, telling.found),
     series: series.finish(),
@@ -73,7 +83,7 @@ async function reportData(folder: RunFolder): Promise<ReportData> {
 }
 
 function aboutOf({ expect, met, verdict, ops, seed, host, started }: RunVerdict): string {
-  const end = met ? (verdict === 'unknown' ? ', unknown passes' : ', as it is') : '';
+  const end = met ? (verdict === 'unknown' ? ', unknown passes' : ', as found') : '';
   return `expected ${expect}${end} · ${plural(ops, 'operation')} · seed ${seed} · host ${host} · ${started} · Faultline ${version()}`;
 }
 

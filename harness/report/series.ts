@@ -22,6 +22,7 @@ interface Piece {
 export class Series {
   #width = LEAST;
   #pieces: Piece[] = [];
+  #hasTimes = false;
   readonly #invoked = new Map<ProcessId, number>();
 
   push(op: Op): void {
@@ -31,6 +32,7 @@ export class Series {
       return;
     }
     const ms = op.time / 1e6;
+    this.#hasTimes ||= ms > 0;
     while (ms >= this.#width * PIECES) this.#halve();
     const piece = this.#at(Math.floor(ms / this.#width));
     piece[op.type]++;
@@ -39,10 +41,11 @@ export class Series {
     if (op.type === 'ok' && invoked !== undefined) keep(piece, (op.time - invoked) / 1e6);
   }
 
+  /** Returns no buckets for a history without timestamps, which cannot be charted. */
   finish(): { readonly width: number; readonly buckets: readonly Bucket[] } {
     return {
       width: this.#width,
-      buckets: this.#pieces.map(({ ok, fail, info, latencies }) => {
+      buckets: (this.#hasTimes ? this.#pieces : []).map(({ ok, fail, info, latencies }) => {
         const sorted = Float64Array.from(latencies).sort();
         const quantile = (q: number): number | null =>
           sorted.length === 0

@@ -24,6 +24,9 @@ button:disabled { opacity: .4; cursor: default; } :focus-visible { outline: 3px 
 .bar { cursor: pointer; } .bar text { font: 12px ui-monospace, monospace; fill: var(--ink); pointer-events: none; }
 .bar rect { fill: var(--card); stroke: var(--soft); } .bar.placed rect { stroke: var(--good); stroke-width: 2; }
 .bar.blocked rect { stroke: var(--bad); stroke-width: 2.5; } .bar.selected rect { fill: var(--line); }
+#history { border: 1px solid var(--line); max-height: 36rem; overflow: hidden auto; cursor: grab; user-select: none; touch-action: pan-y; } #history svg { display: block; }
+.operation rect { fill: var(--card); stroke: var(--soft); } .operation text { font: 12px ui-monospace, monospace; fill: var(--ink); pointer-events: none; }
+.outcome-fail rect { stroke-dasharray: 5 3; } .outcome-info rect { stroke: var(--blue); stroke-dasharray: 2 3; } .operation.involved rect { stroke: var(--bad); stroke-width: 2.5; }
 #remaining { padding-left: 1.25rem; } .possible { color: var(--good); } .impossible { color: var(--soft); }
 .messages { white-space: pre; } .messages .head { font-weight: 700; } .messages .lost { color: var(--bad); } .messages .note { color: var(--soft); }
 .line { fill: none; stroke-width: 2; } .ok, .p50 { stroke: var(--good); } .fail, .p99 { stroke: var(--bad); stroke-dasharray: 6 3; }

@@ -1,15 +1,15 @@
 /**
- * A view that has the whole terminal until it is closed. It is drawn at once; its keys come when Ink and
- * React are imported, which takes half a second and is done where a view is shown and nowhere else.
+ * Shows a view full screen until it is closed. The first frame is drawn immediately. Keyboard input starts once Ink and
+ * React are loaded, which takes about half a second.
  */
 import { Screen, type View } from './screen.ts';
 
 export interface FullScreen {
-  /** Gives the terminal back; may be called twice. */
+  /** Restores the terminal. Safe to call more than once. */
   close(): void;
 }
 
-/** `onBroken` hears of what keeps the view from being shown. */
+/** `onBroken` is called with any error that prevents the view from being shown. */
 export function openFullScreen(view: View, onBroken: (error: unknown) => void): FullScreen {
   const screen = new Screen(view, onBroken);
   let isOpen = true;
@@ -30,7 +30,7 @@ export function openFullScreen(view: View, onBroken: (error: unknown) => void): 
   };
 }
 
-/** React decides at its import, by `NODE_ENV`, whether it checks everything twice, as developers of components want. */
+/** Imports Ink in production mode. React reads `NODE_ENV` at import time and is much slower in development mode. */
 async function loadInk(): Promise<typeof import('./live-screen.tsx')> {
   const { NODE_ENV } = process.env;
   process.env['NODE_ENV'] = NODE_ENV ?? 'production';

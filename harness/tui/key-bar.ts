@@ -1,4 +1,4 @@
-/** The keys that can be pressed now, at the bottom of a screen; those that don't fit are left out from the end. */
+/** The bar of key hints at the bottom of the screen. Hints that do not fit are dropped from the end. */
 import { span, widthOf, type Line, type Span } from './spans.ts';
 
 export interface KeyHint {

@@ -1,12 +1,14 @@
-/** Keys by name, as Ink tells them: a character is itself, the others have words. */
+/**
+ * Converts Ink's input events to key names: a character stands for itself, and special keys have names such as `up`.
+ */
 import type { Key } from 'ink';
 
 export type KeyName = string;
 
-/** More characters at once than a person types were pasted, or sent by a mouse, and are no key. */
+/** Longer input is a paste or a mouse report, not typing. */
 const MOST_AT_ONCE = 4;
 
-/** Keys that were typed faster than they were read come together. */
+/** Returns a list, because fast typing can deliver several keys in one event. */
 export function keyNames(input: string, key: Key): readonly KeyName[] {
   const special = specialName(input, key);
   if (special !== undefined) return [special];
@@ -15,7 +17,7 @@ export function keyNames(input: string, key: Key): readonly KeyName[] {
   return typed.map((char) => CONTROLS[char] ?? char);
 }
 
-/** Keys that are told as characters where others come with them. */
+/** Control keys that arrive as raw characters when they are batched with other input. */
 const CONTROLS: Readonly<Record<string, KeyName>> = {
   '\r': 'return',
   '\n': 'return',

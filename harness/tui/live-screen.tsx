@@ -1,15 +1,15 @@
 /**
- * A screen with Ink: that reads the keys, keeps the view subscribed while it lives, and hands the
- * terminal's input back when it is over. What is drawn is the screen's (see `painter.ts` for why).
+ * Connects a screen to Ink, which reads keys, manages the view's subscription and restores stdin on exit. Ink draws
+ * nothing; `painter.ts` explains why.
  */
 import { render, useInput } from 'ink';
 import { useLayoutEffect, useSyncExternalStore } from 'react';
 import { keyNames } from './keys.ts';
 import type { Screen } from './screen.ts';
 
-/** Of a screen that is open. The result ends it. */
+/** Starts Ink for a screen that is already open. Returns a function that stops it. */
 export function liveScreen(screen: Screen): () => void {
-  // `debug` is Ink's way of drawing nothing of its own but what is rendered, which here is nothing.
+  // In `debug` mode Ink writes only the rendered output, which is empty here.
   const options = { debug: true, exitOnCtrlC: false, patchConsole: false };
   const ink = render(<Live screen={screen} />, options);
   return () => ink.unmount();

@@ -1,17 +1,14 @@
 /**
- * The screen of a terminal, drawn without flicker: only lines that have changed are written, in place,
- * nothing is erased before it is written over, and all of a frame is one write that terminals which know
- * how (`?2026`) show at once.
+ * Draws frames without flicker. Only changed lines are rewritten, nothing is erased first, and each frame is a single
+ * write in synchronized-output mode (`?2026`).
  *
- * Ink's own painter writes every line of every frame anew, and takes 11 ms of a core for 80×24 styled cells
- * and 50 ms for 160×50 (measured, Node 20): at ten frames a second that is beside a run which it must
- * not disturb. So Ink has the keys, the state and the life of the view, and this draws it.
+ * Ink's renderer rewrites every line of every frame, which costs 11 ms of CPU at 80×24 and 50 ms at 160×50 on Node 20.
+ * At ten frames per second that would disturb the run, so Ink handles only input and lifecycle.
  *
- * The alternate screen keeps what was in the terminal before. Whatever ends the process but SIGKILL gives it
- * back: `leave` is also called when the process exits.
+ * Drawing uses the alternate screen. `leave` also runs on process exit, so only SIGKILL skips restoring it.
  */
 
-/** What a terminal is written to. */
+/** The terminal's output stream. */
 export interface Output {
   write(text: string): unknown;
 }
@@ -38,13 +35,13 @@ export class Painter {
     this.#out.write(ENTER);
   }
 
-  /** Forgets what is shown: the next frame is drawn whole, as after a resize. */
+  /** Clears the screen so that the next frame is drawn in full, for example after a resize. */
   clear(): void {
     this.#shown = [];
     if (this.#isOn) this.#out.write('\x1b[2J');
   }
 
-  /** Each line fills the terminal's width; what was below the last is blanked by the frame itself. */
+  /** The caller must pad the frame to the terminal's full width and height. */
   draw(lines: readonly string[]): void {
     if (!this.#isOn) return;
     let changes = '';

@@ -1,7 +1,4 @@
-/**
- * A view on the terminal of this process: drawn from its first moment on, whether or not Ink, which has
- * its keys, is loaded already.
- */
+/** Displays a view on this process's terminal. Drawing starts immediately, without waiting for Ink to load. */
 import { Painter } from './painter.ts';
 import { fit, type Line } from './spans.ts';
 import { ansi } from './theme.ts';
@@ -12,15 +9,15 @@ export interface Size {
 }
 
 export interface View {
-  /** At most `rows` lines; those that are too long are cut off. */
+  /** Renders at most `rows` lines. Long lines are truncated. */
   frame(size: Size): readonly Line[];
-  /** A key was pressed; see `keys.ts`. */
+  /** Handles a key press. See `keys.ts` for the names. */
   key(name: string): void;
-  /** Several characters at once, as where the user pastes or types fast. */
+  /** Handles several characters at once, from pasting or fast typing. */
   text?(typed: string): void;
-  /** Calls `changed` when there is something new to show, as often as it is to be drawn. */
+  /** Registers a callback for when the view needs a redraw. Returns a function that unsubscribes. */
   readonly subscribe: (changed: () => void) => () => void;
-  /** Another one whenever there is something new. */
+  /** Returns a number that changes whenever the view does. */
   readonly version: () => number;
 }
 
@@ -33,16 +30,16 @@ export class Screen {
     this.draw();
   };
 
-  /** `onBroken` hears of a frame that could not be made. */
+  /** `onBroken` is called if rendering a frame throws. */
   constructor(view: View, onBroken: (error: unknown) => void) {
     this.view = view;
     this.#onBroken = onBroken;
   }
 
-  /** Takes the terminal of `process.stdout` and `process.stdin`, which must be one. */
+  /** Takes over the terminal. `process.stdout` and `process.stdin` must be TTYs. */
   open(): void {
     this.#painter.enter();
-    // What is typed is a key from now on; it waits until it is read.
+    // Enable raw mode now, so that keys typed before Ink loads are buffered rather than echoed.
     process.stdin.setRawMode(true);
     process.stdout.on('resize', this.#resized);
     this.draw();
@@ -59,7 +56,7 @@ export class Screen {
     }
   }
 
-  /** Gives the terminal back; may be called twice. */
+  /** Restores the terminal. Safe to call more than once. */
   close(): void {
     process.stdout.off('resize', this.#resized);
     process.stdin.setRawMode(false);

@@ -1,16 +1,16 @@
-/** Which part of a long list is shown. It is either at a place, or follows the end as the list grows. */
+/** The scroll position of a list: either a fixed offset, or following the end as the list grows. */
 export type Scroll = { readonly kind: 'follow' } | { readonly kind: 'at'; readonly top: number };
 
 export const FOLLOW: Scroll = { kind: 'follow' };
 export const TOP: Scroll = { kind: 'at', top: 0 };
 
-/** Index of the first item that is shown, of `length` in a room for `height`. */
+/** Returns the index of the first visible item, for a list of `length` items in `height` rows. */
 export function topOf(scroll: Scroll, length: number, height: number): number {
   const last = Math.max(0, length - height);
   return scroll.kind === 'follow' ? last : Math.max(0, Math.min(scroll.top, last));
 }
 
-/** After a key that scrolls; undefined where it is none. At the end a list that grows is followed again. */
+/** Returns the new position, or undefined if `key` is not a scroll key. Scrolling to the end resumes following. */
 export function scrolled(scroll: Scroll, key: string, length: number, height: number): Scroll | undefined {
   const top = topOf(scroll, length, height);
   const page = Math.max(1, height - 1);

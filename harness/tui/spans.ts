@@ -1,12 +1,11 @@
 /**
- * What a screen is made of: lines of spans, each some text in one style. Nothing else reaches a terminal,
- * and a span makes its text safe when it is made: op values, node logs and names that hold escape sequences
- * are shown, never obeyed.
+ * The building blocks of a screen: lines made of styled spans. A span escapes its text on construction, so control
+ * sequences in op values, logs or names never reach the terminal.
  */
 import stringWidth from 'string-width';
 import { printableLine } from '../words/printable.ts';
 
-/** What a text means; `theme.ts` says how that looks. */
+/** Semantic styles. `theme.ts` maps them to colors. */
 export type Style =
   | 'plain'
   | 'dim'
@@ -20,13 +19,13 @@ export type Style =
   | 'shaded'
   | 'chosen';
 
-/** Every character takes one cell, and none is a control character: most of what is shown. */
+/** Fast path: text made only of printable characters that are one cell wide. */
 const PLAIN = /^[\x20-\x7e·×–—‖…←-↓─-▟■-◯✓✗]*$/;
 
 export class Span {
   readonly text: string;
   readonly style: Style;
-  /** Cells of the terminal. */
+  /** The width in terminal cells. */
   readonly width: number;
 
   constructor(text: string, style: Style = 'plain') {
@@ -51,7 +50,7 @@ export function widthOf(line: Line): number {
   return line.reduce((sum, { width }) => sum + width, 0);
 }
 
-/** The line in exactly `width` cells: filled up with blanks, or cut off with `…` at its end. */
+/** Pads the line with spaces, or truncates it with `…`, to exactly `width` cells. */
 export function fit(line: Line, width: number): Line {
   const missing = width - widthOf(line);
   if (missing === 0) return line;
@@ -72,7 +71,7 @@ export function fit(line: Line, width: number): Line {
   return [...kept, ...end].filter((one) => one.width > 0);
 }
 
-/** Text in `width` cells, to the left; numbers go to the right. */
+/** Returns left-aligned text of exactly `width` cells. `numberCell` aligns right. */
 export function cell(text: string, width: number, style?: Style): Span {
   return new Span(fitText(text, width), style);
 }
@@ -81,7 +80,7 @@ export function numberCell(text: string, width: number, style?: Style): Span {
   return new Span(fitText(text, width).trimEnd().padStart(width), style);
 }
 
-/** Lines side by side, each column in its own width; a column that is too short is blank below. */
+/** Places blocks of lines side by side, padding the shorter ones with blank lines. */
 export function beside(
   columns: readonly { readonly lines: readonly Line[]; readonly width: number }[],
 ): Line[] {
@@ -91,7 +90,7 @@ export function beside(
   );
 }
 
-/** Words of `text` in lines of at most `width` cells; a longer word is broken. */
+/** Word-wraps `text` to `width` cells, splitting words that are longer than a line. */
 export function wrapped(text: string, width: number, style?: Style): Line[] {
   const lines: Line[] = [];
   let now = '';
@@ -121,7 +120,7 @@ function fitText(text: string, width: number): string {
 
 const graphemes = new Intl.Segmenter();
 
-/** As much of the text as takes `room` cells or less, and no more than `most` graphemes. */
+/** Returns the longest prefix that fits in `room` cells and has at most `most` graphemes. */
 function beginning(text: string, room: number, most = Infinity): string {
   if (PLAIN.test(text)) return text.slice(0, Math.max(0, Math.min(room, most)));
   let kept = '';

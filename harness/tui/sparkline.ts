@@ -1,15 +1,15 @@
-/** Numbers over time as bars, a column each, in one line or several. */
+/** Draws a bar chart with block characters, one column per value. */
 import { Span, type Line, type Style } from './spans.ts';
 
 const EIGHTHS = [' ', '▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'];
 
 export interface Column {
-  /** Undefined: there is nothing to show, which is not the same as 0. */
+  /** Undefined means no data, which is drawn differently from 0. */
   readonly value: number | undefined;
   readonly style: Style;
 }
 
-/** `height` lines; the tallest column is `max`. What is more than nothing shows at least an eighth. */
+/** Draws `height` lines, scaled so that `max` fills them. Any positive value gets a visible bar. */
 export function sparkline(columns: readonly Column[], max: number, height = 1): readonly Line[] {
   const levels = columns.map(({ value }) => levelOf(value, max, height * 8));
   return Array.from({ length: height }, (_, row) => {

@@ -1,7 +1,6 @@
 /**
- * How each style looks. The colours are told apart with any colour vision (blue and orange, no red beside a
- * green), and none says anything that a letter or a sign beside it does not say as well: `NO_COLOR` takes
- * nothing away.
+ * Maps styles to colors. The palette is safe for color blindness (blue and orange rather than red and green). Color
+ * always repeats a letter or symbol, so `NO_COLOR` loses no information.
  */
 import chalk from 'chalk';
 import type { Line, Style } from './spans.ts';
@@ -20,7 +19,7 @@ const LOOKS: Readonly<Record<Style, (text: string) => string>> = {
   chosen: chalk.inverse,
 };
 
-/** The line as a terminal is sent it. */
+/** Renders a line with ANSI color codes. */
 export function ansi(line: Line): string {
   let text = '';
   for (const { text: plain, style } of line) text += LOOKS[style](plain);

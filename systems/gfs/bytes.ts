@@ -1,9 +1,9 @@
 /**
- * Bytes and text. Data is bytes wherever it travels and wherever it is kept; only histories, being JSON, and
- * what reads and writes them, have it as text, with one character a byte.
+ * Byte array helpers. File data is binary on the network and on disk. Histories are JSON, so they represent it as a
+ * string with one character per byte.
  */
 
-/** From here on it is faster to have the engine's decoder make the text, of units twice as wide. */
+/** From this length on, decoding as UTF-16 is faster than `String.fromCharCode`. */
 const LONG = 2048;
 const isLittleEndian = new Uint8Array(new Uint16Array([1]).buffer)[0] === 1;
 const wide = new TextDecoder(isLittleEndian ? 'utf-16le' : 'utf-16be', { ignoreBOM: true });
@@ -18,7 +18,7 @@ export function bytesOf(text: string): Uint8Array {
   return bytes;
 }
 
-/** False when a character of it is no byte. */
+/** Returns whether every character fits in one byte. */
 export function isBytes(text: string): boolean {
   for (let at = 0; at < text.length; at++) if (text.charCodeAt(at) > 255) return false;
   return true;

@@ -1,18 +1,16 @@
 /**
- * The client library (paper §2.3, §2.4): it knows where chunks are, splits what crosses their borders, pushes
- * data along the replicas and asks the primary to order it, and frames records. One operation at a time.
+ * The client library (GFS paper §2.3, §2.4). It caches chunk locations, splits operations at chunk boundaries, pushes
+ * data along the replicas, asks the primary to order it, and frames records. It runs one operation at a time.
  *
- * - `create`, `delete`, `rename`, `snapshot` { key, value: to }: names, at the master.
- * - `stat` → { length } or null, `list` → sorted paths.
- * - `read` { offset, length } → bytes, shorter at the end of the file; holes are zeros.
- * - `write` { offset, data }: each part in a chunk, up to 1 MiB of it, is one mutation, and so atomic; the whole
- *   is not.
- * - `append` { data } → offset: one record, whole or not at all, at an offset that the primary chooses.
- * - `records` → [offset, data] of all whole records in order.
+ * - `create`, `delete`, `rename`, `snapshot` { key, value: to }: namespace operations on the master.
+ * - `stat` → { length } or null; `list` → sorted paths.
+ * - `read` { offset, length } → bytes, fewer at the end of the file. Holes read as zeros.
+ * - `write` { offset, data }: each part of up to 1 MiB within one chunk is atomic; the whole write is not.
+ * - `append` { data } → offset: appends one record atomically at an offset that the primary chooses.
+ * - `records` → [offset, data] for all complete records, in order.
  *
- * With `create: true` in the value, the four on data make the file where there is none.
- *
- * What is asked again is asked with the same client and number: in strong mode it takes effect once.
+ * With `create: true` in the value, the last four create a missing file. Retries reuse the client ID and sequence
+ * number, so in strong mode they take effect once.
  */
 import { extended } from '../../history/extended.ts';
 import type { Client, ClientEnv, Completion, Invocation, Json, NodeId } from '../contract.ts';
@@ -29,7 +27,7 @@ import { MASTER } from './roles.ts';
 import type { Settings } from './settings.ts';
 
 const NOTHING: Uint8Array = new Uint8Array(0);
-/** Chunks of a file that are read side by side. */
+/** The number of chunks to read concurrently. */
 const READ_AT_ONCE = 16;
 
 export class GfsClient implements Client {
@@ -88,10 +86,7 @@ export class GfsClient implements Client {
     operation.refuse('bad-request');
   }
 
-  /**
-   * `write`, for a program that has bytes where a history has text. They must not change until it is over, and
-   * no more thereafter.
-   */
+  /** Like `write`, but takes bytes instead of text. The caller must never modify `data` afterwards. */
   writeBytes(
     path: string,
     offset: number,
@@ -102,7 +97,7 @@ export class GfsClient implements Client {
     this.#mutator.write(this.#begin(timeout, done), { path, create: false }, offset, data);
   }
 
-  /** `read`, likewise: where it is ok, with what was read. */
+  /** Like `read`, but passes the content to `done` as bytes. */
   readBytes(
     path: string,
     offset: number,
@@ -139,7 +134,7 @@ export class GfsClient implements Client {
         const refused = response !== undefined && 'refused' in response ? response.refused : undefined;
         if (response !== undefined && 'ok' in response) operation.finish({ type: 'ok', node: MASTER });
         else if (refused === 'exists' || refused === 'no-such-file') {
-          // The master remembers that it refused: no earlier attempt takes effect any more.
+          // This is a definite failure: the master remembers the rejection, so no earlier attempt can still succeed.
           operation.finish({ type: 'fail', error: refused, node: MASTER });
         } else if (refused === 'bad-request') operation.refuse(refused, MASTER);
         else operation.again(() => attempt(count + 1));
@@ -175,7 +170,7 @@ export class GfsClient implements Client {
         ({ length }, node) => {
           const total = index * this.#settings.chunkSize + length;
           if (!this.#settings.strong) return found(total, node);
-          // It is the file's length only if there was no further chunk when it was the last one's.
+          // The length is valid only if no chunk was added while the last chunk was being read.
           find((now) => (now.count === count ? found(total, node) : again()));
         },
       );
@@ -204,7 +199,7 @@ export class GfsClient implements Client {
       const keep = (data: Uint8Array): void => void content.push(data);
       const short = (data: Uint8Array, count: number): void => {
         keep(data);
-        // What a chunk lacks is a hole where others follow, and the end of the file where none does.
+        // A short chunk is the end of the file if it is the last chunk, and a hole otherwise.
         if (index >= count - 1) return finish();
         keep(new Uint8Array(wanted - data.length));
         next(at + wanted);
@@ -237,8 +232,8 @@ export class GfsClient implements Client {
   }
 
   /**
-   * All chunks but the last are full and stay as they are, so they may be read in any order, several at a time.
-   * From the last one on it goes from chunk to chunk: what follows one that is not full was not there yet.
+   * Reads all records. Chunks before the last are full and immutable, so they are read concurrently. From the last
+   * chunk on, reading is sequential and stops at the first chunk that is not full.
    */
   #records(operation: Operation, path: string, create: boolean): void {
     const { chunkSize, strong } = this.#settings;
@@ -272,7 +267,10 @@ export class GfsClient implements Client {
     });
   }
 
-  /** The whole content of a chunk, `known` being the pieces it begins with; undefined when the file ends before it. */
+  /**
+   * Reads a whole chunk, continuing after the pieces in `known`. Passes undefined to `then` if the file has no such
+   * chunk.
+   */
   #content(
     operation: Operation,
     path: string,

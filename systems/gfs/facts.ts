@@ -1,15 +1,10 @@
 /**
- * What nodes of gfs say of themselves for invariants, as `NodeStatus.facts`.
+ * The `NodeStatus.facts` that gfs nodes report for the invariants in `invariants.ts`.
  *
- * A chunkserver: `{ chunks: { [handle]: ChunkFacts } }`, at most `MAX_CHUNKS` of them.
- * The master: `{ leases: { [handle]: { version, primary } } }`: who may hold an unexpired lease by its clock.
+ * A chunkserver reports `{ chunks: { [handle]: ChunkFacts } }` for at most `MAX_CHUNKS` chunks. The master reports `{
+ * leases: { [handle]: { version, primary } } }` for the leases that are unexpired on its clock.
  *
- * What must hold, in strong mode: over all chunkservers each (handle, version) is `served` by one node at
- * most; of two nodes one at most is `leads` of a handle at one moment (an earlier one's lease is over by its
- * own clock before the master grants the next); and two replicas of a handle that are `whole` and have the
- * same `version`, `begun` and `commit` have the same `hash` and `length`, where `hash` is not 0; and a primary
- * has on disk (`last`) whatever was committed under an earlier one. In relaxed mode, where replicas may differ
- * in mutations that failed, the last two are not told.
+ * In relaxed mode replicas may differ in failed mutations, so `hash` and `last` are not reported.
  */
 import { isList, isObject, memberOf } from '../../history/json.ts';
 import type { Json } from '../contract.ts';
@@ -20,18 +15,18 @@ const MAX_CHUNKS = 32;
 
 export interface ChunkFacts {
   readonly version: Version;
-  /** In the place of a version's primary's mind: its first word has come. */
+  /** The latest version for which the replica received the primary's `begin` message. */
   readonly begun: Version;
   readonly whole: boolean;
-  /** It holds an unexpired lease now. */
+  /** Whether the node currently holds an unexpired lease. */
   readonly leads: boolean;
-  /** The last versions that this node acted as the primary of, since it started. */
+  /** The most recent versions for which this node acted as primary since it started. */
   readonly served: readonly Version[];
-  /** Serial number of the last mutation in the content; its CRC-32, 0 where it is long or relaxed; its length. */
+  /** The last committed serial number, and the content's CRC-32 (0 if large or in relaxed mode) and length. */
   readonly commit: number;
   readonly hash: number;
   readonly length: number;
-  /** Serial number of the last mutation that it has at all, committed or not; strong mode only. */
+  /** The last serial number, committed or not. Strong mode only. */
   readonly last?: number;
 }
 
@@ -57,10 +52,10 @@ export function factsOfChunks(holdings: Holdings, served: ReadonlyMap<Handle, re
 
 export type ToldChunk = ChunkFacts & { readonly handle: string };
 
-/** What was read last: every invariant asks for the chunks of the same facts. */
+/** Caches the last result, because every invariant parses the same facts. */
 let latest: { readonly facts: Json | undefined; readonly chunks: readonly ToldChunk[] } | undefined;
 
-/** As recorded, perhaps by another version: what is missing or has another form says nothing. */
+/** Parses recorded facts, which may come from another Faultline version. Malformed entries are ignored. */
 export function chunksIn(facts: Json | undefined): readonly ToldChunk[] {
   if (latest === undefined || latest.facts !== facts) latest = { facts, chunks: read(facts) };
   return latest.chunks;

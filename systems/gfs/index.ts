@@ -1,4 +1,4 @@
-/** GFS: one master, chunkservers, a client library. */
+/** A file system modeled on GFS: one master, several chunkservers and a client library. */
 import type { System } from '../contract.ts';
 import { bugs, bugsNamed } from './bugs.ts';
 import { GfsClient } from './client.ts';

@@ -1,18 +1,14 @@
 /**
- * What never happens in GFS, as far as what chunkservers tell shows it (`systems/gfs/facts.ts`). Of each chunk
- * that it holds, one tells the version that it is a replica of; the version whose primary it last heard
- * (`begun`); up to which mutation its content goes (`commit`) with a hash of it, and up to which its disk
- * does (`last`); and as the primary of which versions it acted (`served`).
+ * The invariants of gfs, checked against the facts that chunkservers report (see `facts.ts`).
  *
- * Nodes are asked at different moments, so only what stays true is compared. One does not: that a node
- * holds an unexpired lease (`leads`). A lease of a later version begins when that of an earlier one is over,
- * so a node that is seen with the earlier one *after* that must be late; an answer may be late too, but no answer
- * takes as long as `LATE`.
+ * Nodes are sampled at different times, so the invariants compare only facts that stay true. The exception is `leads`,
+ * whether a node holds a lease now. Two leases count as overlapping only if the older one is seen more than `LATE`
+ * after the newer one, which allows for delayed status responses.
  */
 import type { Broken, Invariant, NodeSample } from '../contract.ts';
 import { chunksIn } from './facts.ts';
 
-/** ns: longer than any node takes to be heard. */
+/** An upper bound in ns on the delay of a status response. */
 const LATE = 1e9;
 
 class OnePrimaryAVersion implements Invariant {
@@ -47,7 +43,7 @@ interface Lease {
 class OneLeaseAtATime implements Invariant {
   readonly name = 'one-lease-at-a-time';
   readonly about = 'no two leases of a chunk overlap';
-  /** Of each chunk the latest that was seen, and when it was seen first. */
+  /** The newest lease seen for each chunk, and when it was first seen. */
   readonly #latest = new Map<string, Lease>();
 
   observe({ node, time, status }: NodeSample): Broken | undefined {
@@ -106,19 +102,19 @@ class ReplicasEqual implements Invariant {
   }
 }
 
-/** A node may also contradict what it said itself before. */
+/** Names the two replicas. Both samples can come from the same node. */
 function whose(first: string, second: string): string {
   return first === second
     ? `the replicas of ${first}, earlier and now,`
     : `the replicas of ${first} and ${second}`;
 }
 
-/** Of one version of a chunk. */
+/** The progress observed in one version of a chunk. */
 interface Reached {
-  /** The highest mutation that a replica knew to be committed in it. */
+  /** The highest serial number that any replica reported as committed. */
   committed: number;
   by: string;
-  /** The lowest that its primary's disk went up to, while it held the lease. */
+  /** The lowest last serial number that the primary reported while it held the lease. */
   least: number;
   primary: string;
 }

@@ -1,10 +1,12 @@
-/** Where chunks are, as far as a client remembers (paper §2.3): what it was told, for some time, till it proves wrong. */
+/**
+ * The client's cache of chunk locations (GFS paper §2.3). An entry is dropped when it expires or turns out to be wrong.
+ */
 import type { Location } from './requests.ts';
 
-/** Chunks remembered; the one that was learned of first makes room. */
+/** The cache size. The oldest entry is evicted. */
 const MAX_LOCATIONS = 10_000;
 
-/** A chunk that there is. */
+/** The location of a chunk that exists. */
 export type Place = Location & { readonly handle: number };
 
 export class Locations {
@@ -17,7 +19,7 @@ export class Locations {
     this.#now = now;
   }
 
-  /** Only with a primary for one who wants to write. */
+  /** With `isForWriting`, returns only a location that was looked up for writing. */
   get(path: string, index: number, isForWriting: boolean): Place | undefined {
     const key = `${index} ${path}`;
     const found = this.#known.get(key);
@@ -26,7 +28,7 @@ export class Locations {
       this.#known.delete(key);
       return undefined;
     }
-    // A shared chunk is read where it is, and copied before it is written: only the master knows.
+    // A chunk shared with a snapshot must be copied before a write, and only the master knows which are shared.
     return isForWriting && !this.#writable.has(key) ? undefined : found.place;
   }
 

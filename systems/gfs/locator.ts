@@ -1,17 +1,17 @@
-/** How a client finds the chunks of a file: as it remembers them, or as the master says. */
+/** Finds the chunks of a file for a client, from the cache or from the master. */
 import { isLocation, type Location } from './requests.ts';
 import { Locations } from './locations.ts';
 import type { Operation } from './operation.ts';
 import { MASTER } from './roles.ts';
 import type { Settings } from './settings.ts';
 
-/** Which chunk of which file, and what for. */
+/** Identifies the chunk to look up and the purpose of the lookup. */
 export interface Wanted {
   readonly path: string;
-  /** -1 is the last one. */
+  /** The chunk index, or -1 for the last chunk. */
   readonly index: number;
   readonly isForWriting: boolean;
-  /** Makes the file if there is none. */
+  /** Whether to create the file if it does not exist. */
   readonly create: boolean;
 }
 
@@ -22,7 +22,9 @@ export class Locator {
     this.#locations = new Locations(settings.cacheFor, now);
   }
 
-  /** Ends the operation where there is no such file, unless `missing` knows better. */
+  /**
+   * Calls `then` with the location. If the file does not exist, calls `missing`, which by default fails the operation.
+   */
   locate(
     operation: Operation,
     wanted: Wanted,
@@ -46,7 +48,7 @@ export class Locator {
     });
   }
 
-  /** What was known of the chunk proved wrong. */
+  /** Drops a cached location that turned out to be wrong. */
   forget(path: string, index: number): void {
     this.#locations.forget(path, index);
   }

@@ -1,5 +1,6 @@
 /** Operations and latencies over time, with the faults behind them; a moment's values by pointer and by keys. */
 import { at, data, seconds, svg } from './dom.ts';
+import { ticks, tickSeconds, tickStep } from './ticks.ts';
 
 interface Line {
   readonly name: string;
@@ -7,11 +8,14 @@ interface Line {
   readonly values: readonly (number | null)[];
 }
 
-const HEIGHT = 190;
+const HEIGHT = 194;
 /** Where the time axis is. */
 const BASE = 150;
 const LEFT = 60;
-const RIGHT = 8;
+const RIGHT = 24;
+const VALUE_TICKS = 5;
+/** The minimum distance between the labels of the time axis, in px. */
+const TICK_WIDTH = 70;
 
 class Chart {
   readonly #id: string;
@@ -83,7 +87,10 @@ class Chart {
 
   #draw(): void {
     const width = this.#width;
-    const most = Math.max(1e-9, ...this.#lines.flatMap(({ values }) => values.map((value) => value ?? 0)));
+    const highest =
+      Math.max(0, ...this.#lines.flatMap(({ values }) => values.map((value) => value ?? 0))) || 1;
+    const step = tickStep(highest, VALUE_TICKS);
+    const most = Math.ceil(highest / step) * step;
     const y = (value: number): number => BASE - (value / most) * (BASE - 12);
     const picture = svg('svg', { width, height: HEIGHT, role: 'img', 'aria-label': `${this.#id} over time` });
     for (const fault of data.faults) {
@@ -91,7 +98,7 @@ class Chart {
       const shade = { class: 'fault', x: from, y: 0, width: Math.max(1, this.#x(fault.until) - from) };
       picture.append(svg('rect', { ...shade, height: BASE }));
     }
-    for (const value of [0, most / 2, most]) {
+    for (const value of Array.from({ length: Math.round(most / step) + 1 }, (_, index) => index * step)) {
       const height = y(value);
       picture.append(svg('line', { class: 'grid', x1: LEFT, x2: width - RIGHT, y1: height, y2: height }));
       const label = { class: 'label', x: LEFT - 6, y: height + 4, 'text-anchor': 'end' };
@@ -99,17 +106,21 @@ class Chart {
     }
     for (const [index, { name, values }] of this.#lines.entries()) {
       picture.append(svg('path', { class: `line ${name}`, d: this.#path(values, y) }));
-      const key = { class: `key ${name}`, x: LEFT + 90 + index * 40, y: BASE + 33 };
+      const key = { class: `key ${name}`, x: LEFT + 90 + index * 40, y: BASE + 36 };
       picture.append(svg('text', key, name));
     }
     if (this.#shown !== undefined) {
       const x = this.#x((this.#shown + 0.5) * this.#bucket);
       picture.append(svg('line', { class: 'moment', x1: x, x2: x, y1: 0, y2: BASE }));
     }
-    const axis = { class: 'label', y: BASE + 16 };
-    picture.append(svg('text', { ...axis, x: width - RIGHT, 'text-anchor': 'end' }, seconds(this.#end)));
-    picture.append(svg('text', { ...axis, x: LEFT }, '0 s'));
-    picture.append(svg('text', { class: 'label', x: LEFT, y: BASE + 33 }, this.#unit));
+    for (const tick of ticks(0, this.#end, (width - LEFT - RIGHT) / TICK_WIDTH)) {
+      const x = this.#x(tick);
+      picture.append(svg('line', { class: 'grid', x1: x, x2: x, y1: BASE, y2: BASE + 5 }));
+      picture.append(
+        svg('text', { class: 'label tick', x, y: BASE + 19, 'text-anchor': 'middle' }, tickSeconds(tick)),
+      );
+    }
+    picture.append(svg('text', { class: 'label', x: LEFT, y: BASE + 36 }, this.#unit));
     at(this.#id).replaceChildren(picture);
   }
 

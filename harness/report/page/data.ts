@@ -13,6 +13,8 @@ export interface ReportData {
     readonly summary: string;
   }[];
   readonly counterexample: Counterexample | null;
+  /** Null unless the verdict is invalid. */
+  readonly history: HistoryExcerpt | null;
   /** Why transactions are not as isolated as they should be. */
   readonly proofs: readonly TransactionProof[];
   /** What was said for the operations that tell most; empty where no messages were kept. */
@@ -26,6 +28,32 @@ export interface ReportData {
   readonly reproduce: readonly string[];
   /** Of each node, what it logged around the counterexample. */
   readonly logs: { readonly [node: string]: readonly LogLine[] };
+}
+
+/** A contiguous part of the history around a violation. */
+export interface HistoryExcerpt {
+  /** False if the history has no timestamps. Op indexes then serve as positions on the axis. */
+  readonly hasTimes: boolean;
+  /** The ID of the operation on which the view is centered. */
+  readonly focus: number;
+  /** Ordered by invocation, and never empty. */
+  readonly operations: readonly HistoryOperation[];
+  /** The operations that the violation refers to, including those outside `operations`. */
+  readonly involved: readonly HistoryOperation[];
+}
+
+export interface HistoryOperation {
+  /** The index of the invocation. */
+  readonly id: number;
+  readonly process: string;
+  readonly key: string | null;
+  readonly text: string;
+  readonly outcome: 'ok' | 'fail' | 'info';
+  readonly node: string | null;
+  readonly from: number;
+  /** Null if the operation never completed. */
+  readonly until: number | null;
+  readonly isInvolved: boolean;
 }
 
 export type Verdict = 'valid' | 'invalid' | 'unknown';

@@ -2,6 +2,8 @@
 import { charts } from './charts.ts';
 import type { Counterexample, Operation, Order } from './data.ts';
 import { at, data, element, seconds, svg } from './dom.ts';
+import { HistoryView } from './history.ts';
+import { ticks, tickSeconds } from './ticks.ts';
 
 /** Of a text that may be long, enough to recognise it. */
 function short(text: string, length: number): string {
@@ -100,6 +102,13 @@ class Timeline {
     };
   }
 
+  /** Returns round times on the axis by time, and the times of the events on the axis by order. */
+  #ticks(width: number): readonly number[] {
+    if (this.#isByTime) return ticks(this.#from, this.#until, width / 100);
+    const events = this.#counterexample.operations.flatMap(({ from, until }) => [from, until ?? from]);
+    return [...new Set(events)].sort((a, b) => a - b);
+  }
+
   #draw(): void {
     const frame = at('timeline');
     const label = 96;
@@ -139,10 +148,21 @@ class Timeline {
       picture.append(this.#bar(operation, this.#rows.indexOf(operation.process) * row, x, width, placed));
     }
     const base = this.#rows.length * row + 20;
-    picture.append(svg('text', { class: 'label', x: label, y: base }, seconds(this.#from)));
-    picture.append(
-      svg('text', { class: 'label', x: width - 8, y: base, 'text-anchor': 'end' }, seconds(this.#until)),
-    );
+    let free = 0;
+    for (const tick of this.#ticks(width - label)) {
+      // On the axis by order, ticks can be closer together than their labels are wide.
+      if (x(tick) < free) continue;
+      free = x(tick) + 90;
+      const anchor = x(tick) > width - 45 ? 'end' : 'middle';
+      picture.append(svg('line', { class: 'grid', x1: x(tick), x2: x(tick), y1: base - 20, y2: base - 13 }));
+      picture.append(
+        svg(
+          'text',
+          { class: 'label tick', x: x(tick), y: base, 'text-anchor': anchor },
+          tickSeconds(Number(tick.toFixed(3))),
+        ),
+      );
+    }
     frame.replaceChildren(picture);
     this.#explain(placed);
   }
@@ -207,8 +227,8 @@ class Timeline {
     (at('earlier') as HTMLButtonElement).disabled = this.#step === 0;
     (at('later') as HTMLButtonElement).disabled = this.#step >= this.#steps.length - 1;
     if (step === undefined) return;
-    const last = step.operation === undefined ? 'Before any of them' : `After ${textOf(step.operation)}`;
-    at('state').replaceChildren(`${last}, it is `, element('code', {}, step.state));
+    const last = step.operation === undefined ? 'Before any operation' : `After ${textOf(step.operation)}`;
+    at('state').replaceChildren(`${last}, the state is `, element('code', {}, step.state));
     at('remaining').replaceChildren(
       ...step.remaining.map(({ operation, why, possible }) =>
         element(
@@ -232,22 +252,28 @@ function logs(operation: Operation | undefined): void {
     operation === undefined
       ? [-Infinity, Infinity]
       : [operation.from - margin, (operation.until ?? Infinity) + margin];
-  const title = operation === undefined ? 'around the counterexample' : `while op ${operation.id} went on`;
-  at('logs').replaceChildren(
-    ...nodes.map(([node, lines]) => {
-      const shown = lines.filter(({ time }) => time >= from && time <= until);
-      const text = shown.map((line) => `${seconds(line.time).padStart(10)}  ${line.text}`).join('\n');
-      return element(
-        'details',
-        operation === undefined ? {} : { open: '' },
-        element('summary', {}, `${node} ${title}: ${shown.length} lines`),
-        element('pre', {}, text),
-      );
-    }),
-  );
+  const title = operation === undefined ? 'around the violation' : `during op ${operation.id}`;
+  const sections = nodes.flatMap(([node, lines]) => {
+    const shown = lines.filter(({ time }) => time >= from && time <= until);
+    if (shown.length === 0) return [];
+    const text = shown.map((line) => `${seconds(line.time).padStart(10)}  ${line.text}`).join('\n');
+    const summary = element(
+      'summary',
+      {},
+      `${node} ${title}: ${shown.length} line${shown.length === 1 ? '' : 's'}`,
+    );
+    return [
+      element('details', operation === undefined ? {} : { open: '' }, summary, element('pre', {}, text)),
+    ];
+  });
+  // The section does not exist if no node logged anything.
+  document
+    .getElementById('logs')
+    ?.replaceChildren(...(sections.length > 0 ? sections : [`No log lines ${title}.`]));
 }
 
 if (data.counterexample !== null) new Timeline(data.counterexample).show();
+if (data.history !== null) new HistoryView(data.history).show();
 charts();
 logs(undefined);
 for (const button of document.querySelectorAll<HTMLButtonElement>('button[data-copy]')) {

@@ -1,4 +1,4 @@
-/** Throughput and latency second by second, with the seconds shaded in which a fault was on. */
+/** Per-second throughput and latency charts. Seconds with an active fault are shaded. */
 import { count, milliseconds } from '../../words/text.ts';
 import { cell, span, type Line, type Style } from '../spans.ts';
 import { sparkline, type Column } from '../sparkline.ts';
@@ -7,56 +7,64 @@ import type { Picture, SecondView } from './picture.ts';
 
 const LABEL = 17;
 
-interface Shown {
+/** One column of the charts. On a wide screen, a second spans several columns. */
+interface Slice {
   readonly second: SecondView;
   readonly faults: readonly FaultView[];
 }
 
-/** Three charts of `height` lines each, the latest second at the right, and the faults below: a line for each lane where `lanes` is enough. */
+/**
+ * Renders three charts of `height` lines each, scaled so that the plan's duration fills the width. Below them
+ * are the faults, with a row per nemesis entry if there are at most `lanes` entries, and a legend.
+ */
 export function chartLines(picture: Picture, width: number, height: number, lanes: number): readonly Line[] {
-  const room = Math.max(1, width - LABEL);
-  const shown = picture.seconds.slice(-room).map((second): Shown => {
-    return { second, faults: faultsDuring(picture.faults, second.ms - 1000, second.ms) };
-  });
+  const slices = slicesOf(picture, Math.max(1, width - LABEL));
   const last = picture.seconds.at(-1);
-  const ops = (second: SecondView): number => second.ok + second.fail + second.info;
+  const chart = (
+    name: string,
+    valueOf: (second: SecondView) => number | undefined,
+    format: (value: number) => string,
+  ): readonly Line[] => {
+    const columns = slices.map(({ second, faults }): Column => ({
+      value: second.paused ? undefined : valueOf(second),
+      style: styleOf(second, faults),
+    }));
+    const max = Math.max(0, ...columns.map(({ value }) => value ?? 0));
+    const label = (title: string, value: number | undefined, style: Style): Line => [
+      cell(` ${title}`, 7, style),
+      span(
+        `${(value === undefined ? '' : format(value)).padStart(LABEL - 8)} `,
+        style === 'dim' ? 'dim' : 'plain',
+      ),
+    ];
+    const labels = [label(name, last && valueOf(last), 'title'), label(' peak', max || undefined, 'dim')];
+    return sparkline(columns, max, height).map((bars, row) => [
+      ...(labels[row] ?? [span(' '.repeat(LABEL))]),
+      ...bars,
+    ]);
+  };
   return [
-    ...chart('ops/s', last && count(ops(last)), shown, ops, height),
-    ...chart(
-      'p50',
-      last?.p50 === undefined ? undefined : milliseconds(last.p50),
-      shown,
-      ({ p50 }) => p50,
-      height,
-    ),
-    ...chart(
-      'p99',
-      last?.p99 === undefined ? undefined : milliseconds(last.p99),
-      shown,
-      ({ p99 }) => p99,
-      height,
-    ),
-    ...laneLines(picture, shown, lanes),
+    ...chart('ops/s', ({ ok, fail, info }) => ok + fail + info, count),
+    ...chart('p50', ({ p50 }) => p50, milliseconds),
+    ...chart('p99', ({ p99 }) => p99, milliseconds),
+    ...laneLines(picture, slices, lanes),
+    ...legendLines(slices),
   ];
 }
 
-function chart(
-  name: string,
-  now: string | undefined,
-  shown: readonly Shown[],
-  valueOf: (second: SecondView) => number | undefined,
-  height: number,
-): readonly Line[] {
-  const columns = shown.map(({ second, faults }): Column => {
-    return { value: second.paused ? undefined : valueOf(second), style: styleOf(second, faults) };
+/** A run with more seconds than columns gets one column per second and scrolls. */
+function slicesOf({ seconds, faults, plan }: Picture, room: number): readonly Slice[] {
+  const shown = seconds.slice(-room);
+  const total = Math.min(room, Math.max(shown.length, Math.ceil((plan?.time ?? 0) / 1000)));
+  const columnOf = (index: number): number => Math.floor((index * room) / total);
+  return shown.flatMap((second, index) => {
+    const length = columnOf(index + 1) - columnOf(index);
+    const timeAt = (part: number): number => second.ms - 1000 + (1000 * part) / length;
+    return Array.from({ length }, (_, part) => ({
+      second,
+      faults: faultsDuring(faults, timeAt(part), timeAt(part + 1)),
+    }));
   });
-  const max = Math.max(0, ...columns.map(({ value }) => value ?? 0));
-  return sparkline(columns, max, height).map((bars, row) => [
-    ...(row === 0
-      ? [cell(` ${name}`, 7, 'title'), span(`${(now ?? '').padStart(LABEL - 8)} `)]
-      : [span(' '.repeat(LABEL))]),
-    ...bars,
-  ]);
 }
 
 function styleOf({ paused }: SecondView, faults: readonly FaultView[]): Style {
@@ -64,24 +72,36 @@ function styleOf({ paused }: SecondView, faults: readonly FaultView[]): Style {
   return paused ? 'dim' : 'chart';
 }
 
-/** What was on: a letter for the kind, a small one by hand; `2` and more where so many were. */
-function laneLines({ faults, plan }: Picture, shown: readonly Shown[], lanes: number): readonly Line[] {
+/** Marks each active fault with its letter (lowercase if manual), or with a count if several overlap. */
+function laneLines({ faults, plan }: Picture, slices: readonly Slice[], lanes: number): readonly Line[] {
   const planned = (plan?.nemesis ?? []).map((_, lane): FaultView['lane'] => lane);
   const each = [...new Set([...planned, ...faults.map(({ lane }) => lane)])];
-  if (each.length < 2 || each.length > lanes) return [row('faults', shown, (second) => second.faults)];
+  if (each.length < 2 || each.length > lanes) return [row('faults', slices, (slice) => slice.faults)];
   return each.map((lane) => {
     const name = lane === 'hand' ? 'by hand' : `fault ${lane}`;
-    return row(name, shown, (second) => second.faults.filter((fault) => fault.lane === lane));
+    return row(name, slices, (slice) => slice.faults.filter((fault) => fault.lane === lane));
   });
 }
 
-function row(name: string, shown: readonly Shown[], of: (second: Shown) => readonly FaultView[]): Line {
-  const text = shown.map((second) => {
-    const on = of(second);
-    if (on.length > 1) return on.length > 9 ? '+' : String(on.length);
-    if (on.length === 0) return second.second.paused ? '‖' : ' ';
-    const letter = letterOf(on[0]!.name);
-    return on[0]!.lane === 'hand' ? letter.toLowerCase() : letter;
+function row(name: string, slices: readonly Slice[], faultsOf: (slice: Slice) => readonly FaultView[]): Line {
+  const text = slices.map((slice) => {
+    const active = faultsOf(slice);
+    if (active.length > 1) return active.length > 9 ? '+' : String(active.length);
+    if (active.length === 0) return slice.second.paused ? '‖' : ' ';
+    return symbolOf(active[0]!);
   });
   return [cell(` ${name}`, LABEL, 'title'), span(text.join(''), 'fault')];
+}
+
+function symbolOf({ name, lane }: FaultView): string {
+  return lane === 'hand' ? letterOf(name).toLowerCase() : letterOf(name);
+}
+
+/** Explains the letters that are on the screen. */
+function legendLines(slices: readonly Slice[]): readonly Line[] {
+  const visible = slices.flatMap(({ faults }) => faults);
+  const entries = new Set(
+    visible.map((fault) => `${symbolOf(fault)} ${fault.name}${fault.lane === 'hand' ? ' by hand' : ''}`),
+  );
+  return entries.size === 0 ? [] : [[span(' '.repeat(LABEL)), span([...entries].join('  '), 'dim')]];
 }

@@ -1,16 +1,16 @@
-/** How far the checkers have come while the run goes on; what each of the plan's checks waits for. */
+/** The dashboard panel that shows the progress of the online checkers. */
 import { count, plural } from '../../words/text.ts';
 import { span, type Line } from '../spans.ts';
 import type { Picture } from './picture.ts';
 
-/** In one line. */
+/** Returns the one-line summary shown above the panels. */
 export function checksLine(picture: Picture): Line {
   return [span(' checks ', 'title'), ...summary(picture)];
 }
 
 function summary({ plan, watched, watchLost, violation }: Picture): Line {
-  if (watchLost !== undefined) return [span('! not watched any more: judged after the run', 'bad')];
-  if (!isWatched(plan?.checks)) return [span('judged after the run', 'dim')];
+  if (watchLost !== undefined) return [span('! live checking stopped; checked after the run', 'bad')];
+  if (!isWatched(plan?.checks)) return [span('checked after the run', 'dim')];
   if (watched === undefined) return [span('watching, nothing checked yet', 'dim')];
   const at = `op ${count(watched.op + 1)} of ${count(watched.recorded)}`;
   const keys = keysText(watched);
@@ -28,7 +28,7 @@ function keysText({ keys, explained, undecided }: NonNullable<Picture['watched']
   return `${explained} of ${plural(keys, 'key')} proven${gaveUp}`;
 }
 
-/** In full. */
+/** Returns the full panel, with one line per check. */
 export function checkLines(picture: Picture): readonly Line[] {
   const { plan, watched } = picture;
   const lines = (plan?.checks ?? []).map((check): Line => {
@@ -36,8 +36,8 @@ export function checkLines(picture: Picture): readonly Line[] {
     const text = isWatchedNow
       ? check === 'linearizable'
         ? `every completion is checked against all orders that are possible; ${keysText(watched) || 'no key yet'}`
-        : 'held against what every node says of itself, four times a second'
-      : 'judged when the run is over';
+        : 'checked against the status of every node, four times a second'
+      : 'checked after the run';
     return [span(` ${check}  `, 'bold'), span(text)];
   });
   const at: Line =
@@ -49,7 +49,7 @@ export function checkLines(picture: Picture): readonly Line[] {
     ...lines,
     ...[at, lost].filter((one) => one.length > 0),
     [span(' ')],
-    [span(' The whole history is judged again when the run is over, by a checker of its own.', 'dim')],
+    [span(' After the run, a separate checker checks the whole history again.', 'dim')],
   ];
 }
 

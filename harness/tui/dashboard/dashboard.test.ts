@@ -50,7 +50,7 @@ describe('screens', () => {
     ['calm', 80, 24, 'first operation answered'],
     ['partition', 80, 24, '▼ pause by hand n2'],
     ['violation', 80, 24, 'stale read'],
-    ['judging', 80, 24, 'judging the history'],
+    ['judging', 80, 24, 'checking the history'],
   ])('%s at %i×%i', async (scene, columns, rows, shows) => {
     const terminal = show(scene, columns, rows);
     const screen = await terminal.frame(shows);
@@ -130,7 +130,7 @@ describe('what reaches the terminal', () => {
     const terminal = show('hostile');
     expect(await terminal.frame('stale read')).toContain('\\x1b]0;owned\\x07\\x1b[2J');
     await press(terminal, '1', /n3 exited: \\x1b/);
-    await press(terminal, '3', 'not watched any more');
+    await press(terminal, '3', 'live checking stopped');
     await press(terminal, '2', 'no JSON at all');
     await over(terminal);
     const raw = terminal.raw();

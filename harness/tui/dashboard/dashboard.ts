@@ -1,6 +1,6 @@
 /**
- * The dashboard of a run: takes the run's events, shows the picture that they make, and does what the keys
- * ask for. It draws at most ten times a second, whatever happens; a key is answered at once.
+ * The live dashboard. It consumes a run's events, renders the resulting state and handles keys. Events trigger at most
+ * ten redraws per second; a key press redraws immediately.
  */
 import type { RunEvent } from '../../runner/events.ts';
 import type { Live, RunHandle } from '../../runner/live.ts';
@@ -16,14 +16,14 @@ import { NOTHING_YET, pictureAfter, type Picture } from './picture.ts';
 import { FIRST_UI, press, uiAfter, type Action, type Decision, type Ui } from './ui.ts';
 
 const FRAME_MS = 100;
-/** How long a person may think about a violation before the plan's word counts, ms. */
+/** How long to wait for the user's decision after a violation before following the plan, in ms. */
 const THINKING_MS = 10_000;
 
 export interface DashboardOptions {
-  /** This run among those that were asked for, from 1. */
+  /** The 1-based number of this run out of `turns`. */
   readonly turn: number;
   readonly turns: number;
-  /** Ctrl-C. */
+  /** Called on Ctrl-C. */
   readonly onInterrupt: () => void;
 }
 
@@ -35,9 +35,9 @@ export class Dashboard implements View {
   #frame: Pick<Frame, 'length' | 'height'> = { length: 0, height: 0 };
   #tail: LogTail | undefined;
   #handle: RunHandle | undefined;
-  /** `performance.now()` at the start of the run. */
+  /** The value of `performance.now()` at the start of the run. */
   #start = performance.now();
-  /** Until when the user may think about the violation, and what then becomes of the run. */
+  /** The pending prompt after a violation: its deadline, and a callback that stops or continues the run. */
   #thinking: { readonly until: number; readonly ends: (ends: boolean) => void } | undefined;
   #version = 0;
   #changed: () => void = () => {};
@@ -56,7 +56,7 @@ export class Dashboard implements View {
     this.#clock.unref();
   }
 
-  /** What was chosen for after the run. */
+  /** The user's answer to the violation prompt. */
   get decision(): Decision {
     return this.#ui.decision;
   }
@@ -67,19 +67,19 @@ export class Dashboard implements View {
     this.#ui = uiAfter(this.#ui, before, this.#picture);
     if (event.kind === 'started') this.#started(event);
     if ('ms' in event) this.#start = performance.now() - event.ms;
-    // It is ending in order, which tells more of a violation than an end at once.
+    // The run is already finishing normally, which reveals more about the violation than stopping now would.
     if (event.kind === 'ending' || event.kind === 'final-reads') this.#decide(false);
     this.#redraw();
   };
 
-  /** A word of the command line's, where it can't be printed now. */
+  /** Adds a CLI message to the timeline, since nothing can be printed while the dashboard is open. */
   note(text: string): void {
     const { timeline, ms } = this.#picture;
     this.#picture = { ...this.#picture, timeline: [...timeline, { ms, text: text.trim(), tone: 'bad' }] };
     this.#redraw();
   }
 
-  /** Nothing is drawn any more. A question whether the run may end that is still open counts as yes. */
+  /** Stops redrawing. A pending violation prompt is answered with "stop". */
   close(): void {
     clearInterval(this.#clock);
     clearTimeout(this.#next);
@@ -131,7 +131,7 @@ export class Dashboard implements View {
     this.#menu = handMenu({ nodes, leaderRole: 'leader' });
     void systemOf(plan.system).then(
       ({ leaderRole }) => (this.#menu = handMenu({ nodes, leaderRole })),
-      () => {}, // the run says why
+      () => {}, // the run itself reports this error
     );
   }
 
@@ -159,7 +159,7 @@ export class Dashboard implements View {
     }
   }
 
-  /** At once, or once a run in another process has said so. */
+  /** Shows a hint if a manual fault was refused. The result is a promise if the run is in another process. */
   #told(isStarted: boolean | Promise<boolean> | undefined): void {
     if (isStarted instanceof Promise) return void isStarted.then((now) => this.#told(now));
     if (isStarted !== false) return;
@@ -167,7 +167,7 @@ export class Dashboard implements View {
     this.#redraw();
   }
 
-  /** With other plans to come there is no waiting for the user. */
+  /** Asks the user whether to stop after a violation. With several plans to run, stops without asking. */
   #asked(): Promise<boolean> {
     if (this.#options.turns > 1) {
       this.#ui = { ...this.#ui, decision: 'stop' };

@@ -1,4 +1,4 @@
-/** The faults of a run as a view has them: which lane, which kind, from when until when. */
+/** Tracks the faults of a run for the dashboard: their nemesis entry, type and time span. */
 import { memberOf } from '../../../history/json.ts';
 import { HAND } from '../../../nemesis/index.ts';
 import type { Op } from '../../../history/op.ts';
@@ -6,17 +6,17 @@ import type { Op } from '../../../history/op.ts';
 const MAX_FAULTS = 2000;
 
 export interface FaultView {
-  /** Index of the plan's entry, or a person's. */
+  /** The index of the nemesis entry, or `HAND` for a manual fault. */
   readonly lane: number | typeof HAND;
   readonly name: string;
-  /** ms since the start; `from` is when it was asked for, `until` when it was undone. */
+  /** Times in ms since the start of the run. `until` is undefined while the fault is active. */
   readonly from: number;
   readonly until: number | undefined;
-  /** Undefined until it is on. */
+  /** A description of the fault's targets. Undefined until the fault has taken effect. */
   readonly about: string | undefined;
 }
 
-/** A letter for each kind, where there is room for no more. */
+/** The one-letter symbol of each fault type in the charts. */
 const LETTERS: Readonly<Record<string, string>> = {
   partition: 'P',
   pause: 'Z',
@@ -30,7 +30,7 @@ const LETTERS: Readonly<Record<string, string>> = {
   do: 'A',
 };
 
-/** What they stand for, in lines that fit a small terminal. */
+/** The legend for the fault letters, split to fit a small terminal. */
 export const LETTERS_TEXT: readonly string[] = [0, 6].map((from) =>
   Object.entries(LETTERS)
     .slice(from, from + 6)
@@ -42,7 +42,7 @@ export function letterOf(name: string): string {
   return LETTERS[name] ?? '?';
 }
 
-/** The faults after a line of the nemesis. */
+/** Returns the fault list updated with a nemesis op. */
 export function withFault(before: readonly FaultView[], op: Op): readonly FaultView[] {
   const lane = laneOf(op);
   const [name, step] = op.f.split('.');
@@ -55,16 +55,16 @@ export function withFault(before: readonly FaultView[], op: Op): readonly FaultV
   const fault = before[at];
   if (fault === undefined || op.type === 'invoke') return before;
   if (step === 'stop') return before.with(at, { ...fault, until: ms });
-  // One that was skipped, or that failed, was never on.
+  // Remove a fault that was skipped or failed to start.
   if (op.type !== 'ok' || memberOf(op.value, 'skipped') !== undefined) return before.toSpliced(at, 1);
   const about = memberOf(op.value, 'about');
   return before.with(at, { ...fault, about: typeof about === 'string' ? about : '' });
 }
 
-/** Less than this at the edge of a second is none of it; ms. */
+/** A fault must overlap a chart column by at least this many ms to be shown in it. */
 const EDGE = 50;
 
-/** Those that were on for some of the time from `from` to `until`, ms. */
+/** Returns the faults that were active between `from` and `until`, in ms. */
 export function faultsDuring(
   faults: readonly FaultView[],
   from: number,
@@ -73,7 +73,9 @@ export function faultsDuring(
   return faults.filter(({ about, ...fault }) => {
     const end = fault.until ?? Infinity;
     const shared = Math.min(until, end) - Math.max(from, fault.from);
-    return about !== undefined && shared > 0 && shared >= Math.min(EDGE, end - fault.from);
+    return (
+      about !== undefined && shared > 0 && shared >= Math.min(EDGE, (until - from) / 2, end - fault.from)
+    );
   });
 }
 

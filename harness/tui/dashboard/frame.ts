@@ -1,10 +1,7 @@
-/**
- * The whole screen: which panel gets how many lines and cells, from 80×24 up. Pure: what is known and what
- * was chosen in, lines out.
- */
+/** Lays out the dashboard for terminals of 80×24 and larger. A pure function from state to lines. */
 import { keyBar, type KeyHint } from '../key-bar.ts';
 import { topOf, type Scroll } from '../scroll.ts';
-import { beside, line, span, type Line } from '../spans.ts';
+import { beside, line, span, type Line, widthOf } from '../spans.ts';
 import { chartLines } from './charts.ts';
 import { checkLines, checksLine } from './checks-panel.ts';
 import type { HandKind } from '../../faults/by-hand.ts';
@@ -13,7 +10,7 @@ import { helpLines } from './help.ts';
 import { linkMatrix } from './link-matrix.ts';
 import { logLine } from './log-panel.ts';
 import { menuLines, menuTitle } from './menu-panel.ts';
-import { nodeLines, nodesHeader, NODES_WIDTH } from './nodes-panel.ts';
+import { nodeTable } from './nodes-panel.ts';
 import { faultByHand, type Picture } from './picture.ts';
 import { timelineLine } from './timeline-panel.ts';
 import { isOn, tabsOf, type Tab, type Ui } from './ui.ts';
@@ -23,21 +20,21 @@ export interface Scene extends Place {
   readonly picture: Picture;
   readonly ui: Ui;
   readonly menu: readonly HandKind[];
-  /** The log of the node that was chosen, and when the run started, ms since 1970. */
+  /** The selected node's log, and the start of the run as a Unix time in ms. */
   readonly log: readonly string[];
   readonly epoch: number;
-  /** ms until the run ends for its violation, by itself. */
+  /** The ms until the run stops automatically after a violation. */
   readonly endsIn: number | undefined;
 }
 
 export interface Frame {
   readonly lines: readonly Line[];
-  /** Of what scrolls with the keys. */
+  /** The total and visible line counts of the scrollable panel. */
   readonly length: number;
   readonly height: number;
 }
 
-/** Below it a panel shows nothing worth its title. */
+/** The minimum useful height of a panel. */
 const LEAST = 3;
 const GAP = 2;
 
@@ -52,11 +49,12 @@ export function frameOf(scene: Scene, columns: number, rows: number): Frame {
     return { lines: [...filled([...head, ...shown], room), bar], length, height };
   }
   const nodes = nodesPart(picture, columns, Math.max(LEAST + 1, room - head.length - 5 - 1 - LEAST));
-  const spare = room - head.length - nodes.length - 4 - 1 - 1 - LEAST;
-  // What is left after every panel has what it needs goes to the charts and to the timeline in turn.
-  const chartHeight = spare > 24 ? 3 : spare > 12 ? 2 : 1;
-  const lanes = Math.max(1, Math.min(8, spare - 2));
-  const charts = spare < 0 ? [] : chartLines(picture, columns, chartHeight, lanes);
+  // The lines left after the minimum layout: three charts, a fault row, the legend, the checks and the tab bar.
+  const spare = room - head.length - nodes.length - 3 - 1 - 1 - 1 - 1 - LEAST;
+  // The charts take about half of the spare lines, or less if the explanation of a violation needs the room.
+  const chartHeight = 1 + Math.floor(Math.max(0, spare) / (picture.violation ? 12 : 6));
+  const lanes = Math.max(1, Math.min(8, spare - 1));
+  const charts = spare < -1 ? [] : chartLines(picture, columns, chartHeight, lanes);
   const top = [...head, ...nodes, ...charts, checksLine(picture)].slice(0, Math.max(0, room - LEAST));
   const height = Math.max(0, room - top.length - 1);
   const bottom = bottomPart(scene, columns, height);
@@ -64,8 +62,8 @@ export function frameOf(scene: Scene, columns: number, rows: number): Frame {
 }
 
 function nodesPart(picture: Picture, columns: number, height: number): readonly Line[] {
-  const nodes = [nodesHeader(), ...nodeLines(picture)];
-  const width = Math.min(columns, NODES_WIDTH);
+  const nodes = nodeTable(picture);
+  const width = Math.min(columns, widthOf(nodes[0]!));
   const matrix = linkMatrix(picture, columns - width - GAP);
   const cut = picture.links.filter((link) => link.cut !== undefined).length;
   const more = cut > 0 ? [line(`${cut} links cut`, 'bad')] : [];
@@ -79,7 +77,7 @@ function nodesPart(picture: Picture, columns: number, height: number): readonly 
   return [...lines.slice(0, height - 1), line(`  … ${left} more lines: a taller terminal shows them`, 'dim')];
 }
 
-/** Lines that need not be made before they are shown. */
+/** A list whose lines are rendered on demand. */
 interface Listed {
   readonly length: number;
   readonly at: (index: number) => Line;
@@ -104,7 +102,7 @@ function bottomPart(scene: Scene, columns: number, height: number): Frame {
     const { shown, length } = windowOf(panelOf(ui.tab, scene, columns), ui.scrolls[ui.tab], height);
     return { lines: [titles(scene), ...shown], length, height };
   }
-  // The timeline at the left, another panel at the right; the keys scroll the one that was chosen.
+  // Wide layout: the timeline on the left and a second panel on the right. Keys scroll the selected one.
   const left = Math.floor(columns / 2);
   const other: Tab = tab ?? (picture.violation ? 'violation' : 'log');
   const faults = windowOf(panelOf('faults', scene, left - GAP), ui.scrolls.faults, height);
@@ -145,7 +143,7 @@ function windowOf(
   return { shown: Array.from({ length: count }, (_, row) => at(top + row)), length };
 }
 
-/** `─ [1 faults]  2 log n1  3 checks`: the brackets say which it is where colours don't. */
+/** Renders the tab bar: `─ [1 faults]  2 log n1  3 checks`. Brackets mark the selected tab even without color. */
 function titles({ picture, ui }: Scene): Line {
   const tabs = tabsOf(picture).map((tab, at) => {
     const what = tab === 'log' ? `log ${picture.nodes[ui.node]?.node ?? ''}` : tab;
@@ -171,8 +169,8 @@ function hintsOf({ picture, ui }: Scene): readonly KeyHint[] {
       ];
     case 'confirm-end':
       return [
-        { key: 'y', does: 'end the run now: heal, read, judge' },
-        { key: 'any other key', does: 'go on' },
+        { key: 'y', does: 'end the run now: heal, read, check' },
+        { key: 'any other key', does: 'continue' },
       ];
     case 'none':
   }

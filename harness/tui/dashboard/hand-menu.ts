@@ -1,4 +1,4 @@
-/** What a person can do to a running system by hand: a kind of fault, then to which nodes or links. */
+/** Builds the menu of manual faults: fault types, each with a list of targets. */
 import { faces } from '../../faults/index.ts';
 import type { HandKind, Offer } from '../../faults/by-hand.ts';
 

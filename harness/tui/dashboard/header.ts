@@ -1,13 +1,13 @@
-/** Which run it is, how far it has come, and what was counted. */
+/** The dashboard header: plan name, progress and operation counts. */
 import { count } from '../../words/text.ts';
 import { fit, span, widthOf, type Line, type Span } from '../spans.ts';
 import type { Phase, Picture } from './picture.ts';
 
 export interface Place {
-  /** This run among those that were asked for, from 1. */
+  /** The 1-based number of this run out of `turns`. */
   readonly turn: number;
   readonly turns: number;
-  /** ms since the start, now. */
+  /** The current time in ms since the start of the run. */
   readonly now: number;
 }
 
@@ -16,7 +16,7 @@ const PHASES: Readonly<Record<Phase, string>> = {
   running: 'running',
   ending: 'ending early',
   'final-reads': 'healed, final reads',
-  judging: 'judging the history',
+  judging: 'checking the history',
   judged: 'judged',
 };
 
@@ -46,7 +46,7 @@ export function headerLines(picture: Picture, { turn, turns, now }: Place, width
         ...progress(picture, now),
         span('  '),
         ...(violation ? [span('✗ VIOLATION', 'bad'), span('  ')] : []),
-        // Beside a violation there is room for what is out of the ordinary.
+        // To make room for the violation notice, the default "running" label is omitted.
         ...(violation && phase === 'running' && !paused ? [] : [doing]),
       ],
       [
@@ -74,7 +74,7 @@ function progress({ plan, upAt }: Picture, now: number): Line {
   ];
 }
 
-/** One at the left, one at the right; where there is no room for both, the right one stays. */
+/** Aligns one part left and one right. The left part is truncated if both do not fit. */
 function ends(left: Line, right: Line, width: number): Line {
   return [...fit(left, Math.max(0, width - widthOf(right))), ...right];
 }

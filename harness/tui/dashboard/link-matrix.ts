@@ -1,4 +1,4 @@
-/** Which directed links are cut or shaped: a row for each sender, a column for each receiver. */
+/** A matrix of link states, with a row per sender and a column per receiver. */
 import { CLIENTS } from '../../../nemesis/host.ts';
 import { cell, span, type Line, type Span } from '../spans.ts';
 import type { Picture } from './picture.ts';
@@ -6,7 +6,7 @@ import type { Picture } from './picture.ts';
 const LABEL = 4;
 const SIGNS = { cut: '✗', shaped: '~', whole: '·' } as const;
 
-/** The header and a line for each node and for the clients; undefined where `width` is too little. */
+/** Returns a header and one line for each node and for the clients, or undefined if `width` is too small. */
 export function linkMatrix({ nodes, links }: Picture, width: number): readonly Line[] | undefined {
   const ends = [...nodes.map(({ node }) => node), CLIENTS];
   const wide = [3, 2, 1].find((cells) => LABEL + cells * ends.length <= width);
@@ -30,7 +30,7 @@ function nameOf(end: string): string {
   return end === CLIENTS ? 'cl' : end;
 }
 
-/** `n12` in two cells is `12`, in one `2`: the rows have the whole names, in the same order. */
+/** Abbreviates a column header to `wide` cells by keeping the end of the name. The row labels have the full names. */
 function short(end: string, wide: number): string {
   const name = nameOf(end);
   if (name.length < wide) return name.padStart(wide);

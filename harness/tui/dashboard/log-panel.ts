@@ -1,11 +1,11 @@
-/** Lines of a node's log, one JSON object each, as people read them; one that is no such thing as it is. */
+/** Formats a line of a node's JSON log. Lines that are not valid log entries are shown unchanged. */
 import { moment } from '../../words/text.ts';
 import { numberCell, span, type Line } from '../spans.ts';
 
-/** A longer line does not fit any terminal. */
+/** Longer than any terminal is wide. */
 const MAX_TEXT = 500;
 
-/** `epoch`: when the run started, ms since 1970. */
+/** `epoch` is the start of the run as a Unix time in ms. */
 export function logLine(text: string, epoch: number): Line {
   const read = parsed(text);
   if (read === undefined) return [span(text.slice(0, MAX_TEXT), 'dim')];

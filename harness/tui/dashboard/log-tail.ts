@@ -1,12 +1,12 @@
 /**
- * The end of a node's log while it grows. Read when it is looked at and no more of it than can be: a log may
- * be large, and the run that writes it is not to be disturbed.
+ * Reads the end of a node's growing log. It reads only on demand and only the tail, so that large logs do not slow down
+ * the run.
  */
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { join } from 'node:path';
 import { timedLogIn } from '../../store/node-logs.ts';
 
-/** Bytes at the end that are read. */
+/** The number of bytes to read from the end of the log. */
 const TAIL = 64 * 1024;
 
 export class LogTail {
@@ -15,12 +15,12 @@ export class LogTail {
   #size = -1;
   #lines: readonly string[] = [];
 
-  /** `folder`: the run's. */
+  /** `folder` is the run folder. */
   constructor(folder: string) {
     this.#folder = folder;
   }
 
-  /** Whole lines, the latest last; none where there is no log yet. */
+  /** Returns the last complete lines, oldest first, or none if the log does not exist yet. */
   linesOf(node: string): readonly string[] {
     let fd: number;
     try {
@@ -44,6 +44,6 @@ function tailOf(fd: number, size: number): readonly string[] {
   const buffer = Buffer.allocUnsafe(size - from);
   const read = readSync(fd, buffer, 0, buffer.length, from);
   const lines = buffer.toString('utf8', 0, read).split('\n');
-  // The first may have lost its beginning, the last has no end yet.
+  // Drop the first line, which may start mid-line, and the unterminated last line.
   return lines.slice(from > 0 ? 1 : 0, -1);
 }

@@ -1,4 +1,4 @@
-/** The list from which a fault is chosen. */
+/** Renders the menu of manual faults. */
 import { span, type Line } from '../spans.ts';
 import type { HandKind } from '../../faults/by-hand.ts';
 import type { Overlay } from './ui.ts';

@@ -1,54 +1,69 @@
-/** The nodes: state, role, term, commit position, and whom each believes to lead. */
+/** The dashboard's table of nodes: state, role, term, commit position and known leader. */
 import { count } from '../../words/text.ts';
-import { cell, numberCell, span, type Line, type Style } from '../spans.ts';
+import { cell, numberCell, span, type Line, type Span, type Style } from '../spans.ts';
 import type { NodeView, Picture } from './picture.ts';
 import { reachOf, type Reach } from './reach.ts';
 
-/** Cells of a terminal that it takes. */
-export const NODES_WIDTH = 55;
+type Status = NonNullable<NodeView['status']>;
 
-export function nodesHeader(): Line {
-  return [
-    span('  '),
-    cell('node', 5, 'title'),
-    cell('state', 12, 'title'),
-    cell('role', 11, 'title'),
-    numberCell('term', 6, 'title'),
-    numberCell('commit', 9, 'title'),
-    span('  '),
-    cell('follows', 8, 'title'),
-  ];
+interface StatusColumn {
+  readonly title: string;
+  readonly render: (text: string, style: Style) => Span;
+  /** Returns undefined if the node does not report this value. */
+  readonly textOf: (status: Status, node: NodeView) => string | undefined;
 }
 
-export function nodeLines({ nodes, links, phase }: Picture): readonly Line[] {
+const STATUS_COLUMNS: readonly StatusColumn[] = [
+  {
+    title: 'role',
+    render: (text, style) => cell(text, 11, style),
+    textOf: ({ role }, { answers }) => `${role}${answers ? '' : '?'}`,
+  },
+  {
+    title: 'term',
+    render: (text, style) => numberCell(text, 6, style),
+    textOf: ({ term }) => numberOf(term),
+  },
+  {
+    title: 'commit',
+    render: (text, style) => numberCell(text, 9, style),
+    textOf: ({ commit }) => numberOf(commit),
+  },
+  {
+    title: 'follows',
+    render: (text, style) => cell(`  ${text}`, 10, style),
+    textOf: ({ leader }, node) => followed(node, leader),
+  },
+];
+
+/** Returns the header and one line per node. Columns for which no node has a value are omitted. */
+export function nodeTable({ nodes, links, phase }: Picture): readonly Line[] {
   const names = nodes.map(({ node }) => node);
-  if (phase === 'starting') {
-    return nodes.map(({ node }) => [span('· ', 'dim'), cell(node, 5, 'bold'), cell('starting', 12, 'dim')]);
-  }
-  return nodes.map((node) => nodeLine(node, reachOf(node.node, names, links)));
+  const columns = STATUS_COLUMNS.filter(({ textOf }) =>
+    nodes.some((node) => node.status !== undefined && textOf(node.status, node) !== undefined),
+  );
+  const header = [span('  '), cell('node', 5, 'title'), cell('state', 12, 'title')];
+  const rows = nodes.map((node): Line => {
+    const { sign, word, style } =
+      phase === 'starting' ? STARTING : stateOf(node, reachOf(node.node, names, links));
+    // The last status of an unresponsive node is dimmed, because it may be out of date.
+    const statusStyle: Style = node.answers ? 'plain' : 'dim';
+    return [
+      span(`${sign} `, style),
+      cell(node.node, 5, 'bold'),
+      cell(word, 12, style),
+      ...columns.map(({ render, textOf }) =>
+        render((node.status && textOf(node.status, node)) ?? '', statusStyle),
+      ),
+    ];
+  });
+  return [[...header, ...columns.map(({ title, render }) => render(title, 'title'))], ...rows];
 }
 
-function nodeLine(node: NodeView, reach: Reach): Line {
-  const { sign, word, style } = stateOf(node, reach);
-  const { status, answers } = node;
-  // What it said before it fell silent is old, and said to be.
-  const said: Style = answers ? 'plain' : 'dim';
-  const old = status !== undefined && !answers ? '?' : '';
-  return [
-    span(`${sign} `, style),
-    cell(node.node, 5, 'bold'),
-    cell(word, 12, style),
-    cell(status === undefined ? '' : `${status.role}${old}`, 11, said),
-    numberCell(numberOf(status?.term), 6, said),
-    numberCell(numberOf(status?.commit), 9, said),
-    span('  '),
-    cell(status === undefined ? '' : followed(node, status.leader), 8, said),
-  ];
-}
+const STARTING = { sign: '·', word: 'starting', style: 'dim' } as const;
 
-/** Not every program tells. */
-function numberOf(told: number | undefined): string {
-  return told === undefined ? '' : count(told);
+function numberOf(value: number | undefined): string | undefined {
+  return value === undefined ? undefined : count(value);
 }
 
 function followed({ node }: NodeView, leader: string | null): string {

@@ -1,18 +1,20 @@
-/** Shows a dashboard on the terminal of this process. */
+/** Opens the dashboard on this process's terminal. */
 import { openFullScreen, type FullScreen } from '../full-screen.ts';
 import { Dashboard, type DashboardOptions } from './dashboard.ts';
 
 export interface OpenDashboard {
   readonly dashboard: Dashboard;
-  /** Gives the terminal back. */
+  /** Restores the terminal. */
   close(): void;
 }
 
-/** `onBroken`: the dashboard can't go on, and has given the terminal back; the run goes on without it. */
+/**
+ * `onBroken` is called after a rendering error, once the terminal is restored. The run continues without the dashboard.
+ */
 export function openDashboard(options: DashboardOptions, onBroken: (error: unknown) => void): OpenDashboard {
   const dashboard = new Dashboard(options);
   let isClosed = false;
-  // Not there yet when the very first frame fails.
+  // `screen` is still unset if the first frame throws.
   const shown: { screen?: FullScreen } = {};
   const close = (): void => {
     if (isClosed) return;

@@ -1,7 +1,6 @@
 /**
- * What a dashboard shows, derived from a run's events and nothing else: a picture before, an event, the
- * picture after. Pure, so that it is tested without a terminal, and bounded: of a long run the latest is
- * kept.
+ * The dashboard's state, computed from the run's events by a pure reducer so that it can be tested without a terminal.
+ * For long runs, only the most recent data is kept.
  */
 import { describeFault } from '../../words/faults.ts';
 import { count, elided } from '../../words/text.ts';
@@ -14,7 +13,7 @@ import type { RunEvent, Second } from '../../runner/events.ts';
 import type { SeenViolation, WatchProgress } from '../../judge/watch-protocol.ts';
 import { withFault, type FaultView } from './fault-views.ts';
 
-/** Seconds of which figures are kept, and lines of the timeline. */
+/** Limits on the per-second samples and timeline lines that are kept. */
 const MAX_SECONDS = 7200;
 const MAX_LINES = 10_000;
 
@@ -23,12 +22,12 @@ export type Phase = 'starting' | 'running' | 'ending' | 'final-reads' | 'judging
 export interface NodeView {
   readonly node: NodeId;
   readonly state: NodeState;
-  /** What it last said of itself, and whether it still does. */
+  /** The node's last reported status, and whether it responded to the latest probe. */
   readonly status: ProgramStatus | undefined;
   readonly answers: boolean;
 }
 
-/** A second of the run; `ms` is when it was over. */
+/** The statistics of one second. `ms` is the end of that second. */
 export interface SecondView extends Second {
   readonly ms: number;
   readonly paused: boolean;
@@ -42,7 +41,7 @@ export interface TimelineLine {
 
 export interface Violation extends SeenViolation {
   readonly ms: number;
-  /** The plan ends the run for it. */
+  /** Whether the plan stops the run on a violation. */
   readonly stops: boolean;
 }
 
@@ -50,14 +49,14 @@ export interface Picture {
   readonly plan: Plan | undefined;
   readonly folder: string;
   readonly phase: Phase;
-  /** When the last event was, and when all nodes were up; ms since the start. */
+  /** The time of the latest event and the time at which all nodes were up, in ms since the start. */
   readonly ms: number;
   readonly upAt: number | undefined;
   readonly nodes: readonly NodeView[];
   readonly links: readonly BrokenLink[];
   readonly seconds: readonly SecondView[];
   readonly totals: { readonly ok: number; readonly fail: number; readonly info: number };
-  /** Those that are or were on, by when they began. */
+  /** Active and past faults, ordered by start time. */
   readonly faults: readonly FaultView[];
   readonly timeline: readonly TimelineLine[];
   readonly paused: boolean;
@@ -86,7 +85,7 @@ export const NOTHING_YET: Picture = {
   explanation: undefined,
 };
 
-/** The picture after an event. */
+/** Returns the state after applying `event`. */
 export function pictureAfter(before: Picture, event: RunEvent): Picture {
   const after = changed(before, event);
   const ms = 'ms' in event ? event.ms : event.kind === 'fault' ? event.op.time / 1e6 : before.ms;
@@ -152,14 +151,14 @@ function changed(before: Picture, event: RunEvent): Picture {
       return noted(
         { ...before, watchLost: event.reason },
         event.ms,
-        `! not looking for violations any more until the run is over: ${event.reason}`,
+        `! live checking stopped; the history is checked when the run ends: ${event.reason}`,
         'bad',
       );
     case 'workload':
       return noted(
         { ...before, paused: event.paused },
         event.ms,
-        event.paused ? '‖ workload paused by hand' : '▶ workload goes on',
+        event.paused ? '‖ workload paused by hand' : '▶ workload resumed',
       );
     case 'ending':
       return noted({ ...before, phase: 'ending' }, event.ms, 'ending early, by hand');
@@ -198,12 +197,12 @@ function noted(before: Picture, ms: number, text: string, tone: TimelineLine['to
   return { ...before, timeline: [...before.timeline.slice(-MAX_LINES + 1), line] };
 }
 
-/** The fault that a person has started and not healed yet, or is about to be on. */
+/** Returns the manual fault that is starting or active, if any. */
 export function faultByHand({ faults }: Picture): FaultView | undefined {
   return faults.findLast(({ lane, until }) => lane === 'hand' && until === undefined);
 }
 
-/** `violation on key "k1": nothing explains get k1 → "9" (op 3432)`. */
+/** Formats a violation, such as `violation on key "k1": nothing explains get k1 → "9" (op 3432)`. */
 export function violationText({ checker, key, index, description }: SeenViolation): string {
   const where = key === '' ? '' : ` on key ${elided(JSON.stringify(key))}`;
   const what = elided(description);

@@ -1,8 +1,8 @@
-/** Whom a node can still hear and reach, by the links that are cut. */
+/** Classifies a node's connectivity from the links that are cut. */
 import type { BrokenLink } from '../../../nemesis/index.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 
-/** `deaf`: nothing reaches it from any other node; `mute`: nothing of it reaches any; `isolated`: both. */
+/** `deaf` cannot receive from any node, `mute` cannot send to any node, and `isolated` is both. */
 export type Reach = 'whole' | 'partly' | 'deaf' | 'mute' | 'isolated';
 
 export function reachOf(node: NodeId, nodes: readonly NodeId[], links: readonly BrokenLink[]): Reach {

@@ -1,4 +1,4 @@
-/** What happened when, the latest at the end. */
+/** Renders the lines of the event timeline. */
 import { moment } from '../../words/text.ts';
 import { numberCell, span, type Line, type Style } from '../spans.ts';
 import type { TimelineLine } from './picture.ts';

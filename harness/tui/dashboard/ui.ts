@@ -1,6 +1,6 @@
 /**
- * What a person has chosen to see, and what a key does. Pure: a state and a key in, a state and perhaps
- * something to do out.
+ * The dashboard's UI state and key handling: a pure function from a state and a key to a new state and an optional
+ * action.
  */
 import type { NemesisEntry } from '../../../nemesis/faults.ts';
 import type { KeyName } from '../keys.ts';
@@ -14,21 +14,21 @@ export type Tab = (typeof TABS)[number];
 export type Overlay =
   | { readonly kind: 'none' }
   | { readonly kind: 'help'; readonly scroll: Scroll }
-  /** `of`: the kind of fault that was chosen; undefined while there is none. */
+  /** `of` is the index of the selected fault type, or undefined in the top-level menu. */
   | { readonly kind: 'menu'; readonly of: number | undefined; readonly cursor: number }
   | { readonly kind: 'confirm-end' };
 
-/** What becomes of the run after a violation; `asked` until the user answers. */
+/** What to do after a violation. The value is `asked` until the user answers. */
 export type Decision = 'asked' | 'stop' | 'continue' | 'inspect';
 
 export interface Ui {
   readonly tab: Tab;
   readonly scrolls: Readonly<Record<Tab, Scroll>>;
-  /** Whose log, by its place among the nodes. */
+  /** The index of the node whose log is shown. */
   readonly node: number;
   readonly overlay: Overlay;
   readonly decision: Decision;
-  /** What a key that could do nothing is answered with, until the next key. */
+  /** Explains why the last key had no effect. Cleared by the next key. */
   readonly hint: string | undefined;
 }
 
@@ -46,11 +46,11 @@ export type Action =
   | { readonly kind: 'decide'; readonly decision: Exclude<Decision, 'asked'> }
   | { readonly kind: 'start'; readonly entry: NemesisEntry };
 
-/** What the keys are pressed before. */
+/** What is on the screen when a key is pressed. */
 export interface Seen {
   readonly picture: Picture;
   readonly menu: readonly HandKind[];
-  /** Of what scrolls now: how many lines there are, and how many are shown. */
+  /** The total and visible line counts of the scrollable panel. */
   readonly length: number;
   readonly height: number;
 }
@@ -62,7 +62,7 @@ export interface Pressed {
 
 export function press(before: Ui, key: KeyName, seen: Seen): Pressed {
   const ui: Ui = { ...before, hint: undefined };
-  // As everywhere: it ends the run at once, whatever else is on the screen.
+  // Ctrl-C always aborts, even while an overlay is open.
   if (key === 'ctrl-c') return { ui, action: { kind: 'interrupt' } };
   switch (ui.overlay.kind) {
     case 'help':
@@ -174,17 +174,17 @@ function closed(ui: Ui): Ui {
   return { ...ui, overlay: { kind: 'none' } };
 }
 
-/** It is still open what becomes of the run. */
+/** Returns whether the run can still be stopped or continued. */
 export function isOn({ phase }: Picture): boolean {
   return phase === 'running';
 }
 
-/** Those that there are: the violation's comes with it. */
+/** Returns the available tabs. The violation tab appears only after a violation. */
 export function tabsOf({ violation }: Picture): readonly Tab[] {
   return violation === undefined ? TABS.filter((tab) => tab !== 'violation') : TABS;
 }
 
-/** After a new event: a violation is shown at once, whatever else was. */
+/** Switches to the violation tab when the first violation arrives. */
 export function uiAfter(ui: Ui, before: Picture, after: Picture): Ui {
   if (before.violation !== undefined || after.violation === undefined) return ui;
   return { ...closed(ui), tab: 'violation' };

@@ -1,10 +1,10 @@
-/** A violation: what was seen, why it can't be right, and what can be done now. */
+/** The dashboard panel for a violation: its description, explanation and the available actions. */
 import { moment } from '../../words/text.ts';
 import { line, span, wrapped, type Line } from '../spans.ts';
 import { violationText, type Picture } from './picture.ts';
 import { isOn, type Decision } from './ui.ts';
 
-/** `endsIn`: ms until the run ends by itself; undefined where it does not. */
+/** `endsIn` is the ms until the run stops automatically, or undefined if it keeps running. */
 export function violationLines(
   { violation, explanation, ...picture }: Picture,
   decision: Decision,

@@ -1,16 +1,16 @@
-/** How many operations completed in each of a few hundred equal pieces of a run's time, and how. */
+/** A histogram of completed operations over time, by outcome. */
 
 export type Ending = 'ok' | 'fail' | 'info';
 
-/** So many pieces at most, of so many ns at least. */
+/** The number of buckets, and their initial width in ns. */
 const PIECES = 512;
 const LEAST = 1e6;
 
-/** Takes completions in order of time. Memory does not grow with their number. */
+/** Uses constant memory: when time runs past the last bucket, the buckets double in width. */
 export class Activity {
-  /** ns of one piece. */
+  /** The bucket width in ns. */
   width = LEAST;
-  /** ns of the last completion. */
+  /** The time of the latest completion in ns. */
   last = 0;
   readonly #counts: { readonly [ending in Ending]: Float64Array } = {
     ok: new Float64Array(PIECES),
@@ -26,7 +26,7 @@ export class Activity {
     if (time > this.last) this.last = time;
   }
 
-  /** Completions of a kind in `columns` equal parts of the time from `from` to `until`, ns; a piece counts where it begins. */
+  /** Resamples the counts of one outcome between `from` and `until` (ns) into `columns` values. */
   columns(ending: Ending, columns: number, from: number, until: number): readonly number[] {
     const sums = new Array<number>(columns).fill(0);
     const span = Math.max(1, until - from);
@@ -34,7 +34,7 @@ export class Activity {
       const at = piece * this.width;
       if (at + this.width <= from || at >= until) continue;
       const first = Math.max(0, Math.floor(((at - from) / span) * columns));
-      // A piece that is wider than a column is spread over those that it covers.
+      // Spread a bucket over all the columns that it covers.
       const end = Math.min(
         columns,
         Math.max(first + 1, Math.floor(((at + this.width - from) / span) * columns)),
@@ -45,7 +45,7 @@ export class Activity {
     return sums;
   }
 
-  /** Two pieces become one. */
+  /** Merges each pair of adjacent buckets. */
   #halve(): void {
     this.width *= 2;
     for (const counts of Object.values(this.#counts)) {

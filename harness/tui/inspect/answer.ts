@@ -1,4 +1,4 @@
-/** What the inspector knows, for pipes: the same data as on the screen, as JSON or as plain lines. */
+/** The inspector's data for non-interactive output, as JSON or plain lines. */
 import type { Counterexample } from '../../report/page/data.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import type { Filter } from './filter.ts';
@@ -17,17 +17,17 @@ export interface RunAnswer {
   readonly folder: string | null;
   readonly history: string;
   readonly format: string;
-  /** Rows of the history, and how operations of clients ended. */
+  /** The number of rows in the history, and the counts of client operations by outcome. */
   readonly ops: number;
   readonly counts: Counts;
-  /** What is wrong with the history, or why there is no verdict. */
+  /** An error in the history, or the reason that there is no verdict. */
   readonly problem: string | null;
   readonly verdict: RunVerdict | null;
-  /** Of a history that has no verdict of its own: what was found when it was judged now. */
+  /** The result of checking a history that had no recorded verdict. */
   readonly judged: Findings | null;
-  /** Indices of ops that nothing explains. */
+  /** The indexes of the ops that violate a check. */
   readonly violations: readonly number[];
-  /** With the orders of their operations, step by step. */
+  /** Includes the candidate operation orders, step by step. */
   readonly counterexamples: readonly Counterexample[];
   readonly faults: readonly Window[];
   readonly reproduce: readonly string[];
@@ -38,7 +38,7 @@ export type ListedRun = { readonly folder: string; readonly latest: boolean } & 
   | { readonly problem: string }
 );
 
-/** Newest first. */
+/** Lists the runs under `root`, newest first. */
 export function listRuns(root: string): readonly ListedRun[] {
   return findRuns(root).map((place) => {
     const state = stateOf(place);
@@ -69,7 +69,7 @@ export async function describeRun(run: Run): Promise<RunAnswer> {
   };
 }
 
-/** Each row that the filter leaves, until `onRow` says stop. */
+/** Calls `onRow` for each row that matches the filter, until it returns 'stop'. */
 export async function matchingRows(
   run: Run,
   filter: Filter,
@@ -81,7 +81,7 @@ export async function matchingRows(
   );
 }
 
-/** Rows as the screen shows them. */
+/** Returns a function that formats a row as the inspector shows it. */
 export function rowPrinter(run: Run): (row: Row, at: number) => Line {
   const table = new OpTable(run.windows, {
     violations: new Set(run.violations),

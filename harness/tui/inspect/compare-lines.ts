@@ -1,4 +1,4 @@
-/** The differences of two runs as text, one run to the left and the other to the right. */
+/** Renders the comparison of two runs in two columns. */
 import { count } from '../../words/text.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import { beside, cell, line, numberCell, span, wrapped, type Line } from '../spans.ts';
@@ -7,7 +7,7 @@ import { momentText } from './op-lines.ts';
 import type { Window } from './windows.ts';
 import { metSpan, verdictSpan } from './words.ts';
 
-/** Of many faults so many are listed. */
+/** The maximum number of faults to list. */
 const MAX_FAULTS = 30;
 
 export function comparisonLines(found: Comparison, width: number): readonly Line[] {
@@ -57,10 +57,7 @@ function verdictLine(verdict: RunVerdict | undefined): readonly Line[] {
 
 function section(title: string, lines: readonly Line[] | undefined, same: string): readonly Line[] {
   if (lines === undefined)
-    return [
-      [span(title, 'bold'), span('  not to be compared: it is not there, or can’t be read', 'unsure')],
-      [],
-    ];
+    return [[span(title, 'bold'), span('  cannot be compared: missing or unreadable', 'unsure')], []];
   if (lines.length === 0) return [[span(title, 'bold'), span(`  ${same}`, 'dim')], []];
   return [line(title, 'bold'), ...lines, []];
 }
@@ -84,19 +81,19 @@ function partingLines({ histories, verdicts }: Comparison, width: number): reado
     case 'identical':
       return [[title, span('identical, byte for byte', 'good')]];
     case 'unknown':
-      return [[title, span('not to be compared: ', 'unsure'), span(histories.problem)]];
+      return [[title, span('cannot be compared: ', 'unsure'), span(histories.problem)]];
     case 'parts':
       return [
         [title, span(`the first op that differs is ${histories.index}`, 'bad')],
         ...(isExact(verdicts) || histories.index > 0
           ? []
-          : [line('  On real processes times are never the same twice.', 'dim')]),
+          : [line('  Timestamps always differ between runs on real processes.', 'dim')]),
         ...partLines(histories, width),
       ];
   }
 }
 
-/** Two simulations should be the same where plan, seed and version are. */
+/** Returns whether both runs are simulations, which are identical for the same plan, seed and version. */
 function isExact({ one, other }: Comparison['verdicts']): boolean {
   return one?.host === 'sim' && other?.host === 'sim';
 }
@@ -114,8 +111,8 @@ function partLines(
     ]);
   return [
     ...before.slice(-2).map((text): Line => [span('  both      ', 'dim'), span(text.slice(0, room), 'dim')]),
-    ...row('the one', one),
-    ...row('the other', other),
+    ...row('first run', one),
+    ...row('second', other),
   ];
 }
 

@@ -1,15 +1,15 @@
-/** The differences of two runs on the screen, once both are gone through. */
+/** The inspector pane that compares two runs. It shows a placeholder until both are loaded. */
 import { line } from '../spans.ts';
 import { compareRuns, type Comparison } from './compare.ts';
 import { comparisonLines } from './compare-lines.ts';
-import type { Stage } from './pane.ts';
+import type { PaneHost } from './pane.ts';
 import type { Run } from './run.ts';
 import { TextPane } from './text-pane.ts';
 
 export class ComparePane extends TextPane {
   readonly #runs: readonly [Run, Run];
 
-  constructor(one: Run, other: Run, stage: Stage) {
+  constructor(one: Run, other: Run, host: PaneHost) {
     let found: Comparison | undefined;
     let problem: string | undefined;
     super((width) => {
@@ -20,11 +20,11 @@ export class ComparePane extends TextPane {
     compareRuns(one, other).then(
       (comparison) => {
         found = comparison;
-        stage.changed();
+        host.changed();
       },
       (error: unknown) => {
         problem = error instanceof Error ? error.message : String(error);
-        stage.changed();
+        host.changed();
       },
     );
   }

@@ -1,7 +1,6 @@
 /**
- * What is different between two runs: verdicts, plans field by field, conditions, faults, how many operations
- * and how fast, and the first op at which the histories part, which of two simulations with the same seed says
- * where to look.
+ * Compares two runs: verdicts, plan fields, environment, faults, measurements, and the first op at which the histories
+ * differ. For two simulations with the same seed, that op shows where nondeterminism began.
  */
 import { readFileSync } from 'node:fs';
 import { parse } from 'yaml';
@@ -12,7 +11,7 @@ import type { Run } from './run.ts';
 import type { Row } from './rows.ts';
 import type { Window } from './windows.ts';
 
-/** Of one run and of the other; undefined where it has none. */
+/** A value from each run, or undefined if a run has none. */
 export interface Pair<T> {
   readonly one: T | undefined;
   readonly other: T | undefined;
@@ -24,18 +23,18 @@ export interface Difference extends Pair<string> {
 
 export type Parting =
   | { readonly kind: 'identical' }
-  /** From op `index` on; `before`: the last lines of both, oldest first. */
+  /** The histories differ from op `index` on. `before` holds the last common lines, oldest first. */
   | ({ readonly kind: 'parts'; readonly index: number; readonly before: readonly string[] } & Pair<string>)
   | { readonly kind: 'unknown'; readonly problem: string };
 
 export interface Comparison {
   readonly runs: { readonly one: string; readonly other: string };
   readonly verdicts: Pair<RunVerdict>;
-  /** Fields with different values, `workload.rate`; undefined where a plan can't be read. */
+  /** The plan fields that differ, by path such as `workload.rate`. Undefined if a plan is unreadable. */
   readonly plan: readonly Difference[] | undefined;
   readonly environment: readonly Difference[];
   readonly faults: readonly Pair<Window>[];
-  /** Operations and latencies (ms), each whether it is different or not. */
+  /** Operation counts and latencies (ms), including those that are equal. */
   readonly measures: readonly {
     readonly name: string;
     readonly one: number | undefined;
@@ -44,7 +43,7 @@ export interface Comparison {
   readonly histories: Parting;
 }
 
-/** Goes through both histories; gives way to whatever else is to be done. */
+/** Reads both histories, yielding to the event loop regularly. */
 export async function compareRuns(one: Run, other: Run): Promise<Comparison> {
   await Promise.all([one.history.load(() => undefined), other.history.load(() => undefined)]);
   const plans = [planOf(one), planOf(other)] as const;
@@ -62,7 +61,7 @@ export async function compareRuns(one: Run, other: Run): Promise<Comparison> {
   };
 }
 
-/** Whether two windows are of the same fault at the same time. */
+/** Returns whether both windows describe the same fault at the same time. */
 export function isSameFault({ one, other }: Pair<Window>): boolean {
   return (
     one !== undefined &&
@@ -87,7 +86,7 @@ function differences(
     .filter((difference) => difference.one !== difference.other);
 }
 
-/** Values by their path. Plans are as they were resolved: each field is there, also where the user left it out. */
+/** Returns the run's plan as a map from field path to value. Saved plans include all defaults. */
 function planOf({ folder }: Run): ReadonlyMap<string, string> | undefined {
   if (folder === undefined) return undefined;
   try {
@@ -126,7 +125,7 @@ function numbersOf({ history, verdict }: Run): ReadonlyMap<string, number> {
     ['info', counts.info],
     ['seconds', history.lastTime / 1e9],
   ]);
-  // The checker documents its details so; one that crashed has others.
+  // A checker that crashed has different details, hence the optional chaining below.
   const stats = verdict?.checks.find(({ checker }) => checker === 'stats')?.details as unknown as
     | StatsDetails
     | null
@@ -152,7 +151,7 @@ async function partingOf(one: Run, other: Run): Promise<Parting> {
   return partingOfRows(one, other);
 }
 
-/** Of histories in different formats, op by op. */
+/** Compares op by op, for histories that are not both plain JSON lines. */
 async function partingOfRows(one: Run, other: Run): Promise<Parting> {
   let found: Parting | undefined;
   const before: string[] = [];

@@ -1,53 +1,53 @@
 /**
- * The counterexample, and the attempt to put its operations in an order, stepped forward and back: at each
- * step what the object is, what it could be, and for each operation that is left why it can't come next.
+ * The inspector pane that steps through an attempt to linearize a counterexample. Each step shows the object's state,
+ * the other reachable states, and why each remaining operation can or cannot come next.
  */
 import { tagsAsText } from '../../../history/notation.ts';
 import { plural } from '../../words/text.ts';
 import type { Counterexample, Order, Step } from '../../report/page/data.ts';
 import type { KeyHint } from '../key-bar.ts';
 import type { KeyName } from '../keys.ts';
-import { line, span, wrapped, type Line } from '../spans.ts';
-import type { Pane, Size, Stage } from './pane.ts';
+import { fit, line, span, wrapped, type Line } from '../spans.ts';
+import type { Pane, Size, PaneHost } from './pane.ts';
 import { logsPane } from './logs-pane.ts';
 import type { Run } from './run.ts';
 import { faultRows, layoutOf, progressOf, scaleLine, timelineLines, TIMELINE_LABEL } from './timeline.ts';
 
-/** Columns: in fewer, only what is needed is told. */
+/** Below this many columns, the header omits secondary details. */
 const ROOMY = 80;
 
 export class CounterexamplePane implements Pane {
   readonly #run: Run;
-  readonly #stage: Stage;
+  readonly #host: PaneHost;
   readonly #jump: (index: number) => void;
   #all: readonly Counterexample[] | undefined;
   #problem: string | undefined;
   #nth = 0;
   #order = 0;
   #step = 0;
-  /** First row of processes that is shown, and of the remaining operations. */
+  /** The scroll offset, which applies first to the process rows and then to the remaining operations. */
   #down = 0;
 
-  /** `jump`: an op is to be seen among the others. */
-  constructor(run: Run, stage: Stage, jump: (index: number) => void) {
+  /** `jump` shows an op in the list of all ops. */
+  constructor(run: Run, host: PaneHost, jump: (index: number) => void) {
     this.#run = run;
-    this.#stage = stage;
+    this.#host = host;
     this.#jump = jump;
     this.#load();
   }
 
-  /** Reads what is known of the violation; again when it was judged meanwhile. */
+  /** Loads the counterexamples and selects the last step. */
   #load(): void {
-    const [run, stage] = [this.#run, this.#stage];
+    const [run, host] = [this.#run, this.#host];
     run.counterexamples().then(
       (all) => {
         this.#all = all;
         this.#step = this.#steps.length - 1;
-        stage.changed();
+        host.changed();
       },
       (error: unknown) => {
         this.#problem = error instanceof Error ? error.message : String(error);
-        stage.changed();
+        host.changed();
       },
     );
   }
@@ -92,7 +92,7 @@ export class CounterexamplePane implements Pane {
         return true;
       case 'l': {
         const { from, until } = rangeOf(shown);
-        this.#stage.open(logsPane(this.#run, from * 1e6, until * 1e6));
+        this.#host.open(logsPane(this.#run, from * 1e6, until * 1e6));
         return true;
       }
       default:
@@ -100,7 +100,7 @@ export class CounterexamplePane implements Pane {
     }
   }
 
-  /** Of what other checks found. */
+  /** Scrolls the details of a violation that has no counterexample. */
   #scroll(name: KeyName): boolean {
     const by = { up: -1, down: 1, pageup: -10, pagedown: 10, home: -Infinity }[name];
     if (by === undefined) return false;
@@ -116,7 +116,7 @@ export class CounterexamplePane implements Pane {
       { key: 'Home/End', does: 'first, last' },
       ...(shown.orders.length > 1 ? [{ key: 'o', does: 'another order' }] : []),
       ...((this.#all?.length ?? 0) > 1 ? [{ key: 'n', does: 'next key' }] : []),
-      { key: 'Enter', does: 'its op' },
+      { key: 'Enter', does: 'go to op' },
       { key: 'l', does: 'node logs' },
     ];
   }
@@ -138,7 +138,8 @@ export class CounterexamplePane implements Pane {
     if (this.#problem !== undefined) return wrapped(this.#problem, width, 'bad');
     if (this.#all === undefined) return [line('  reading …', 'dim')];
     const { findings } = this.#run;
-    if (findings === undefined) return [line('  Not judged yet: J judges it here, as faultline check does.')];
+    if (findings === undefined)
+      return [line('  Not checked yet: press J to check it, as faultline check does.')];
     const broken = findings.checks.find((check) => check.verdict === 'invalid');
     if (broken === undefined) return [line('  There is no violation in this run.', 'dim')];
     const details = JSON.stringify(broken.details ?? null, tagsAsText, 2).split('\n');
@@ -146,7 +147,7 @@ export class CounterexamplePane implements Pane {
     return [
       ...wrapped(`${broken.checker}: ${broken.summary}`, width, 'bad'),
       [],
-      line('This check finds no order of operations to step through. What it found:', 'dim'),
+      line('This check has no operation order to step through. Its details:', 'dim'),
       ...details.slice(this.#down, this.#down + 500).map((one) => line(one)),
     ];
   }
@@ -158,7 +159,9 @@ export class CounterexamplePane implements Pane {
     const progress =
       order === undefined ? { standing: new Map(), current: undefined } : progressOf(order, this.#step);
     const layout = layoutOf(shown, columns - TIMELINE_LABEL);
-    const focus = layout.placed.find(({ operation }) => operation.id === (progress.current ?? blocked));
+    // The pane opens on the last step, where the failing operation matters more than the one just ordered.
+    const focusId = this.#step >= this.#steps.length - 1 ? blocked : (progress.current ?? blocked);
+    const focus = layout.placed.find(({ operation }) => operation.id === focusId);
     const visible = columns - TIMELINE_LABEL;
     const from =
       layout.width <= visible || focus === undefined
@@ -175,7 +178,7 @@ export class CounterexamplePane implements Pane {
     ];
     const processes = timelineLines(layout, blocked, progress, undefined, from, columns);
     const room = rows - head.length - faults.length - 1;
-    // The picture has at least half of the room; what is below can be moved into sight.
+    // The timeline gets at least half of the height; the text below it can be scrolled.
     const height = Math.min(processes.length, Math.max(room - below.length, Math.ceil(room / 2)));
     const left = Math.max(0, room - height);
     const hidden = Math.max(0, processes.length - height);
@@ -195,7 +198,7 @@ export class CounterexamplePane implements Pane {
 }
 
 function headLines(
-  { key, operations, of, minimal }: Counterexample,
+  { key, operations, of, minimal, blocked }: Counterexample,
   orders: readonly Order[],
   nth: number,
   width: number,
@@ -206,7 +209,8 @@ function headLines(
   const before =
     others.length === 0 || width < ROOMY
       ? ''
-      : `; ${others.join(', ')} ${others.length === 1 ? 'tells' : 'tell'} what went before`;
+      : `; ${others.join(', ')} ${others.length === 1 ? 'is' : 'are'} context`;
+  const failing = operations.find(({ id }) => id === blocked);
   const which = orders.length > 1 ? ` · order ${nth + 1} of ${orders.length}` : '';
   return [
     ...wrapped(
@@ -214,7 +218,8 @@ function headLines(
       width,
       'bold',
     ),
-    [],
+    // This line does not scroll, so the failing operation is named on a screen of any size.
+    fit(line(`✗ op ${blocked}, process ${failing?.process}: ${failing?.text}`, 'bad'), width),
   ];
 }
 
@@ -234,7 +239,7 @@ function stepLines(shown: Counterexample, step: Step, place: string, width: numb
   const after = step.operation === undefined ? 'before any of them' : `after ${textOf(step.operation)}`;
   return [
     ...wrapped(`${place}, ${after}`, width, 'title'),
-    ...wrapped(`it is ${step.state}${placed === 0 ? '' : `; ${reached}`}`, width),
+    ...wrapped(`state: ${step.state}${placed === 0 ? '' : `; ${reached}`}`, width),
     ...(step.remaining.length === 0 ? [line('none is left')] : []),
     ...step.remaining.flatMap(({ operation, why, possible }) => {
       const sign = operation === blocked ? '✗' : possible ? '▸' : '×';
@@ -247,7 +252,7 @@ function stepLines(shown: Counterexample, step: Step, place: string, width: numb
   ];
 }
 
-/** A large counterexample is shown in part, and of a part there is no order. */
+/** Explains why there is nothing to step through: the counterexample was truncated, or the model is unknown. */
 function noOrder(shown: Counterexample, width: number): readonly Line[] {
   const operation = shown.operations.find(({ id }) => id === shown.blocked);
   return wrapped(

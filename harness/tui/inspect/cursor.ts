@@ -1,6 +1,6 @@
-/** One chosen item of a list that may be long and may grow, and which part of the list is on the screen. */
+/** A selection cursor and viewport for a list that may be long and may grow. */
 
-/** Rows between the chosen one and the edge, where there are so many. */
+/** The number of rows to keep visible above and below the selection. */
 const MARGIN = 2;
 
 export class Cursor {
@@ -12,14 +12,14 @@ export class Cursor {
     return this.#at;
   }
 
-  /** Puts the cursor there; in the middle of the screen, if it was not on it. */
+  /** Moves the cursor to `at`, centering the viewport if that row was off screen. */
   go(at: number, length: number): void {
     const isFar = at < this.#top || at >= this.#top + this.#height;
     this.#at = Math.max(0, Math.min(at, length - 1));
     if (isFar) this.#top = this.#at - (this.#height >> 1);
   }
 
-  /** The first item to show, of `length` in a room for `height`. */
+  /** Returns the index of the first visible item, for a list of `length` items in `height` rows. */
   topFor(length: number, height: number): number {
     this.#height = Math.max(1, height);
     this.#at = Math.max(0, Math.min(this.#at, length - 1));
@@ -32,7 +32,7 @@ export class Cursor {
     return this.#top;
   }
 
-  /** Whether the key moved it. */
+  /** Handles a navigation key. Returns false for any other key. */
   key(name: string, length: number): boolean {
     const page = Math.max(1, this.#height - 1);
     switch (name) {

@@ -1,4 +1,4 @@
-/** Faults in lanes over the time of a run, below what clients got meanwhile. */
+/** Renders throughput and faults along the time axis of a run. */
 import { count } from '../../words/text.ts';
 import { sparkline } from '../sparkline.ts';
 import { cell, numberCell, span, type Line, type Span } from '../spans.ts';
@@ -8,7 +8,7 @@ import { lanesOf, type Window } from './windows.ts';
 const LABEL = 12;
 const LANES_MARGIN = LABEL + 1;
 
-/** From `from` to `until` (ns) in `width` columns; `chosen`: the number of a window. */
+/** Renders one row per nemesis entry, from `from` to `until` (ns). `chosen` is the number of the selected fault. */
 export function laneLines(
   windows: readonly Window[],
   from: number,
@@ -33,7 +33,7 @@ export function laneLines(
   });
 }
 
-/** `▐partition▌`, as much of the name as fits; chosen, it is turned over and has other ends. */
+/** Renders a fault as `├partition──┤`, with as much of the name as fits. The selected fault is highlighted. */
 function bar({ name }: Window, width: number, isChosen: boolean): readonly Span[] {
   const [left, fill, right] = isChosen ? ['▶', '═', '◀'] : ['├', '─', '┤'];
   if (width === 1) return [span(isChosen ? '▶' : '│', 'fault')];
@@ -43,7 +43,7 @@ function bar({ name }: Window, width: number, isChosen: boolean): readonly Span[
   ];
 }
 
-/** Ok operations a second, and what failed or is unknown. */
+/** Renders charts of ok, failed and unknown operations per second. */
 export function activityLines(
   { activity }: HistorySource,
   from: number,
@@ -77,7 +77,7 @@ function numberLabel(text: string): string {
   return text.padStart(LABEL);
 }
 
-/** Moments along the time, as many as fit. */
+/** Renders the time axis with as many labels as fit. */
 export function axisLine(from: number, until: number, width: number): Line {
   const columns = Math.max(1, width - LANES_MARGIN);
   const parts = Math.max(1, Math.min(8, Math.floor(columns / 14)));
@@ -93,7 +93,7 @@ export function axisLine(from: number, until: number, width: number): Line {
   return [span(' '.repeat(LANES_MARGIN)), span(text, 'dim')];
 }
 
-/** One window as a line of a table. */
+/** Renders one fault as a table row. */
 export function windowLine(window: Window, isChosen: boolean): Line {
   const { number, name, about, from, until, observed, wasOn, problem } = window;
   const length = until === Infinity ? 'to the end' : `${((until - from) / 1e9).toFixed(3)} s`;

@@ -1,4 +1,4 @@
-/** The faults of a run: lanes over its time, and a list; from each to the ops while it was on. */
+/** The inspector pane with a chart and a list of the run's faults. Selecting a fault shows the ops during it. */
 import type { KeyHint } from '../key-bar.ts';
 import type { KeyName } from '../keys.ts';
 import { line, span, type Line } from '../spans.ts';
@@ -8,7 +8,7 @@ import type { Pane, Size } from './pane.ts';
 import type { Run } from './run.ts';
 import type { Window } from './windows.ts';
 
-/** The list keeps so many rows of the screen, however many lanes there are. */
+/** The minimum number of rows reserved for the list. */
 const LEAST_LIST = 5;
 
 export class FaultsPane implements Pane {
@@ -16,7 +16,7 @@ export class FaultsPane implements Pane {
   readonly #onChosen: (window: Window) => void;
   readonly #cursor = new Cursor();
 
-  /** `onChosen`: the ops of a window are to be seen. */
+  /** `onChosen` shows the ops during the selected fault. */
   constructor(run: Run, onChosen: (window: Window) => void) {
     this.#run = run;
     this.#onChosen = onChosen;

@@ -1,13 +1,13 @@
 /**
- * The language of the filter line: `process=3 key=x f=read,get type=info text=timeout time=12s..13s
- * fault=partition`. All terms must hold; of values with commas between them, one; `!=` turns a term round.
- * `*` in a value stands for any text, quotes keep blanks. A word alone is looked for in the op as it is
- * written (`text=`), whatever the case of its letters.
+ * Parses filter expressions such as `process=3 key=x f=read,get time=12s..13s fault=partition`.
+ *
+ * All terms must match. Commas separate alternatives, `!=` negates a term, `*` is a wildcard, and quotes protect
+ * spaces. A bare word means `text=WORD`, a case-insensitive search in the op's JSON.
  */
 import { nearest } from '../../plan/nearest.ts';
 import { parseDuration } from '../../plan/units.ts';
 
-/** What an op can be asked for. */
+/** The fields that a filter can test. */
 export const FIELDS = ['process', 'key', 'f', 'type', 'node', 'error', 'text', 'time', 'fault'] as const;
 export type Field = (typeof FIELDS)[number];
 
@@ -16,15 +16,15 @@ export interface Term {
   readonly isNot: boolean;
   readonly test:
     | { readonly kind: 'patterns'; readonly patterns: readonly string[] }
-    /** ns, both ends included. */
+    /** An inclusive range in ns. */
     | { readonly kind: 'span'; readonly from: number; readonly until: number };
 }
 
-/** No terms: everything. */
+/** An empty filter matches everything. */
 export type Filter = readonly Term[];
 
 export interface FilterProblem {
-  /** Where in the text, from 0, and how long. */
+  /** The 0-based offset and the length of the error in the text. */
   readonly at: number;
   readonly length: number;
   readonly problem: string;
@@ -33,7 +33,7 @@ export interface FilterProblem {
 const TYPES = ['invoke', 'ok', 'fail', 'info'];
 const TERM = /(?:([a-zA-Z]+)(!?=))?((?:"[^"]*"?|[^\s"])*)/y;
 
-/** Problems are those of the first term that has one. */
+/** Returns the parsed filter, or the first error. */
 export function parseFilter(text: string): { readonly filter: Filter } | { readonly problem: FilterProblem } {
   const terms: Term[] = [];
   let at = 0;
@@ -85,7 +85,7 @@ const examples: { readonly [field in Field]: string } = {
   fault: 'a fault, as fault=partition, fault=#2, fault=any or fault=none',
 };
 
-/** Commas between quotes separate nothing. */
+/** Splits a value at the commas outside quotes. */
 function patternsOf(field: Field, written: string): Term['test'] | { readonly problem: string } {
   const patterns = [...written.matchAll(/((?:"[^"]*"|[^,"])*)(?:,|$)/g)]
     .map(([, pattern]) => pattern!.replaceAll('"', ''))
@@ -103,7 +103,7 @@ function patternsOf(field: Field, written: string): Term['test'] | { readonly pr
   return { kind: 'patterns', patterns };
 }
 
-/** `12s..13s`, `12s..`, `..13s`; a time alone is all of its last digit: `12.5s` is 12.5 to 12.6 s. */
+/** Parses `12s..13s`, `12s..` or `..13s`. A single time covers its last digit: `12.5s` means 12.5 to 12.6 s. */
 function spanOf(written: string): Term['test'] | { readonly problem: string } {
   const text = written.replaceAll('"', '');
   const parts = text.split('..');
@@ -118,7 +118,7 @@ function spanOf(written: string): Term['test'] | { readonly problem: string } {
   return { kind: 'span', from: from.ns, until: until.ns };
 }
 
-/** A moment of the run as a person writes it, `12.5s`; a number alone is seconds. */
+/** Parses a time such as `12.5s`. A bare number is in seconds. */
 export function momentOf(
   text: string,
 ): { readonly ns: number; readonly precision: number } | { readonly problem: string } {

@@ -1,29 +1,29 @@
-/** What the keys of the inspector do, and how a filter is written. */
+/** The inspector's help screen: keys, filter syntax and symbols. */
 import { line, span, wrapped, type Line } from '../spans.ts';
 
 const KEYS: readonly (readonly [string, string])[] = [
-  ['↑ ↓  j k', 'one up, one down; PgUp, PgDn a screen; Home, End'],
-  ['Enter', 'opens the run, the op, the ops of a fault'],
+  ['↑ ↓  j k', 'move one row; PgUp and PgDn move a page; Home, End'],
+  ['Enter', 'open the selected run, op or fault'],
   ['Tab  1 – 4', 'summary, ops, faults, counterexample'],
-  ['/', 'filters the ops; x drops the filter'],
-  ['g', 'goes to a time (12.5s) or an op (#2630)'],
-  ['v', 'goes to the op that nothing explains; again: to the next key'],
-  ['c', 'the counterexample: ← → step, o another order, n the next key, l node logs'],
-  ['J', 'judges a history that has no verdict, as faultline check does'],
-  ['d', 'in the list of runs: marks one; on another one: what is different'],
-  ['y', 'copies the command that shows it again, and shows it'],
-  ['Esc  q', 'back; leaves'],
+  ['/', 'filter the ops; x clears the filter'],
+  ['g', 'go to a time (12.5s) or an op (#2630)'],
+  ['v', 'go to the failing op; press again for the next one'],
+  ['c', 'show the counterexample: ← → step, o next order, n next key, l node logs'],
+  ['J', 'check a history that has no verdict, as faultline check does'],
+  ['d', 'in the run list: mark a run, then press on another to compare them'],
+  ['y', 'show and copy the command that reproduces the run'],
+  ['Esc  q', 'go back; quit'],
 ];
 
 const FILTERS: readonly (readonly [string, string])[] = [
-  ['process=3', 'of this process; also by name: process=nemesis*'],
-  ['key=x f=read', 'both must hold'],
-  ['type=fail,info', 'one of them: invoke, ok, fail, info'],
+  ['process=3', 'ops of this process; names work too: process=nemesis*'],
+  ['key=x f=read', 'both terms must match'],
+  ['type=fail,info', 'any of these types: invoke, ok, fail, info'],
   ['node=n1 error=timeout', 'the node that answered; text in the error'],
-  ['text="a b"', 'text anywhere in the op as it is written; a word alone means the same'],
+  ['text="a b"', "text anywhere in the op's JSON; a bare word does the same"],
   ['time=12s..13s', 'also 12s.. and ..13s; time=12.5s is that tenth of a second'],
-  ['fault=partition', 'while one was on; fault=#2 the second, fault=any, fault=none'],
-  ['f!=read', 'not; * in a value stands for any text'],
+  ['fault=partition', 'ops during a partition; also fault=#2, fault=any, fault=none'],
+  ['f!=read', 'negation; * in a value is a wildcard'],
 ];
 
 export function helpLines(width: number): readonly Line[] {
@@ -37,9 +37,9 @@ export function helpLines(width: number): readonly Line[] {
     line('Signs', 'title'),
     ...table(
       [
-        ['✗ •', 'the op that nothing explains; an op of the counterexample'],
-        ['P C …', 'left of an op: the faults that were on, by the first letter of their names'],
-        ['1 ▸ ×', 'in the counterexample: first in the order; may come next; can’t come next'],
+        ['✗ •', 'the failing op; an op of the counterexample'],
+        ['P C …', 'left of an op: the initials of the active faults'],
+        ['1 ▸ ×', 'in the counterexample: first in the order; can come next; cannot come next'],
       ],
       width,
     ),

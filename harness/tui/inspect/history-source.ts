@@ -1,7 +1,6 @@
 /**
- * A history to be looked into: its rows by number, at once, and what is known of all of it. Our own format
- * is read where it is looked at (`line-history.ts`); what is compressed, or in the format of others, is read
- * whole (`loaded-history.ts`).
+ * Random access to the rows of a history, plus summary data. `line-history.ts` reads Faultline's own format on demand;
+ * `loaded-history.ts` loads compressed files and other formats into memory.
  */
 import type { FormatName } from '../../../history/reader.ts';
 import type { Activity } from './activity.ts';
@@ -9,7 +8,7 @@ import type { Faults } from './windows.ts';
 import type { Row } from './rows.ts';
 
 export interface Counts {
-  /** Operations of clients that were invoked, and how they ended so far. */
+  /** The numbers of client invocations and of each outcome so far. */
   invoke: number;
   ok: number;
   fail: number;
@@ -19,31 +18,31 @@ export interface Counts {
 export interface HistorySource {
   readonly file: string;
   readonly format: FormatName;
-  /** Its lines are its ops, as they are in the file. */
+  /** True if each line of the file is one op in Faultline's format. */
   readonly isPlainText: boolean;
-  /** How many rows are known by now. */
+  /** The number of rows indexed so far. */
   readonly length: number;
-  /** How much of the file was gone through, 0 to 1. */
+  /** The fraction of the file that has been read, from 0 to 1. */
   readonly progress: number;
-  /** Nothing more will come, as all was gone through, or as it failed. */
+  /** True once reading has finished or failed. */
   readonly isComplete: boolean;
-  /** What ended it early: no history any more, or not readable. */
+  /** The parse or I/O error that stopped reading, if any. */
   readonly problem: string | undefined;
   readonly counts: Readonly<Counts>;
-  /** The faults that were recorded so far. */
+  /** The faults found so far. */
   readonly faults: Faults;
   readonly activity: Activity;
-  /** ns of the last row. */
+  /** The time of the last row in ns. */
   readonly lastTime: number;
-  /** Those from `from` on that are known, as many as `count`. */
+  /** Returns up to `count` rows starting at `from`. */
   rows(from: number, count: number): readonly Row[];
-  /** The first row at `time` (ns) or later; `length` where there is none (yet). */
+  /** Returns the first row at or after `time` (ns), or `length` if none has been read. */
   rowAt(time: number): number;
-  /** The row of an op's index; undefined where there is none (yet). */
+  /** Returns the row of the op with this index, or undefined if it has not been read. */
   rowOf(index: number): number | undefined;
-  /** Goes through all rows in order, giving way to whatever else is to be done; `stop` ends it. */
+  /** Visits the rows in order until `visit` returns 'stop', yielding to the event loop regularly. */
   scan(visit: (row: Row, at: number) => 'stop' | undefined, from?: number): Promise<void>;
-  /** Goes through the file once, if it was not; calls `onChange` as it gets on. Never throws. */
+  /** Reads the file, calling `onChange` as it progresses. Never throws; errors are stored in `problem`. */
   load(onChange: () => void): Promise<void>;
   close(): void;
 }

@@ -103,7 +103,7 @@ test('on the screen, in every view', async () => {
     await see(/\[2 ops\]/, '\x1b');
     await see('[3 faults]', '3');
     await see('step 2 of 2', '4');
-    await see('What nodes logged', 'l');
+    await see('Node logs from', 'l');
     await see('step 2 of 2', '\x1b');
     await see('OSC 52', 'y');
     await see('2 runs in results', '\x1b');

@@ -83,7 +83,7 @@ test('from the list of runs to the counterexample, stepped back and forward', as
   terminal.type('\x1b[C');
   await terminal.frame('step 1 of 2');
   terminal.type('l');
-  await sees(await terminal.frame('What nodes logged'), 'logs');
+  await sees(await terminal.frame('Node logs from'), 'logs');
   terminal.type('\x1b');
   await terminal.frame('step 1 of 2');
   terminal.type('\x1b');

@@ -1,21 +1,18 @@
-/**
- * The inspector as a view: panes over one another, a line that is typed where one is asked for, a line of
- * messages, and the keys that can be pressed.
- */
+/** The inspector's top-level view: a stack of panes, an input prompt, a message line and the key bar. */
 import { printableLine } from '../../words/printable.ts';
 import type { Size, View } from '../screen.ts';
 import { keyBar, type KeyHint } from '../key-bar.ts';
 import type { KeyName } from '../keys.ts';
 import { line, span, widthOf, wrapped, type Line } from '../spans.ts';
 import { helpLines } from './help.ts';
-import type { Pane, Stage } from './pane.ts';
-import { Prompt, type Question } from './prompt.ts';
+import type { Pane, PaneHost } from './pane.ts';
+import { Prompt, type PromptOptions } from './prompt.ts';
 import { TextPane } from './text-pane.ts';
 
-/** Frames while something goes on in the background, a second. */
+/** The maximum frames per second during background work. */
 const FRAMES = 10;
 
-/** What a mouse sends, or an unknown key, without its escape. */
+/** Matches a mouse report or an unknown key sequence, without its leading ESC. */
 const SEQUENCE = /^[[O][<\d;?]*[A-Za-z~]$/;
 const WORDS: { readonly [char: string]: KeyName } = {
   '\r': 'return',
@@ -25,13 +22,13 @@ const WORDS: { readonly [char: string]: KeyName } = {
 };
 
 export interface InspectorOptions {
-  /** To the terminal, past the screen: what it is to copy. */
+  /** Writes directly to the terminal. Used for the clipboard sequence. */
   send(text: string): void;
-  /** There is nothing left to be shown. */
+  /** Called when the inspector closes. */
   onClosed(): void;
 }
 
-export class Inspector implements View, Stage {
+export class Inspector implements View, PaneHost {
   readonly #options: InspectorOptions;
   readonly #panes: Pane[] = [];
   #prompt: Prompt | undefined;
@@ -58,7 +55,7 @@ export class Inspector implements View, Stage {
     const room = Math.max(1, rows - this.#bottom(columns, pane).length);
     const lines = pane.frame({ columns, rows: room }).slice(0, room);
     const blank = Array.from({ length: room - lines.length }, (): Line => []);
-    // Which keys mean something may depend on what is shown.
+    // Compute the key bar again, because rendering the pane can change the available keys.
     return [...lines, ...blank, ...this.#bottom(columns, pane)];
   }
 
@@ -77,7 +74,7 @@ export class Inspector implements View, Stage {
     this.#draw();
   }
 
-  /** What was pasted, or typed faster than it was read: one key after another. */
+  /** Handles pasted or buffered input as a series of key presses. */
   text(typed: string): void {
     if (SEQUENCE.test(typed)) return;
     for (const char of typed) {
@@ -97,8 +94,8 @@ export class Inspector implements View, Stage {
     this.#message = line(` ${text}`, style);
   }
 
-  ask(question: Question): void {
-    this.#prompt = new Prompt(question);
+  ask(options: PromptOptions): void {
+    this.#prompt = new Prompt(options);
   }
 
   open(pane: Pane): void {
@@ -106,9 +103,9 @@ export class Inspector implements View, Stage {
     this.#draw();
   }
 
-  /** OSC 52: terminals put the text into the clipboard, or leave it. */
+  /** Copies a command with OSC 52. Terminals that do not support it ignore the sequence. */
   copy(command: string): void {
-    // A line end in it would run it where it is pasted.
+    // Escape newlines, which would execute the command when it is pasted.
     const text = printableLine(command);
     this.#options.send(`\x1b]52;c;${Buffer.from(text).toString('base64')}\x07`);
     this.#copied = text;
@@ -150,7 +147,7 @@ export class Inspector implements View, Stage {
     const keys = [...keyBar(pane.hints(), width - widthOf(own) - 1), span(' '), ...own];
     if (this.#copied !== undefined) {
       return [
-        line(' Sent to the clipboard (OSC 52); not every terminal takes it, so here it is:', 'good'),
+        line(' Copied to the clipboard if your terminal supports OSC 52. The command is:', 'good'),
         ...wrapped(this.#copied, width, 'bold'),
         keys,
       ];

@@ -1,6 +1,6 @@
 /**
- * A history without a verdict, judged as `faultline check` judges it: in a process of its own, so that keys are
- * never in its way and what it needs of memory is its own.
+ * Checks a history that has no verdict by running `faultline check` in a child process, which keeps the inspector
+ * responsive and its memory use low.
  */
 import { execa } from 'execa';
 import { fileURLToPath } from 'node:url';
@@ -13,15 +13,15 @@ import type { RunVerdict } from '../../store/verdict.ts';
 
 const PROGRAM = fileURLToPath(builtModule(import.meta.url, '../../cli/main'));
 
-/** What a verdict says of a history, from the run or judged here. */
+/** The results of checking a history, either from the run's verdict or from `judgeHistory`. */
 export type Findings = Pick<RunVerdict, 'verdict' | 'ops' | 'checks' | 'explanation'>;
 
 export type Judgement =
   | { readonly findings: Findings; readonly model: Model | undefined }
-  /** Why there is none, in the words of `check`. */
+  /** The error message from `check`. */
   | { readonly problem: string };
 
-/** As far as it is used here; `check --json` writes the rest too. */
+/** The fields of the `check --json` output that are used here. */
 const answerSchema = z.object({
   model: z.string(),
   meaning: z.object({
@@ -35,8 +35,8 @@ const answerSchema = z.object({
 });
 
 /**
- * `path`: a run's folder or a history; `said`: what it means, as options of `check`. Rejects only where the
- * program can't be started.
+ * `path` is a run folder or a history file, and `said` holds extra arguments for `check`. Rejects only if the process
+ * cannot be started.
  */
 export async function judgeHistory(
   path: string,
@@ -48,26 +48,26 @@ export async function judgeHistory(
     [PROGRAM, 'check', path, '--json', ...said],
     { reject: false, stdin: 'ignore', cancelSignal: signal, maxBuffer: 2 ** 29 },
   );
-  if (isCanceled) return { problem: 'given up' };
+  if (isCanceled) return { problem: 'cancelled' };
   let json: unknown;
   try {
     json = JSON.parse(stdout);
   } catch {
     const problem = stderr.trim().replace(/^faultline: /, '') || 'check gave no answer';
-    // As `inspect` calls it, where `--key` is a filter.
+    // In `inspect`, the `--key` option of `check` is called `--keys`.
     return { problem: problem.replaceAll('--key ', '--keys ') };
   }
   const read = answerSchema.safeParse(json);
   if (!read.success) return { problem: `check gave an answer of another version: ${read.error.message}` };
   const { model, meaning, verdict, ops, checks, explanation } = read.data;
   return {
-    // It is our own program that wrote this.
+    // The cast is safe because the output comes from this same program.
     findings: { verdict, ops, checks, explanation } as Findings,
     model: modelFor(model, meaning),
   };
 }
 
-/** What `check` held the history against (see `judge/meaning.ts`). */
+/** Recreates the model that `check` used. */
 function modelFor(
   name: string,
   { initial, nilReads }: z.infer<typeof answerSchema>['meaning'],

@@ -1,10 +1,10 @@
 /**
- * A `history.jsonl` of any size without reading it into memory. One pass over the bytes notes where every
- * 64th line begins and when, counts completions, and parses only what the nemesis wrote; a row is then read
- * from the last noted place before it: some kilobytes, whatever the file's size.
+ * Random access to a `history.jsonl` of any size without loading it. One pass records the offset and time of every 64th
+ * line, counts completions and parses the nemesis ops. A row is then read starting from the nearest recorded offset,
+ * which takes a few kilobytes of I/O.
  *
- * The first piece is gone through at once, so there is something to show; the rest in slices that give way
- * to keys. A file that grows meanwhile is shown as long as it was when it was opened.
+ * The first chunk is indexed synchronously so that there is something to show. The rest is indexed in slices between
+ * key presses. Data appended after the file was opened is ignored.
  */
 import { closeSync, openSync } from 'node:fs';
 import { setImmediate as turn } from 'node:timers/promises';
@@ -14,10 +14,10 @@ import type { Counts, HistorySource } from './history-source.ts';
 import { Faults } from './windows.ts';
 import { RowReader, timeOf, type Row } from './rows.ts';
 
-/** Every so manieth line's place is kept: 12 MB for a hundred million lines. */
+/** The interval between indexed lines. 100 million lines need about 12 MB. */
 const STRIDE = 64;
 const CHUNK_BYTES = 512 * 1024;
-/** A slice of work between two looks at the keyboard, ms. */
+/** How long to work before yielding to keyboard input, in ms. */
 const SLICE_MS = 8;
 
 const NEWLINE = 10;
@@ -41,14 +41,14 @@ export class LineHistory implements HistorySource {
   readonly #content: Content;
   readonly #size: number;
   readonly #reader = new RowReader();
-  /** Of each 64th row: where it begins, and when it was, ns. */
+  /** The byte offset and time (ns) of every `STRIDE`th row. */
   readonly #offsets: number[] = [];
   readonly #times: number[] = [];
   #pass: Generator<void> | undefined;
   #indexed = 0;
   #isClosed = false;
 
-  /** Throws the system's error where the file can't be read. */
+  /** Throws if the file cannot be opened. */
   constructor(file: string) {
     this.file = file;
     this.#fd = openSync(file, 'r');
@@ -83,7 +83,7 @@ export class LineHistory implements HistorySource {
   }
 
   rowAt(time: number): number {
-    // The last noted row that is earlier: before it is none at `time` or later.
+    // Binary search for the last indexed row before `time`, then scan forward from it.
     let [low, high] = [0, this.#times.length];
     while (low < high) {
       const middle = (low + high) >> 1;
@@ -95,7 +95,7 @@ export class LineHistory implements HistorySource {
     return this.length;
   }
 
-  /** In our format indices count rows. */
+  /** In Faultline's format, an op's index equals its row number. */
   rowOf(index: number): number | undefined {
     return index < this.length ? index : undefined;
   }
@@ -117,7 +117,7 @@ export class LineHistory implements HistorySource {
     closeSync(this.#fd);
   }
 
-  /** A chunk more; whether there may be another. */
+  /** Indexes one more chunk. Returns false when indexing is done. */
   #step(): boolean {
     try {
       if (this.#pass?.next().done !== false) this.#end();
@@ -138,7 +138,7 @@ export class LineHistory implements HistorySource {
       this.#note(buffer, from, to, isEnded);
       if (this.length % STRIDE === 0) {
         this.#offsets.push(offset);
-        // A line without a time is placed where the last one was.
+        // A line without a time inherits that of the previous line.
         this.#times.push(this.lastTime);
       }
       this.length++;
@@ -148,7 +148,7 @@ export class LineHistory implements HistorySource {
     this.#indexed = this.#size;
   }
 
-  /** What the pass keeps of a line. */
+  /** Updates the counts, faults and last time from one line. */
   #note(buffer: Buffer, from: number, to: number, isEnded: boolean): void {
     const header = isEnded ? headerOf(buffer, from, to) : undefined;
     if (header === undefined) {
@@ -168,13 +168,13 @@ export class LineHistory implements HistorySource {
     if (type !== 'invoke') this.activity.push(time, type);
   }
 
-  /** Rows from `start` on with their numbers, as far as the index goes. */
+  /** Yields each row with its number, from `start` to the last indexed row. */
   *#from(start: number): Generator<readonly [Row, number]> {
     const place = Math.floor(start / STRIDE);
     const offset = this.#offsets[place];
     if (offset === undefined || this.#isClosed) return;
     let at = place * STRIDE;
-    // Looking at a screenful, not at the file: small pieces first.
+    // Start with a small read, since usually only one screen of rows is needed.
     for (const { buffer, from, to, isEnded } of this.#lines(offset, 16 * 1024)) {
       if (at >= this.length) return;
       if (at >= start) yield [this.#reader.read(buffer, from, to, at, isEnded), at];
@@ -182,7 +182,7 @@ export class LineHistory implements HistorySource {
     }
   }
 
-  /** Lines that are not blank from a place on. The buffer is only good until the next. */
+  /** Yields the non-blank lines from byte offset `start`. The buffer is valid only until the next iteration. */
   *#lines(
     start: number,
     first = CHUNK_BYTES,
@@ -191,12 +191,12 @@ export class LineHistory implements HistorySource {
     readonly from: number;
     readonly to: number;
     readonly offset: number;
-    /** Its newline was there. */
+    /** Whether the line ended with a newline. */
     readonly isEnded: boolean;
     readonly isLastOfChunk: boolean;
   }> {
     let buffer = Buffer.allocUnsafe(first);
-    /** Bytes of the file before the buffer, and in it. */
+    /** The file offset of the buffer, and the number of bytes that it holds. */
     let [before, held] = [start, 0];
     for (;;) {
       const room = Math.min(buffer.length - held, this.#size - before - held);
@@ -218,7 +218,7 @@ export class LineHistory implements HistorySource {
           yield { buffer, from, to: held, offset: before + from, isEnded: false, isLastOfChunk: true };
         return;
       }
-      // What is left is the beginning of a line; where it fills the buffer, that is too small.
+      // Move the partial last line to the front, and grow the buffer if that line fills more than half of it.
       const left = held - from;
       const size = left > buffer.length / 2 ? buffer.length * 2 : Math.max(buffer.length, CHUNK_BYTES);
       const larger = size === buffer.length ? buffer : Buffer.allocUnsafe(size);
@@ -231,8 +231,8 @@ export class LineHistory implements HistorySource {
 }
 
 /**
- * Time and type of a client's op, straight from a line as our writer writes it; undefined for any other
- * line, and for one that the nemesis wrote, which is to be read.
+ * Extracts the time and type of a client op directly from the bytes that Faultline's writer produces. Returns undefined
+ * for any other line, including nemesis ops, which must be parsed in full.
  */
 function headerOf(
   buffer: Buffer,
@@ -243,7 +243,7 @@ function headerOf(
   at = skip(buffer, at < 0 ? at : digits(buffer, at), TIME);
   if (at < 0) return undefined;
   const end = digits(buffer, at);
-  // 15 digits are certainly exact.
+  // Up to 15 digits always fit exactly in a double.
   if (end < 0 || end - at > 15) return undefined;
   let time = 0;
   for (let i = at; i < end; i++) time = time * 10 + (buffer[i]! - 48);
@@ -251,25 +251,25 @@ function headerOf(
   at = skip(buffer, at < 0 ? at : digits(buffer, at), TYPE);
   if (at < 0 || at + 3 > to) return undefined;
   switch (buffer[at]) {
-    case 111: // o
+    case 111: // "o" as in ok
       return { time, type: 'ok' };
-    case 102: // f
+    case 102: // "f" as in fail
       return { time, type: 'fail' };
-    case 105: // inv or inf
+    case 105: // "i" as in invoke or info
       return { time, type: buffer[at + 2] === 118 ? 'invoke' : 'info' };
     default:
       return undefined;
   }
 }
 
-/** Where the literal ends; negative where it is not there. */
+/** Returns the offset after `literal`, or -1 if it is not at `at`. */
 function skip(buffer: Buffer, at: number, literal: Buffer): number {
   if (at < 0) return -1;
   for (let i = 0; i < literal.length; i++) if (buffer[at + i] !== literal[i]) return -1;
   return at + literal.length;
 }
 
-/** Where the digits end; negative where there are none. */
+/** Returns the offset after a run of digits, or -1 if there are none. */
 function digits(buffer: Buffer, at: number): number {
   let end = at;
   while (buffer[end]! >= 48 && buffer[end]! <= 57) end++;

@@ -1,4 +1,4 @@
-/** A history that is read whole before it can be looked into: one in gzip, or in the format of others. */
+/** A history that is loaded into memory, used for compressed files and other tools' formats. */
 import { setImmediate as turn } from 'node:timers/promises';
 import { isClientOp, type Op } from '../../../history/op.ts';
 import { readOps, type FormatName, type ReadOptions } from '../../../history/reader.ts';
@@ -21,12 +21,12 @@ export class LoadedHistory implements HistorySource {
   readonly activity = new Activity();
   readonly #reading: ReadOptions;
   readonly #ops: Op[] = [];
-  /** A last line that a killed writer left unfinished. */
+  /** A truncated last line, as left by a writer that was killed. */
   #torn: Row | undefined;
   readonly #size: number;
   #isClosed = false;
 
-  /** `size` of the file in bytes, for the progress; `reading` says where keys are. */
+  /** `size` is the file size in bytes, used for progress. `reading` holds the parser options. */
   constructor(file: string, size: number, reading: ReadOptions = {}) {
     this.file = file;
     this.#size = size;
@@ -49,7 +49,7 @@ export class LoadedHistory implements HistorySource {
           this.#torn = { kind: 'broken', text, problem: 'cut off while it was written' };
         },
         onProgress: (bytes) => {
-          // What was compressed is longer than its file: near the end is not the end.
+          // Decompressed bytes can exceed the file size, so progress is capped until reading ends.
           this.progress = Math.min(0.99, bytes / Math.max(1, this.#size));
           onChange();
           return this.#isClosed ? 'stop' : undefined;
@@ -73,7 +73,7 @@ export class LoadedHistory implements HistorySource {
     return this.#first((op) => op.time >= time);
   }
 
-  /** Those of others may have gaps. */
+  /** Uses binary search, because other tools' histories can have gaps in their indexes. */
   rowOf(index: number): number | undefined {
     const at = this.#first((op) => op.index >= index);
     return this.#ops[at]?.index === index ? at : undefined;
@@ -105,7 +105,7 @@ export class LoadedHistory implements HistorySource {
     if (op.type !== 'invoke') this.activity.push(op.time, op.type);
   }
 
-  /** The first op for which it holds, where it holds for all after one for which it does. */
+  /** Binary search for the first op that satisfies `holds`, which must be monotonic. */
   #first(holds: (op: Op) => boolean): number {
     let [low, high] = [0, this.#ops.length];
     while (low < high) {

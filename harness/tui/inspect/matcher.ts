@@ -1,23 +1,23 @@
-/** Whether an op is among those that a filter asks for. */
+/** Matches the rows of a history against a filter. */
 import type { Op, ProcessId } from '../../../history/op.ts';
 import { nearest } from '../../plan/nearest.ts';
 import type { Field, Filter, FilterProblem, Term } from './filter.ts';
 import type { Row } from './rows.ts';
 import { windowsAt, type Window } from './windows.ts';
 
-/** Takes all rows of a history in order: a completion without a key has that of its invocation. */
+/** Rows must be passed in order, because a completion without a key inherits the key of its invocation. */
 export class Matcher {
   readonly #tests: readonly ((op: Op) => boolean)[];
   readonly #texts: readonly string[];
-  /** Keys of open invocations whose completions may lack them. */
+  /** The key of each process's latest invocation. */
   readonly #keys = new Map<ProcessId, string>();
   readonly #needsKeys: boolean;
 
-  /** `windows`: those of the run, all of them. */
+  /** `windows` must contain all faults of the run. */
   constructor(filter: Filter, windows: readonly Window[]) {
     const spans = filter.flatMap(({ test, isNot }) => (test.kind === 'span' && !isNot ? [test] : []));
     this.range = {
-      // A key may come from an invocation long before.
+      // A key filter must scan from the start, because a completion's key may come from a much earlier invocation.
       from: filter.some(({ field }) => field === 'key') ? 0 : Math.max(0, ...spans.map(({ from }) => from)),
       until: Math.min(Infinity, ...spans.map(({ until }) => until)),
     };
@@ -26,13 +26,13 @@ export class Matcher {
       const test = this.#testOf(term, windows);
       return term.isNot ? (op: Op): boolean => !test(op) : test;
     });
-    // What is no op holds no field, but it has a text.
+    // A malformed row has no fields, so only text terms can match it.
     this.#texts = filter.every(({ field, isNot }) => field === 'text' && !isNot)
       ? filter.flatMap(({ test }) => (test.kind === 'patterns' ? [test.patterns.join('\0')] : []))
       : [];
   }
 
-  /** The moments (ns) that a match can be at: rows outside need not be looked at. */
+  /** The time range (ns) that can contain matches. Rows outside it can be skipped. */
   readonly range: { readonly from: number; readonly until: number };
 
   matches(row: Row): boolean {
@@ -91,7 +91,7 @@ export class Matcher {
   }
 }
 
-/** A fault that the run never had is a slip of the finger, and worth a word. */
+/** Returns an error if the filter names a fault that the run never had, which is probably a typo. */
 export function unknownFault(
   filter: Filter,
   text: string,
@@ -129,7 +129,7 @@ function faultTest(patterns: readonly string[]): (on: readonly Window[]) => bool
   return (on) => tests.some((test) => test(on));
 }
 
-/** `*` stands for any text. */
+/** Compiles a pattern in which `*` is a wildcard. */
 function patternTest(pattern: string): (text: string) => boolean {
   if (!pattern.includes('*')) return (text) => text === pattern;
   const parts = pattern.split('*').map((part) => part.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'));

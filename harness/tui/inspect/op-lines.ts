@@ -1,13 +1,13 @@
-/** An op as a line of a table. */
+/** Renders ops as table rows. */
 import { formatValue } from '../../../history/notation.ts';
 import type { Json, Op, OpType } from '../../../history/op.ts';
 import { cell, numberCell, span, type Line, type Span, type Style } from '../spans.ts';
 import type { Row } from './rows.ts';
 import { lanesOf, type Window } from './windows.ts';
 
-/** Of a value that is long the beginning; more does not fit on any screen. */
+/** Longer values are truncated, since they would not fit on any screen. */
 const MAX_VALUE = 400;
-/** More lanes side by side would leave no room. */
+/** The maximum number of fault columns in the gutter. */
 const MAX_LANES = 4;
 
 const TYPE_STYLE: { readonly [type in OpType]: Style } = {
@@ -18,7 +18,7 @@ const TYPE_STYLE: { readonly [type in OpType]: Style } = {
 };
 
 export interface OpMarks {
-  /** Indices of ops that nothing explains, and of all that show it. */
+  /** The indexes of the failing ops, and of all ops in their counterexamples. */
   readonly violations: ReadonlySet<number>;
   readonly involved: ReadonlySet<number>;
 }
@@ -72,7 +72,7 @@ export class OpTable {
     ];
   }
 
-  /** A letter a lane: the first of the fault's name while it is on. */
+  /** Renders one column per nemesis entry, with the initial of the fault that is active at `time`. */
   #gutter(time: number | undefined): readonly Span[] {
     return this.#lanes.map(([, windows]) => {
       const on =
@@ -84,7 +84,7 @@ export class OpTable {
   }
 }
 
-/** `put k1 "9" · n3 · timeout`. */
+/** Formats an op as `put k1 "9" · n3 · timeout`. */
 function whatSpans(op: Op, isChosen: boolean): readonly Span[] {
   const { f, key, value, node, error } = op;
   const style: Style = isChosen ? 'bold' : 'plain';
@@ -102,7 +102,7 @@ function valueText(value: Json): string {
   return text.length > MAX_VALUE ? `${text.slice(0, MAX_VALUE)}…` : text;
 }
 
-/** ns as `1.529337 s`: to the microsecond, so that neighbours can be told apart. */
+/** Formats ns as `1.529337 s`. Microsecond precision distinguishes neighboring ops. */
 export function momentText(ns: number): string {
   return `${(ns / 1e9).toFixed(6)} s`;
 }

@@ -1,4 +1,6 @@
-/** All of one op: what it says, the other half of it, the faults that were on, what its node logged around it. */
+/**
+ * The inspector pane for one op: its fields, its matching invocation or completion, active faults, messages and logs.
+ */
 import { formatValue } from '../../../history/notation.ts';
 import { milliseconds } from '../../words/text.ts';
 import { isClientOp, type Op } from '../../../history/op.ts';
@@ -13,15 +15,15 @@ import { TextPane } from './text-pane.ts';
 import { WAY_STYLES } from './way-styles.ts';
 import { windowsAt } from './windows.ts';
 
-/** Before and after it, ns. */
+/** The margin around the op for log lines, in ns. */
 const LOG_MARGIN = 50e6;
-/** The other half is looked for in so many rows around it. */
+/** The maximum number of rows to search for the matching invocation or completion. */
 const MAX_DISTANCE = 20_000;
 const PIECE = 500;
-/** Characters that are shown of a long value. */
+/** The maximum number of characters to show of a value. */
 const MAX_TEXT = 20_000;
 
-/** `at`: its row; `changed`: more of it is known. */
+/** `at` is the op's row. `changed` is called when more data has loaded. */
 export function opPane(run: Run, at: number, changed: () => void): TextPane {
   const [row] = run.history.rows(at, 1);
   if (row === undefined) return new TextPane(() => [line('there is nothing here')]);
@@ -64,7 +66,7 @@ function fieldLines(op: Op, width: number): readonly Line[] {
 function otherLines(op: Op, other: Op | undefined, width: number): readonly Line[] {
   if (other === undefined) {
     if (op.type !== 'invoke') return [];
-    return [line(`Nothing says how it ended, in the ${MAX_DISTANCE} ops after it.`, 'unsure'), []];
+    return [line(`No completion in the next ${MAX_DISTANCE} ops.`, 'unsure'), []];
   }
   const took = milliseconds(Math.abs(other.time - op.time) / 1e6);
   const title =
@@ -90,7 +92,7 @@ function faultLines(run: Run, op: Op, width: number): readonly Line[] {
   ];
 }
 
-/** Read once, when the op is opened; nothing where the run kept no messages. */
+/** Loads the operation's messages once and returns a renderer for them. Renders nothing if the run has no messages. */
 function wayLines(
   run: Run,
   op: Op,
@@ -118,7 +120,7 @@ function wayLines(
   };
 }
 
-/** Read once, when the op is opened. */
+/** Loads the log lines around the operation once and returns a renderer for them. */
 function logLines(run: Run, op: Op, other: Op | undefined): (width: number) => readonly Line[] {
   const from = Math.min(op.time, other?.time ?? op.time) - LOG_MARGIN;
   const until = Math.max(op.time, other?.time ?? op.time) + LOG_MARGIN;
@@ -148,7 +150,7 @@ function logLines(run: Run, op: Op, other: Op | undefined): (width: number) => r
   };
 }
 
-/** What the same process did before an op, or after it. */
+/** Finds the completion of an invocation, or the invocation of a completion. */
 function otherHalf(history: HistorySource, op: Op, at: number): Op | undefined {
   const step = op.type === 'invoke' ? 1 : -1;
   for (let distance = 0; distance < MAX_DISTANCE; distance += PIECE) {

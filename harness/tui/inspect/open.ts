@@ -1,16 +1,15 @@
-/** The inspector on this terminal, until it is left. */
+/** Runs the inspector on this terminal until the user quits. */
 import { openFullScreen } from '../full-screen.ts';
 import { Inspector } from './inspector.ts';
-import type { Pane, Stage } from './pane.ts';
+import type { Pane, PaneHost } from './pane.ts';
 
 const SIGNALS = ['SIGTERM', 'SIGHUP', 'SIGINT'] as const;
 
 /**
- * `first` makes the first pane; what it throws is thrown before the terminal is touched. Resolves when the
- * inspector was left: with the signal that ended it, if one did. Throws what a pane threw, once the terminal
- * is as it was.
+ * `first` creates the initial pane; if it throws, the terminal is left untouched. Resolves when the inspector closes,
+ * with the signal that closed it, if any. If a pane throws, restores the terminal and rejects.
  */
-export async function openInspector(first: (stage: Stage) => Pane): Promise<NodeJS.Signals | undefined> {
+export async function openInspector(first: (host: PaneHost) => Pane): Promise<NodeJS.Signals | undefined> {
   const ending: { finish?: (done: () => void) => void } = {};
   const inspector = new Inspector({
     send: (text) => void process.stdout.write(text),
@@ -30,7 +29,7 @@ export async function openInspector(first: (stage: Stage) => Pane): Promise<Node
     const onSignal = (signal: NodeJS.Signals): void => finish(() => resolve(signal));
     ending.finish = () => finish(() => resolve(undefined));
     for (const signal of SIGNALS) process.on(signal, onSignal);
-    // The first frame may be the broken one: `screen` is there only after it.
+    // Defer the error handler, because `screen` is not assigned yet if the first frame throws.
     const screen = openFullScreen(inspector, (error) =>
       queueMicrotask(() => finish(() => reject(error as Error))),
     );

@@ -1,4 +1,4 @@
-/** The ops of a history: all of them, or those that a filter leaves; what is on the screen is read when it is drawn. */
+/** The inspector pane that lists and filters ops. Only the visible rows are read. */
 import { count } from '../../words/text.ts';
 import type { KeyHint } from '../key-bar.ts';
 import type { KeyName } from '../keys.ts';
@@ -8,7 +8,7 @@ import { FIELDS, momentOf, parseFilter, type Filter } from './filter.ts';
 import { Matcher, unknownFault } from './matcher.ts';
 import { OpTable } from './op-lines.ts';
 import { opPane } from './op-pane.ts';
-import type { Pane, Size, Stage } from './pane.ts';
+import type { Pane, Size, PaneHost } from './pane.ts';
 import type { PromptProblem } from './prompt.ts';
 import type { Run } from './run.ts';
 import { timeOf, type Row } from './rows.ts';
@@ -18,22 +18,22 @@ type Goal = { readonly kind: 'time'; readonly ns: number } | { readonly kind: 'o
 
 export class OpsPane implements Pane {
   readonly #run: Run;
-  readonly #stage: Stage;
+  readonly #host: PaneHost;
   readonly #cursor = new Cursor();
   #filter = '';
   #terms: Filter = [];
   #search: Search | undefined;
-  /** Where to go once so much is known. */
+  /** A position to jump to once enough of the history has loaded. */
   #goal: Goal | undefined;
   #violation = -1;
 
-  constructor(run: Run, stage: Stage, filter = '') {
+  constructor(run: Run, host: PaneHost, filter = '') {
     this.#run = run;
-    this.#stage = stage;
+    this.#host = host;
     if (filter !== '') this.filterBy(filter);
   }
 
-  /** The text must be a filter. */
+  /** `text` must be a valid filter. */
   filterBy(text: string): void {
     const parsed = parseFilter(text);
     const here = this.#rowAt(this.#cursor.at);
@@ -49,7 +49,7 @@ export class OpsPane implements Pane {
     this.#startSearch();
   }
 
-  /** The history has grown, or is known as a whole. */
+  /** Called when more of the history has loaded. */
   grown(): void {
     if (this.#terms.length > 0 && this.#search === undefined) this.#startSearch();
     this.#reachGoal();
@@ -97,7 +97,7 @@ export class OpsPane implements Pane {
         return true;
       case 'return': {
         const at = this.#rowAt(this.#cursor.at);
-        if (at !== undefined) this.#stage.open(opPane(this.#run, at, () => this.#stage.changed()));
+        if (at !== undefined) this.#host.open(opPane(this.#run, at, () => this.#host.changed()));
         return true;
       }
       default:
@@ -111,7 +111,7 @@ export class OpsPane implements Pane {
       ...(this.#terms.length > 0 ? [{ key: 'x', does: 'no filter' }] : []),
       { key: 'g', does: 'go to' },
       ...(this.#run.violations.length > 0 ? [{ key: 'v', does: 'violation' }] : []),
-      { key: 'Enter', does: 'all of it' },
+      { key: 'Enter', does: 'details' },
     ];
   }
 
@@ -119,7 +119,7 @@ export class OpsPane implements Pane {
     this.#search?.stop();
   }
 
-  /** Of rows, or of matches. */
+  /** The number of rows, or of matches if a filter is active. */
   get #length(): number {
     return this.#terms.length > 0 ? (this.#search?.length ?? 0) : this.#run.history.length;
   }
@@ -140,14 +140,14 @@ export class OpsPane implements Pane {
 
   #startSearch(): void {
     const { history, windows } = this.#run;
-    // Which faults there were, and so which ops fell into them, is known at the end.
+    // Wait for the whole history, because fault filters need the complete list of faults.
     if (!history.isComplete) return;
     const search = new Search();
     this.#search = search;
     void search.run(history, new Matcher(this.#terms, windows), () => {
       if (this.#search !== search) return;
       this.#reachGoal();
-      this.#stage.changed();
+      this.#host.changed();
     });
   }
 
@@ -181,7 +181,7 @@ export class OpsPane implements Pane {
   }
 
   #askFilter(): void {
-    this.#stage.ask({
+    this.#host.ask({
       label: '/',
       text: this.#filter,
       help: `${FIELDS.join('= ')}=  != not  a,b either  * any  Enter applies`,
@@ -198,7 +198,7 @@ export class OpsPane implements Pane {
   }
 
   #askPlace(): void {
-    this.#stage.ask({
+    this.#host.ask({
       label: 'go to',
       text: '',
       help: 'a time, as 12.5s or 300ms; or an op, as #2630',
@@ -215,15 +215,15 @@ export class OpsPane implements Pane {
     });
   }
 
-  /** One after another, from the first. */
+  /** Jumps to the next failing op, wrapping around at the end. */
   #nextViolation(): void {
     const { violations } = this.#run;
     if (violations.length === 0) {
-      this.#stage.say(
+      this.#host.say(
         this.#run.findings === undefined
-          ? 'not judged yet: J judges it here, as faultline check does'
+          ? 'not checked yet: press J to check it, as faultline check does'
           : this.#run.findings.verdict === 'invalid'
-            ? 'no check says which op broke it: see the summary'
+            ? 'no check names a failing op: see the summary'
             : 'there is no violation in this run',
       );
       return;
@@ -232,7 +232,7 @@ export class OpsPane implements Pane {
     const index = violations[this.#violation]!;
     if (this.#terms.length > 0) this.filterBy('');
     this.goTo({ kind: 'op', index });
-    this.#stage.say(
+    this.#host.say(
       `✗ op ${index}${violations.length > 1 ? `, ${this.#violation + 1} of ${violations.length}` : ''}: ${this.#run.involved.has(index) ? 'no order of the operations explains it' : 'a check names it, see the summary'}`,
       'bad',
     );
@@ -245,7 +245,7 @@ export class OpsPane implements Pane {
     const row = goal.kind === 'op' ? history.rowOf(goal.index) : history.rowAt(goal.ns);
     const isKnown = row !== undefined && row < history.length;
     if (!isKnown && !history.isComplete) {
-      this.#stage.say('reading on to there …');
+      this.#host.say('loading up to that position …');
       return;
     }
     if (this.#terms.length > 0 && this.#search?.isComplete !== true) {
@@ -255,7 +255,7 @@ export class OpsPane implements Pane {
     this.#goal = undefined;
     if (!isKnown) {
       const end = timeOf(history.rows(history.length - 1, 1)[0]);
-      this.#stage.say(
+      this.#host.say(
         goal.kind === 'op'
           ? `there is no op ${goal.index} in this history`
           : `the history ends before, at ${((end ?? 0) / 1e9).toFixed(3)} s`,
@@ -267,7 +267,7 @@ export class OpsPane implements Pane {
   }
 }
 
-/** Undefined: nothing was written. */
+/** Parses a "go to" target. Returns undefined for empty input. */
 function goalOf(text: string): Goal | { readonly problem: string } | undefined {
   const written = text.trim();
   if (written === '') return undefined;

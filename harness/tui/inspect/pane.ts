@@ -1,32 +1,32 @@
-/** A part of the inspector that has the screen: it turns its state into lines, and keys into state. */
+/** The interfaces between the inspector and its panes. A pane renders its state as lines and handles keys. */
 import type { Size } from '../screen.ts';
 import type { KeyHint } from '../key-bar.ts';
 import type { KeyName } from '../keys.ts';
 import type { Line } from '../spans.ts';
-import type { Question } from './prompt.ts';
+import type { PromptOptions } from './prompt.ts';
 
 export type { Size };
 
 export interface Pane {
-  /** At most `rows` lines. */
+  /** Renders at most `rows` lines. */
   frame(size: Size): readonly Line[];
-  /** Whether the key meant something here. */
+  /** Returns whether the key was handled. */
   key(name: KeyName): boolean;
-  /** The most useful first. */
+  /** Returns the hints for the key bar, most useful first. */
   hints(): readonly KeyHint[];
-  /** It will not be shown again. */
+  /** Releases resources when the pane is removed. */
   close?(): void;
 }
 
-/** What a pane may ask of the inspector around it. */
-export interface Stage {
-  /** Something new is to be shown. */
+/** The services that the inspector provides to a pane. */
+export interface PaneHost {
+  /** Requests a redraw. */
   changed(): void;
-  /** A line at the bottom until the next key. */
+  /** Shows a message at the bottom until the next key press. */
   say(text: string, style?: 'good' | 'bad'): void;
-  ask(question: Question): void;
-  /** Puts a pane over this one, until escape. */
+  ask(options: PromptOptions): void;
+  /** Opens a pane on top of the current one. Escape closes it. */
   open(pane: Pane): void;
-  /** To the clipboard of the terminal, and on the screen. */
+  /** Copies text to the terminal's clipboard and also displays it. */
   copy(text: string): void;
 }

@@ -1,43 +1,43 @@
-/** A line that is typed at the bottom of the screen; what is wrong with it is shown under it as it is typed. */
+/** A one-line text input at the bottom of the screen, with live validation. */
 import stringWidth from 'string-width';
 import { span, type Line } from '../spans.ts';
 
 export interface PromptProblem {
-  /** Where in the text, from 0, and how long. */
+  /** The 0-based offset and the length of the error in the text. */
   readonly at: number;
   readonly length: number;
   readonly problem: string;
 }
 
-export interface Question {
-  /** Before the text: `/`, `go to`. */
+export interface PromptOptions {
+  /** The label before the input, such as `/` or `go to`. */
   readonly label: string;
   readonly text: string;
-  /** What may be written, while nothing is wrong. */
+  /** Shown below the input while it has no error. */
   readonly help: string;
   problemOf(text: string): PromptProblem | undefined;
-  /** Only of a text without a problem. */
+  /** Called on Enter if the text is valid. */
   answer(text: string): void;
 }
 
 export class Prompt {
-  readonly #question: Question;
+  readonly #options: PromptOptions;
   #characters: string[];
   #at: number;
 
-  constructor(question: Question) {
-    this.#question = question;
-    this.#characters = [...question.text];
+  constructor(options: PromptOptions) {
+    this.#options = options;
+    this.#characters = [...options.text];
     this.#at = this.#characters.length;
   }
 
-  /** Whether the prompt goes on: not after an answer, and not after escape. */
+  /** Handles a key. Returns false if the prompt was submitted or cancelled. */
   key(name: string): boolean {
     switch (name) {
       case 'return': {
         const text = this.#text;
-        if (this.#question.problemOf(text) !== undefined) return true;
-        this.#question.answer(text);
+        if (this.#options.problemOf(text) !== undefined) return true;
+        this.#options.answer(text);
         return false;
       }
       case 'escape':
@@ -72,20 +72,20 @@ export class Prompt {
     }
   }
 
-  /** What control characters a paste holds is dropped. */
+  /** Inserts text at the cursor, dropping control characters. */
   type(text: string): void {
     const typed = [...text].filter((char) => !/\p{Cc}/u.test(char));
     this.#characters.splice(this.#at, 0, ...typed);
     this.#at += typed.length;
   }
 
-  /** Two lines: what is typed, with the cursor; and what is wrong with it, or help. */
+  /** Renders the input line with its cursor, and a second line with the error or help. */
   lines(width: number): readonly [Line, Line] {
-    const { label, help } = this.#question;
-    const problem = this.#question.problemOf(this.#text);
+    const { label, help } = this.#options;
+    const problem = this.#options.problemOf(this.#text);
     const before = this.#characters.slice(0, this.#at).join('');
     const after = this.#characters.slice(this.#at).join('');
-    // Of a text that is too long the end before the cursor is shown.
+    // If the text is too long, show the part just before the cursor.
     const room = Math.max(8, width - stringWidth(label) - 3);
     const shown = stringWidth(before) > room ? `…${before.slice(-(room - 1))}` : before;
     const typed: Line = [span(label, 'bold'), span(' '), span(shown), span('▏', 'bold'), span(after)];
@@ -93,7 +93,7 @@ export class Prompt {
     const cursor = this.#at <= [...this.#text.slice(0, problem.at)].length ? 1 : 0;
     const column = stringWidth(label) + 1 + cursor + stringWidth(this.#text.slice(0, problem.at));
     const mark = '^'.repeat(Math.max(1, Math.min(problem.length, width)));
-    // The words stay on the screen: under the place where they fit, else at the beginning of the line.
+    // Align the message under the error, shifting it left if it would not fit.
     const words = `${mark} ${problem.problem}`;
     const indent = column + stringWidth(words) <= width ? column : Math.max(0, width - stringWidth(words));
     return [typed, [span(' '.repeat(indent)), span(words, 'bad')]];

@@ -1,4 +1,4 @@
-/** Why no order of some transactions is possible, step by step: each step with the transactions that it speaks of. */
+/** The inspector pane that steps through the proof of an isolation violation. */
 import { originOf } from '../../../checkers/transactions/explain.ts';
 import { headingOf, moreLikeIt, type Proof } from '../../report/proofs.ts';
 import { circleLines } from '../../words/circle.ts';
@@ -13,7 +13,7 @@ export class ProofPane implements Pane {
   #nth = 0;
   #step = 0;
 
-  /** `jump`: an op is to be seen among the others. */
+  /** `jump` shows an op in the list of all ops. */
   constructor(proofs: readonly Proof[], jump: (index: number) => void) {
     this.#proofs = proofs;
     this.#jump = jump;
@@ -47,7 +47,7 @@ export class ProofPane implements Pane {
       line(`step ${this.#step + 1} of ${sentences.length}`, 'title'),
       ...told,
       [],
-      // The picture has the same steps: two lines for each.
+      // The cycle diagram has two lines per step.
       ...picture.map((one, row) => line(`    ${one}`, row >> 1 === this.#step ? 'bold' : 'dim')),
     ];
     return lines.slice(0, rows);
@@ -84,7 +84,7 @@ export class ProofPane implements Pane {
     return [
       { key: '←→', does: 'step' },
       ...(this.#proofs.length > 1 ? [{ key: 'n', does: 'next proof' }] : []),
-      { key: 'Enter', does: 'its op' },
+      { key: 'Enter', does: 'go to op' },
     ];
   }
 
@@ -92,7 +92,7 @@ export class ProofPane implements Pane {
     return this.#proofs[this.#nth]!;
   }
 
-  /** Transactions that the step names: `T2` is the second. */
+  /** The indexes of the transactions that the current step mentions. `T2` has index 1. */
   get #spokenOf(): readonly number[] {
     const { sentences, transactions } = this.#shown;
     const names = new Set(sentences[this.#step]!.match(/\bT\d+\b/g));

@@ -1,6 +1,6 @@
 /**
- * What an inspector shows of a history: a row for each line that is not blank. A line that is no op is
- * shown as what it is: a user who inspects a damaged history wants to see the damage.
+ * The rows of a history in the inspector: one per non-blank line. Malformed lines are kept, so that a user can see
+ * where a file is damaged.
  */
 import { FastLine } from '../../../history/formats/fast-line.ts';
 import { opProblem } from '../../../history/formats/op-problem.ts';
@@ -10,14 +10,14 @@ export type Row =
   | { readonly kind: 'op'; readonly op: Op }
   | { readonly kind: 'broken'; readonly text: string; readonly problem: string };
 
-/** Of a broken line so many characters are kept. */
+/** The maximum number of characters to keep of a malformed line. */
 const MAX_BROKEN = 2000;
 
-/** Reads rows out of bytes; keeps tables that make the next one cheaper. */
+/** Parses rows from bytes, with caches that speed up later rows. */
 export class RowReader {
   readonly #fast = new FastLine();
 
-  /** The row `index` (from 0) between two places in a buffer; `ended`: its newline was there. */
+  /** Parses `buffer[from..to)` as the 0-based row `index`. `ended` is whether the line had a newline. */
   read(buffer: Buffer, from: number, to: number, index: number, ended = true): Row {
     this.#fast.open(buffer);
     const fast = this.#fast.read(from);
@@ -31,11 +31,11 @@ export class RowReader {
       return broken(ended ? 'not JSON' : 'cut off while it was written');
     }
     const problem = opProblem(value, index, -Infinity);
-    return problem === undefined ? { kind: 'op', op: value as Op } : broken(problem); // its shape was just checked
+    return problem === undefined ? { kind: 'op', op: value as Op } : broken(problem); // `opProblem` has validated the shape
   }
 }
 
-/** ns; undefined where it is not known. */
+/** Returns the row's time in ns, or undefined for a malformed row. */
 export function timeOf(row: Row | undefined): number | undefined {
   return row?.kind === 'op' ? row.op.time : undefined;
 }

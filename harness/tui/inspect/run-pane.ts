@@ -1,4 +1,4 @@
-/** A run to look into: its summary, ops, faults, counterexample and logs side by side as tabs. */
+/** The inspector pane for one run, with tabs for its summary, ops, faults and counterexample. */
 import type { KeyHint } from '../key-bar.ts';
 import type { KeyName } from '../keys.ts';
 import { typeable } from '../../words/own-name.ts';
@@ -7,7 +7,7 @@ import { proofsIn } from '../../report/proofs.ts';
 import { CounterexamplePane } from './counterexample-pane.ts';
 import { FaultsPane } from './faults-pane.ts';
 import { OpsPane } from './ops-pane.ts';
-import type { Pane, Size, Stage } from './pane.ts';
+import type { Pane, Size, PaneHost } from './pane.ts';
 import type { Run } from './run.ts';
 import { ProofPane } from './proof-pane.ts';
 import { summaryLines } from './summary.ts';
@@ -19,7 +19,7 @@ type Tab = (typeof TABS)[number];
 
 export class RunPane implements Pane {
   readonly #run: Run;
-  readonly #stage: Stage;
+  readonly #host: PaneHost;
   readonly #ops: OpsPane;
   readonly #summary: TextPane;
   readonly #faults: FaultsPane;
@@ -27,13 +27,13 @@ export class RunPane implements Pane {
   #tab: Tab;
   #isJudging = false;
 
-  /** Begins to read what is left of the history. `filter`: the ops are shown at first, only those. */
-  constructor(run: Run, stage: Stage, filter = '') {
+  /** Starts loading the history. If `filter` is given, the pane opens on the filtered ops. */
+  constructor(run: Run, host: PaneHost, filter = '') {
     this.#run = run;
-    this.#stage = stage;
-    this.#ops = new OpsPane(run, stage, filter);
+    this.#host = host;
+    this.#ops = new OpsPane(run, host, filter);
     this.#summary = new TextPane((width) =>
-      summaryLines(run, width, 'J judges it here, as faultline check does.'),
+      summaryLines(run, width, 'Press J to check it, as faultline check does.'),
     );
     this.#faults = new FaultsPane(run, ({ number }) => {
       this.#tab = 'ops';
@@ -72,7 +72,7 @@ export class RunPane implements Pane {
         void this.#judge();
         return true;
       case 'y':
-        this.#stage.copy(typeable(this.#run.reproduce[0]!));
+        this.#host.copy(typeable(this.#run.reproduce[0]!));
         return true;
       default:
         return false;
@@ -95,9 +95,9 @@ export class RunPane implements Pane {
   async #load(): Promise<void> {
     await this.#run.history.load(() => {
       this.#ops.grown();
-      this.#stage.changed();
+      this.#host.changed();
     });
-    // Its model takes a moment to load, in which the user reads the summary.
+    // Preload the counterexample's model while the user reads the summary.
     if (this.#run.violations.length > 0) this.#counterexampleShown();
   }
 
@@ -105,13 +105,13 @@ export class RunPane implements Pane {
     const run = this.#run;
     if (run.findings !== undefined || this.#isJudging) return;
     this.#isJudging = true;
-    this.#stage.say('judging …');
+    this.#host.say('judging …');
     const problem = await run.judge().catch((error: unknown) => String(error));
     this.#isJudging = false;
     this.#counterexample = undefined;
-    if (problem !== undefined) this.#stage.say(`not judged: ${problem}`, 'bad');
-    else this.#stage.say('judged: see the summary');
-    this.#stage.changed();
+    if (problem !== undefined) this.#host.say(`not judged: ${problem}`, 'bad');
+    else this.#host.say('judged: see the summary');
+    this.#host.changed();
   }
 
   close(): void {
@@ -142,7 +142,7 @@ export class RunPane implements Pane {
     const { findings } = this.#run;
     const proofs = findings?.verdict === 'invalid' ? proofsIn(findings.checks) : [];
     this.#counterexample =
-      proofs.length > 0 ? new ProofPane(proofs, jump) : new CounterexamplePane(this.#run, this.#stage, jump);
+      proofs.length > 0 ? new ProofPane(proofs, jump) : new CounterexamplePane(this.#run, this.#host, jump);
     return this.#counterexample;
   }
 

@@ -1,4 +1,4 @@
-/** A run, or a bare history, opened to be looked into: its history at once, the rest as it is asked for. */
+/** A run folder or history file opened for inspection. Counterexamples and logs are loaded on demand. */
 import { existsSync, statSync } from 'node:fs';
 import { basename, relative } from 'node:path';
 import { shellWord } from '../../words/shell-words.ts';
@@ -19,27 +19,27 @@ import { LineHistory } from './line-history.ts';
 import { LoadedHistory } from './loaded-history.ts';
 import type { Window } from './windows.ts';
 
-/** There is nothing at this path that could be inspected; the message says what was expected. */
+/** Thrown if a path is neither a run nor a history. */
 export class NothingThereError extends Error {
   override readonly name = 'NothingThereError';
 }
 
 export class Run {
-  /** As people name it: the folder or the file, from where they are. */
+  /** The path of the folder or file, relative to the working directory. */
   readonly name: string;
   readonly folder: RunFolder | undefined;
   readonly history: HistorySource;
-  /** Undefined where there is none; `problem` says why, until it is judged here. */
+  /** The recorded verdict. If it is undefined, `problem` gives the reason. */
   readonly verdict: RunVerdict | undefined;
   #problem: string | undefined;
-  /** Indices of ops that nothing explains, in the order in which keys broke. */
+  /** The indexes of the failing ops, in the order in which their keys failed. */
   violations: readonly number[] = [];
-  /** Indices of all ops of the counterexamples. */
+  /** The indexes of all ops in the counterexamples. */
   involved: ReadonlySet<number> = new Set();
   #judged: Findings | undefined;
   #model: Promise<Model | undefined> | undefined;
   #counterexamples: Promise<readonly Counterexample[]> | undefined;
-  /** What the history means, as options of `check`. */
+  /** Extra arguments for `check`, such as `--model`. */
   readonly #said: readonly string[];
   readonly #closed = new AbortController();
 
@@ -66,17 +66,17 @@ export class Run {
     this.#note(read.verdict, read.verdict.seen?.index);
   }
 
-  /** Why there is no verdict; undefined where there is one. */
+  /** The reason that there is no verdict, or undefined if there is one. */
   get problem(): string | undefined {
     return this.findings === undefined ? this.#problem : undefined;
   }
 
-  /** The run's own verdict, or what was found when it was judged here. */
+  /** The recorded verdict, or else the result of `judge`. */
   get findings(): Findings | undefined {
     return this.verdict ?? this.#judged;
   }
 
-  /** Judges what has no verdict. Gives what is in the way, if anything. */
+  /** Checks the history. Resolves to an error message, or to undefined on success. */
   async judge(): Promise<string | undefined> {
     const judgement = await judgeHistory(
       this.folder?.path ?? this.history.file,
@@ -103,12 +103,12 @@ export class Run {
     return this.history.faults.windows();
   }
 
-  /** One for each key that broke and could be shown by few operations. */
+  /** Returns one counterexample for each failing key that has one. */
   counterexamples(): Promise<readonly Counterexample[]> {
     return (this.#counterexamples ??= this.#explain());
   }
 
-  /** The closest first; never empty. */
+  /** Commands that reproduce the run, most faithful first. Never empty. */
   get reproduce(): readonly string[] {
     const { folder, verdict } = this;
     const name = shellWord(this.name);
@@ -119,7 +119,7 @@ export class Run {
       : [['faultline check', name, ...this.#said.map(shellWord)].join(' ')];
   }
 
-  /** What nodes logged between two moments, ns. */
+  /** Returns each node's log lines between `from` and `until`, in ns. */
   logs(from: number, until: number): { readonly [node: string]: readonly LogLine[] } {
     if (this.folder === undefined) return {};
     const isVirtual = this.verdict?.host === 'sim';
@@ -149,7 +149,7 @@ export class Run {
   }
 }
 
-/** Other checks say in their summaries which op broke it: `… (op 521); and 27 more`. */
+/** Extracts failing ops from check summaries such as `… (op 521); and 27 more`. */
 function named(checks: Findings['checks']): readonly number[] {
   return checks
     .filter(({ verdict }) => verdict === 'invalid')
@@ -158,7 +158,7 @@ function named(checks: Findings['checks']): readonly number[] {
     );
 }
 
-/** Files of a run's folder that stand for the run when they are named. */
+/** Passing one of these files opens the run folder that contains it. */
 const OF_A_RUN = [
   'history.jsonl',
   'history.jsonl.gz',
@@ -169,8 +169,8 @@ const OF_A_RUN = [
 ];
 
 /**
- * `said`: what the history means, as options of `check`; then it is judged anew, whatever its run said. Throws
- * `NothingThereError`, or what the file system throws.
+ * Opens a run folder or history. If `said` has arguments for `check`, the recorded verdict is ignored. Throws
+ * `NothingThereError` or a file system error.
  */
 export function openRun(path: string, said: readonly string[] = []): Run {
   if (path !== '-' && !existsSync(path))

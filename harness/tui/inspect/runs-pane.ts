@@ -1,4 +1,4 @@
-/** The runs below a folder, newest first, with their verdicts; verdicts are read while the list can be used. */
+/** The inspector pane that lists runs, newest first. Verdicts are loaded in the background. */
 import { relative } from 'node:path';
 import { setImmediate as turn } from 'node:timers/promises';
 import { typeable } from '../../words/own-name.ts';
@@ -7,7 +7,7 @@ import type { KeyHint } from '../key-bar.ts';
 import type { KeyName } from '../keys.ts';
 import { cell, numberCell, span, wrapped, type Line } from '../spans.ts';
 import { Cursor } from './cursor.ts';
-import type { Pane, Size, Stage } from './pane.ts';
+import type { Pane, Size, PaneHost } from './pane.ts';
 import { stateOf, type RunPlace, type RunState } from './runs.ts';
 import { metSpan, verdictSpan } from './words.ts';
 
@@ -15,7 +15,7 @@ const SLICE_MS = 8;
 
 export interface RunsActions {
   open(path: string): void;
-  /** Of two runs what is different. */
+  /** Opens the comparison of two runs. */
   compare(one: string, other: string): void;
 }
 
@@ -24,17 +24,17 @@ export class RunsPane implements Pane {
   readonly #places: readonly RunPlace[];
   readonly #states: (RunState | undefined)[] = [];
   readonly #actions: RunsActions;
-  readonly #stage: Stage;
+  readonly #host: PaneHost;
   readonly #cursor = new Cursor();
-  /** The run that another one is to be compared with. */
+  /** The run marked for comparison. */
   #marked: RunPlace | undefined;
   #isClosed = false;
 
-  /** `places` are those below `root`. The latest is chosen at first. */
-  constructor(root: string, places: readonly RunPlace[], stage: Stage, actions: RunsActions) {
+  /** `places` are the runs under `root`. The latest run is selected initially. */
+  constructor(root: string, places: readonly RunPlace[], host: PaneHost, actions: RunsActions) {
     this.#root = root;
     this.#places = places;
-    this.#stage = stage;
+    this.#host = host;
     this.#actions = actions;
     this.#cursor.go(
       Math.max(
@@ -111,7 +111,7 @@ export class RunsPane implements Pane {
     const marked = this.#marked;
     if (marked === undefined) {
       this.#marked = place;
-      this.#stage.say('marked; d on another run shows what is different');
+      this.#host.say('marked; d on another run shows what is different');
       return;
     }
     this.#marked = undefined;
@@ -151,7 +151,7 @@ export class RunsPane implements Pane {
     ];
   }
 
-  /** All of them, in turns with keys: what is on the screen is read when it is drawn. */
+  /** Loads all verdicts, yielding to keyboard input. Visible rows are loaded on demand when drawn. */
   async #read(): Promise<void> {
     let until = performance.now() + SLICE_MS;
     for (const [at, place] of this.#places.entries()) {
@@ -167,7 +167,7 @@ export class RunsPane implements Pane {
 interface Widths {
   readonly when: number;
   readonly plan: number;
-  /** There is room for more than the columns. */
+  /** Whether there is room for the failure pattern after the columns. */
   readonly isWide: boolean;
 }
 
@@ -177,7 +177,7 @@ const SEED = 7;
 const HOST = 9;
 const OPS = 9;
 
-/** On a narrow terminal the year goes first. */
+/** Computes the column widths. Narrow terminals omit the year. */
 function widthsFor(columns: number): Widths {
   const isWide = columns >= 100;
   const when = isWide ? 17 : 12;
@@ -185,7 +185,7 @@ function widthsFor(columns: number): Widths {
   return { when, plan: Math.max(12, Math.min(32, rest - (isWide ? 24 : 0))), isWide };
 }
 
-/** In the viewer's time zone. */
+/** Formats a date in the local time zone. */
 function whenText(date: Date, width: number): string {
   if (Number.isNaN(date.getTime())) return '';
   const two = (n: number): string => String(n).padStart(2, '0');

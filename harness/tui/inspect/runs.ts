@@ -1,4 +1,4 @@
-/** The runs below a folder, newest first, and what their verdicts say in a line. */
+/** Finds the runs under a directory and reads a summary of each verdict. */
 import { isRunHistory } from '../../../history/long.ts';
 import { lstatSync, readdirSync, readFileSync, realpathSync, statSync, type Dirent } from 'node:fs';
 import { basename, join, relative, resolve } from 'node:path';
@@ -7,16 +7,16 @@ import { whyUnsafe } from '../../store/run-files.ts';
 import { RunFolder } from '../../store/run-folder.ts';
 import { runVerdictSchema } from '../../store/verdict.ts';
 
-/** Runs are in `<out>/<plan>/<run>`; deeper only where a user has moved them. */
+/** Runs are normally at `<out>/<plan>/<run>`, but a user may have moved them deeper. */
 const MAX_DEPTH = 4;
 
 export interface RunPlace {
-  /** Absolute. */
+  /** The absolute path. */
   readonly path: string;
-  /** Below the folder that was asked for. */
+  /** The path relative to the directory that was searched. */
   readonly name: string;
   readonly isLatest: boolean;
-  /** By its name, or when it was changed last. */
+  /** Parsed from the folder name, or else its modification time. */
   readonly started: Date;
 }
 
@@ -30,14 +30,14 @@ export interface Headline {
   readonly met: boolean;
   readonly interrupted: boolean;
   readonly ops: number;
-  /** The known way of failing that it is, if any. */
+  /** The name of the failure pattern, such as "stale read", if one was recognized. */
   readonly pattern: string | null;
 }
 
-/** `problem` says why there is no verdict: not finished, or damaged. */
+/** `problem` explains a missing verdict: the run is unfinished or the file is damaged. */
 export type RunState = { readonly headline: Headline } | { readonly problem: string };
 
-/** Of the whole verdict only what a line says: the details of checks may be long. */
+/** Validates only the fields that the list shows, because check details can be large. */
 const headSchema = z.object({
   ...runVerdictSchema.pick({
     plan: true,
@@ -53,7 +53,7 @@ const headSchema = z.object({
   }).shape,
 });
 
-/** No error for what can't be read: it is not listed. */
+/** Returns the runs, newest first. Unreadable directories are skipped. */
 export function findRuns(root: string): readonly RunPlace[] {
   const latest = latestOf(root);
   return below(root, 0)
@@ -85,7 +85,7 @@ export function stateOf({ path }: RunPlace): RunState {
   }
 }
 
-/** Links are not followed: `latest` is a run that is listed already. */
+/** Does not follow symbolic links, so the run that `latest` points to is listed only once. */
 function below(folder: string, depth: number): readonly string[] {
   let entries: readonly Dirent[];
   try {
@@ -100,7 +100,7 @@ function below(folder: string, depth: number): readonly string[] {
     .flatMap((entry) => below(join(folder, entry.name), depth + 1));
 }
 
-/** By the name that Faultline gives; of folders of other names by when they were changed. */
+/** Returns the timestamp in the folder's name, or else its modification time. */
 function stampOf(path: string): Date {
   const [, day, hour, minute, second] = /^(\d{4}-\d\d-\d\d)T(\d\d)(\d\d)(\d\d)Z/.exec(basename(path)) ?? [];
   const named = new Date(`${day}T${hour}:${minute}:${second}Z`);

@@ -1,4 +1,4 @@
-/** The rows that a filter leaves, found in the background, in order; what is found so far can be shown. */
+/** A background search for the rows that match a filter. Partial results are available while it runs. */
 import type { HistorySource } from './history-source.ts';
 import type { Matcher } from './matcher.ts';
 import { timeOf, type Row } from './rows.ts';
@@ -7,13 +7,13 @@ const FIRST_ROOM = 1024;
 
 export class Search {
   isComplete = false;
-  /** Rows gone through. */
+  /** The number of rows scanned so far. */
   seen = 0;
   length = 0;
   #rows = new Uint32Array(FIRST_ROOM);
   #isStopped = false;
 
-  /** Goes on until all rows are seen, or `stop`. `onChange` is called as it gets on. */
+  /** Scans until the end or until `stop` is called, calling `onChange` as it progresses. */
   async run(history: HistorySource, matcher: Matcher, onChange: () => void): Promise<void> {
     await eachMatch(history, matcher, (_, at, isMatch) => {
       if (this.#isStopped) return 'stop';
@@ -31,12 +31,12 @@ export class Search {
     this.#isStopped = true;
   }
 
-  /** The row that is the nth match. */
+  /** Returns the row number of the match at position `place`. */
   at(place: number): number | undefined {
     return place >= 0 && place < this.length ? this.#rows[place] : undefined;
   }
 
-  /** The first match at a row or after it; `length` where there is none (yet). */
+  /** Returns the position of the first match at or after `row`, or `length` if none has been found. */
   placeOf(row: number): number {
     let [low, high] = [0, this.length];
     while (low < high) {
@@ -58,8 +58,8 @@ export class Search {
 }
 
 /**
- * Rows of a history in order, each with whether it matches, until `visit` says stop. Where the filter asks for
- * a time, only those around it.
+ * Calls `visit` for each row, with whether it matches, until `visit` returns 'stop'. Rows outside the filter's time
+ * range are skipped.
  */
 export async function eachMatch(
   history: HistorySource,

@@ -1,4 +1,4 @@
-/** What is known of a run on one page: verdict, why, how much, under what conditions, how to see it again. */
+/** Renders the summary of a run: verdict, explanation, statistics, reproduction commands and environment. */
 import type { StatsDetails } from '../../../checkers/run/stats.ts';
 import { shorterThan } from '../../report/shorter.ts';
 import { typeable } from '../../words/own-name.ts';
@@ -9,7 +9,7 @@ import type { Findings } from './judging.ts';
 import type { Run } from './run.ts';
 import { metSpan, verdictSpan } from './words.ts';
 
-/** `hint`: what to do about a history without a verdict. */
+/** `hint` is shown for a history that has no verdict. */
 export function summaryLines(run: Run, width: number, hint?: string): readonly Line[] {
   const { verdict } = run;
   if (verdict === undefined)
@@ -40,7 +40,7 @@ export function summaryLines(run: Run, width: number, hint?: string): readonly L
   ];
 }
 
-/** Known once the history is read to its end. */
+/** Warns if the history has fewer operations than the verdict. Needs the whole history to be loaded. */
 function shorterLines({ history }: Run, verdict: RunVerdict, width: number): readonly Line[] {
   const shorter = history.isComplete ? shorterThan(verdict, history.counts.invoke) : undefined;
   return shorter === undefined ? [] : wrapped(shorter, width, 'bad');
@@ -59,7 +59,7 @@ function bareLines(run: Run, width: number): readonly Line[] {
   ];
 }
 
-/** Of what was judged here. */
+/** Renders the result of checking the history from within the inspector. */
 function findingLines({ findings }: Run, width: number, hint: string | undefined): readonly Line[] {
   if (findings === undefined) return hint === undefined ? [] : [line(hint), []];
   return [
@@ -102,7 +102,7 @@ function explanationLines({ explanation }: Findings, width: number): readonly Li
 }
 
 function statsLines({ checks }: Findings): readonly Line[] {
-  // The checker documents its details so; one that crashed has others.
+  // A checker that crashed has different details, hence the optional chaining below.
   const stats = checks.find(({ checker }) => checker === 'stats')?.details as unknown as
     | StatsDetails
     | null
@@ -124,7 +124,7 @@ function statsLines({ checks }: Findings): readonly Line[] {
   ];
 }
 
-/** A command is not broken into lines: it is to be copied. */
+/** Commands are not wrapped, so that they can be copied. */
 function commandLines({ reproduce }: Run, width: number): readonly Line[] {
   return [
     line('see it again (y copies the first):', 'dim'),

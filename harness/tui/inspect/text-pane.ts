@@ -1,4 +1,4 @@
-/** Lines to read that may be more than the screen holds. */
+/** A pane of scrollable text. */
 import type { KeyHint } from '../key-bar.ts';
 import { scrolled, topOf, TOP, type Scroll } from '../scroll.ts';
 import type { Line } from '../spans.ts';
@@ -10,7 +10,7 @@ export class TextPane implements Pane {
   #length = 0;
   #height = 1;
 
-  /** `lines` in so many columns; asked for again with every frame. */
+  /** `lines` renders the text for a given width and is called on every frame. */
   constructor(lines: (width: number) => readonly Line[]) {
     this.#lines = lines;
   }

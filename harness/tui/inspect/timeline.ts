@@ -1,14 +1,13 @@
 /**
- * A counterexample as a picture: a row a process, an interval an operation, in the order in which they began
- * and ended. Places say only what came before what: operations microseconds apart can be told apart, and what
- * overlaps overlaps.
+ * Draws a counterexample as a timeline, with a row per process and a bar per operation. The axis is not to scale:
+ * positions preserve only order and overlap, so that operations microseconds apart stay distinguishable.
  */
 import type { Counterexample, Operation, Order } from '../../report/page/data.ts';
 import { fit, span, widthOf, type Line, type Span, type Style } from '../spans.ts';
 import type { Window } from './windows.ts';
 
 export const TIMELINE_LABEL = 13;
-/** Between two moments so many columns at least. */
+/** The minimum number of columns between two consecutive events. */
 const LEAST_GAP = 2;
 const WIDEST_LABEL = 28;
 
@@ -22,13 +21,13 @@ export interface Layout {
   readonly processes: readonly string[];
   readonly placed: readonly Placed[];
   readonly width: number;
-  /** Where a moment of the run (ms) is. */
+  /** Maps a time in ms to a column. */
   column(ms: number): number;
 }
 
-/** As wide as the labels need it, at least `width` columns. */
-export function layoutOf({ operations }: Counterexample, width: number): Layout {
-  // Indices of ops are their order in real time; an operation that is open goes on behind all others.
+/** Fits the operations into `width` columns if possible. The failing operation always gets room for its label. */
+export function layoutOf({ operations, blocked }: Counterexample, width: number): Layout {
+  // Op indexes give the real-time order. An operation without a completion extends past all others.
   const moments = [...new Set(operations.flatMap(({ id, end }) => (end === null ? [id] : [id, end])))].sort(
     (a, b) => a - b,
   );
@@ -43,15 +42,18 @@ export function layoutOf({ operations }: Counterexample, width: number): Layout 
   const widthBetween = (from: number, until: number): number =>
     gaps.slice(from, until).reduce((sum, gap) => sum + gap, 0);
   const total = (): number => widthBetween(0, last);
-  // Room for labels, for the operations that end first at first, as long as there is room.
-  for (const { operation, from, until } of [...ends].sort((a, b) => a.until - b.until)) {
+  // Widen bars for their labels while there is room: the failing operation first, then in order of completion.
+  const isFailing = ({ operation }: (typeof ends)[number]): number => Number(operation.id === blocked);
+  for (const { operation, from, until } of [...ends].sort(
+    (a, b) => isFailing(b) - isFailing(a) || a.until - b.until,
+  )) {
     const wanted = Math.min(WIDEST_LABEL, operation.text.length) + 6;
     const missing = wanted - widthBetween(from, until);
     const room = Math.max(0, width - 2 - total());
-    const more = Math.min(missing, room);
+    const more = operation.id === blocked ? missing : Math.min(missing, room);
     if (more > 0) gaps[until - 1] = gaps[until - 1]! + more;
   }
-  // What is left over is for all.
+  // Distribute the remaining width evenly.
   const over = width - 2 - total();
   if (over > 0) for (const at of gaps.keys()) gaps[at] = gaps[at]! + Math.floor(over / last);
   const columns = [0];
@@ -82,9 +84,9 @@ export function layoutOf({ operations }: Counterexample, width: number): Layout 
 }
 
 export interface Progress {
-  /** How the operations stand after a step: place in the order from 1, or why not yet. */
+  /** The state of each operation after a step: its 1-based place in the order, or whether it can come next. */
   readonly standing: ReadonlyMap<number, Standing>;
-  /** The one that the step put in order. */
+  /** The operation that this step added to the order. */
   readonly current: number | undefined;
 }
 
@@ -103,7 +105,7 @@ export function progressOf(order: Order, step: number): Progress {
   return { standing, current: now?.operation };
 }
 
-/** Rows of the picture, each `label` and a part of the timeline from column `from` on. */
+/** Renders one row per process, scrolled horizontally to start at column `from`. */
 export function timelineLines(
   layout: Layout,
   blocked: number,
@@ -131,7 +133,10 @@ export function timelineLines(
   });
 }
 
-/** `├2 put k1 "9" → ok──┤`: its place in the order; `▸` may come next, `×` can't, `✗` is what nothing explains. */
+/**
+ * Renders a bar such as `├2 put k1 "9" → ok──┤`. The prefix is the place in the order, `▸` if the operation can come
+ * next, `×` if it cannot, or `✗` for the failing operation.
+ */
 function barOf(
   { operation }: Placed,
   width: number,
@@ -180,7 +185,7 @@ function cutTo(text: string, room: number): string {
     .trimEnd();
 }
 
-/** Faults that were on meanwhile, a row each; at most `most`. */
+/** Renders a row for each fault that overlaps `range`, up to `most` rows. */
 export function faultRows(
   layout: Layout,
   windows: readonly Window[],
@@ -206,7 +211,7 @@ export function faultRows(
   });
 }
 
-/** Times of the first and last moment on the screen. */
+/** Renders the times of the first and last event. */
 export function scaleLine(range: { readonly from: number; readonly until: number }, width: number): Line {
   const [first, last] = [range.from, range.until].map((ms) => `${(ms / 1000).toFixed(4)} s`);
   const middle = ' not to scale ';
@@ -221,7 +226,7 @@ export function scaleLine(range: { readonly from: number; readonly until: number
   ];
 }
 
-/** Columns of a line from one on. */
+/** Returns `columns` columns of a line, starting at column `from`. */
 function part(spans: readonly Span[], from: number, columns: number): Line {
   if (from === 0) return fit(spans, columns);
   const kept: Span[] = [];
@@ -232,7 +237,7 @@ function part(spans: readonly Span[], from: number, columns: number): Line {
     if (right <= from) continue;
     if (left >= from) kept.push(one);
     else {
-      // Bars hold wide characters seldom; where they do, a column more or less is cut off.
+      // This can be off by one column for wide characters, which are rare in bars.
       kept.push(span([...one.text].slice(from - left).join(''), one.style));
     }
   }

@@ -1,4 +1,4 @@
-/** How the lines of a sequence diagram look on a terminal. */
+/** Terminal styles for the lines of a sequence diagram. */
 import type { DrawnLine } from '../../messages/drawn.ts';
 import type { Style } from '../spans.ts';
 

@@ -1,26 +1,26 @@
-/** The faults of a run as windows of time, numbered as people see them, and in lanes side by side. */
+/** The faults of a run as numbered time windows, grouped by nemesis entry. */
 import { isObject } from '../../../history/json.ts';
 import { FaultLog, startOf, wasOn, type Fault } from '../../../checkers/run/faults.ts';
 import type { Op } from '../../../history/op.ts';
 
 export interface Window {
-  /** From 1, in the order in which they began; `fault=#3` means this. */
+  /** The 1-based number in start order, as used by the filter `fault=#3`. */
   readonly number: number;
   readonly lane: string;
   readonly name: string;
-  /** Which nodes and how, in few words; may be empty. */
+  /** A short description of the targets. May be empty. */
   readonly about: string;
-  /** ns. `until` is Infinity while it is on. */
+  /** Times in ns. `until` is Infinity if the fault never ended. */
   readonly from: number;
   readonly until: number;
-  /** Undefined: not recorded. */
+  /** Whether the fault was observed to take effect, or undefined if that was not recorded. */
   readonly observed: boolean | undefined;
-  /** Whether it was on at all, and what went wrong or why it was skipped. */
+  /** Whether the fault started. If not, `problem` says why it failed or was skipped. */
   readonly wasOn: boolean;
   readonly problem: string | undefined;
 }
 
-/** Takes all ops of a history that no client wrote, in order. */
+/** Collects faults from the non-client ops of a history, which must be pushed in order. */
 export class Faults {
   readonly #log = new FaultLog();
 
@@ -28,7 +28,7 @@ export class Faults {
     this.#log.push(op);
   }
 
-  /** Those so far. */
+  /** Returns the faults collected so far. */
   windows(): readonly Window[] {
     return windowsOf(this.#log.faults);
   }
@@ -48,12 +48,12 @@ function windowsOf(faults: readonly Fault[]): readonly Window[] {
   }));
 }
 
-/** Those that were on at a moment, ns. */
+/** Returns the faults that were active at `time`, in ns. */
 export function windowsAt(windows: readonly Window[], time: number): readonly Window[] {
   return windows.filter(({ wasOn, from, until }) => wasOn && from <= time && time <= until);
 }
 
-/** By lane, each with its windows in order. */
+/** Groups the windows by nemesis entry, keeping their order. */
 export function lanesOf(windows: readonly Window[]): ReadonlyMap<string, readonly Window[]> {
   const lanes = new Map<string, Window[]>();
   for (const window of windows) {

@@ -1,4 +1,4 @@
-/** Verdicts in words and signs: no colour says anything alone. */
+/** Renders verdicts with both a symbol and a word, so that color is never the only cue. */
 import { span, type Span, type Style } from '../spans.ts';
 
 type Verdict = 'valid' | 'invalid' | 'unknown';
@@ -10,7 +10,7 @@ export function verdictSpan(verdict: Verdict, text: string = verdict): Span {
   return span(`${MARKS[verdict]} ${text}`, STYLES[verdict]);
 }
 
-/** Whether the plan was met, and what it had expected where it was not. */
+/** Renders "as expected", or the verdict that the plan expected instead. */
 export function metSpan({ met, expect }: { readonly met: boolean; readonly expect: string }): Span {
   return met ? span('as expected', 'good') : span(`expected ${expect}`, 'bad');
 }

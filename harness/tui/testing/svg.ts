@@ -1,7 +1,7 @@
-/** A terminal's screen as a picture: an SVG with text in it, so that it is small, sharp and can be searched. */
+/** Renders a terminal screen as an SVG with real text, which keeps the image small, sharp and searchable. */
 import type { Colour, Look, Run } from './terminal.ts';
 
-/** Of a cell, and of what is around the screen; px. */
+/** Cell size and margins in px. */
 const WIDTH = 8.4;
 const HEIGHT = 18;
 const MARGIN = 14;
@@ -9,7 +9,7 @@ const BAR = 26;
 
 const FOREGROUND = '#d4d7dd';
 const BACKGROUND = '#16181d';
-/** The 16 that have names: black, red, green, yellow, blue, magenta, cyan, white, then the bright ones. */
+/** The 16 ANSI colors: black, red, green, yellow, blue, magenta, cyan and white, then their bright variants. */
 const NAMED =
   '#2b2f38 #e0605e #8fc36b #e2b95b #6ea8e8 #c58ae0 #5fc2c2 #d4d7dd #7c828e #ff8683 #b3e08e #ffd98a #9cc8ff #e2b3f5 #8ae6e6 #ffffff'.split(
     ' ',
@@ -63,7 +63,7 @@ function coloursOf({ foreground, background, inverse }: Look): {
   return { foreground: front ?? FOREGROUND, background: back };
 }
 
-/** The 256 colours of terminals: 16 named ones, a cube of six steps each way, 24 greys. */
+/** Converts a 256-color index to CSS: 16 ANSI colors, a 6×6×6 cube and 24 grays. */
 function cssOf(colour: Colour): string | undefined {
   if (typeof colour !== 'number') return colour;
   if (colour < 16) return NAMED[colour];

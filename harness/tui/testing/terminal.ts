@@ -1,11 +1,11 @@
 /**
- * A command in a real pseudo-terminal, and the screen that a person would see: what the command writes goes
- * through a terminal emulator (xterm, without a window), so tests compare screens, not escape sequences.
+ * Runs a command in a pseudo-terminal and feeds its output to a headless xterm, so that tests can compare screens
+ * instead of escape sequences.
  */
 import { spawn } from '@lydell/node-pty';
 import headless from '@xterm/headless';
 
-/** What ends a frame of `painter.ts`. */
+/** The sequence with which `painter.ts` ends each frame. */
 const END = '\x1b[?2026l';
 
 export interface TerminalOptions {
@@ -16,7 +16,7 @@ export interface TerminalOptions {
 }
 
 export interface Look {
-  /** `#rrggbb`, the number of one of 256 colours, or undefined for the terminal's own. */
+  /** `#rrggbb`, a 256-color index, or undefined for the terminal's default. */
   readonly foreground: Colour;
   readonly background: Colour;
   readonly bold: boolean;
@@ -26,9 +26,9 @@ export interface Look {
 
 export type Colour = string | number | undefined;
 
-/** Cells of a row, side by side, that look alike. */
+/** Adjacent cells in a row that have the same style. */
 export interface Run {
-  /** From 0. */
+  /** 0-based. */
   readonly column: number;
   readonly width: number;
   readonly text: string;
@@ -41,23 +41,23 @@ function colourOf(isDefault: boolean, isRgb: boolean, colour: number): Colour {
 }
 
 export class Terminal {
-  /** Exit code, or 128 + the signal that ended it. */
+  /** Resolves to the exit code, or to 128 plus the signal number. */
   readonly exited: Promise<number>;
-  /** Of the command. */
+  /** The command's process ID. */
   readonly pid: number;
   readonly #pty: ReturnType<typeof spawn>;
   readonly #screen: InstanceType<typeof headless.Terminal>;
   readonly #changed = new Set<() => void>();
   #raw = '';
-  /** Pieces that came and are not on the screen yet. */
+  /** The number of output chunks that the emulator has not processed yet. */
   #waiting = 0;
-  /** How much had come when the size was changed: what was drawn before says nothing. */
+  /** The output length at the last resize. Frames before that point have the old size. */
   #stale = 0;
   #over = false;
 
   constructor(file: string, args: readonly string[], { columns, rows, cwd, env }: TerminalOptions) {
     this.#screen = new headless.Terminal({ cols: columns, rows, allowProposedApi: true, scrollback: 5000 });
-    // Ink draws no live frames where `CI` is set, and this is what a person has.
+    // Remove variables such as `CI` that would make the command act non-interactively.
     const { CI: _, NO_COLOR: __, FORCE_COLOR: ___, ...inherited } = process.env;
     this.#pty = spawn(file, [...args], {
       name: 'xterm-256color',
@@ -77,7 +77,7 @@ export class Terminal {
     });
     this.exited = new Promise((resolve) => {
       this.#pty.onExit(({ exitCode, signal }) => {
-        // What was written last may still wait to be shown.
+        // Wait until the emulator has processed the last output.
         this.#screen.write('', () => {
           this.#over = true;
           resolve(signal ? 128 + signal : exitCode);
@@ -87,7 +87,7 @@ export class Terminal {
     });
   }
 
-  /** The lines on the screen now, without trailing spaces; always as many as the terminal has rows. */
+  /** Returns one string per terminal row, without trailing spaces. */
   lines(): readonly string[] {
     const { active } = this.#screen.buffer;
     return Array.from(
@@ -96,12 +96,12 @@ export class Terminal {
     );
   }
 
-  /** The screen as text. */
+  /** Returns the screen as a single string. */
   text(): string {
     return this.lines().join('\n');
   }
 
-  /** The screen with its colours: of each row, the runs of cells that look alike. */
+  /** Returns each row as runs of cells with the same style. */
   runs(): readonly (readonly Run[])[] {
     const { active } = this.#screen.buffer;
     return Array.from({ length: this.#screen.rows }, (_, row) => {
@@ -109,7 +109,7 @@ export class Terminal {
       const runs: { column: number; width: number; text: string; look: Look }[] = [];
       for (let column = 0; column < this.#screen.cols; column++) {
         const cell = line?.getCell(column);
-        if (cell === undefined || cell.getWidth() === 0) continue; // the second half of a wide one
+        if (cell === undefined || cell.getWidth() === 0) continue; // the second cell of a wide character
         const look: Look = {
           foreground: colourOf(cell.isFgDefault(), cell.isFgRGB(), cell.getFgColor()),
           background: colourOf(cell.isBgDefault(), cell.isBgRGB(), cell.getBgColor()),
@@ -128,12 +128,12 @@ export class Terminal {
     });
   }
 
-  /** Everything that was written to the terminal so far, escape sequences and all. */
+  /** Returns all output so far, including escape sequences. */
   raw(): string {
     return this.#raw;
   }
 
-  /** Types these characters; keys that are none have the usual sequences (`\x1b[A` is up). */
+  /** Sends input. Use escape sequences for special keys, such as `\x1b[A` for the up arrow. */
   type(keys: string): void {
     this.#pty.write(keys);
   }
@@ -145,10 +145,10 @@ export class Terminal {
   }
 
   /**
-   * Resolves with the screen once it shows `what`. Rejects after `patience` ms, or when the command is
-   * over, with the screen as it was by then.
+   * Resolves to the screen text once it matches `what`. Rejects, with the screen in the message, if the timeout passes
+   * or the command exits first.
    */
-  async until(what: string | RegExp | ((screen: string) => boolean), patience = 30_000): Promise<string> {
+  async until(what: string | RegExp | ((screen: string) => boolean), timeout = 30_000): Promise<string> {
     const shows = (screen: string): boolean =>
       typeof what === 'function'
         ? what(screen)
@@ -168,16 +168,16 @@ export class Terminal {
           settle(() => reject(new Error(`the command ended and never showed ${what}:\n${screen}`)));
       };
       const timer = setTimeout(
-        () => settle(() => reject(new Error(`not shown in ${patience} ms: ${what}\n${this.text()}`))),
-        patience,
+        () => settle(() => reject(new Error(`not shown in ${timeout} ms: ${what}\n${this.text()}`))),
+        timeout,
       );
       this.#changed.add(look);
       look();
     });
   }
 
-  /** The same, but of a whole frame: not while a part of it is still on its way, nor one of another size. */
-  async frame(what: string | RegExp | ((screen: string) => boolean), patience?: number): Promise<string> {
+  /** Like `until`, but matches only a complete frame drawn at the current size. */
+  async frame(what: string | RegExp | ((screen: string) => boolean), timeout?: number): Promise<string> {
     const shows = (screen: string): boolean =>
       typeof what === 'function'
         ? what(screen)
@@ -187,18 +187,18 @@ export class Terminal {
     return this.until(
       (screen) =>
         this.#waiting === 0 && this.#raw.length > this.#stale && this.#raw.endsWith(END) && shows(screen),
-      patience,
+      timeout,
     ).catch((error: unknown) => {
       throw new Error(`no frame with ${what}`, { cause: error });
     });
   }
 
-  /** Sends the command a signal. */
+  /** Sends a signal to the command. */
   signal(name: NodeJS.Signals): void {
     this.#pty.kill(name);
   }
 
-  /** Ends the command, if it still runs. */
+  /** Kills the command if it is still running. */
   close(): void {
     if (!this.#over) this.#pty.kill('SIGKILL');
     this.#screen.dispose();

@@ -1,14 +1,13 @@
 /**
- * A chunk's file: what the replica held when the file was last written as a whole, in blocks, and what came
- * since, one piece after another. A piece is a checksummed head and raw bytes, whose sum stands in the head;
- * blocks are of 64 KB as in the paper (§5.2), or the chunk where that is smaller. Every sum is verified when
- * the file is read, which is on the node's start: from then on the content is in memory.
+ * The on-disk file of a chunk: a snapshot of the content in blocks, followed by appended pieces. A piece is a
+ * checksummed header and raw bytes, whose checksum is in the header. Blocks are 64 KB as in the GFS paper (§5.2). All
+ * checksums are verified at startup; after that the content is served from memory.
  *
- * What is synced ends with a seal, an empty record: so what was promised never stands last, and damage to it
- * is told from a torn write. A torn end is cut off; anything else that is wrong makes the replica a damaged
- * one, which must not serve and is cloned anew from the others.
+ * Every sync ends with a seal (an empty record), so acknowledged data is never last in the file and corruption can be
+ * distinguished from a torn write. A torn tail is truncated. Any other error marks the replica as damaged: it stops
+ * serving and is cloned again from the other replicas.
  *
- * One sync at a time: what is appended while it is under way waits for the next one.
+ * Only one sync is in flight at a time. Data appended meanwhile waits for the next.
  */
 import { extended } from '../../../history/extended.ts';
 import type { Disk, DiskToken, Json } from '../../contract.ts';
@@ -32,7 +31,7 @@ export type Found =
   | { readonly state: 'whole'; readonly pieces: readonly Piece[]; readonly torn: number }
   | { readonly state: 'damaged'; readonly offset: number };
 
-/** The chunks that have a file here. */
+/** Returns the handles of the chunks stored on this disk. */
 export function handlesOn(disk: Disk): readonly Handle[] {
   return disk.list().flatMap((file) => (file.startsWith(PREFIX) ? [Number(file.slice(PREFIX.length))] : []));
 }
@@ -40,7 +39,7 @@ export function handlesOn(disk: Disk): readonly Handle[] {
 export class ChunkFile {
   readonly #disk: Disk;
   readonly #name: string;
-  /** Counts what was asked to be durable; `saved` of it is, `writing` is on its way. */
+  /** Save counters: `asked` were requested, `saved` are durable, and `writing` is the sync in flight. */
   #asked = 0;
   #saved = 0;
   #writing: { readonly token: DiskToken; readonly upTo: number } | undefined;
@@ -52,12 +51,12 @@ export class ChunkFile {
     this.#name = `${PREFIX}${handle}`;
   }
 
-  /** Bytes appended since it was written as a whole. */
+  /** The number of bytes appended since the file was last rewritten. */
   get grown(): number {
     return this.#grownBytes;
   }
 
-  /** Reads the file, on start, and cuts off a torn end. With `verify` off, the sums of bytes are not looked at. */
+  /** Reads the file at startup and truncates a torn tail. If `verify` is false, data checksums are skipped. */
   read(verify: boolean): Found {
     const file = this.#disk.read(this.#name) ?? new Uint8Array(0);
     const pieces: Piece[] = [];
@@ -77,7 +76,7 @@ export class ChunkFile {
         if (next + length > file.length) break;
         const bytes = file.subarray(next, next + length);
         if (verify && length > 0 && sum !== crc32(bytes, 0, length)) {
-          // Whatever is promised has a seal behind it; and a torn write is a short one.
+          // A torn write would be too short, so a checksum mismatch at full length means corruption.
           return { state: 'damaged', offset: end };
         }
         pieces.push({ head, bytes });
@@ -88,12 +87,12 @@ export class ChunkFile {
     const torn = file.length - end;
     if (torn > 0) this.#disk.truncate(this.#name, end);
     this.#grownBytes = end;
-    // What can be read is not therefore durable: a process may have died between its write and its sync.
+    // Sync what was read: the previous process may have died between writing and syncing it.
     this.#save();
     return { state: 'whole', pieces, torn };
   }
 
-  /** The bytes must not change any more. */
+  /** The caller must not modify `bytes` afterwards. */
   append(head: Piece['head'], bytes: Uint8Array = NOTHING): void {
     for (const part of encoded({ head, bytes })) {
       this.#grownBytes += part.length;
@@ -106,17 +105,17 @@ export class ChunkFile {
     this.#grownBytes = 0;
     this.#asked++;
     const token = this.#disk.replace(this.#name, joined([...pieces.flatMap(encoded), seal()]));
-    // Completions of one file come in order, so this one covers a sync that is under way.
+    // Completions for a file arrive in order, so this one also covers any sync in flight.
     this.#writing = { token, upTo: this.#asked };
   }
 
-  /** Runs `then` once all that was appended so far is durable: at once, or from a later `completed`. */
+  /** Calls `then` once everything appended so far is durable, either immediately or from `completed`. */
   whenDurable(then: () => void): void {
     if (this.#saved === this.#asked) then();
     else this.#waiting.push({ from: this.#asked, then });
   }
 
-  /** True when the token was one of this file's. */
+  /** Handles a disk completion. Returns false if the token belongs to another file. */
   completed(token: DiskToken): boolean {
     if (this.#writing?.token !== token) return false;
     this.#saved = this.#writing.upTo;
@@ -126,7 +125,7 @@ export class ChunkFile {
     return true;
   }
 
-  /** For good: nothing that waits for it will run. */
+  /** Deletes the file and drops all pending `whenDurable` callbacks. */
   remove(): void {
     this.#waiting.length = 0;
     this.#writing = undefined;
@@ -150,7 +149,7 @@ function seal(): Uint8Array {
   return encodeRecord(NOTHING);
 }
 
-/** Long bytes are not copied behind their head. */
+/** Returns large data as a separate array, to avoid copying it after the header. */
 function encoded({ head, bytes }: Piece): readonly Uint8Array[] {
   if (bytes.length === 0) return [encodeJson(head)];
   const parts = [encodeJson(extended(head, { bytes: bytes.length, sum: sumOf(bytes) })), bytes];

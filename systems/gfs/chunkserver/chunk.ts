@@ -1,8 +1,8 @@
 /**
- * One replica of a chunk: its content up to the mutations that are committed, those behind them in their
- * serial order (the tail), and who did what last. All of it is on disk as well, and `whenDurable` says when.
+ * One replica of a chunk: the committed content, the uncommitted mutations in serial order (the tail), and each
+ * client's latest mutation. All of it is also written to the chunk's file.
  *
- * In relaxed mode nothing waits in the tail: a mutation is applied as it comes in, as in the paper.
+ * Relaxed mode has no tail: mutations are applied on arrival, as in the GFS paper.
  */
 import type { Disk, Json } from '../../contract.ts';
 import { isCount, isList, isObject } from '../../../history/json.ts';
@@ -18,12 +18,12 @@ import {
 } from '../messages.ts';
 import { BLOCK, ChunkFile, type Piece } from './chunk-file.ts';
 
-/** Of clients that did something to one chunk; who did nothing for longest is forgotten. */
+/** The number of client sessions kept per chunk. The least recently active one is evicted. */
 const MAX_SESSIONS = 10_000;
 
 /**
- * After so many bytes the file says what is committed. Else a replica that restarts would have all of a long
- * file in its tail, and no frame holds that.
+ * The commit position is written to the file after this many bytes of mutations. Otherwise a restarted replica would
+ * treat the whole file as its tail, which would not fit in one message.
  */
 const SETTLE = 1_048_576;
 
@@ -39,12 +39,15 @@ export class Chunk {
   readonly file: ChunkFile;
   readonly #options: ChunkOptions;
   version: Version = 0;
-  /** It has yet to get its content from the primary. */
+  /** True while the replica is waiting to receive its content from the primary. */
   learning = false;
   damaged = false;
-  /** The version in which it last heard its primary's first word: it is in line with it. */
+  /** The latest version for which this replica received the primary's `begin` message. */
   begun: Version = 0;
-  /** Raised in this life of the node to this version, and never yet given it up: so it may be its primary. */
+  /**
+   * The version for which this replica may become primary: it was raised to it since the last restart and has not given
+   * up its lease.
+   */
   eligible: Version | undefined;
   commit = 0;
   tail: Mutation[] = [];
@@ -63,12 +66,12 @@ export class Chunk {
     return this.tail.reduce((last, [serial]) => Math.max(last, serial), this.commit);
   }
 
-  /** Of the committed content. */
+  /** The length of the committed content. */
   get length(): number {
     return this.#committedLength;
   }
 
-  /** Where the content ends once the tail is applied too. */
+  /** The length of the content including the tail. */
   get end(): number {
     return this.tail.reduce((end, mutation) => Math.max(end, this.#endOf(mutation)), this.#committedLength);
   }
@@ -81,12 +84,12 @@ export class Chunk {
     return this.#buffer.subarray(offset, Math.min(this.#committedLength, offset + length));
   }
 
-  /** It has a mutation of this number, wherever in the order. */
+  /** Returns whether the mutation with this serial number is committed or in the tail. */
   has(serial: number): boolean {
     return serial <= this.commit || this.tail.some((mutation) => mutation[0] === serial);
   }
 
-  /** The content with the tail, which may yet be undone. */
+  /** Returns the content with the uncommitted tail applied. */
   withTail(): Uint8Array {
     const shown = new Uint8Array(this.end);
     shown.set(this.read(0, this.length));
@@ -94,7 +97,9 @@ export class Chunk {
     return shown;
   }
 
-  /** What the client did last here, the tail included: which request, where, and by which mutation if it is in the tail. */
+  /**
+   * Returns the client's latest mutation, including uncommitted ones: its sequence number, offset and serial number.
+   */
   lastOf(
     client: ClientId,
   ): { readonly seq: number; readonly offset: number; readonly serial: number } | undefined {
@@ -114,7 +119,7 @@ export class Chunk {
     return [...this.#sessions].map(([client, [seq, offset]]) => [client, seq, offset]);
   }
 
-  /** Of the committed content; 0 where that would take long. */
+  /** The CRC-32 of the committed content, or 0 if the content is too large to hash cheaply. */
   get hash(): number {
     if (this.#committedLength > BLOCK) return 0;
     if (this.#sum?.commit !== this.commit || this.#sum.length !== this.#committedLength) {
@@ -124,7 +129,7 @@ export class Chunk {
     return this.#sum.hash;
   }
 
-  /** Reads what is on disk, on start; false when there is nothing to go on from. */
+  /** Loads the chunk from disk at startup. Returns undefined if the file has no usable data. */
   recover(verify: boolean): { readonly torn: number } | { readonly damagedAt: number } | undefined {
     const found = this.file.read(verify);
     if (found.state === 'damaged') {
@@ -141,7 +146,7 @@ export class Chunk {
     return { torn: found.torn };
   }
 
-  /** It is a replica of this version from now on. */
+  /** Raises the replica to a new version. */
   raise(version: Version, learning: boolean): void {
     this.version = version;
     this.learning = learning;
@@ -149,8 +154,8 @@ export class Chunk {
   }
 
   /**
-   * Begins anew with this content and this tail, both at once: what is in the tail may have been acknowledged
-   * by an earlier version, so a replica without it is none.
+   * Replaces the content and the tail in one atomic write. The tail may contain mutations that an earlier version
+   * acknowledged, so a replica must never exist without it.
    */
   fill(
     version: Version,
@@ -171,9 +176,9 @@ export class Chunk {
   }
 
   /**
-   * A version's primary has begun: its tail is what comes after `commit` (strong), or its next number is
-   * `last` + 1 (relaxed). What this replica has of that tail stays where it is: it may be committed, and a
-   * crash between cutting it off and writing it again would lose it.
+   * Handles the `begin` message of a new primary. In strong mode, adopts the primary's tail after `commit`; in relaxed
+   * mode, continues from `last` + 1. Matching tail entries are kept in place: they may be committed, and a crash
+   * between truncating and rewriting them would lose them.
    */
   begin(version: Version, commit: number, last: number, tail: readonly Mutation[]): void {
     this.begun = version;
@@ -192,7 +197,7 @@ export class Chunk {
     for (const mutation of news.slice(same)) this.prepare(mutation);
   }
 
-  /** Takes the next mutation: into the tail, or in relaxed mode into the content. */
+  /** Adds the next mutation to the tail, or applies it directly in relaxed mode. */
   prepare(mutation: Mutation): void {
     const [serial, kind, offset, client, seq, data] = mutation;
     this.#unsettled += data?.length ?? 0;
@@ -204,14 +209,14 @@ export class Chunk {
     this.#compactIfLong();
   }
 
-  /** All replicas have everything up to `serial`. */
+  /** Applies the tail up to `serial`, which all replicas have acknowledged. */
   commitTo(serial: number): void {
     let count = 0;
     while (count < this.tail.length && this.tail[count]![0] <= serial) this.#apply(this.tail[count++]!);
     if (count > 0) this.tail = this.tail.slice(count);
   }
 
-  /** Bytes of mutations in the file since it last said what is committed. */
+  /** The bytes of mutations written since the commit position was last recorded in the file. */
   #unsettled = 0;
 
   #take(mutation: Mutation): void {

@@ -1,6 +1,6 @@
 /**
- * A chunkserver (paper §2.1): holds replicas of chunks as files, is the primary of some of them, and tells
- * the master what it holds. It knows nothing of files and their names.
+ * A chunkserver (GFS paper §2.1). It stores chunk replicas, acts as primary for some of them, and reports them to the
+ * master. It knows nothing about file names.
  */
 import type {
   DiskCompletion,
@@ -148,7 +148,7 @@ export class Chunkserver implements Node {
         this.holdings.leads.set(handle, new Lead(env, settings, bugs, chunk, grant, expires));
         this.#served.set(handle, [...(this.#served.get(handle) ?? []), version].slice(-4));
       } else {
-        // It was told of a later version, or it restarted: what it had ordered then it forgot.
+        // Decline the lease: this replica has seen a later version, or it restarted and lost its state as primary.
         this.holdings.send(MASTER, { type: 'given-up', handle, version });
       }
     }

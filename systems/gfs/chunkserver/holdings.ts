@@ -1,4 +1,4 @@
-/** What a chunkserver has, shared by its parts: its chunks, the ones that it leads, and pushed data. */
+/** The state shared by the parts of a chunkserver: its chunks, its leases and the buffer of pushed data. */
 import type { NodeId } from '../../contract.ts';
 import type { Bugs } from '../bugs.ts';
 import type { MarkingEnv } from '../marks.ts';
@@ -41,7 +41,7 @@ export class Holdings {
     if (this.chunks.size > 0) this.env.reached('recovered');
   }
 
-  /** An empty replica in the place of any that is there. */
+  /** Creates an empty replica, replacing any existing one. */
   renew(handle: Handle): Chunk {
     this.remove(handle);
     const chunk = this.#fresh(handle);
@@ -55,7 +55,7 @@ export class Holdings {
     this.chunks.delete(handle);
   }
 
-  /** Never acts as the primary of this version again. */
+  /** Gives up the lease and never acts as primary for this version again. */
   giveUp(handle: Handle): void {
     const lead = this.leads.get(handle);
     this.leads.delete(handle);

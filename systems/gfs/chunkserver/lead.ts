@@ -1,17 +1,16 @@
 /**
- * The primary of one version of one chunk: the lease rule, the serial order, and the commit rule.
+ * The primary of one version of a chunk. It orders mutations and decides when they are committed.
  *
- * **Lease rule.** It acts (orders, and in strong mode reads) only while its lease lasts by its own clock. A
- * lease counts from when the message was sent that the master answers with it, which is before the master
- * began to count; and it is shorter by a margin, for clocks that run at different rates.
+ * **Lease rule.** The primary orders mutations, and in strong mode serves reads, only while its lease is valid on its
+ * own clock. It counts the lease from when it sent the heartbeat that the master answered, which is before the master
+ * starts counting, and subtracts a margin for clock drift.
  *
- * **Begin.** Its first word to the others is its tail, in strong mode: mutations that it does not know to be
- * committed, though they may be. All take them over before anything new is ordered or anything is read. So
- * whatever an earlier primary acknowledged or showed is part of what this one shows: it was on all replicas
- * then, and every replica of this version was one then, or learns from one.
+ * **Begin.** In strong mode, the primary first sends its tail: mutations that may or may not be committed. All replicas
+ * adopt the tail before anything new is ordered or read. Anything that an earlier primary acknowledged or served was on
+ * all replicas, so the new primary has it too.
  *
- * **Commit rule.** A mutation is committed, and its client told, when every replica of the version has it on
- * disk. One that owes too much is not passed over but removed, by the master and in a new version.
+ * **Commit rule.** A mutation is committed, and acknowledged to the client, once every replica of the version has it on
+ * disk. An unresponsive replica is never skipped; the master removes it in a new version.
  */
 import type { NodeId, RequestId } from '../../contract.ts';
 import type { Bugs } from '../bugs.ts';
@@ -28,25 +27,25 @@ import { MAX_ORDERED, MAX_PIECE, type Response } from '../requests.ts';
 import type { Settings } from '../settings.ts';
 import type { Chunk } from './chunk.ts';
 
-/** Bytes of a content or of mutations in one message, about. */
+/** The approximate limit on content or mutation bytes per message. */
 const MESSAGE_SIZE = 262_144;
 
 /**
- * Bytes of mutations under way. The others may not know yet that as much again is committed, and a new primary's
- * first word, which is a frame, has all of its tail.
+ * The limit on uncommitted mutation bytes. A secondary's tail can be twice this size, because it learns of commits
+ * late, and a new primary must fit its whole tail in one message.
  */
 const MAX_TAIL = MAX_ORDERED * MAX_PIECE;
 
-/** What the primary knows of another replica. */
+/** The primary's view of another replica. */
 interface Follower {
   readonly id: NodeId;
   readonly learner: boolean;
-  /** A learner that does not have the content yet: how much of it there is. */
+  /** The bytes transferred so far to a learner that is still receiving the content. */
   installed: number | undefined;
   begun: boolean;
-  /** All up to here is on its disk. */
+  /** The highest serial number that the replica has on disk. */
   acked: number;
-  /** Since when it owes an answer. */
+  /** When the primary started waiting for a response, if it is waiting. */
   owesSince: number | undefined;
 }
 
@@ -67,13 +66,13 @@ export class Lead {
   readonly #chunk: Chunk;
   readonly #followers: readonly Follower[];
   #expires: number;
-  /** The last serial number that was there when it began; only when that is committed it serves. */
+  /** The last serial number at the time this primary began. It serves only after that mutation is committed. */
   readonly #inherited: number;
   #ownDurable = 0;
   #waiting: Waiting[] = [];
   #told: number;
   #wasReady = false;
-  /** The newest attempt of each client: what arrives after it was sent before it. */
+  /** Each client's newest request and attempt, used to reject delayed older ones. */
   readonly #newest = new Map<number, readonly [seq: number, attempt: number]>();
 
   constructor(env: MarkingEnv, settings: Settings, bugs: Bugs, chunk: Chunk, grant: Grant, expires: number) {
@@ -119,17 +118,17 @@ export class Lead {
     this.#expires = Math.max(this.#expires, expires);
   }
 
-  /** The lease rule. */
+  /** Whether the lease is still valid. */
   get holds(): boolean {
     return this.#env.now() < this.#expires || this.#bugs.has('primary-ignores-expiry');
   }
 
-  /** All others are in line, and what was inherited is committed. */
+  /** Whether all replicas have acknowledged `begin` and the inherited mutations are committed. */
   get ready(): boolean {
     return this.#followers.every(({ begun }) => begun) && this.#committed >= this.#inherited;
   }
 
-  /** Whether mutations of so many bytes may be ordered. */
+  /** Returns whether mutations of this total size fit within the limits on uncommitted work. */
   hasRoomFor(bytes: number): boolean {
     const { tailBytes } = this.#chunk;
     return (
@@ -137,7 +136,7 @@ export class Lead {
     );
   }
 
-  /** False when a later attempt of the client, or a later request, came before this one. */
+  /** Records an attempt. Returns false if a later attempt or request from the same client has already arrived. */
   isNewest(client: number, seq: number, attempt: number): boolean {
     const [newestSeq, newestAttempt] = this.#newest.get(client) ?? [0, 0];
     if (seq < newestSeq || (seq === newestSeq && attempt < newestAttempt)) return false;
@@ -148,14 +147,14 @@ export class Lead {
     return true;
   }
 
-  /** Gives the mutation its place in the order, and sets it going; `response` is for when it is committed. */
+  /** Assigns the next serial number to a mutation, starts replicating it and returns that number. */
   order(kind: Mutation[1], offset: number, client: number, seq: number, data: Uint8Array | null): number {
     const chunk = this.#chunk;
     const serial = chunk.last + 1;
     chunk.prepare([serial, kind, offset, client, seq, data]);
     if (!this.#settings.strong) this.#recent.push([serial, kind, offset, client, seq, data]);
     this.#ownDisk();
-    // The others have the data from its client's push; where one lacks it, it says so.
+    // Omit the data, which the client already pushed to the secondaries. One that lacks it will ask for it.
     const mutations: Mutation[] = [[serial, kind, offset, client, seq, null]];
     for (const follower of this.#followers) {
       if (!follower.begun) continue;
@@ -166,7 +165,7 @@ export class Lead {
     return serial;
   }
 
-  /** Answers `request` once all up to `serial` is committed. */
+  /** Replies to `request` once all mutations up to `serial` are committed. */
   answerAt(serial: number, request: RequestId, response: Response): void {
     this.#waiting.push({ serial, request, response, since: this.#env.now() });
     this.#advance();
@@ -178,7 +177,7 @@ export class Lead {
     switch (message.type) {
       case 'installed':
         if (follower.installed === undefined) return;
-        // A learner that restarted begins anew.
+        // Only progress resets the timeout. A learner that restarted reports a lower offset.
         if (message.offset > follower.installed) follower.owesSince = this.#env.now();
         follower.installed = message.offset;
         this.#install(follower);
@@ -200,13 +199,13 @@ export class Lead {
     }
   }
 
-  /** Sends again what is not acknowledged, and names those who owe too much. */
+  /** Resends unacknowledged messages. Returns the replicas that have exceeded the timeout. */
   tick(): readonly NodeId[] {
     this.#resend();
     const now = this.#env.now();
     const { secondaryTimeout, strong } = this.#settings;
     if (!strong) {
-      // The region is left as it is; the client is told, and tries again (paper §3.1).
+      // Leave the region inconsistent and let the client retry (GFS paper §3.1).
       const late = this.#waiting.filter(({ since }) => now - since > secondaryTimeout);
       this.#waiting = this.#waiting.filter((one) => !late.includes(one));
       for (const { request } of late) this.#env.reply(request, { unknown: 'a replica did not answer' });
@@ -216,13 +215,13 @@ export class Lead {
     );
   }
 
-  /** It leads no more: those who wait must ask again. */
+  /** Ends the lease and tells waiting clients that their outcome is unknown. */
   end(): void {
     for (const { request } of this.#waiting) this.#env.reply(request, { unknown: 'the lease ended' });
     this.#waiting = [];
   }
 
-  /** What relaxed replicas may yet have to be sent again: there nothing waits in the chunk's tail. */
+  /** Unacknowledged mutations kept for resending in relaxed mode, where the chunk has no tail. */
   #recent: Mutation[] = [];
 
   get #committed(): number {
@@ -238,7 +237,7 @@ export class Lead {
     });
   }
 
-  /** The commit rule. */
+  /** Commits the mutations that all replicas have on disk, and replies to their clients. */
   #advance(): void {
     const committed = this.#committed;
     if (!this.#followers.every(({ begun }) => begun) && !this.#bugs.has('ack-before-secondaries')) return;

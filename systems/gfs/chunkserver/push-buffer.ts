@@ -1,17 +1,17 @@
 /**
- * Data that clients pushed and whose mutations have yet to be ordered (paper §3.2): the data flows along
- * the replicas, apart from the order of things. Bounded; what was used least recently goes first.
+ * Holds data that clients have pushed until its mutation is ordered (GFS paper §3.2), which separates data flow from
+ * control flow. The buffer is bounded and evicts the least recently used data.
  */
 import { crc32 } from '../../kit/crc32.ts';
 import { rememberSum } from './sums.ts';
 
 interface Held {
   readonly bytes: Uint8Array;
-  /** Offsets of the pieces that came. */
+  /** The offsets of the pieces received. */
   readonly pieces: Set<number>;
-  /** Bytes of the others. */
+  /** The number of bytes not yet received. */
   missing: number;
-  /** Of what came in order from the beginning, and how much that is. */
+  /** The running checksum of the prefix that arrived in order, and that prefix's length. */
   sum: number;
   summed: number;
 }
@@ -25,10 +25,10 @@ export class PushBuffer {
     this.#limit = limit;
   }
 
-  /** Takes a piece of what is pushed under this id, `size` bytes in all. How much else went to make room for it. */
+  /** Stores one piece of a push that is `size` bytes in total. Returns the number of entries evicted. */
   put(id: string, offset: number, size: number, data: Uint8Array): number {
     const held = this.#touch(id) ?? this.#begin(id, size, data);
-    // Again under the same id comes the same data: what is there may be in use, and is left alone.
+    // Ignore a duplicate piece: its data is identical, and the buffer may already be in use.
     if (!held.pieces.has(offset)) {
       if (held.bytes !== data) held.bytes.set(data, offset);
       held.pieces.add(offset);
@@ -42,7 +42,7 @@ export class PushBuffer {
     return this.#makeRoomFor(id);
   }
 
-  /** All that was pushed under this id; undefined while any of it is missing. */
+  /** Returns the complete data of a push, or undefined if any piece is missing. */
   get(id: string): Uint8Array | undefined {
     const held = this.#touch(id);
     return held?.missing === 0 ? held.bytes : undefined;
@@ -76,7 +76,7 @@ export class PushBuffer {
   }
 }
 
-/** Data is pushed under one id for each request of a client. */
+/** Returns the ID under which the data of one client request is pushed. */
 export function pushId(client: number, seq: number): string {
   return `${client}-${seq}`;
 }

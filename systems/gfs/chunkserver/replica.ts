@@ -1,12 +1,11 @@
 /**
- * What a chunkserver does with its replicas at the word of the master and of a chunk's primary.
+ * Handles messages from the master and from a chunk's primary on behalf of a chunkserver's replicas.
  *
- * **Versions.** A replica becomes one of a new version only if it holds all that the version in force holds,
- * and says so when that is on its disk. From then on it takes nothing from the primary of an earlier one: so
- * an earlier primary, which needs the word of every replica, commits nothing more.
+ * **Versions.** A replica accepts a new version only if it has all data of the current one, and confirms once the
+ * version is on disk. It then ignores earlier primaries, which can commit nothing more because they need every replica.
  *
- * **Order.** Mutations are taken in the order of their serial numbers, after the first word of the version's
- * primary (see `lead.ts`), and acknowledged when they are on disk.
+ * **Order.** After the primary's `begin` message (see `lead.ts`), mutations are accepted in serial order and
+ * acknowledged once they are on disk.
  */
 import type { NodeId } from '../../contract.ts';
 import { joined } from '../bytes.ts';
@@ -15,7 +14,7 @@ import type { Chunk } from './chunk.ts';
 import type { Holdings } from './holdings.ts';
 import { pushId } from './push-buffer.ts';
 
-/** What came so far of the content for a learner. */
+/** The content that a learner has received so far. */
 interface Installing {
   readonly version: Version;
   readonly commit: number;
@@ -53,7 +52,7 @@ export class Replica {
     switch (message.type) {
       case 'begin':
         if (chunk.learning) return;
-        // Again, it says nothing new; and what came since must not be undone by it.
+        // Ignore a duplicate `begin`, which would otherwise undo later mutations.
         if (chunk.begun !== message.version) {
           chunk.begin(message.version, message.commit, message.last, message.tail);
         }
@@ -71,7 +70,7 @@ export class Replica {
     }
   }
 
-  /** Makes the replica one of the new version, as far as it may be one. */
+  /** Raises the replica to the new version. Returns false if it is not eligible. */
   #raised({ handle, version, from, how, source }: Raise, chunk: Chunk | undefined): boolean {
     const holdings = this.#holdings;
     const isWhole = chunk !== undefined && !chunk.damaged && !chunk.learning;
@@ -145,7 +144,7 @@ export class Replica {
   #acknowledge(primary: NodeId, chunk: Chunk): void {
     const { handle, version, last } = chunk;
     chunk.file.whenDurable(() => {
-      // What waited for a disk may have been overtaken by a newer version.
+      // The version may have changed while waiting for the disk.
       if (chunk.version !== version) return;
       this.#holdings.send(primary, { type: 'prepared', handle, version, serial: last });
     });

@@ -1,15 +1,13 @@
 /**
- * What clients ask of a chunkserver: to take data and pass it on along the replicas, to order a write or an
- * append, and to read.
+ * Handles client requests on a chunkserver: pushing data, writing, appending and reading.
  *
- * **Reads.** In strong mode only the primary answers them, from what is committed, while its lease lasts:
- * since there is one primary at a time and it shows all that an earlier one acknowledged, reads see every
- * mutation that was answered before they began, and never one that can still be lost. In relaxed mode any
- * replica of the version, or of a higher one that it was raised to, answers from what it has.
+ * **Reads.** In strong mode only the primary serves reads, from committed data and while its lease is valid. There is
+ * one primary at a time and it has everything that earlier ones acknowledged, so a read sees every completed mutation
+ * and none that could still be lost. In relaxed mode any replica with the requested version or a later one serves
+ * whatever it has.
  *
- * **Once.** Each replica keeps, with the content, what every client did to the chunk last. In strong mode a
- * primary that is asked again for the same answers the same. In both modes an attempt that arrives after a
- * later one of the same client is refused: it has been overtaken.
+ * **Deduplication.** Each replica stores every client's latest mutation with the content. In strong mode a retry gets
+ * the original response. In both modes, an attempt that arrives after a later one from the same client is rejected.
  */
 import { extended } from '../../../history/extended.ts';
 import type { Message, RequestId } from '../../contract.ts';
@@ -22,7 +20,7 @@ import { pushId } from './push-buffer.ts';
 
 type Change = ChunkRequest & { readonly f: 'write' | 'append' };
 
-/** Pushes whose data is on its way, each with the request to answer; the oldest is forgotten. */
+/** The limit on pushes that await a reply. The oldest is dropped. */
 const MAX_PUSHES = 10_000;
 
 export class Serving {
@@ -46,7 +44,7 @@ export class Serving {
     }
   }
 
-  /** A piece from a client or from the replica before in the pipeline: kept, and sent on at once. */
+  /** Stores a piece from a client or from the previous replica in the chain, and forwards it immediately. */
   onPush(push: Pushing & { readonly type: 'push' }): void {
     const { id, offset, size, data, chain, origin } = push;
     const { env, pushed } = this.#holdings;
@@ -112,7 +110,7 @@ export class Serving {
       if (before.seq > seq) this.#refuse(request, 'late');
       else lead.answerAt(before.serial, request, { ok: f === 'write' ? seq : before.offset });
     } else if (before === undefined && isOnce && attempt > 1 && chunk.forgetful) {
-      // It may be one of those that were forgotten.
+      // The client's session may have been evicted, so this retry could be a duplicate.
       this.#answer(request, { unknown: 'forgotten' });
     } else if (!lead.hasRoomFor(sizes.reduce((total, size) => total + size, 0))) {
       this.#holdings.env.reached('overloaded');
@@ -120,7 +118,7 @@ export class Serving {
     } else this.#order(request, change, chunk, lead, before);
   }
 
-  /** `before`: the client's last mutation that the chunk has, which may be one of those asked for. */
+  /** `before` is the client's latest mutation on this chunk, which may be part of this request. */
   #order(
     request: RequestId,
     change: Change,
@@ -137,14 +135,14 @@ export class Serving {
     for (const [which, size] of sizes.entries()) {
       const its = seq - sizes.length + 1 + which;
       const data = its > done ? pushed.get(pushId(client, its)) : undefined;
-      // As far as it is there: the client is told how far that was.
+      // Order only the parts whose data has arrived. The reply tells the client how far that was.
       if (its > done && data?.length !== size) break;
       if (data !== undefined) parts.push({ seq: its, at: end, data });
       end += size;
     }
     const last = parts.at(-1);
     if (last === undefined) {
-      // What an earlier attempt did and could not tell: there is no need to have that data again.
+      // An earlier attempt already ordered these parts, so their data is not needed again.
       if (before !== undefined && done > seq - sizes.length) {
         lead.answerAt(before.serial, request, { ok: done });
       } else this.#refuse(request, 'no-data');
@@ -153,7 +151,7 @@ export class Serving {
       lead.answerAt(chunk.last, request, { ok: f === 'write' ? last.seq : at });
     } else if (f === 'write') this.#refuse(request, 'bad-request');
     else {
-      // Full is said only once it is so for good: then no late attempt can find room here.
+      // Report "full" only after the padding is committed, so that no delayed attempt can still fit in this chunk.
       if (at < settings.chunkSize) {
         env.reached('chunk-padded');
         lead.order('pad', at, client, seq, null);
@@ -162,7 +160,7 @@ export class Serving {
     }
   }
 
-  /** The lease rule and the version, and that it is in line with the other replicas. */
+  /** Returns the primary for this version if its lease is valid and it is ready, or else the reason to refuse. */
   #leadOf(chunk: Chunk, version: number): Lead | Refusal {
     const { env, leads } = this.#holdings;
     const lead = leads.get(chunk.handle);

@@ -1,17 +1,14 @@
-/**
- * Checksums of data, worked out while it comes in where that is possible: by the time that it is ordered, there
- * is nothing left to do for it but to write.
- */
+/** A cache of checksums that were computed while the data arrived, so that ordering a mutation only has to write it. */
 import { crc32 } from '../../kit/crc32.ts';
 
-/** By the array, which is not changed any more once its sum is here. */
+/** Keyed by array identity. An array must not be modified once its checksum is cached. */
 const known = new WeakMap<Uint8Array, number>();
 
 export function sumOf(bytes: Uint8Array): number {
   return known.get(bytes) ?? crc32(bytes, 0, bytes.length);
 }
 
-/** The sum of `bytes` is known to be this. */
+/** Caches the checksum of `bytes`. */
 export function rememberSum(bytes: Uint8Array, sum: number): void {
   known.set(bytes, sum);
 }

@@ -1,0 +1,68 @@
+/** Finds the operations that a violation refers to, whichever check found it. */
+import { isObject } from '../../history/json.ts';
+import type { Json } from '../../history/op.ts';
+import type { RunVerdict } from '../store/verdict.ts';
+import { invalidKeys } from './counterexample.ts';
+import { proofsIn } from './proofs.ts';
+
+export interface Evidence {
+  /** Indexes of invocations or completions, most relevant first. */
+  readonly indexes: readonly number[];
+  /** Lost, duplicated or unexpected elements as JSON text, for checks that report values instead of ops. */
+  readonly values: readonly string[];
+}
+
+const MAX_INDEXES = 24;
+const MAX_VALUES = 5;
+/** The fields of check details that hold the index of an op. */
+const INDEX_FIELDS = ['index', 'completed'];
+/** The fields of check details that list faulty elements. */
+const VALUE_FIELDS = ['lost', 'unexpected', 'duplicated', 'refused'];
+
+export function evidenceOf(
+  checks: RunVerdict['checks'],
+  explanation: { readonly sentences: readonly string[] } | null | undefined,
+): Evidence {
+  const failed = checks.filter(({ verdict }) => verdict === 'invalid');
+  const { operations = [], blocked } = invalidKeys(checks)[0]?.counterexample ?? {};
+  const proven = [
+    ...(blocked === undefined ? [] : [blocked]),
+    ...operations.map(({ invoke }) => invoke),
+    // The latest transaction comes first, because it completes the cycle.
+    ...proofsIn(failed).flatMap(({ transactions }) =>
+      transactions.map(({ begin }) => begin).sort((a, b) => b - a),
+    ),
+  ];
+  const others = failed.filter(({ checker }) => checker !== 'linearizable' && checker !== 'transactions');
+  const details = others.map((check) => (check.details ?? null) as Json);
+  const mentioned = [...(explanation?.sentences ?? []), ...others.map(({ summary }) => summary)].flatMap(
+    opsNamedIn,
+  );
+  return {
+    indexes: [...new Set([...proven, ...mentioned, ...details.flatMap(indexesIn)])].slice(0, MAX_INDEXES),
+    values: details.flatMap(valuesIn).slice(0, MAX_VALUES),
+  };
+}
+
+function opsNamedIn(text: string): number[] {
+  return [...text.matchAll(/\bop (\d+)\b/g)].map(([, index]) => Number(index));
+}
+
+function indexesIn(details: Json): number[] {
+  if (typeof details === 'string') return opsNamedIn(details);
+  if (typeof details !== 'object' || details === null) return [];
+  return Object.entries(details).flatMap(([name, value]) => {
+    if (typeof value === 'number') return INDEX_FIELDS.includes(name) ? [value] : [];
+    // These lists hold elements that are reported for information and are not violations.
+    return name === 'recovered' || name === 'stale' ? [] : indexesIn(value);
+  });
+}
+
+function valuesIn(details: Json): string[] {
+  if (!isObject(details)) return [];
+  return VALUE_FIELDS.flatMap((name) => {
+    const list = details[name];
+    const first: readonly Json[] = isObject(list) && Array.isArray(list['first']) ? list['first'] : [];
+    return first.map((item) => JSON.stringify(isObject(item) && 'element' in item ? item['element'] : item));
+  });
+}

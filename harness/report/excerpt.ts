@@ -1,0 +1,117 @@
+/** Collects the operations that a violation refers to, and the part of the history around the first of them. */
+import { formatValue } from '../../history/notation.ts';
+import { isClientOp, type Json, type Op, type ProcessId } from '../../history/op.ts';
+import type { Evidence } from './evidence.ts';
+import type { HistoryExcerpt, HistoryOperation } from './page/data.ts';
+
+/** The number of operations to keep on each side of the violation. */
+const RADIUS = 250;
+const MAX_INVOLVED = 30;
+const MAX_TEXT = 160;
+
+interface Pair {
+  readonly invocation: Op;
+  completion?: Op;
+  isInvolved: boolean;
+}
+
+/** Takes all ops of a history in order, in constant memory. */
+export class Excerpt {
+  readonly #indexes: ReadonlySet<number>;
+  readonly #values: ReadonlySet<string>;
+  /** The op to center on. If it is undefined, the first operation with one of the values is used. */
+  #center: number | undefined;
+  readonly #open = new Map<ProcessId, Pair>();
+  readonly #involved: Pair[] = [];
+  #before: Pair[] = [];
+  readonly #after: Pair[] = [];
+  #hasTimes = false;
+
+  constructor({ indexes, values }: Evidence) {
+    this.#indexes = new Set(indexes);
+    this.#values = new Set(values);
+    this.#center = indexes[0];
+  }
+
+  push(op: Op): void {
+    if (!isClientOp(op)) return;
+    this.#hasTimes ||= op.time > 0;
+    const pair = op.type === 'invoke' ? this.#invoked(op) : this.#completed(op);
+    if (pair === undefined || pair.isInvolved) return;
+    const isNamed = this.#indexes.has(op.index);
+    if (!isNamed && (this.#involved.length >= MAX_INVOLVED || !this.#hasValue(op))) return;
+    pair.isInvolved = true;
+    this.#involved.push(pair);
+    this.#center ??= op.index;
+  }
+
+  /** Returns the end of the history if the violation names no operation, and null if there are no operations. */
+  finish(): HistoryExcerpt | null {
+    const nearby = [...this.#before.slice(-RADIUS), ...this.#after];
+    if (nearby.length === 0) return null;
+    const center = this.#center ?? Infinity;
+    const focus = this.#involved.find(
+      (pair) => pair.invocation.index === center || pair.completion?.index === center,
+    );
+    const involved = [...this.#involved].sort((a, b) => a.invocation.index - b.invocation.index);
+    return {
+      hasTimes: this.#hasTimes,
+      focus: (focus ?? this.#before.at(-1) ?? nearby[0]!).invocation.index,
+      operations: nearby.map((pair) => this.#operationOf(pair)),
+      involved: involved.map((pair) => this.#operationOf(pair)),
+    };
+  }
+
+  #invoked(invocation: Op): Pair {
+    const pair: Pair = { invocation, isInvolved: false };
+    this.#open.set(invocation.process, pair);
+    if (invocation.index <= (this.#center ?? Infinity)) {
+      if (this.#before.push(pair) > 2 * RADIUS) this.#before = this.#before.slice(-RADIUS);
+    } else if (this.#after.length < RADIUS) this.#after.push(pair);
+    return pair;
+  }
+
+  #completed(completion: Op): Pair | undefined {
+    const pair = this.#open.get(completion.process);
+    this.#open.delete(completion.process);
+    if (pair !== undefined) pair.completion = completion;
+    return pair;
+  }
+
+  #hasValue({ value }: Op): boolean {
+    return this.#values.size > 0 && value !== undefined && this.#values.has(JSON.stringify(value));
+  }
+
+  #operationOf({ invocation, completion, isInvolved }: Pair): HistoryOperation {
+    const position = ({ time, index }: Op): number => (this.#hasTimes ? time / 1e6 : index);
+    return {
+      id: invocation.index,
+      process: String(invocation.process),
+      key: invocation.key ?? null,
+      text: describe(invocation, completion),
+      outcome: completion?.type === 'ok' || completion?.type === 'fail' ? completion.type : 'info',
+      node: completion?.node ?? null,
+      from: position(invocation),
+      until: completion === undefined ? null : position(completion),
+      isInvolved,
+    };
+  }
+}
+
+/** Formats an operation as `put k1 "9" → ok` or `get k1 → "9"`. */
+function describe({ f, key, value }: Op, completion: Op | undefined): string {
+  const argument = value === undefined || value === null ? undefined : shortened(value);
+  const request = [f, key, argument].filter((part) => part !== undefined).join(' ');
+  if (completion === undefined) return `${request} → no response`;
+  const { type, error, value: result } = completion;
+  if (type !== 'ok')
+    return `${request} → ${type}${error === undefined ? '' : ` (${error.slice(0, MAX_TEXT)})`}`;
+  const isEcho =
+    result === undefined || (argument !== undefined && JSON.stringify(result) === JSON.stringify(value));
+  return `${request} → ${isEcho ? 'ok' : shortened(result)}`;
+}
+
+function shortened(value: Json): string {
+  const text = formatValue(value);
+  return text.length > MAX_TEXT ? `${text.slice(0, MAX_TEXT)}…` : text;
+}
