@@ -103,9 +103,16 @@ test('whatever the operations, places keep the order of moments and bars stay on
   );
 });
 
-test.each([5, 40])('the failing operation keeps its label after %i long operations at 80 columns', (length) => {
-  const earlier = Array.from({ length }, (_, n) => operation(2 * n, 2 * n + 1, '0', `put x "a long value ${n}" → ok`));
-  const failing = operation(2 * length, 2 * length + 1, '1', 'get x → "stale"');
-  const { left, right } = layoutOf(counterexampleOf([...earlier, failing], failing.id), 80 - 13).placed.at(-1)!;
-  expect(right - left).toBeGreaterThanOrEqual(`├✗ ${failing.text}┤`.length);
-});
+test.each([5, 40])(
+  'the failing operation keeps its label after %i long operations at 80 columns',
+  (length) => {
+    const earlier = Array.from({ length }, (_, n) =>
+      operation(2 * n, 2 * n + 1, '0', `put x "a long value ${n}" → ok`),
+    );
+    const failing = operation(2 * length, 2 * length + 1, '1', 'get x → "stale"');
+    const { left, right } = layoutOf(counterexampleOf([...earlier, failing], failing.id), 80 - 13).placed.at(
+      -1,
+    )!;
+    expect(right - left).toBeGreaterThanOrEqual(`├✗ ${failing.text}┤`.length);
+  },
+);
