@@ -23,6 +23,7 @@ import { setFull, type SetFullOptions } from './objects/set-full.ts';
 import { set, SET_FUNCTIONS } from './objects/set.ts';
 import { TICKS_FUNCTIONS, ticks } from './objects/ticks.ts';
 import { QUEUE_FUNCTIONS, totalQueue, type TotalQueueOptions } from './objects/total-queue.ts';
+import { Durability } from './transactions/durability.ts';
 import type { Level } from './transactions/levels.ts';
 import { Transactions } from './transactions/transactions.ts';
 import type { Checker } from './types.ts';
@@ -179,6 +180,12 @@ const catalogue = {
         memory,
         onDecided,
       }),
+  },
+  durability: {
+    name: 'durability',
+    summary: 'every acknowledged append of a transaction is in the final reads',
+    functions: ['txn', 'transaction'],
+    make: () => new WellFormed('durability', new Durability()),
   },
   invariants: {
     name: 'invariants',

@@ -22,6 +22,7 @@ const SHARED = {
 export const listAppend: Workload = {
   ...SHARED,
   name: 'list-append',
+  checks: ['transactions', 'durability'],
   about: 'transactions that append to lists and read them; tells every level of isolation apart',
   defaultKeys: 5,
   generator: (options, random) => new TransactionGenerator('append', options, random),

@@ -2,15 +2,17 @@
  * The explanation of a violation, from the checker's findings and the history they were made from.
  *
  * Each sentence follows from the recorded operations on the object that broke: what an explanation says of
- * them is looked up in all of them, not in the few of the counterexample. Undefined where no checker of
- * linearizability found a counterexample.
+ * them is looked up in all of them, not in the few of the counterexample. `checks/` explains the other checkers.
  */
 import type { KeyDetails, LinearizableDetails } from '../../checkers/linearizable/linearizable.ts';
 import { stopBetween } from '../../checkers/run/fault-sentences.ts';
+import { explanationOf } from '../../checkers/transactions/explain.ts';
+import type { TransactionsDetails } from '../../checkers/transactions/transactions.ts';
 import type { CheckResult } from '../../checkers/types.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { readMeant, type Reading } from '../judge/read-meant.ts';
 import { actOf, type Act } from './act.ts';
+import { CheckExplainer } from './checks/index.ts';
 import { Excerpt } from './excerpt.ts';
 import { explainFailedRestart } from './failed-restart.ts';
 import { LostExplainer } from './lost/index.ts';
@@ -123,10 +125,23 @@ export async function explainFile(
   reading: Reading = {},
   options: ExplainOptions = {},
 ): Promise<Explanation | undefined> {
-  const explainer = Explainer.of(checks, options) ?? LostExplainer.of(checks) ?? LostUpdates.of(checks);
-  if (explainer === undefined) return explainFailedRestart(checks);
+  const invalid = checks.filter(({ verdict }) => verdict === 'invalid');
+  const check = invalid.find(({ checker }) => checker === 'durability') ?? invalid[0];
+  if (check === undefined) return undefined;
+  const explainer = Explainer.of(checks, options) ?? LostExplainer.of(checks);
+  if (explainer === undefined) return explainCheck(file, check, reading);
   const excerpt = Excerpt.of(checks);
   await readMeant(file, (op) => (excerpt ?? explainer).push(op), reading);
   for (const op of excerpt?.ops() ?? []) explainer.push(op);
   return explainer.finish(file);
+}
+
+async function explainCheck(file: string, check: CheckResult, reading: Reading): Promise<Explanation> {
+  if (check.checker === 'transactions')
+    return explanationOf((check.details as TransactionsDetails).broken[0]!);
+  const specific = explainFailedRestart([check]) ?? (await LostUpdates.of([check])?.finish(file));
+  if (specific !== undefined) return specific;
+  const explainer = new CheckExplainer(check);
+  await readMeant(file, (op) => explainer.push(op), reading);
+  return explainer.finish();
 }

@@ -4,6 +4,7 @@ import type { CheckResult } from '../../checkers/types.ts';
 import { HistoryFormatError } from '../../history/reader.ts';
 import { explainFile, type Explanation } from '../explain/index.ts';
 import type { Progress } from './check-progress.ts';
+import { withDurability } from './durability.ts';
 import { prepare, type Prepared, type Wishes } from './history-question.ts';
 import { judge, type Judged } from './judge.ts';
 import { otherChoice, PATIENCE_MS, type OtherChoice } from './other-choice.ts';
@@ -24,7 +25,13 @@ export async function judgePrepared(
   const question = prepared.question(progress);
   const deadline = question.limits?.deadline;
   try {
-    const judged = await judge(prepared.history, question);
+    const asked = await judge(prepared.history, question);
+    // A plan or `--checker` says which checks apply.
+    const isImplied = question.require === undefined && wishes.checker === undefined;
+    const judged =
+      isImplied && prepared.meaning.transactionsOn === 'lists'
+        ? await withDurability(asked, prepared.history, question.reading)
+        : asked;
     const explanation = await explainFile(
       prepared.history,
       judged.checks as readonly CheckResult[],

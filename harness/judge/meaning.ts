@@ -172,7 +172,7 @@ function checksOf(survey: Survey, plan: Plan | undefined, said: Said): readonly 
   const workload = said.model === undefined ? workloads[said.workload ?? ''] : undefined;
   // A model has no `drain`, which ends Jepsen's queue workload. `answers` needs the errors that Faultline's clients record.
   if (workload !== undefined && (workload.model === undefined || survey.functions.has('drain')))
-    return workload.checks.filter((check) => check !== 'answers');
+    return workload.checks.filter((check) => check !== 'answers' && check !== 'durability');
   const hasModel = (said.ownModel ?? said.model ?? said.workload) !== undefined;
   const isTransactional =
     survey.transactions === 'many' || (survey.transactions === 'single' && said.level !== undefined);

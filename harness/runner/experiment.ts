@@ -16,6 +16,8 @@ import {
   type RecordedFault,
 } from '../../nemesis/index.ts';
 import type { Invocation, SystemTraits } from '../../systems/contract.ts';
+import { implies } from '../../checkers/transactions/levels.ts';
+import { awaitingAppends } from '../../workloads/awaited-appends.ts';
 import type { Workload } from '../../workloads/types.ts';
 import type { Entry, Recorder } from '../../history/recorder.ts';
 import type { Host, HostEvent } from '../hosts/host.ts';
@@ -116,6 +118,9 @@ export async function experiment(
       for (let time = 0; time < times && unanswered.length === 0 && !signal.aborted; time++) {
         unanswered = (await untilAborted(load.finalReads(settle), signal, timeline)) ?? [];
       }
+      // A read that was still being repeated proves no loss.
+      if (signal.aborted && awaitsAppends(plan))
+        history.record({ process: 'runner', type: 'info', f: 'interrupted' });
       over.abort('over');
       await asking;
       const stuck = timeline.isVirtual && unanswered.length > 0;
@@ -222,6 +227,12 @@ function scatterOf(plan: Plan): Random | undefined {
   return plan.host === 'sim' ? undefined : randomOf(seedOf(plan, 'workload', 'times'));
 }
 
+/** At an isolation level with real time, a final read that lacks an append is a violation already and is not repeated. */
+function awaitsAppends({ checks, isolation = 'strict-serializable' }: Plan): boolean {
+  const isRealTime = checks.includes('transactions') && implies(isolation, 'strong-snapshot-isolation');
+  return checks.includes('durability') && !isRealTime;
+}
+
 function makeLoad(
   plan: Plan,
   { system, workload: asked, host, timeline, history }: Stage,
@@ -231,7 +242,8 @@ function makeLoad(
   const { clients, rate, opTimeout, keys, operations } = plan.workload;
   const workload = wordedFor(system, asked, keys);
   const clientSeed = seedOf(plan, 'workload', CLIENTS);
-  const generator = workload.generator(plan.workload, randomOf(seedOf(plan, 'workload', 'workload')));
+  const drawn = workload.generator(plan.workload, randomOf(seedOf(plan, 'workload', 'workload')));
+  const generator = awaitsAppends(plan) ? awaitingAppends(drawn) : drawn;
   for (const { f, key, value } of operations ?? []) {
     generator.listed?.({ f, ...(key !== undefined && { key }), ...(value !== undefined && { value }) });
   }

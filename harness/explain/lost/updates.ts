@@ -28,10 +28,6 @@ export class LostUpdates {
     return isWrong ? new LostUpdates() : undefined;
   }
 
-  push(): void {
-    // The messages say it all.
-  }
-
   /** `history`: the file, beside which the messages are. Undefined where no update was lost in a service. */
   async finish(history: string): Promise<Finding | undefined> {
     const file = messagesBeside(history);

@@ -1,0 +1,131 @@
+/**
+ * Checks that every acknowledged append is in the final reads. Isolation levels without real time allow a committed
+ * transaction to stay invisible forever, so `transactions` alone does not notice such a loss.
+ *
+ * Final reads are those after the runner's `final-reads` mark or, without a mark, after the last append. An append counts as
+ * present if any final read of its key returned it, so a replica that catches up raises no alarm.
+ *
+ * `details`: `DurabilityDetails`.
+ */
+import { isList } from '../../history/json.ts';
+import { formatValue } from '../../history/notation.ts';
+import type { Json, Op } from '../../history/op.ts';
+import { identity } from '../identity.ts';
+import { counted, listed, type Listed } from '../listed.ts';
+import { Pairing } from '../pairing.ts';
+import type { Checker, CheckResult } from '../types.ts';
+import { keyOf, type RawStep } from './steps.ts';
+
+export type LostAppend = {
+  readonly key: string;
+  readonly element: Json;
+  /** Op indices of the invocations of the append and of the key's last final read. */
+  readonly op: number;
+  readonly read: number;
+  /** The number of final reads of the key. */
+  readonly reads: number;
+};
+
+export type DurabilityDetails = {
+  readonly acknowledged: number;
+  /** Acknowledged appends to keys without a final read. */
+  readonly unread: number;
+  readonly lost: Listed<LostAppend>;
+};
+
+interface FinalReads {
+  readonly present: Set<number | string>;
+  last: number;
+  count: number;
+}
+
+/** Returns the appends and the reads among a transaction's steps. Ignores anything else. */
+export function listSteps(value: Json | undefined): {
+  appends: readonly RawStep[];
+  reads: readonly RawStep[];
+} {
+  const steps = isList(value) ? value.filter((step): step is RawStep => isList(step) && step.length > 1) : [];
+  const named = (...names: string[]): readonly RawStep[] =>
+    steps.filter(([f]) => names.includes(keyOf([null, f!])));
+  return { appends: named('append'), reads: named('r', 'read', 'get') };
+}
+
+export class Durability implements Checker {
+  readonly #pairing = new Pairing();
+  readonly #appends: Pick<LostAppend, 'key' | 'element' | 'op'>[] = [];
+  readonly #final = new Map<string, FinalReads>();
+  /** Reads that begin after this op are final. */
+  #since = -1;
+  #isMarked = false;
+  #isRun = false;
+  #isInterrupted = false;
+
+  push(op: Op): void {
+    this.#isRun ||= op.process === 'runner' || op.process === 'host' || op.process === 'nemesis-0';
+    if (op.process === 'runner') {
+      this.#isInterrupted ||= op.f === 'interrupted';
+      if (op.f === 'final-reads') this.#restart(op.index, true);
+    }
+    const paired = this.#pairing.push(op);
+    if (paired?.kind !== 'completed' || op.type !== 'ok') return;
+    const began = paired.invocation.index;
+    const { appends, reads } = listSteps(op.value);
+    if (!this.#isMarked) {
+      for (const step of appends)
+        this.#appends.push({ key: keyOf(step), element: step[2] ?? null, op: began });
+      if (appends.length > 0) this.#restart(op.index, false);
+    }
+    if (began > this.#since) for (const step of reads) this.#read(step, began);
+  }
+
+  finish(): CheckResult {
+    const lost: LostAppend[] = [];
+    let unread = 0;
+    for (const append of this.#appends) {
+      const reads = this.#final.get(append.key);
+      if (reads === undefined) unread++;
+      else if (!reads.present.has(identity(append.element)))
+        lost.push({ ...append, read: reads.last, reads: reads.count });
+    }
+    const acknowledged = this.#appends.length;
+    const details: DurabilityDetails = { acknowledged, unread, lost: listed(lost, (append) => append) };
+    const result = (verdict: CheckResult['verdict'], summary: string): CheckResult => ({
+      checker: 'durability',
+      verdict,
+      summary,
+      details,
+    });
+    if (this.#isInterrupted || (this.#isRun && !this.#isMarked))
+      return result('unknown', 'the run ended before its final reads were complete');
+    const [first] = lost;
+    if (first !== undefined) {
+      const example = `${formatValue(first.element)} in ${first.key} (op ${first.op})`;
+      return result(
+        'invalid',
+        `${lost.length} of ${counted(acknowledged, 'acknowledged append')} lost, first ${example}`,
+      );
+    }
+    if (acknowledged === 0) return result(this.#isMarked ? 'valid' : 'unknown', 'no append was acknowledged');
+    if (unread === acknowledged) return result('unknown', 'no list was read after the last append');
+    const rest = unread === 0 ? '' : `; ${unread} more went to keys without a final read`;
+    return result(
+      'valid',
+      `${counted(acknowledged - unread, 'acknowledged append')} found in the final reads${rest}`,
+    );
+  }
+
+  #restart(index: number, isMarked: boolean): void {
+    this.#since = index;
+    this.#isMarked = isMarked;
+    this.#final.clear();
+  }
+
+  #read(step: RawStep, began: number): void {
+    const reads = this.#final.get(keyOf(step)) ?? { present: new Set(), last: began, count: 0 };
+    this.#final.set(keyOf(step), reads);
+    reads.last = Math.max(reads.last, began);
+    reads.count++;
+    const list = step[2];
+    for (const element of isList(list) ? list : []) reads.present.add(identity(element));
+  }
+}

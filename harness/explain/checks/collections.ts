@@ -1,0 +1,153 @@
+/** Explains the violations that the checkers of sets and queues report. */
+import { identity } from '../../../checkers/identity.ts';
+import type { TotalQueueDetails } from '../../../checkers/objects/total-queue.ts';
+import type { CheckResult } from '../../../checkers/types.ts';
+import { times } from '../../../checkers/wording.ts';
+import { isList, memberOf } from '../../../history/json.ts';
+import type { Json } from '../../../history/op.ts';
+import { isBefore, mayCount, type Act } from '../act.ts';
+import { invokedAt, refused, typeHint, whose } from '../say.ts';
+import { isSame, shown } from '../value.ts';
+import { answered, lossSentences } from './loss.ts';
+import { capital, worstObject, type Account, type Topic } from './topic.ts';
+
+const SUSPECT_KINDS = ['unexpected', 'phantom', 'early', 'refused', 'duplicated'];
+
+function elementsOf({ f, outcome, result }: Act): readonly Json[] {
+  if (outcome !== 'ok' || f === 'add' || f === 'enqueue' || result === null) return [];
+  return f !== 'dequeue' && isList(result) ? result : [result];
+}
+
+/** Returns the first element that the summary reports as wrongly present. */
+function suspectIn(details: Json, summary: string): Json | undefined {
+  const kind = SUSPECT_KINDS.find((name) => summary.includes(`${name} element`));
+  const first = kind === undefined ? undefined : memberOf(memberOf(details, kind), 'first');
+  const [entry] = isList(first) ? first : [];
+  // `set` lists bare elements; the other checkers wrap them.
+  return memberOf(details, 'ok') === undefined ? memberOf(entry, 'element') : entry;
+}
+
+/** Holds the contents of the last read only, since a set is read many times. */
+export function setTopic(check: CheckResult): Topic {
+  const { key, details } = worstObject(check);
+  const suspect = suspectIn(details, check.summary);
+  let last: Act | undefined;
+  const holders: Act[] = [];
+  return {
+    keep(act) {
+      if ((act.key ?? '') !== key) return undefined;
+      if (act.f === 'add') return act;
+      if (act.outcome !== 'ok') return undefined;
+      if (last === undefined || act.op > last.op) last = act;
+      const copies = suspect === undefined ? [] : elementsOf(act).filter((one) => isSame(one, suspect));
+      if (copies.length > ((holders.at(-1)?.result as Json[] | undefined) ?? []).length)
+        holders.push({ ...act, result: copies });
+      return undefined;
+    },
+    explain(adds) {
+      if (last === undefined) return undefined;
+      const read = last;
+      const present = new Set(elementsOf(read).map(identity));
+      const lost = adds.filter(
+        (add) =>
+          add.outcome === 'ok' &&
+          isBefore(add, read) &&
+          !present.has(identity(add.value)) &&
+          present.add(identity(add.value)),
+      );
+      if (lost.length > 0) {
+        const closing = `The last read${key && ` of key ${shown(key)}`} lacks ${lost.length === 1 ? shown(lost[0]!.value) : 'all of them'}: ${answered(read)}.`;
+        return lossAccount(lost, closing, read);
+      }
+      if (suspect === undefined || holders.length === 0) return undefined;
+      const most = holders.at(-1)!;
+      const copies = elementsOf(most).length;
+      const sentence = `${capital(answered(most))}, contains ${shown(suspect)} ${times(copies)}, but a set holds an element once.`;
+      return (
+        wrongOrigin(suspect, holders[0]!, adds, 'added') ??
+        (copies > 1 ? { pattern: 'duplicate element', sentences: [sentence], cited: [most] } : undefined)
+      );
+    },
+  };
+}
+
+export function queueTopic(check: CheckResult): Topic {
+  const { key, details } = worstObject<TotalQueueDetails>(check);
+  return {
+    keep: (act) => ((act.key ?? '') === key ? act : undefined),
+    explain(acts) {
+      const enqueues = acts.filter(({ f }) => f === 'enqueue');
+      const drain = acts.find(({ op }) => op === details.drained);
+      if (drain !== undefined && check.summary.includes('lost element'))
+        return lostInQueue(acts, drain, details.excused);
+      const suspect = suspectIn(details, check.summary);
+      if (suspect === undefined) return undefined;
+      const takes = acts
+        .flatMap((act) => elementsOf(act).flatMap((one) => (isSame(one, suspect) ? [act] : [])))
+        .sort((a, b) => a.end - b.end);
+      const puts = enqueues.filter((act) => isSame(act.value, suspect) && mayCount(act));
+      const sentences = [
+        `${shown(suspect)} came out ${times(takes.length)}, and was enqueued at most ${times(puts.length)}.`,
+        ...takes.slice(0, 3).map((take) => `It was returned to ${answered(take)}.`),
+      ];
+      return (
+        wrongOrigin(suspect, takes[0]!, enqueues, 'enqueued') ?? {
+          pattern: 'duplicate element',
+          sentences,
+          cited: [...puts, ...takes],
+        }
+      );
+    },
+  };
+}
+
+function lostInQueue(acts: readonly Act[], drain: Act, excused: number | null): Account {
+  const out = new Map<number | string, number>();
+  for (const element of acts.flatMap(elementsOf))
+    out.set(identity(element), (out.get(identity(element)) ?? 0) + 1);
+  const lost = acts.filter((act) => {
+    if (act.f !== 'enqueue' || act.outcome !== 'ok' || !isBefore(act, drain)) return false;
+    const left = out.get(identity(act.value)) ?? 0;
+    out.set(identity(act.value), left - 1);
+    return left <= 0;
+  });
+  const unseen = excused ? ` Dequeues of unknown outcome can account for at most ${excused} of them.` : '';
+  return lossAccount(lost, `The queue was empty after ${answered(drain)}.${unseen}`, drain);
+}
+
+function lossAccount(writes: readonly Act[], closing: string, read: Act): Account {
+  const lost = writes.map((write) => ({ text: shown(write.value), write }));
+  return {
+    pattern: 'lost element',
+    sentences: [...lossSentences('element', lost), closing],
+    cited: [...writes, read],
+    isLoss: true,
+  };
+}
+
+/** Returns undefined if some write may have put `element` there before `read` ended. */
+function wrongOrigin(element: Json, read: Act, writes: readonly Act[], verb: string): Account | undefined {
+  const attempts = writes.filter(({ value }) => isSame(value, element));
+  const inTime = attempts.filter(({ op }) => op < read.end);
+  if (inTime.some(mayCount)) return undefined;
+  const seen = `${shown(element)} was returned to ${answered(read)}.`;
+  const [failed, late] = [inTime[0], attempts.find(mayCount)];
+  if (failed !== undefined) {
+    const lead =
+      inTime.length === 1 ? 'The only attempt until then' : 'Every attempt until then failed. The first';
+    return { pattern: 'dirty read', sentences: [seen, ...refused(failed, lead)], cited: [failed, read] };
+  }
+  if (late !== undefined) {
+    const sentence = `${shown(element)} was ${verb} only after that: ${whose(late)}${invokedAt(late)}.`;
+    return { pattern: 'early element', sentences: [seen, sentence], cited: [read] };
+  }
+  const hint = typeHint(
+    element,
+    writes.map(({ value }) => value),
+  );
+  return {
+    pattern: 'phantom element',
+    sentences: [seen, `${shown(element)} was never ${verb}.`, ...hint],
+    cited: [read],
+  };
+}

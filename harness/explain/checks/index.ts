@@ -1,0 +1,66 @@
+/** Explains the violation of any checker that has no counterexample of linearizability. */
+import { faultSentences } from '../../../checkers/run/fault-sentences.ts';
+import { FaultLog } from '../../../checkers/run/faults.ts';
+import type { CheckResult } from '../../../checkers/types.ts';
+import { isClientOp, type Op, type ProcessId } from '../../../history/op.ts';
+import { actOf, type Act } from '../act.ts';
+import type { Finding } from '../say.ts';
+import { citedTopic } from './cited.ts';
+import { queueTopic, setTopic } from './collections.ts';
+import { lostAppends } from './loss.ts';
+import type { Account, Topic } from './topic.ts';
+
+const TOPICS: { readonly [checker: string]: (check: CheckResult) => Topic } = {
+  set: setTopic,
+  'set-full': setTopic,
+  'total-queue': queueTopic,
+  durability: lostAppends,
+};
+
+/** Takes all ops of the history in order. */
+export class CheckExplainer {
+  /** The most specific first. The last one always has an account. */
+  readonly #topics: readonly { readonly topic: Topic; readonly acts: Act[] }[];
+  readonly #open = new Map<ProcessId, Op>();
+  readonly #faults = new FaultLog();
+
+  constructor(check: CheckResult) {
+    const specific = TOPICS[check.checker]?.(check);
+    this.#topics = [...(specific ? [specific] : []), citedTopic(check)].map((topic) => ({ topic, acts: [] }));
+  }
+
+  push(op: Op): void {
+    if (!isClientOp(op)) return void this.#faults.push(op);
+    if (op.type === 'invoke') return void this.#open.set(op.process, op);
+    const invocation = this.#open.get(op.process);
+    this.#open.delete(op.process);
+    if (invocation !== undefined) this.#offer(invocation, op);
+  }
+
+  finish(): Finding {
+    for (const invocation of this.#open.values()) this.#offer(invocation, undefined);
+    const account = this.#topics.reduce<Account | undefined>(
+      (found, { topic, acts }) => found ?? topic.explain(acts.sort((a, b) => a.op - b.op)),
+      undefined,
+    )!;
+    return { pattern: account.pattern, sentences: [...account.sentences, ...this.#faultSentences(account)] };
+  }
+
+  #offer(invocation: Op, completion: Op | undefined): void {
+    const act = actOf({ invocation, completion });
+    for (const { topic, acts } of this.#topics) {
+      const kept = topic.keep(act, completion?.index);
+      if (kept !== undefined) acts.push(kept);
+    }
+  }
+
+  #faultSentences({ cited, isLoss = false }: Account): readonly string[] {
+    if (cited.length === 0) return [];
+    return faultSentences(this.#faults.faults, {
+      from: cited.reduce((first, { op }) => Math.min(first, op), Infinity),
+      completed: cited.reduce((last, { op, end }) => Math.max(last, end === Infinity ? op : end), 0),
+      nodes: [...new Set(cited.flatMap(({ node }) => node ?? []))],
+      isLoss,
+    });
+  }
+}

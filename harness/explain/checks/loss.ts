@@ -1,0 +1,73 @@
+/** Describes acknowledged writes that are gone: how many, who acknowledged them, and when. */
+import { counted } from '../../../checkers/listed.ts';
+import { joined, seconds } from '../../../checkers/wording.ts';
+import type { DurabilityDetails } from '../../../checkers/transactions/durability.ts';
+import type { CheckResult } from '../../../checkers/types.ts';
+import type { Act } from '../act.ts';
+import { completedAt, whose } from '../say.ts';
+import { shown } from '../value.ts';
+import { capital, type Topic } from './topic.ts';
+
+const MAX_NODES = 3;
+
+export interface Lost {
+  readonly text: string;
+  /** The operation that was acknowledged. */
+  readonly write: Act;
+}
+
+/** `total` exceeds the length of `lost` if only the first losses are known. */
+export function lossSentences(noun: string, lost: readonly Lost[], total = lost.length): readonly string[] {
+  const byNode = new Map<string | undefined, Act[]>();
+  for (const { write } of lost.toSorted((a, b) => a.write.end - b.write.end))
+    if (!byNode.get(write.node)?.push(write)) byNode.set(write.node, [write]);
+  const among = total > lost.length ? `the first ${lost.length}` : 'them';
+  const acknowledgements = [...byNode].slice(0, MAX_NODES).map(([node, writes]) => {
+    const [first, last, by] = [writes[0]!, writes.at(-1)!, node === undefined ? '' : ` by ${node}`];
+    if (writes.length === 1) return `${capital(whose(first))} was acknowledged${by}${completedAt(first)}.`;
+    const period = last.completed ? ` from ${seconds(first.completed!)} to ${seconds(last.completed)}` : '';
+    return `${writes.length} of ${among} were acknowledged${by}${period}, starting with ${whose(first)}.`;
+  });
+  const values = joined(
+    lost.slice(0, 3).map(({ text }) => text),
+    3,
+    total,
+  );
+  return [
+    `${counted(total, `acknowledged ${noun}`)} ${total === 1 ? 'is' : 'are'} lost: ${values}.`,
+    ...acknowledgements,
+  ];
+}
+
+/** `process 2's read (op 9), answered by n2 at 1.200 s` */
+export function answered(read: Act): string {
+  const how = `${read.node === undefined ? '' : ` by ${read.node}`}${completedAt(read)}`;
+  return `${whose(read)}${how && `, answered${how}`}`;
+}
+
+export function lostAppends({ details }: CheckResult): Topic {
+  const { first, count } = (details as DurabilityDetails).lost;
+  const wanted = new Set(first.flatMap(({ op, read }) => [op, read]));
+  return {
+    keep: (act) => (wanted.has(act.op) ? act : undefined),
+    explain(acts) {
+      const find = (index: number): Act => acts.find(({ op }) => op === index)!;
+      const lost = first.map(({ key, element, op }) => ({
+        text: `${shown(element)} in ${key}`,
+        write: find(op),
+      }));
+      const { key, element, read, reads } = first[0]!;
+      const which =
+        reads === 1 ? `the final read of ${key}` : `all ${reads} final reads of ${key}, the last of which is`;
+      return {
+        pattern: 'lost append',
+        sentences: [
+          ...lossSentences('append', lost, count),
+          `${shown(element)} is missing from ${which}${reads === 1 ? ',' : ''} ${answered(find(read))}.`,
+        ],
+        cited: acts,
+        isLoss: true,
+      };
+    },
+  };
+}

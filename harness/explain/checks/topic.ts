@@ -1,0 +1,45 @@
+/** The interface between a checker's explanation and the pass over the history. */
+import type { ObjectsDetails } from '../../../checkers/objects/objects.ts';
+import type { CheckResult } from '../../../checkers/types.ts';
+import type { Json } from '../../../history/op.ts';
+import type { Act } from '../act.ts';
+import { completedAt, whose, type Finding } from '../say.ts';
+import { isSame, shown } from '../value.ts';
+
+export interface Account extends Finding {
+  /** The operations that the sentences cite. Faults between the first and the last of them are reported. */
+  readonly cited: readonly Act[];
+  readonly isLoss?: boolean;
+}
+
+export interface Topic {
+  /** Sees every operation as it ends. Returns the operation to retain, if any. `completion` is an op index. */
+  keep(act: Act, completion: number | undefined): Act | undefined;
+  /** `acts`: the retained operations, in the order of their invocations. */
+  explain(acts: readonly Act[]): Account | undefined;
+}
+
+/** Returns the first invalid object of a checker that judges each key separately. */
+export function worstObject<Details extends Json>({
+  details,
+}: CheckResult): { key: string; details: Details } {
+  const { key, details: found } = (details as ObjectsDetails<Details>).objects[0]!;
+  return { key, details: found! };
+}
+
+/** `Process 2's read (op 9) returned 7 on n2 at 1.200 s.` */
+export function outcomeSentence(act: Act): string {
+  const { outcome, result, value, node, error } = act;
+  const hasResult = value === null || (result !== null && !isSame(result, value));
+  const ended =
+    outcome === 'ok'
+      ? hasResult
+        ? `returned ${shown(result)}`
+        : 'was acknowledged'
+      : `${outcome === 'unknown' ? 'ended with an unknown outcome' : 'failed'}${error === undefined ? '' : ` (${error})`}`;
+  return `${capital(whose(act))} ${ended}${node === undefined ? '' : ` on ${node}`}${completedAt(act)}.`;
+}
+
+export function capital(text: string): string {
+  return text.charAt(0).toUpperCase() + text.slice(1);
+}

@@ -1,0 +1,18 @@
+/** Adds the `durability` check to a history of list transactions that turns out to end with marked final reads. */
+import { Durability } from '../../checkers/transactions/durability.ts';
+import type { TransactionsDetails } from '../../checkers/transactions/transactions.ts';
+import { composeVerdicts } from '../../checkers/types.ts';
+import type { Judged } from './judge.ts';
+import { readMeant, type Reading } from './read-meant.ts';
+
+/** Reads the history a second time, so that histories without the mark pay nothing. */
+export async function withDurability(judged: Judged, file: string, reading?: Reading): Promise<Judged> {
+  const [first] = judged.checks;
+  const details =
+    first?.checker === 'transactions' ? (first.details as Partial<TransactionsDetails> | null) : null;
+  if (details?.finalReads == null) return judged;
+  const checker = new Durability();
+  await readMeant(file, (op) => checker.push(op), reading);
+  const checks = judged.checks.toSpliced(1, 0, checker.finish() as Judged['checks'][number]);
+  return { ...judged, checks, verdict: composeVerdicts(checks.map(({ verdict }) => verdict)) };
+}
