@@ -8,6 +8,7 @@
  * afterwards, and half never does.
  */
 import { xoroshiro128plus } from 'pure-rand/generator/xoroshiro128plus';
+import { opOf } from '../../history/formats/op-of.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { Agenda } from './agenda.ts';
 import { objectWith, type Answer } from './objects.ts';
@@ -59,7 +60,7 @@ export function* simulate(traffic: Traffic, applied: (index: number) => void = (
   const draw = new Draw(traffic);
   const agenda = new Agenda<Step>();
   const objects = Array.from({ length: keys }, () => objectWith(Object.keys(traffic.weights)));
-  const names = objects.map((_, key) => (keys === 1 ? {} : { key: `k${key + 1}` }));
+  const names = objects.map((_, key) => (keys === 1 ? undefined : `k${key + 1}`));
   let processes = 0;
   for (; processes < clients; processes++) {
     agenda.add(draw.real() * 5, { kind: 'invoke', client: { process: processes, seen: new Map() } });
@@ -76,15 +77,7 @@ export function* simulate(traffic: Traffic, applied: (index: number) => void = (
       const { f, value } = draw.invocation(client.seen.get(key) ?? null);
       const open: Open = { client, index, f, key, value, answer: undefined };
       const { process } = client;
-      yield {
-        index: index++,
-        time,
-        process,
-        type: 'invoke',
-        f,
-        ...names[key],
-        ...(value !== undefined && { value }),
-      };
+      yield opOf(index++, time, process, 'invoke', f, names[key], value, undefined, undefined);
       const latency = draw.latency();
       if (draw.real() >= unknown) {
         agenda.add(at + draw.real() * latency, { kind: 'apply', open });
@@ -107,21 +100,17 @@ export function* simulate(traffic: Traffic, applied: (index: number) => void = (
         continue;
       case 'complete': {
         const answer = open.answer!;
-        yield { index: index++, time, process, type: answer.type, f, ...names[key], ...rest(answer) };
+        yield opOf(index++, time, process, answer.type, f, names[key], answer.value, undefined, answer.error);
         const learned = answer.value ?? (answer.type === 'ok' ? written(f, value) : undefined);
         if (learned !== undefined) client.seen.set(key, learned);
         break;
       }
       case 'give-up':
-        yield { index: index++, time, process, type: 'info', f, ...names[key], error: 'timeout' };
+        yield opOf(index++, time, process, 'info', f, names[key], undefined, undefined, 'timeout');
         client.process = processes++;
     }
     agenda.add(at + draw.real() * PAUSE, { kind: 'invoke', client });
   }
-}
-
-function rest({ value, error }: Answer): Pick<Op, 'value' | 'error'> {
-  return { ...(value !== undefined && { value }), ...(error !== undefined && { error }) };
 }
 
 /** What the key certainly held after this took effect. */

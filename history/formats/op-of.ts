@@ -1,7 +1,7 @@
-/** Ops of few shapes, whatever they were read from. */
+/** Builds ops with few distinct object layouts, whatever format they were read from. */
 import type { Json, Op, OpType, ProcessId } from '../op.ts';
 
-/** A literal for each usual set of members: objects of one shape are made, and later read, fast. */
+/** Uses a literal for each common set of members, because spreading is several times slower. */
 export function opOf(
   index: number,
   time: number,
@@ -21,6 +21,16 @@ export function opOf(
     return value === undefined
       ? { index, time, process, type, f, key }
       : { index, time, process, type, f, key, value };
+  }
+  if (key !== undefined && error === undefined && node !== undefined) {
+    return value === undefined
+      ? { index, time, process, type, f, key, node }
+      : { index, time, process, type, f, key, value, node };
+  }
+  if (key !== undefined && value === undefined && error !== undefined) {
+    return node === undefined
+      ? { index, time, process, type, f, key, error }
+      : { index, time, process, type, f, key, node, error };
   }
   return {
     index,
