@@ -1,8 +1,8 @@
 /**
- * `npm run bench:check`: how long the checker takes and how much memory, case by case, beside Porcupine
- * where Go and a checkout of it are given. One thing runs at a time; figures are medians.
+ * `npm run bench:check`: the checker's time and memory, case by case. Cases named `faultline check: …` are timed
+ * from the command to the verdict; the others time the search alone. Figures are medians.
  *
- *     npm run bench:check -- --porcupine ../porcupine --only 'register, 5 values'
+ *     npm run bench:check -- --only '^faultline check' --peer ./my-checker
  */
 import { Command, InvalidArgumentError } from 'commander';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
@@ -12,10 +12,9 @@ import { cases, type Case } from './check/cases.ts';
 import { Files } from './check/files.ts';
 import { measure, type Measured } from './check/measure.ts';
 import { byDistance, lineOf, TITLE } from './check/table.ts';
-import { buildYardstick } from './check/yardstick.ts';
 
 interface BenchOptions {
-  readonly porcupine?: string;
+  readonly peer?: string;
   readonly keep?: string;
   readonly only?: RegExp;
   readonly quick?: boolean;
@@ -39,7 +38,10 @@ const pattern = (text: string): RegExp => {
 };
 
 await new Command('bench:check')
-  .option('--porcupine <checkout>', 'also run Porcupine, from a checkout of it; needs Go')
+  .option(
+    '--peer <command>',
+    'also time COMMAND FILE in the "faultline check" cases; exit code 0 is valid, 1 invalid',
+  )
   .option('--keep <folder>', 'where to leave the histories')
   .option('--only <pattern>', 'cases whose name has this regular expression', pattern)
   .option('--quick', 'each once, and nothing above 100k operations')
@@ -56,7 +58,6 @@ async function bench(options: BenchOptions): Promise<void> {
   process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(130));
 
-  const yardstick = options.porcupine && (await buildYardstick(options.porcupine, folder));
   if (options.keep !== undefined) mkdirSync(options.keep, { recursive: true });
   const files = new Files(options.keep ?? folder, options.keep !== undefined);
   const limits = { seconds: options.seconds, bytes: options.memory * 1e9 };
@@ -64,7 +65,7 @@ async function bench(options: BenchOptions): Promise<void> {
     files,
     limits,
     times: options.quick ? 1 : Math.ceil(options.times),
-    ...(yardstick && { yardstick }),
+    peer: options.peer,
   };
   const results: Measured[] = [];
   if (!options.json) console.log(TITLE);

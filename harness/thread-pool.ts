@@ -1,6 +1,6 @@
 /** Worker threads that each run the default export of one built module, task by task. */
+import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
-import { Piscina } from 'piscina';
 import { builtModule } from './built.ts';
 
 const THREAD = fileURLToPath(builtModule(import.meta.url, 'thread', '.cjs'));
@@ -20,6 +20,8 @@ const YOUNG = 192;
 
 /** `memory` is the heap that one thread may have, bytes. */
 export function threadPool(module: URL, threads: number, memory: number): ThreadPool {
+  // Loaded on first use, because most checks start no thread.
+  const { Piscina } = createRequire(import.meta.url)('piscina') as typeof import('piscina');
   const pool = new Piscina({
     filename: THREAD,
     workerData: module.href,

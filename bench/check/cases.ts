@@ -10,8 +10,6 @@ export interface Goals {
   readonly seconds?: number;
   /** What the check adds to the size of the process that holds the history. */
   readonly megabytes?: number;
-  /** At least so many times as fast as Porcupine. */
-  readonly timesPorcupine?: number;
   /** With its counterexample. */
   readonly explainedSeconds?: number;
   /** Operations of the counterexample. */
@@ -59,11 +57,6 @@ export interface CommandCase extends Named {
 }
 
 export type Case = CheckCase | ShareCase | CommandCase;
-
-/** Models that Porcupine's program knows. */
-export function isForYardstick({ file, online }: CheckCase): boolean {
-  return !online && (file.model === 'register' || file.model === 'kv');
-}
 
 const MILLION = 1_000_000;
 const REGISTER = { read: 2, write: 1, cas: 1 };
@@ -115,8 +108,7 @@ function check(file: File, goals: Goals = {}): CheckCase {
 }
 
 function general(file: File): CheckCase {
-  const goals = { timesPorcupine: 1 / 1.5 };
-  return { kind: 'check', name: `general search: ${nameOf(file)}`, file, goals, algorithm: 'general' };
+  return { kind: 'check', name: `general search: ${nameOf(file)}`, file, goals: {}, algorithm: 'general' };
 }
 
 function plain(file: File): CheckCase {
@@ -165,7 +157,7 @@ export const cases: readonly Case[] = [
     check(register({ clients, unknown, operations, values: 'unique' }), FAST_REGISTER),
   ),
 
-  check(kv({ keys: 100, clients: 10, unknown: 0, operations: MILLION }), { seconds: 1, timesPorcupine: 10 }),
+  check(kv({ keys: 100, clients: 10, unknown: 0, operations: MILLION }), { seconds: 1 }),
   ...[100_000, MILLION].map((operations) =>
     check(kv({ keys: 10, clients: 50, unknown: 0, operations }), { seconds: 1, megabytes: 1000 }),
   ),
@@ -215,10 +207,18 @@ export const cases: readonly Case[] = [
     share(clients, operations),
   ),
 
+  command(kv({ keys: 1, clients: 10, unknown: 0, operations: 2 }), {}),
+  command(kv({ keys: 10_000, clients: 10, unknown: 0, operations: 100_000 }), {}),
+  command(kv({ keys: 100, clients: 10, unknown: 0, operations: 500_000 }), {}),
   command(kv({ keys: 100, clients: 10, unknown: 0, operations: MILLION }), { seconds: 4 }),
   // Ten times as many take ten times as long, with one key or a key for every few operations.
   command(register({ clients: 20, unknown: 0, operations: 10 * MILLION, values: 'unique' }), { seconds: 40 }),
   ...[100, MILLION].map((keys) =>
     command(kv({ keys, clients: 20, unknown: 0, operations: 10 * MILLION }), { seconds: 150 }),
+  ),
+  // A soak. Its history takes 6 GB of disk.
+  command(
+    { ...kv({ keys: 5, clients: 10, unknown: 0.001, operations: 30 * MILLION }), stale: 0.99 },
+    { megabytes: 1000 },
   ),
 ];

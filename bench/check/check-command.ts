@@ -1,37 +1,46 @@
-/**
- * `faultline check HISTORY` as users run it: the time from the command to its end, and how large its
- * processes became.
- */
+/** Times a checker as users run it: wall time from the command to its exit, and the peak size of its processes. */
 import { spawn } from 'node:child_process';
-import { text } from 'node:stream/consumers';
+import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
-import { z } from 'zod';
 import { familyOf, memoryOf, processorTimeOf } from './proc.ts';
 import type { Round } from './round.ts';
 
 const MAIN = fileURLToPath(new URL('../../harness/cli/main.js', import.meta.url));
 const LOOK_EVERY_MS = 20;
+/** By exit code. */
+const VERDICTS = ['valid', 'invalid'] as const;
 
-const Answer = z.object({ verdict: z.enum(['valid', 'invalid', 'unknown']) });
+export function runCheckCommand(history: string, workload: string): Promise<Round> {
+  return timed(process.execPath, [MAIN, 'check', history, '--workload', workload]);
+}
 
-export async function runCheckCommand(history: string, workload: string): Promise<Round> {
+/** Runs a shell command with the history as its last argument. Exit code 0 means valid, and 1 invalid. */
+export function runPeer(command: string, history: string): Promise<Round> {
+  return timed('sh', ['-c', `exec ${command} "$1"`, 'sh', history]);
+}
+
+async function timed(program: string, args: readonly string[]): Promise<Round> {
   const start = performance.now();
-  const args = [MAIN, 'check', history, '--workload', workload, '--json'];
-  const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] });
+  const child = spawn(program, args, { stdio: ['ignore', 'ignore', 'inherit'] });
+  const stop = (): void => void child.kill();
+  process.once('exit', stop);
   let peakBytes = 0;
   let cpuMs = 0;
   const look = setInterval(() => {
     const family = familyOf(child.pid!);
-    peakBytes = Math.max(peakBytes, sum(family.map((pid) => memoryOf(pid, 'VmHWM') ?? 0)));
-    cpuMs = Math.max(cpuMs, sum(family.map((pid) => processorTimeOf(pid) ?? 0)));
+    peakBytes = Math.max(
+      peakBytes,
+      family.reduce((sum, pid) => sum + (memoryOf(pid, 'VmHWM') ?? 0), 0),
+    );
+    cpuMs = Math.max(
+      cpuMs,
+      family.reduce((sum, pid) => sum + (processorTimeOf(pid) ?? 0), 0),
+    );
   }, LOOK_EVERY_MS);
-  const answer = await text(child.stdout);
-  clearInterval(look);
+  const [code] = (await once(child, 'exit')) as [number | null];
   const ms = performance.now() - start;
-  const { verdict } = Answer.parse(JSON.parse(answer));
+  clearInterval(look);
+  process.off('exit', stop);
+  const verdict = VERDICTS[code ?? -1] ?? 'unknown';
   return { event: 'checked', phase: 'cold', verdict, ms, cpuMs, baseBytes: 0, peakBytes };
-}
-
-function sum(numbers: readonly number[]): number {
-  return numbers.reduce((all, number) => all + number, 0);
 }

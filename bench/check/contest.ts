@@ -1,7 +1,7 @@
 /**
  * Runs one of the programs that are measured, alone, and reads what it says of itself (`round.ts`). It is
  * stopped, by its pid, when it says nothing for too long or grows too large: for some histories the
- * yardstick would take all the memory there is.
+ * search would take all available memory.
  */
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
@@ -80,7 +80,7 @@ export async function perform(command: readonly [string, ...string[]], limits: L
   return { loaded, rounds, end, peakBytes };
 }
 
-/** The yardstick's only reason is that time is over. */
+/** An unknown verdict without a reason is a timeout. */
 function undecided({ reason }: Round, { seconds }: Limits): End {
   return reason === undefined ? { kind: 'timeout', seconds } : { kind: 'undecided', reason };
 }

@@ -1,10 +1,6 @@
-/**
- * From a case to its figures: writes the history, runs ours, runs the yardstick on the same file, and
- * compares what both said.
- */
+/** Measures one case: writes its history, runs the checker and the user's peer, and compares the verdicts. */
 import { fileURLToPath } from 'node:url';
 import {
-  isForYardstick,
   type Case,
   type CheckCase,
   type CommandCase,
@@ -12,7 +8,7 @@ import {
   type Goals,
   type ShareCase,
 } from './cases.ts';
-import { runCheckCommand } from './check-command.ts';
+import { runCheckCommand, runPeer } from './check-command.ts';
 import { perform, type End, type Limits, type Performance } from './contest.ts';
 import type { Files } from './files.ts';
 import type { Round } from './round.ts';
@@ -23,9 +19,9 @@ export interface Measured {
   /** The only one that was to be used. */
   readonly algorithm?: CheckCase['algorithm'];
   readonly ours: Figures;
-  readonly porcupine?: Figures;
-  /** Porcupine's time divided by ours, warm where both are; a bound where Porcupine gave up. */
-  readonly times?: { readonly value: number; readonly atLeast: boolean };
+  readonly peer?: Figures;
+  /** The peer's wall time divided by Faultline's. */
+  readonly times?: number;
   /** Of several histories. */
   readonly decided?: { readonly count: number; readonly of: number };
   /** A verdict that cannot be: the figures are of no interest then. */
@@ -64,8 +60,8 @@ export interface Means {
   readonly limits: Limits;
   /** How often each figure is taken. */
   readonly times: number;
-  /** Porcupine's program. */
-  readonly yardstick?: string;
+  /** A shell command that checks a history. */
+  readonly peer?: string | undefined;
 }
 
 type Command = readonly [string, ...string[]];
@@ -95,11 +91,7 @@ export async function measure(one: Case, means: Means): Promise<Measured> {
 async function measureCheck(one: CheckCase, path: string, means: Means): Promise<Measured> {
   const { name, goals, algorithm, file } = one;
   const ours = await figures((rounds) => oursOn(one, path, rounds, means.limits.seconds), means);
-  if (means.yardstick === undefined || !isForYardstick(one))
-    return { name, goals, algorithm, ours, ...wrongIn(file, [ours]) };
-  const porcupine = await figures(yardstickOn(means.yardstick, path, means.limits.seconds), means);
-  const compared = { ...timesOf(porcupine, ours), ...wrongIn(file, [ours, porcupine]) };
-  return { name, goals, algorithm, ours, porcupine, ...compared };
+  return { name, goals, algorithm, ours, ...wrongIn(file, [ours]) };
 }
 
 function oursOn(
@@ -112,10 +104,6 @@ function oursOn(
   const explain = stale !== undefined && rounds > 0;
   const options = { models: MODELS[model], online, plain, rounds, seconds, explain, algorithm };
   return [process.execPath, '--expose-gc', OURS, path, JSON.stringify(options)];
-}
-
-function yardstickOn(program: string, path: string, seconds: number): (rounds: number) => Command {
-  return (rounds) => [program, '-rounds', String(rounds), '-seconds', String(seconds), path];
 }
 
 /** Fresh processes for the cold figures; the first of them goes on for the warm ones. */
@@ -187,19 +175,24 @@ async function measureShare({ name, goals, files, seconds }: ShareCase, means: M
 
 async function measureCommand(one: CommandCase, path: string, means: Means): Promise<Measured> {
   const { name, goals, file } = one;
-  const runs: Round[] = [];
-  for (let i = 0; i < means.times; i++) runs.push(await runCheckCommand(path, file.model));
-  const ours: Figures = { end: { kind: 'finished' }, verdict: runs[0]!.verdict, cold: medians(runs) };
-  return { name, goals, ours, ...wrongIn(file, [ours]) };
+  const [runs, peerRuns]: [Round[], Round[]] = [[], []];
+  for (let i = 0; i < means.times; i++) {
+    runs.push(await runCheckCommand(path, file.model));
+    if (means.peer !== undefined) peerRuns.push(await runPeer(means.peer, path));
+  }
+  const ours = commandFigures(runs);
+  if (means.peer === undefined) return { name, goals, ours, ...wrongIn(file, [ours]) };
+  const peer = commandFigures(peerRuns);
+  const times = ours.cold && peer.cold && peer.cold.ms / ours.cold.ms;
+  return { name, goals, ours, peer, ...(times && { times }), ...wrongIn(file, [ours, peer]) };
 }
 
-function timesOf(porcupine: Figures, ours: Figures): Pick<Measured, 'times'> {
-  const mine = ours.warm ?? ours.cold;
-  if (!mine) return {};
-  const theirs = ours.warm ? (porcupine.warm ?? porcupine.cold) : porcupine.cold;
-  if (theirs) return { times: { value: timeOf(theirs) / timeOf(mine), atLeast: false } };
-  if (porcupine.end.kind !== 'timeout') return {};
-  return { times: { value: (porcupine.end.seconds * 1000) / timeOf(mine), atLeast: true } };
+function commandFigures(runs: readonly Round[]): Figures {
+  if (runs.some(({ verdict }) => verdict === 'unknown'))
+    return { end: { kind: 'undecided', reason: 'no verdict' } };
+  // Commands are compared by wall time alone.
+  const cold = medians(runs.map((run) => ({ ...run, cpuMs: run.ms })));
+  return { end: { kind: 'finished' }, verdict: runs[0]!.verdict, cold };
 }
 
 /** The simulated store is correct, and a spoilt read is a violation: there is no other verdict. */

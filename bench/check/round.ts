@@ -1,7 +1,4 @@
-/**
- * What a program that is measured tells of itself, line by line: ours (`ours.ts`) and the yardstick
- * (`bench/porcupine`) say the same, so that both are read, limited and compared alike.
- */
+/** The JSON lines in which `ours.ts` reports its measurements. */
 import { z } from 'zod';
 
 const loaded = z.object({ event: z.literal('loaded'), operations: z.number(), ms: z.number() });

@@ -6,10 +6,10 @@ const took = (ms: number, cpuMs = ms): Figure => ({ ms, cpuMs, addedBytes: 50e6,
 
 const fast: Measured = {
   name: 'fast',
-  goals: { seconds: 0.5, timesPorcupine: 10 },
+  goals: { seconds: 0.02 },
   ours: { end: { kind: 'finished' }, verdict: 'valid', warm: took(80, 40), cold: took(120) },
-  porcupine: { end: { kind: 'finished' }, verdict: 'valid', warm: took(200), cold: took(300) },
-  times: { value: 5, atLeast: false },
+  peer: { end: { kind: 'finished' }, verdict: 'valid', warm: took(200), cold: took(300) },
+  times: 5,
 };
 const slow: Measured = {
   name: 'slow',
@@ -32,7 +32,7 @@ const squeezed = (line: string): string => line.replaceAll(/ {2,}/g, ' | ');
 
 test('a line has the smaller of both times, and what is short of its goals', () => {
   expect(squeezed(lineOf(fast))).toBe(
-    'fast | 40 ms | 120 ms | 50 MB | 200 ms | 50 MB | 5.00 × against Porcupine 2.00 × off',
+    'fast | 40 ms | 120 ms | 50 MB | 200 ms | 50 MB | 5.00 × time 2.00 × off',
   );
   expect(squeezed(lineOf(slow))).toBe(
     'slow | none in 20 s | > 3000 MB time not reached, counterexample not reached',
@@ -51,7 +51,7 @@ test('what is not there yet has no distance to its goals; what came to no end ha
     '0 of 3 cases with goals meet them; farthest from them:',
     '  not reached  time: slow',
     '  not reached  counterexample: slow',
-    '   2.00 × off  against Porcupine: fast',
+    '   2.00 × off  time: fast',
     '   2.00 × off  decided: few',
   ]);
 });

@@ -1,5 +1,5 @@
 /** Figures as lines of text: the table, and what falls short of its goals. */
-import { median, timeOf, type Figure, type Figures, type Measured } from './measure.ts';
+import { timeOf, type Figure, type Figures, type Measured } from './measure.ts';
 
 const COLUMNS = [74, 10, 10, 10, 18, 14, 10, 10] as const;
 
@@ -9,22 +9,22 @@ export const TITLE = columns(
   'cold',
   'memory',
   'counterexample',
-  'Porcupine',
+  'peer',
   'memory',
-  'ratio',
+  'peer/ours',
 );
 
 export function lineOf(measured: Measured): string {
-  const { name, ours, porcupine, times, decided, wrong } = measured;
+  const { name, ours, peer, times, decided, wrong } = measured;
   const line = columns(
     name,
     decided ? `${decided.count} of ${decided.of}` : (seconds(ours.warm) ?? (ours.cold ? '' : endOf(ours))),
     seconds(ours.cold) ?? '',
     memory(ours),
     noteOf(ours),
-    porcupine ? (seconds(porcupine.warm) ?? seconds(porcupine.cold) ?? endOf(porcupine)) : '',
-    porcupine ? memory(porcupine) : '',
-    times ? `${times.atLeast ? '> ' : ''}${ratioText(times.value)}` : '',
+    peer ? (seconds(peer.warm) ?? seconds(peer.cold) ?? endOf(peer)) : '',
+    peer ? memory(peer) : '',
+    times ? ratioText(times) : '',
   );
   const missed = distances(measured).filter(({ distance }) => distance > 1);
   const notes = missed.map(({ what, distance }) => `${what} ${distanceText(distance)}`);
@@ -44,18 +44,8 @@ export function byDistance(all: readonly Measured[]): readonly string[] {
   return [
     '',
     `${withGoals - names.size} of ${withGoals} cases with goals meet them; farthest from them:`,
-    ...generalLine(all),
     ...missed.map(({ name, what, distance }) => `${distanceText(distance).padStart(13)}  ${what}: ${name}`),
   ];
-}
-
-/** The general search does the same work as Porcupine: over all, it should take less time. */
-function generalLine(all: readonly Measured[]): readonly string[] {
-  const ratios = all.flatMap(({ algorithm, times }) =>
-    algorithm === 'general' && times && !times.atLeast ? [1 / times.value] : [],
-  );
-  if (ratios.length === 0) return [];
-  return [`general search: ${ratioText(median(ratios))} Porcupine's time in the median of ${ratios.length}`];
 }
 
 interface Distance {
@@ -64,7 +54,7 @@ interface Distance {
   readonly distance: number;
 }
 
-function distances({ goals, ours, times, decided }: Measured): readonly Distance[] {
+function distances({ goals, ours, decided }: Measured): readonly Distance[] {
   if (ours.end.kind === 'unavailable') return [];
   const figure = ours.warm ?? ours.cold;
   const all: (readonly [string, number | undefined, number | undefined])[] = [
@@ -77,10 +67,6 @@ function distances({ goals, ours, times, decided }: Measured): readonly Distance
     ...all.flatMap(([what, value = Infinity, goal]) =>
       goal === undefined ? [] : [{ what, distance: value / goal }],
     ),
-    // A bound on Porcupine's time that is below the goal says nothing.
-    ...(goals.timesPorcupine !== undefined && times && !(times.atLeast && times.value < goals.timesPorcupine)
-      ? [{ what: 'against Porcupine', distance: goals.timesPorcupine / times.value }]
-      : []),
     ...(goals.eventsPerSecond !== undefined
       ? [{ what: 'events/s', distance: goals.eventsPerSecond / (eventsPerSecond(ours) ?? 0) }]
       : []),

@@ -1,5 +1,4 @@
 /** Restarts the command with a larger V8 heap if a history is too large for Node's default limit. */
-import { execa } from 'execa';
 import { statSync } from 'node:fs';
 import { totalmem } from 'node:os';
 import { getHeapStatistics } from 'node:v8';
@@ -37,6 +36,7 @@ export async function inLargerHeap(files: readonly string[]): Promise<number | u
   const allowed = process.constrainedMemory() || Infinity;
   const heap = heapFor(bytes, getHeapStatistics().heap_size_limit, Math.min(totalmem(), allowed));
   if (heap === undefined) return undefined;
+  const { execa } = await import('execa');
   const { exitCode } = await execa(
     process.execPath,
     [`--max-old-space-size=${heap}`, ...process.execArgv, ...process.argv.slice(1)],

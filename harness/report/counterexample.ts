@@ -6,7 +6,6 @@ import type { Model } from 'porcupine-ts';
 import type { KeyDetails, LinearizableDetails } from '../../checkers/linearizable/linearizable.ts';
 import { workloadOf } from '../../workloads/index.ts';
 import { isSystemPath } from '../hosts/system.ts';
-import { catalogueToRead, loadPlan } from '../plan/index.ts';
 import type { RunFolder } from '../store/run-folder.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 import type { Counterexample } from './page/data.ts';
@@ -57,6 +56,8 @@ export function invalidKeys(checks: RunVerdict['checks']): readonly KeyDetails[]
 
 /** What the run's operations were held against, by its plan. */
 export async function modelOf(folder: RunFolder): Promise<Model | undefined> {
+  // Loaded on demand: `check` imports this module, and most histories have no plan.
+  const { catalogueToRead, loadPlan } = await import('../plan/index.ts');
   const loaded = loadPlan(folder.plan, { set: [] }, await catalogueToRead(folder.plan));
   // A module that a plan names is not loaded: that would run it.
   if (!('plan' in loaded) || isSystemPath(loaded.plan.workload.name)) return undefined;

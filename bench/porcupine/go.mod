@@ -1,5 +1,0 @@
-module faultline/bench/porcupine
-
-go 1.16
-
-require github.com/anishathalye/porcupine v0.0.0
