@@ -55,8 +55,20 @@ export function anomaliesOf(
     ...further.map(described),
   ];
   const shown = new Set(first.map(titleOf));
-  const others = candidates.filter((anomaly) => !shown.has(titleOf(anomaly)) && shown.add(titleOf(anomaly)));
+  // A fractured read is also a cycle: the same transactions are not shown again under a second name.
+  const isRepeated = (anomaly: Anomaly): boolean =>
+    anomaly.circle !== undefined && first.some((other) => membersOf(other) === membersOf(anomaly));
+  const others = candidates.filter(
+    (anomaly) => !isRepeated(anomaly) && !shown.has(titleOf(anomaly)) && shown.add(titleOf(anomaly)),
+  );
   return { broken: first, others };
+}
+
+function membersOf({ transactions }: Anomaly): string {
+  return transactions
+    .map(({ begin }) => begin)
+    .sort((a, b) => a - b)
+    .join();
 }
 
 /** Returns the first misread as a proof that counts the rest. A transaction that repeats a wrong read counts once. */

@@ -108,7 +108,7 @@ const CLAIMS: readonly (readonly [RegExp, Holds])[] = [
   ],
   [
     /^No operation ever (?:wrote|appended) (\S+) to it[.;]/,
-    ([value], records) => putting(value!, records).length === 0,
+    ([value], records) => !putting(value!, records).some(mayCount),
   ],
   [
     /^(\S+) was never (?:added|enqueued|pushed)\./,

@@ -15,7 +15,10 @@ function resolved(more: string, workload = 'list-append') {
 test('the level stands beside the check, or in its own field', () => {
   const serializable = { checks: ['transactions'], isolation: 'serializable' };
   expect(resolved('checks: [{ transactions: serializable }]')).toEqual(serializable);
-  expect(resolved('isolation: serializable')).toEqual(serializable);
+  expect(resolved('isolation: serializable')).toEqual({
+    ...serializable,
+    checks: ['transactions', 'durability'],
+  });
   expect(resolved('checks: [{ transactions: serializable }]\nisolation: serializable')).toEqual(serializable);
 });
 
