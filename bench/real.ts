@@ -7,6 +7,7 @@ import { spawn } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { diskPlanOf } from '../harness/hosts/netns/disk/disk-plan.ts';
 import { startProgramHost } from '../harness/hosts/netns/host.ts';
 import { intoStage, STAGE_STDIO, stageEnvironment } from '../harness/hosts/netns/enter.ts';
 import { Namespaces } from '../harness/hosts/netns/namespaces.ts';
@@ -76,7 +77,7 @@ async function puts(directory: string): Promise<void> {
   const needed = [directory, process.cwd(), process.execPath];
   const host = await startProgramHost(new Namespaces({ nodes, needed, isShaped: false }), {
     ...{ system, nodes, directory, seed: 1, options: config.options, args: [], executable: undefined },
-    ...{ faults: new Set(), onEvent: ({ node, reason }) => console.error(node, reason) },
+    ...{ disks: diskPlanOf([]), onEvent: ({ node, reason }) => console.error(node, reason) },
   });
   const rates: { harness: number[]; bare: number[] } = { harness: [], bare: [] };
   const env = (seed: number): ClientEnv => host.clientEnv(seed);

@@ -38,7 +38,12 @@ export function bounded(host: NemesisHost, clock: Clock): NemesisHost {
     counters: (links) => within('reading counters', host.counters(links)),
     pause: (node) => within(`pausing ${node}`, host.pause(node)),
     resume: (node) => within(`resuming ${node}`, host.resume(node)),
-    crash: (node) => within(`crashing ${node}`, host.crash(node)),
+    crash: (node) =>
+      within<unknown>(`crashing ${node}`, host.crash(node)) as ReturnType<NemesisHost['crash']>,
+    ...(host.powerLoss && {
+      powerLoss: (node, loses, seed) =>
+        within(`cutting the power of ${node}`, host.powerLoss!(node, loses, seed)),
+    }),
     ...(host.shutdown && {
       shutdown: (node) => within(`shutting down ${node}`, host.shutdown!(node)),
     }),

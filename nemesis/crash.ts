@@ -1,13 +1,16 @@
 /**
- * Kills nodes without notice (SIGKILL; on hosts that can, what was not synced is lost) and starts them
- * again on what their disks hold.
+ * Kills nodes with SIGKILL and restarts them on their data. Whether unsynced writes are lost depends on the host, and
+ * hosts of programs record it in the evidence.
  *
- * Observed by the operating system's word: down after the kill, running again after the restart (or
- * paused, by another fault), unless another fault still holds it down or gives it every reason to halt.
+ * Observed if each node is down after the kill and runs again after the restart, unless another fault still holds it
+ * down or allows it to halt.
  */
 import { z } from 'zod';
+import type { NodeId } from '../systems/contract.ts';
 import type { Target, Timing } from './entry.ts';
-import { effectFields, type Fault } from './fault.ts';
+import { effectFields, type Active, type Fault, type StartOptions } from './fault.ts';
+import type { End } from './holds.ts';
+import type { DataLoss } from './host.ts';
 import { bringBack, hittable, statesOf, targetText, type Back } from './node-fault.ts';
 
 /** SIGKILL, and a restart when `for` is over; `for: 0` restarts at once. */
@@ -37,26 +40,48 @@ export const crash: Fault<CrashEntry, z.infer<typeof effect>> = {
     return { effect: { fault: 'crash', about: hit.nodes.join(' '), nodes: hit.nodes } };
   },
 
-  async start({ nodes }, { host, holds }) {
-    const release = await holds.keep(nodes, 'down');
-    const killed = statesOf(host, nodes);
-    // One that has halted because of another fault is as down as one that was killed.
-    const halted = nodes.filter((node) => killed[node] === 'halted' && holds.mayHalt(node));
-    let back: Back | undefined;
-    return {
-      targets: nodes,
-      async stop() {
-        back = await bringBack(nodes, release, { host, holds });
-      },
-      observe() {
-        const { after = {}, held = [] } = back ?? {};
-        return {
-          observed: nodes.every(
-            (node) => (killed[node] === 'down' || halted.includes(node)) && back?.isBack(node) === true,
-          ),
-          evidence: { killed, after, ...(held.length > 0 && { held }) },
-        };
-      },
+  start({ nodes }, options) {
+    const lost: Record<NodeId, DataLoss> = {};
+    const kill: End = (node) => {
+      const crashed = options.host.crash(node);
+      // A side branch, because an extra await would reorder the steps of a simulation.
+      crashed.then((loss) => loss && (lost[node] = loss)).catch(() => undefined);
+      return crashed;
     };
+    return keepDown(nodes, kill, lost, options);
   },
 };
+
+/** Brings `nodes` down with `end` until the fault stops. `lost` becomes part of the evidence once `end` has filled it. */
+export async function keepDown(
+  nodes: readonly NodeId[],
+  end: End,
+  lost: Readonly<Record<NodeId, DataLoss>>,
+  { host, holds }: StartOptions,
+): Promise<Active> {
+  const release = await holds.keep(nodes, 'down', end);
+  const killed = statesOf(host, nodes);
+  // A node that halted because of another fault is as down as a killed one.
+  const halted = nodes.filter((node) => killed[node] === 'halted' && holds.mayHalt(node));
+  let back: Back | undefined;
+  return {
+    targets: nodes,
+    async stop() {
+      back = await bringBack(nodes, release, { host, holds });
+    },
+    observe() {
+      const { after = {}, held = [] } = back ?? {};
+      return {
+        observed: nodes.every(
+          (node) => (killed[node] === 'down' || halted.includes(node)) && back?.isBack(node) === true,
+        ),
+        evidence: {
+          killed,
+          after,
+          ...(held.length > 0 && { held }),
+          ...(Object.keys(lost).length > 0 && { lost }),
+        },
+      };
+    },
+  };
+}

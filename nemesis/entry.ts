@@ -1,6 +1,6 @@
 /** What entries of a plan's `nemesis` are made of, and several faults have in common: times, targets, links. */
 import type { NodeId } from '../systems/contract.ts';
-import type { CutMode, DiskTrouble } from './host.ts';
+import type { CutMode, DiskTrouble, Losses } from './host.ts';
 
 /** A length of time, ms: drawn uniformly from [min, max] each time it is needed; fixed when they are equal. */
 export interface Span {
@@ -19,8 +19,14 @@ export type Timing =
     }
   /** During the whole run. */
   | { readonly kind: 'always' }
-  /** When a node reaches `mark` (`env.reached`), for `for`; then deaf for `every` before it listens again. */
-  | { readonly kind: 'mark'; readonly mark: string; readonly every: Span; readonly for: Span };
+  /** Starts `after` ms after a node reaches `mark` (`env.reached`). Afterwards the mark is ignored for `every`. */
+  | {
+      readonly kind: 'mark';
+      readonly mark: string;
+      readonly every: Span;
+      readonly for: Span;
+      readonly after?: number;
+    };
 
 /** Which links a partition cuts; `grudge.ts` draws each of them. */
 export const SHAPES = [
@@ -67,6 +73,8 @@ export type LinkSet = (typeof LINK_SETS)[number];
 /** How clocks are wrong: ahead or behind, too fast or too slow, or jumping back and forth. */
 export const CLOCK_MODES = ['bump', 'drift', 'strobe'] as const;
 export type ClockMode = (typeof CLOCK_MODES)[number];
+
+export const LOSSES = ['unsynced', 'torn', 'names', 'pages', 'folders'] as const satisfies readonly Losses[];
 
 /** `DiskTrouble`'s kinds, as a list for a parser to choose from. */
 export const TROUBLES = ['slow', 'fail', 'full'] as const satisfies readonly DiskTrouble['kind'][];

@@ -29,7 +29,7 @@ export { errorText };
 export type Wanted = 'up' | 'paused' | 'down';
 
 /** Brings a node down. */
-type End = (node: NodeId) => Promise<void>;
+export type End = (node: NodeId) => Promise<unknown>;
 
 interface NodeHold {
   readonly nodes: readonly NodeId[];

@@ -59,6 +59,31 @@ export type DiskTrouble =
   | { readonly kind: 'fail' }
   | { readonly kind: 'full' };
 
+/**
+ * What a power loss may undo.
+ *  - `unsynced`: everything written to a file since its last sync.
+ *  - `torn`: the same, except for some of the first pages.
+ *  - `names`: as `torn`, and the last creations, removals and renames since any sync.
+ *  - `pages`: any of the unsynced pages.
+ *  - `folders`: as `names`, but only a sync of its folder makes a name durable.
+ */
+export type Losses = 'unsynced' | 'torn' | 'names' | 'pages' | 'folders';
+
+/** What a crash or a power loss undid on one node. */
+export type DataLoss = {
+  /** `nothing`: only the processes were killed. */
+  readonly loses: Losses | 'nothing';
+  readonly bytes: number;
+  /** The files that lost the most bytes, relative to the data folder. */
+  readonly files: readonly { readonly file: string; readonly bytes: number }[];
+  readonly moreFiles?: number;
+  /** Undone changes of names, newest first, such as `rename a to b`. */
+  readonly names: readonly string[];
+  readonly moreNames?: number;
+  /** The disk could not see `sync` and `syncfs` calls. */
+  readonly missesSyncfs?: true;
+};
+
 /** Counters of a node's disk since the start of the run; they only grow, over restarts too. */
 export interface DiskCounters {
   /** Syncs and replaces that were asked for; of these, slowed and failed by `DiskTrouble`. */
@@ -89,8 +114,10 @@ export interface NemesisHost {
   /** Stops a node's process; resolves when every thread of it has stopped. */
   pause(node: NodeId): Promise<void>;
   resume(node: NodeId): Promise<void>;
-  /** Kills a node without notice; resolves when it is gone. Unsynced writes are lost. */
-  crash(node: NodeId): Promise<void>;
+  /** Kills a node and resolves when it is gone. Unsynced writes are lost, unless the host returns what was lost. */
+  crash(node: NodeId): Promise<void> | Promise<DataLoss>;
+  /** Kills a node if it runs, and undoes what its disk had not made durable. `seed` chooses what survives. */
+  powerLoss?(node: NodeId, loses: Losses, seed: number): Promise<DataLoss>;
   /** Asks a node to end in good order, and kills it when it does not; resolves when it is gone. Nothing written is lost. */
   shutdown?(node: NodeId): Promise<Ending>;
   /** Starts a node that is down or has halted, on what its disk holds; resolves when it takes connections. */

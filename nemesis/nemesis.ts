@@ -86,10 +86,11 @@ export function runNemesis({ entries, seed, ...setting }: NemesisOptions): Promi
         }
         return;
       }
-      const { mark, every } = entry.timing;
+      const { mark, every, after = 0 } = entry.timing;
       for (;;) {
         const node = await lane.reached(mark);
         if (node === undefined) break;
+        if (after > 0) await lane.sleepUntil(setting.clock.now() + after);
         await once(lengthOf(entry.timing.for, times), node);
         await lane.sleepUntil(setting.clock.now() + lengthOf(every, times));
         if (lane.over) break;

@@ -8,6 +8,7 @@
  */
 import type { Op } from '../../history/op.ts';
 import type { Checker, CheckResult } from '../types.ts';
+import { lossesOf, summarizeLosses, type TimedLoss } from './data-losses.ts';
 import { FaultLog, isOurs, type Fault } from './faults.ts';
 import { Restarts, type FailedRestart } from './restarts.ts';
 
@@ -23,6 +24,8 @@ export type NodeEnd = {
 export type NodesDetails = {
   /** `because` names the fault that excuses the end. */
   readonly ended: readonly (NodeEnd & { readonly because: string | null })[];
+  /** What crashes and power losses undid. Absent if the host does not record it. */
+  readonly losses?: readonly TimedLoss[];
 };
 
 /** Faults whose effect is never undone. */
@@ -51,7 +54,8 @@ export class Nodes implements Checker {
 
   finish(): CheckResult {
     const ended = this.#ended.map((end) => ({ ...end, because: this.#excuse(end) }));
-    const details: NodesDetails = { ended };
+    const losses = lossesOf(this.#faults.faults);
+    const details: NodesDetails = { ended, ...(losses.length > 0 && { losses }) };
     const result = (verdict: CheckResult['verdict'], summary: string): CheckResult => ({
       checker: 'nodes',
       verdict,
@@ -62,7 +66,10 @@ export class Nodes implements Checker {
     const first = unexcused.find(({ failedRestart }) => failedRestart !== undefined) ?? unexcused[0];
     if (first === undefined) {
       if (!this.#isOurs) return result('valid', 'the history does not say whether a node ended');
-      return result('valid', `no node ended by itself${describeExcused(ended)}`);
+      return result(
+        'valid',
+        [`no node ended by itself${describeExcused(ended)}`, ...summarizeLosses(losses)].join('; '),
+      );
     }
     const { node, how, time, reason, failedRestart } = first;
     const log = how === 'exited' ? `; see nodes/${node}/node.log` : '';

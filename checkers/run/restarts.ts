@@ -64,7 +64,7 @@ function mayExplain(other: Fault, node: string, restart: Restart): boolean {
   if (other === restart.fault) return false;
   // An action may have removed the node from its cluster while it was down.
   const since = other.name === 'do' ? restart.fault.from : restart.time;
-  if ((other.until ?? Infinity) < since || other.name === 'delay' || other.name === 'quiet') return false;
+  if ((other.until ?? Infinity) < since || other.name === 'delay') return false;
   if (other.name === 'disk') return other.outcome === 'starting' || other.mayHalt.includes(node);
   return other.name !== 'clock' || isHit;
 }

@@ -18,6 +18,7 @@ import { explainFailedRestart } from './failed-restart.ts';
 import { LostExplainer } from './lost/index.ts';
 import { LostUpdates } from './lost/updates.ts';
 import { familyOf, whereAndWhen } from './families.ts';
+import { powerLossSentences } from './power-losses.ts';
 import type { Finding } from './say.ts';
 import { Scene } from './scene.ts';
 import { surroundingsOf } from './surroundings.ts';
@@ -118,8 +119,19 @@ function initialOf(state: string | undefined): Json | undefined {
   }
 }
 
-/** Reads the history as it was read to be judged. */
+/** Explains the violation, and adds what power losses undid. */
 export async function explainFile(
+  ...args: Parameters<typeof explainViolation>
+): Promise<Explanation | undefined> {
+  const explanation = await explainViolation(...args);
+  const [, checks] = args;
+  return (
+    explanation && { ...explanation, sentences: [...explanation.sentences, ...powerLossSentences(checks)] }
+  );
+}
+
+/** Reads the history as it was read to be judged. */
+async function explainViolation(
   file: string,
   checks: readonly CheckResult[],
   reading: Reading = {},

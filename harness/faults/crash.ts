@@ -1,8 +1,9 @@
 import type { z } from 'zod';
+import { describeUndone, lossesIn } from '../../checkers/run/data-losses.ts';
 import { faults } from '../../nemesis/faults.ts';
 import { fields } from '../plan/fields.ts';
 import { BY_HAND, forTargets } from './by-hand.ts';
-import type { FaultFace } from './face.ts';
+import type { Evidence, FaultFace } from './face.ts';
 import { faultField, nodes, target, timing, when, WHO } from './fields.ts';
 import { drawStruck, struck } from './struck.ts';
 import { targetWords } from './words.ts';
@@ -15,6 +16,14 @@ const written = fields({
 
 const scheduled = fields({ ...when('crash', false), nodes });
 
+/** Says which kind of crash it was and what was undone, on hosts that record it. */
+export function crashEvidence(evidence: Evidence): string {
+  const losses = lossesIn(evidence);
+  if (losses.length === 0) return '';
+  if (losses.every(({ loses }) => loses === 'nothing')) return ' (process kill: unsynced data was kept)';
+  return ` (power loss: undid ${losses.map((loss) => `${describeUndone(loss)} on ${loss.node}`).join('; ')})`;
+}
+
 export const crash: FaultFace<'crash', z.output<typeof written>, z.output<typeof scheduled>> = {
   ...struck,
   hosts: ['process', 'sim', 'netns', 'proxies', 'stdio'],
@@ -25,7 +34,7 @@ export const crash: FaultFace<'crash', z.output<typeof written>, z.output<typeof
   scheduled,
 
   describe: ({ target }) => `crash ${targetWords(target)}`,
-  evidence: () => '',
+  evidence: crashEvidence,
 
   exploration: {
     isAtOnce: true,

@@ -66,7 +66,11 @@ export function timing(fault: FaultName, lasts: DurationLimits = { positive: tru
       .describe(
         `Duration of each fault. Must be shorter than \`every\`. Defaults to ${formatDuration(length)}.`,
       ),
-    after: duration().optional().describe('Time of the first start. Defaults to `every`.'),
+    after: duration()
+      .optional()
+      .describe(
+        'Time of the first start; defaults to `every`. With `on`, the delay after the mark; defaults to 0.',
+      ),
     always: z
       .boolean({ error: 'true or false' })
       .optional()

@@ -11,9 +11,22 @@ import { flip } from './flip.ts';
 import { packet } from './packet.ts';
 import { partition } from './partition.ts';
 import { pause } from './pause.ts';
+import { powerLoss } from './power-loss.ts';
 import { shutdown } from './shutdown.ts';
 
-const catalogue = { partition, pause, crash, shutdown, delay, packet, clock, disk, flip, do: doing };
+const catalogue = {
+  partition,
+  pause,
+  crash,
+  'power-loss': powerLoss,
+  shutdown,
+  delay,
+  packet,
+  clock,
+  disk,
+  flip,
+  do: doing,
+};
 
 type Written<N extends FaultName> = z.output<(typeof catalogue)[N]['written']>;
 type Scheduled<N extends FaultName> = z.output<(typeof catalogue)[N]['scheduled']>;

@@ -11,7 +11,14 @@ export function timingOf(entry: WrittenEntry): Timing {
   if (entry.always) return { kind: 'always' };
   const { every, for: lasts } = faults[entry.fault].defaults;
   const spans = { every: spanOf(entry.every ?? every), for: spanOf(entry.for ?? lasts) };
-  if (entry.on !== undefined) return { kind: 'mark', mark: entry.on, ...spans };
+  if (entry.on !== undefined) {
+    return {
+      kind: 'mark',
+      mark: entry.on,
+      ...spans,
+      ...(entry.after !== undefined && { after: entry.after }),
+    };
+  }
   return { kind: 'clock', ...spans, after: entry.after };
 }
 
@@ -19,8 +26,8 @@ export function timingOf(entry: WrittenEntry): Timing {
 export function fieldsOf(timing: Timing): Pick<WrittenEntry, 'every' | 'for' | 'after' | 'always' | 'on'> {
   if (timing.kind === 'always') return { always: true };
   const spans = { every: flat(timing.every), for: flat(timing.for) };
-  if (timing.kind === 'mark') return { on: timing.mark, ...spans };
-  return { ...spans, ...(timing.after !== undefined && { after: timing.after }) };
+  const after = timing.after !== undefined && { after: timing.after };
+  return timing.kind === 'mark' ? { on: timing.mark, ...spans, ...after } : { ...spans, ...after };
 }
 
 /**
@@ -53,16 +60,7 @@ export function checkTiming(path: Path, fault: string, entry: object, time: unkn
     }
     return mistakes;
   }
-  if (has('on')) {
-    if (has('after'))
-      wrong(
-        'after',
-        'name',
-        '`after` and `on` are mutually exclusive: the mark determines the start',
-        'keep one of them',
-      );
-    return mistakes;
-  }
+  if (has('on')) return mistakes;
   const defaults = lookup(faults, fault)?.defaults;
   const every = has('every') ? read(own(entry, 'every')) : defaults && spanOf(defaults.every);
   const lasts = has('for') ? read(own(entry, 'for')) : defaults && spanOf(defaults.for);

@@ -227,7 +227,6 @@ describe('nemesis', () => {
     ['every now', '{ fault: pause, every: 0, for: 1s }'],
     ['always and sometimes', '{ fault: pause, always: true, every: 5s, after: 1s, on: voted }'],
     ['always, maybe', '{ fault: pause, always: maybe }'],
-    ['a mark and a time', '{ fault: pause, on: voted, after: 1s }'],
     ['after the end', '{ fault: pause, every: 5s, for: 1s, after: 30s }'],
     ['first after the end', '{ fault: pause, every: 45s, for: 1s }'],
   ])('%s', (_, entry) => expect(withFault(entry)).toMatchSnapshot());
@@ -381,7 +380,7 @@ describe('options of the command line', () => {
     expect(said(`${GOOD}hots: process\n`, { set: ['workload.rate=fast'], seed: '-1' }))
       .toMatchInlineSnapshot(`
         "3:1 hots unknown field \`hots\`
-            expected one of name, system, host, sim, network, workload, nemesis, schedule, time, settle, seed, seeds, checks, isolation, logPattern, require, expect, onUnknown, onViolation, explore
+            expected one of name, system, host, sim, network, workload, nemesis, schedule, time, settle, seed, seeds, checks, checkTimeout, isolation, logPattern, require, expect, onUnknown, onViolation, explore
             did you mean \`host\`?
         --set workload.rate=fast: expected a rate such as 500/s, or max, found \`fast\`
         --seed -1: expected an integer from 0 to 4294967295, found \`-1\`"

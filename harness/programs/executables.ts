@@ -23,6 +23,12 @@ export function locate(needs: readonly Executable[], path: string): ReadonlyMap<
   );
 }
 
+/** Returns the path of an optional program. */
+export function findExecutable(name: string, path: string): string | undefined {
+  const folders = path.split(':').filter((folder) => folder !== '');
+  return folders.map((folder) => join(folder, name)).find(isExecutable);
+}
+
 function isExecutable(path: string): boolean {
   try {
     accessSync(path, constants.X_OK);

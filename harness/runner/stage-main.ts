@@ -2,6 +2,7 @@
 import type { RecordedFault } from '../../nemesis/index.ts';
 import type { SystemTraits } from '../../systems/contract.ts';
 import { isProgram } from '../../systems/program.ts';
+import { diskPlanOf } from '../hosts/netns/disk/disk-plan.ts';
 import { startProgramHost } from '../hosts/netns/host.ts';
 import { Namespaces } from '../hosts/netns/namespaces.ts';
 import type { HostOptions } from '../hosts/host.ts';
@@ -26,8 +27,11 @@ function startHost(
 ) {
   if (!isProgram(system)) throw new Error(`${system.name} is no program`);
   const { args = [], program } = plan.system;
-  const happening = (schedule ?? plan.schedule)?.map(({ effect }) => effect.fault);
-  const faults = new Set(happening ?? plan.nemesis.map(({ fault }) => fault));
+  // A replay keeps the plan's faults too, because they decide what a crash loses even if they never started.
+  const faults = [
+    ...plan.nemesis,
+    ...[...(plan.schedule ?? []), ...(schedule ?? [])].map(({ effect }) => effect),
+  ];
   const { nodes, seed, directory, onStranger = () => undefined } = options;
   const ground =
     plan.host === 'proxies'
@@ -35,9 +39,15 @@ function startHost(
       : new Namespaces({
           nodes,
           needed: pathsUsedBy(plan, directory),
-          isShaped: faults.has('delay') || faults.has('packet'),
+          isShaped: faults.some(({ fault }) => fault === 'delay' || fault === 'packet'),
         });
-  return startProgramHost(ground, { ...options, system, args, executable: program, faults });
+  return startProgramHost(ground, {
+    ...options,
+    system,
+    args,
+    executable: program,
+    disks: diskPlanOf(faults),
+  });
 }
 
 /** Returns the paths that the sandbox must not hide. */

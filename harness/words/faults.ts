@@ -20,7 +20,7 @@ function when(timing: Timing): string {
     case 'clock':
       return `every ${span(timing.every)} for ${span(timing.for)}`;
     case 'mark':
-      return `whenever a node reaches “${timing.mark}”, for ${span(timing.for)}`;
+      return `${timing.after ? `${milliseconds(timing.after)} after` : 'whenever'} a node reaches “${timing.mark}”, for ${span(timing.for)}`;
   }
 }
 

@@ -1,5 +1,5 @@
 /** Makes a program's clock and disk wrong, and knows whether that gives the program every reason to end. */
-import type { DiskCounters, DiskTrouble, Skew } from '../../../nemesis/host.ts';
+import type { DataLoss, DiskCounters, DiskTrouble, Losses, Skew } from '../../../nemesis/host.ts';
 import { ProgramClock } from './clock.ts';
 import type { Disk } from './disk/disk.ts';
 import type { Flipped } from './disk/flip.ts';
@@ -44,9 +44,9 @@ export class ClockAndDisk {
     await this.#disk?.settle();
   }
 
-  /** Call it when the program was sent its SIGKILL: what it did not sync is lost. */
-  async loseUnsynced(): Promise<void> {
-    await this.#disk?.powerOff();
+  /** Call after the program was sent SIGKILL. */
+  powerOff(loses: Losses, seed: number): Promise<DataLoss> {
+    return this.#needDisk().powerOff(loses, seed);
   }
 
   /** Resolves with whether the disk has told the program of failures since it was started. */

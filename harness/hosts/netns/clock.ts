@@ -1,6 +1,6 @@
 /**
  * The clock that all processes of a node read, also those that come later: a database forks one for each of its
- * clients. Timers and the monotonic clock stay true, as when an administrator sets the time.
+ * clients. The monotonic clock and relative timers stay true; waits until a time of day are off by the offset.
  */
 import type { Skew } from '../../../nemesis/host.ts';
 import { ProcessClock, type Shown } from './vdso.ts';

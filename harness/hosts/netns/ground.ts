@@ -2,7 +2,7 @@
 import type { NemesisHost } from '../../../nemesis/host.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Address, ProgramNode } from '../../../systems/program.ts';
-import type { Disk } from './disk/disk.ts';
+import type { Disk, DiskOptions } from './disk/disk.ts';
 import type { Processes } from './processes.ts';
 
 /** Where the processes of one node run. */
@@ -22,7 +22,7 @@ export interface Ground extends Pick<NemesisHost, 'cut' | 'heal' | 'shape' | 'co
   /** Makes `folder` also a path that is short enough for a socket's name, and resolves with that. */
   shown(folder: string, node: NodeId): Promise<string>;
   /** A disk over `folder` that can be in trouble. */
-  disk(folder: string): Promise<Disk>;
+  disk(folder: string, options: DiskOptions): Promise<Disk>;
   place(node: NodeId): Place;
   /** What a node is told of its own address and of those of the others. */
   addresses(node: NodeId): Pick<ProgramNode, 'at' | 'address' | 'addressOf'>;

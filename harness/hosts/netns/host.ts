@@ -2,17 +2,18 @@
  * The host of existing programs, whatever ground they stand on (`ground.ts`). Faults are made from
  * outside: by signals to all processes of a node, and by what the ground does to the links between them.
  */
-import type { FaultName } from '../../../nemesis/faults.ts';
 import { mkdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { errorText } from '../../../nemesis/holds.ts';
 import {
   type CutMode,
+  type DataLoss,
   type DiskCounters,
   type DiskTrouble,
   type Ending,
   type Link,
   type LinkCounters,
+  type Losses,
   type NodeState,
   type Shape,
   type Skew,
@@ -25,6 +26,7 @@ import type { Host, HostOptions } from '../host.ts';
 import { Unprepared } from '../prepare.ts';
 import { uniform } from '../process/random.ts';
 import { setTimer } from '../process/timer.ts';
+import type { DiskPlan } from './disk/disk-plan.ts';
 import type { Flipped } from './disk/flip.ts';
 import { stageEnvironment } from './enter.ts';
 import type { Ground } from './ground.ts';
@@ -39,8 +41,7 @@ export interface ProgramHostOptions extends Omit<HostOptions, 'system' | 'bugs'>
   readonly args: readonly string[];
   /** Takes the place of the first program that the system needs. */
   readonly executable: string | undefined;
-  /** Those that the run is to have: some need preparation. */
-  readonly faults: ReadonlySet<FaultName>;
+  readonly disks: DiskPlan;
 }
 
 /** Starts every node; resolves when the system serves. Leaves nothing when it rejects. */
@@ -90,7 +91,7 @@ class ProgramHost implements Host {
   }
 
   async start(): Promise<void> {
-    const { system, nodes, directory, executable, args, options, onEvent, faults } = this.#options;
+    const { system, nodes, directory, executable, args, options, onEvent, disks } = this.#options;
     const { program } = system;
     const [first, ...others] = program.needs;
     const given = executable !== undefined && first !== undefined;
@@ -104,8 +105,9 @@ class ProgramHost implements Host {
       mkdirSync(join(logs, 'data'), { recursive: true });
       const data = await this.#ground.shown(join(logs, 'data'), id);
       await user?.own([data]);
-      const hasTrouble = faults.has('disk') || faults.has('flip');
-      const disk = hasTrouble ? await prepared(this.#ground.disk(data)) : undefined;
+      const disk = disks.areMounted
+        ? await prepared(this.#ground.disk(data, { logsNames: disks.logsNames }))
+        : undefined;
       const node = new ProgramNode({
         program,
         about: {
@@ -182,8 +184,14 @@ class ProgramHost implements Host {
     await this.#node(node).resume();
   }
 
-  async crash(node: NodeId): Promise<void> {
-    await this.#node(node).crash();
+  crash(node: NodeId): Promise<DataLoss> {
+    return this.#options.disks.isCrashPowerLoss
+      ? this.powerLoss(node, 'unsynced', 0)
+      : this.#node(node).kill();
+  }
+
+  powerLoss(node: NodeId, loses: Losses, seed: number): Promise<DataLoss> {
+    return this.#node(node).powerLoss(loses, seed);
   }
 
   shutdown(node: NodeId): Promise<Ending> {

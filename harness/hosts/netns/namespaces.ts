@@ -9,7 +9,7 @@ import type { NodeId } from '../../../systems/contract.ts';
 import type { Address } from '../../../systems/program.ts';
 import { locate } from '../../programs/executables.ts';
 import { addressOf, MAX_NODES, WATCH_ADDRESS } from './addresses.ts';
-import { Disk } from './disk/disk.ts';
+import { Disk, type DiskOptions } from './disk/disk.ts';
 import { isInStage, stageEnvironment } from './enter.ts';
 import type { Ground, Place } from './ground.ts';
 import { Network } from './network.ts';
@@ -59,8 +59,8 @@ export class Namespaces implements Ground {
     return path;
   }
 
-  disk(folder: string): Promise<Disk> {
-    return Disk.mount(folder);
+  disk(folder: string, options: DiskOptions): Promise<Disk> {
+    return Disk.mount(folder, options);
   }
 
   place(node: NodeId): Place {

@@ -3,7 +3,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve, sep } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorText } from '../../../nemesis/holds.ts';
-import type { DiskTrouble, Ending, NodeState } from '../../../nemesis/host.ts';
+import type { DataLoss, DiskTrouble, Ending, Losses, NodeState } from '../../../nemesis/host.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Command, Program, ProgramNode as Described } from '../../../systems/program.ts';
 import type { HostEvent } from '../host.ts';
@@ -103,19 +103,20 @@ export class ProgramNode {
   start(): Promise<void> {
     return this.#change(async () => {
       if (this.#process !== undefined) throw new Error(`${this.id} is ${this.state}, so it can't be started`);
-      const { program, about, args, logs, place, onLine } = this.#options;
+      const { program, about, args, logs, place, disk, onLine } = this.#options;
       const node = { ...about, restarted: this.#incarnation > 0 };
       await this.#writeFiles(program.files?.(node) ?? {});
       await this.clockAndDisk.beforeStart();
       if (this.#stopped) throw new Error('the host was stopped');
       const { argv, env = {} } = program.command(node);
+      const command = this.#inNode({ argv: [...argv, ...args], env });
       this.#reason = undefined;
       this.#hasSaid = false;
       this.#startedAt = performance.now();
       this.#process = new ProgramProcess({
         node: this.id,
         incarnation: this.#incarnation++,
-        command: this.#inNode({ argv: [...argv, ...args], env }),
+        command: { ...command, argv: [...(disk?.wrapper ?? []), ...command.argv] },
         cwd: about.data,
         logs,
         place,
@@ -136,11 +137,20 @@ export class ProgramNode {
     return this.#change(() => this.#running('resume').resume());
   }
 
-  crash(): Promise<void> {
+  /** Kills the processes. Unsynced data stays, and a later power loss can still undo it. */
+  kill(): Promise<DataLoss> {
     return this.#change(async () => {
-      // Its last syncs may wait for a disk that is slow: they end when the power goes.
-      await Promise.all([this.#process?.kill(), this.clockAndDisk.loseUnsynced()]);
+      await Promise.all([this.#process?.kill(), this.#options.disk?.failWaitingSyncs()]);
       this.#state = 'down';
+      return { loses: 'nothing', bytes: 0, files: [], names: [] };
+    });
+  }
+
+  powerLoss(loses: Losses, seed: number): Promise<DataLoss> {
+    return this.#change(async () => {
+      // Together, because a process that waits for a slow sync ends only when the power goes.
+      const [, loss] = await Promise.all([this.#process?.kill(), this.clockAndDisk.powerOff(loses, seed)]);
+      return loss;
     });
   }
 

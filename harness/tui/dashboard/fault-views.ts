@@ -28,6 +28,7 @@ const LETTERS: Readonly<Record<string, string>> = {
   disk: 'F',
   flip: 'B',
   do: 'A',
+  'power-loss': 'W',
 };
 
 /** The legend for the fault letters, split to fit a small terminal. */

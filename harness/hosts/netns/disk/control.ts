@@ -1,5 +1,5 @@
 /** What the harness asks of a disk's process, over their IPC channel; each is answered once it is done. */
-import type { DiskCounters, DiskTrouble } from '../../../../nemesis/host.ts';
+import type { DataLoss, DiskCounters, DiskTrouble, Losses } from '../../../../nemesis/host.ts';
 import type { Flipped } from './flip.ts';
 
 export interface DiskQuestions {
@@ -8,8 +8,9 @@ export interface DiskQuestions {
   counters: { ask: null; answer: DiskCounters };
   /** All that is there counts as durable: for the end of a set-up. */
   settle: { ask: null; answer: null };
-  /** What was not synced is undone, and every request fails until the power is on; the answer is how many files lost bytes. */
-  powerOff: { ask: null; answer: number };
+  /** What was not synced is undone, and every request fails until the power is on. */
+  powerOff: { ask: { loses: Losses; seed: number }; answer: DataLoss };
+  failWaitingSyncs: { ask: null; answer: null };
   powerOn: { ask: null; answer: null };
   flip: { ask: number; answer: Flipped | null };
 }

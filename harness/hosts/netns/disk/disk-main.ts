@@ -2,7 +2,7 @@
  * The process of one node's disk: a FUSE file system mounted over the folder that it keeps its files in, so
  * that they lie where they always did, in trouble or not.
  *
- *   node disk-main.js FOLDER
+ *   node disk-main.js FOLDER [--log-names]
  */
 import { spawn } from 'node:child_process';
 import { openSync, read, writevSync } from 'node:fs';
@@ -13,31 +13,34 @@ import { errnoOf } from './errno.ts';
 import { Files } from './files.ts';
 import { flipStored } from './flip.ts';
 import { Health } from './health.ts';
+import { dataLoss } from './losses.ts';
 import { REQUEST_SIZE, readRequest } from './protocol.ts';
 import { Requests } from './requests.ts';
 
 const { ENODEV, ENOENT, EINTR, EAGAIN } = constants.errno;
 
-const [folder = ''] = process.argv.slice(2);
+const [folder = '', flag] = process.argv.slice(2);
 process.umask(0); // the kernel has applied the program's already
 process.chdir(folder); // what the mount will cover can be reached from here, and only from here
 const device = openSync('/dev/fuse', 'r+');
 const message = Buffer.alloc(REQUEST_SIZE);
 
 const health = new Health();
-const files = new Files('.');
+const files = new Files('.', { logsNames: flag === '--log-names' });
 const requests = new Requests({ files, health, root: '.', send });
 
 answerQuestions<DiskQuestions>({
   trouble: (trouble) => (health.set(trouble), null),
   counters: () => health.counters,
   settle: () => (files.settle(), null),
-  powerOff() {
+  powerOff({ loses, seed }) {
     health.power(false);
-    return files.lose();
+    return dataLoss(loses, files.lose(loses, seed), !requests.seesSyncfs);
   },
+  failWaitingSyncs: () => (health.failWaiting(), null),
   powerOn() {
     files.refresh();
+    requests.seesSyncfs = false;
     health.power(true);
     return null;
   },

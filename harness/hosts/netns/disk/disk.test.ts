@@ -11,6 +11,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { shellWord } from '../../../words/shell-words.ts';
 import { isAlive, withArgument } from '../../process/fixtures/proc.ts';
 import { Stage, worksInStage } from '../testing/stage.ts';
 import { tryStage } from '../trial.ts';
@@ -33,7 +34,7 @@ describe.runIf(canMount)('a mounted disk', () => {
     folder = mkdtempSync(join(tmpdir(), 'faultline-disk-'));
     writeFileSync(`${folder}/before`, 'there before');
     stage = await Stage.open();
-    disk = await Disk.mount(folder, stage.within);
+    disk = await Disk.mount(folder, { within: stage.within });
   });
   afterEach(async () => {
     await stage.close();
@@ -80,21 +81,33 @@ print(open('mapped', 'rb').read()[4095:4100])`;
   test('loses with the power what was not synced, and nothing else', async () => {
     await run('printf synced > a; sync a; printf ", not this" >> a; printf new > b; printf set-up > c');
     expect(await run('cat a b c')).toBe('synced, not thisnewset-up');
-    expect(await disk.powerOff()).toBe(3);
+    expect((await disk.powerOff()).files).toHaveLength(3);
     expect(await fails('cat a')).toContain('Input/output error');
     await disk.powerOn();
     // No cache of the kernel's may show what is gone.
     expect(await run('cat a b c; stat -c %s a b')).toBe('synced6\n0\n');
     await run('printf set-up > c');
     await disk.settle();
-    expect(await disk.powerOff()).toBe(0);
+    expect((await disk.powerOff()).files).toEqual([]);
     await disk.powerOn();
     expect(await run('cat c')).toBe('set-up');
   });
 
+  test.for(['sync -f a', 'sync'])('keeps what `%s` made durable', async (command) => {
+    const script = `printf kept > a; ${command}; printf lost >> a`;
+    await run([...disk.wrapper, 'sh', '-ec', script].map(shellWord).join(' '));
+    expect(await disk.powerOff()).toEqual({
+      loses: 'unsynced',
+      bytes: 4,
+      files: [{ file: 'a', bytes: 4 }],
+      names: [],
+    });
+    expect(readFileSync(`${folder}/a`, 'utf8')).toBe('kept');
+  });
+
   test('keeps what was written by O_DSYNC', async () => {
     await run('printf 0123456789 | dd of=d oflag=dsync bs=5 status=none');
-    expect(await disk.powerOff()).toBe(0);
+    expect((await disk.powerOff()).files).toEqual([]);
     expect((await disk.counters()).syncs).toBe(2);
   });
 

@@ -5,33 +5,46 @@
 import { closeSync, openSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { errorText } from '../../../../nemesis/holds.ts';
-import type { DiskCounters, DiskTrouble } from '../../../../nemesis/host.ts';
+import type { DataLoss, DiskCounters, DiskTrouble, Losses } from '../../../../nemesis/host.ts';
 import { builtModule } from '../../../built.ts';
+import { findExecutable } from '../../../programs/executables.ts';
 import { Helper } from '../helper.ts';
 import type { DiskQuestions } from './control.ts';
 import type { Flipped } from './flip.ts';
+import { syncFilter } from './sync-filter.ts';
 
 const DEVICE = '/dev/fuse';
 
+export interface DiskOptions {
+  /** Whether a power loss may undo changes of names. */
+  readonly logsNames?: boolean;
+  /** Arguments to put before the command that mounts the disk. */
+  readonly within?: readonly string[];
+}
+
 export class Disk {
+  /** Arguments to put before a program, so that the disk sees its `sync` and `syncfs` calls. */
+  readonly wrapper: readonly string[];
   readonly #helper: Helper<DiskQuestions>;
 
-  private constructor(helper: Helper<DiskQuestions>) {
+  private constructor(helper: Helper<DiskQuestions>, folder: string) {
+    this.wrapper = syncFilter(folder, findExecutable('perl', process.env['PATH'] ?? ''));
     this.#helper = helper;
   }
 
-  /** Mounts it over `folder`, which goes on holding the files. `within` is put before the command that does it. */
-  static async mount(folder: string, within: readonly string[] = []): Promise<Disk> {
+  /** Mounts it over `folder`, which still holds the files. */
+  static async mount(folder: string, { logsNames = false, within = [] }: DiskOptions = {}): Promise<Disk> {
     try {
       closeSync(openSync(DEVICE, 'r+'));
     } catch (error) {
       const advice = `run as root, or allow access with \`sudo chmod 666 ${DEVICE}\`; in a container, add \`--device ${DEVICE}\``;
-      throw new Error(`disk faults need ${DEVICE} (${errorText(error)}): ${advice}`, { cause: error });
+      throw new Error(`power losses and disk faults need ${DEVICE} (${errorText(error)}): ${advice}`, {
+        cause: error,
+      });
     }
     const main = fileURLToPath(builtModule(import.meta.url, 'disk-main'));
-    return new Disk(
-      await Helper.start<DiskQuestions>(`the disk at ${folder}`, [...within, process.execPath, main, folder]),
-    );
+    const command = [...within, process.execPath, main, folder, ...(logsNames ? ['--log-names'] : [])];
+    return new Disk(await Helper.start<DiskQuestions>(`the disk at ${folder}`, command), folder);
   }
 
   /** Resolves when the program was told of every failure before that. */
@@ -50,10 +63,15 @@ export class Disk {
 
   /**
    * Undoes what was not synced; every request fails from then on, so that a program that is being killed ends at
-   * once and leaves nothing. Call it when the program was sent its SIGKILL. Resolves with how many files lost bytes.
+   * once and leaves nothing. Call it when the program was sent its SIGKILL.
    */
-  powerOff(): Promise<number> {
-    return this.#helper.ask('powerOff', null);
+  powerOff(loses: Losses = 'unsynced', seed = 0): Promise<DataLoss> {
+    return this.#helper.ask('powerOff', { loses, seed });
+  }
+
+  /** Lets a killed program end even if it waits for a slow sync. */
+  async failWaitingSyncs(): Promise<void> {
+    await this.#helper.ask('failWaitingSyncs', null);
   }
 
   /** Before the program is started again, also where the power was never off: nothing is left in any cache. */

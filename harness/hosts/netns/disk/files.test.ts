@@ -141,7 +141,7 @@ describe('a file', () => {
     const files = new Files(root);
     const handle = make(files, 'cookie', 'written and never synced', 0o400);
     files.close(handle);
-    expect(files.lose()).toBe(1);
+    expect(files.lose().files).toHaveLength(1);
     expect(readFileSync(`${root}/cookie`, 'utf8')).toBe('');
     expect(files.lookup(ROOT, 'cookie').stat.mode & 0o777n).toBe(0o400n);
   });
@@ -157,7 +157,7 @@ describe('a file', () => {
     expect(files.stat(id).size).toBe(7n);
     files.change(id, { size: 3 });
     expect(files.read(handle, 0, 100).toString()).toBe('one');
-    expect(files.lose()).toBe(0);
+    expect(files.lose().files).toEqual([]);
     files.close(handle);
   });
 
@@ -170,7 +170,7 @@ describe('a file', () => {
     files.write(handle, 6, Buffer.from(', not this'));
     files.rename(ROOT, 'tmp', ROOT, 'data', true);
     files.close(handle);
-    expect(files.lose()).toBe(1);
+    expect(files.lose().files).toHaveLength(1);
     expect(readFileSync(`${root}/data/log`, 'utf8')).toBe('synced');
   });
 

@@ -1,7 +1,7 @@
 /**
- * A file system over a backing folder that remembers what is not yet durable: the bytes of a file since its
- * last sync. A power loss puts the old ones back. Names are durable at once, as on a disk whose journal is fast: a
- * new file that was never synced is there after a power loss, and empty.
+ * A file system over a backing folder that remembers what is not durable yet: the bytes of each file since its last
+ * sync and, if asked to, the recent changes of names. Otherwise names are durable at once, so a new file that was never
+ * synced is empty after a power loss.
  */
 import {
   chmodSync,
@@ -28,9 +28,14 @@ import {
   writeSync,
   type BigIntStats,
 } from 'node:fs';
+import type { Losses } from '../../../../nemesis/host.ts';
+import { stream } from '../../../../nemesis/random.ts';
 import { failure } from './errno.ts';
 import { Inodes, type Inode } from './inodes.ts';
+import { survivorsOf, type Undone } from './losses.ts';
+import { NameLog, type Name, type Removal } from './name-log.ts';
 import { DIRECTORY, typeOf, type DirectoryEntry } from './protocol.ts';
+import type { UndoLog } from './undo-log.ts';
 
 export interface Entry {
   readonly id: number;
@@ -60,9 +65,11 @@ export class Files {
   /** Open files by their handles, which are their descriptors. */
   readonly #open = new Map<number, Inode>();
   readonly #unsynced = new Set<Inode>();
+  readonly #names: NameLog | undefined;
 
-  constructor(root: string) {
+  constructor(root: string, { logsNames = false } = {}) {
     this.#inodes = new Inodes(root);
+    if (logsNames) this.#names = new NameLog(this.#inodes, (inode) => this.#discardUndo(inode));
   }
 
   lookup(folder: number, name: string): Entry {
@@ -127,6 +134,7 @@ export class Files {
   link(id: number, folder: number, name: string): Entry {
     const to = this.#inodes.pathOf(this.#inodes.get(folder), name);
     linkSync(this.#inodes.path(this.#inodes.get(id)), to);
+    this.#names?.created({ folder: this.#inodes.get(folder), name });
     return this.lookup(folder, name);
   }
 
@@ -144,7 +152,11 @@ export class Files {
     const replaced = this.#find(to, toName);
     if (replaced !== undefined && !mayReplace) failure('EEXIST');
     if (replaced?.inode === inode) return; // two names of one file: both stay
-    renameSync(this.#inodes.pathOf(from, name), this.#inodes.pathOf(to, toName));
+    const target = { folder: to, name: toName };
+    const removal = this.#removing(replaced && target, () =>
+      renameSync(this.#inodes.pathOf(from, name), this.#inodes.pathOf(to, toName)),
+    );
+    this.#names?.renamed({ folder: from, name }, target, removal);
     if (replaced !== undefined) this.#unname(replaced.inode, to, toName, replaced.stat);
     this.#inodes.unname(inode, from, name, false);
     inode.names.push({ folder: to, name: toName });
@@ -173,7 +185,10 @@ export class Files {
     const exists = this.#find(this.#inodes.get(folder), name) !== undefined;
     const path = this.#inodes.pathOf(this.#inodes.get(folder), name);
     const file = openSync(path, O_CREAT | O_RDWR | (isNew ? O_EXCL : 0), mode);
-    if (!exists) own(path, owner);
+    if (!exists) {
+      own(path, owner);
+      this.#names?.created({ folder: this.#inodes.get(folder), name });
+    }
     const { inode, stat } = this.#inodes.named(this.#inodes.get(folder), name);
     return { id: inode.id, stat, handle: this.#opened(inode, file) };
   }
@@ -190,7 +205,7 @@ export class Files {
 
   write(handle: number, offset: number, bytes: Uint8Array): number {
     const inode = this.#ofHandle(handle);
-    this.#keep(inode, handle, offset, offset + bytes.length);
+    this.#undoLog(inode)?.beforeWrite(handle, offset, offset + bytes.length);
     return writeSync(handle, bytes, 0, bytes.length, offset);
   }
 
@@ -207,32 +222,44 @@ export class Files {
     }
   }
 
-  isSynced(handle: number): boolean {
-    return this.#ofHandle(handle).undo.isEmpty;
+  /** Whether the file of `handle`, or by default every file, is durable. */
+  isSynced(handle?: number): boolean {
+    return handle === undefined ? this.#unsynced.size === 0 : this.#ofHandle(handle).undo.isEmpty;
   }
 
-  /** A sync is asked for; what it returns makes durable all that was written until now. */
+  /** Starts a sync. Calling the result makes everything durable that was written before the start. */
   sync(handle: number): () => void {
-    const inode = this.#ofHandle(handle);
-    const succeed = inode.undo.sync();
-    return () => {
-      succeed();
-      if (inode.undo.isEmpty) this.#unsynced.delete(inode);
-    };
+    return this.#sync([this.#ofHandle(handle)], 'file');
   }
 
-  /** All that is there counts as durable. */
+  syncFolder(id: number): () => void {
+    return this.#sync([], this.#inodes.get(id));
+  }
+
+  syncAll(): () => void {
+    return this.#sync([...this.#unsynced], 'all');
+  }
+
+  /** Makes everything durable. */
   settle(): void {
-    for (const { undo } of this.#unsynced) undo.clear();
-    this.#unsynced.clear();
+    this.syncAll()();
   }
 
-  /** The power is lost: what was not synced is undone. Returns how many files had such bytes. */
-  lose(): number {
-    const lost = this.#unsynced.size;
-    for (const inode of this.#unsynced) this.#withFile(inode, (file) => inode.undo.undo(file));
+  /** Simulates a power loss, and returns what it undid. */
+  lose(loses: Losses = 'unsynced', seed = 0): Undone {
+    const random = stream(seed, 'power-loss');
+    const survivors = survivorsOf(loses, random);
+    const lost = [...this.#unsynced].map((inode) => ({
+      inode,
+      bytes: this.#withFile(inode, (file) => inode.undo.undo(file, survivors)),
+    }));
     this.#unsynced.clear();
-    return lost;
+    const names = loses === 'names' || loses === 'folders' ? (this.#names?.undo(loses, random) ?? []) : [];
+    this.#names?.clear();
+    const files = lost
+      .filter(({ inode, bytes }) => bytes > 0 && inode.names.length > 0)
+      .map(({ inode, bytes }) => ({ file: this.#inodes.relative(this.#inodes.path(inode)), bytes }));
+    return { files, names };
   }
 
   /** The kernel has forgotten a file. */
@@ -245,10 +272,19 @@ export class Files {
     this.#inodes.renumber();
   }
 
+  #sync(inodes: readonly Inode[], scope: Parameters<NameLog['sync']>[0]): () => void {
+    const commits = [...inodes.map(({ undo }) => undo.sync()), this.#names?.sync(scope)];
+    return () => {
+      for (const commit of commits) commit?.();
+      for (const inode of inodes) if (inode.undo.isEmpty) this.#unsynced.delete(inode);
+    };
+  }
+
   #make(folder: number, name: string, owner: Owner, make: (path: string) => void): Entry {
     const path = this.#inodes.pathOf(this.#inodes.get(folder), name);
     make(path);
     own(path, owner);
+    this.#names?.created({ folder: this.#inodes.get(folder), name });
     return this.lookup(folder, name);
   }
 
@@ -261,15 +297,31 @@ export class Files {
 
   #remove(folder: Inode, name: string, remove: (path: string) => void): void {
     const { inode, stat } = this.#inodes.named(folder, name);
-    remove(this.#inodes.pathOf(folder, name));
+    const removal = this.#removing({ folder, name }, () => remove(this.#inodes.pathOf(folder, name)));
+    if (removal !== undefined) this.#names?.removed({ folder, name }, removal);
     this.#unname(inode, folder, name, stat);
+  }
+
+  /** Runs `remove`, which takes the name `place` away, and returns what can restore that name. */
+  #removing(place: Name | undefined, remove: () => void): Removal | undefined {
+    const removal = place && this.#names?.beforeRemoval(place);
+    try {
+      remove();
+    } catch (error) {
+      removal?.release();
+      throw error;
+    }
+    return removal;
   }
 
   /** `stat` is from before the name went: of a file with one name nothing is left to lose. */
   #unname(inode: Inode, folder: Inode, name: string, stat: BigIntStats): void {
     const isLast = stat.nlink === 1n || (stat.mode & BigInt(constants.S_IFMT)) === BigInt(constants.S_IFDIR);
     this.#inodes.unname(inode, folder, name, isLast);
-    if (!isLast) return;
+    if (isLast && this.#names?.mayRestore(inode) !== true) this.#discardUndo(inode);
+  }
+
+  #discardUndo(inode: Inode): void {
     inode.undo.clear();
     this.#unsynced.delete(inode);
   }
@@ -285,26 +337,26 @@ export class Files {
   }
 
   #resize(inode: Inode, file: number, size: number): void {
-    const now = fstatSync(file).size;
-    this.#keep(inode, file, Math.min(size, now), now);
+    this.#undoLog(inode)?.beforeResize(file, size);
     ftruncateSync(file, size);
   }
 
-  #keep(inode: Inode, file: number, from: number, to: number): void {
-    if (inode.names.length === 0) return; // it is gone with the program that has it open
-    inode.undo.keep(file, from, to);
+  /** Marks the file as unsynced and returns its undo log. Returns undefined for a file that is removed for good. */
+  #undoLog(inode: Inode): UndoLog | undefined {
+    if (inode.names.length === 0 && this.#names?.mayRestore(inode) !== true) return undefined;
     this.#unsynced.add(inode);
+    return inode.undo;
   }
 
   /** With a descriptor of its own, also of a file that its owner may only read. */
-  #withFile(inode: Inode, use: (file: number) => void): void {
+  #withFile<T>(inode: Inode, use: (file: number) => T): T {
     const path = this.#inodes.path(inode);
     const { mode } = statSync(path);
     const isLocked = (mode & 0o200) === 0;
     if (isLocked) chmodSync(path, mode | 0o200);
     const file = openSync(path, 'r+');
     try {
-      use(file);
+      return use(file);
     } finally {
       closeSync(file);
       if (isLocked) chmodSync(path, mode);

@@ -32,6 +32,11 @@ export class Health {
     if (!isOn) this.#wake(true);
   }
 
+  /** Fails the syncs that wait for a slow disk. */
+  failWaiting(): void {
+    this.#wake(true);
+  }
+
   /** Call it before anything is done; throws while the power is off. */
   check(): void {
     if (!this.#hasPower) failure('EIO');

@@ -11,7 +11,7 @@ export const ROOT = 1;
 export interface Inode {
   id: number;
   /** Its number in the backing file system. */
-  readonly backing: bigint;
+  backing: bigint;
   readonly names: { readonly folder: Inode; readonly name: string }[];
   /** Open descriptors of the backing file. */
   readonly open: Set<number>;
@@ -46,6 +46,20 @@ export class Inodes {
 
   pathOf(folder: Inode, name: string): string {
     return `${this.path(folder)}/${name}`;
+  }
+
+  /** Returns `path` relative to the root. */
+  relative(path: string): string {
+    return path.slice(this.#root.length + 1);
+  }
+
+  /** Binds a removed inode to the backing file that was just restored under `name`. */
+  revive(inode: Inode, folder: Inode, name: string): void {
+    if (this.#byBacking.get(inode.backing) === inode) this.#byBacking.delete(inode.backing);
+    inode.backing = lstatSync(this.pathOf(folder, name), { bigint: true }).ino;
+    inode.names.push({ folder, name });
+    this.#byBacking.set(inode.backing, inode);
+    this.#byId.set(inode.id, inode);
   }
 
   /** What has this name now; throws ENOENT as the file system does. */

@@ -34,6 +34,7 @@ export const OP = {
   create: 35,
   interrupt: 36,
   destroy: 38,
+  ioctl: 39,
   batchForget: 42,
   fallocate: 43,
   rename2: 45,

@@ -17,6 +17,7 @@ import {
   type DirectoryEntry,
   type Request,
 } from './protocol.ts';
+import { IOCTL_FILTERED, IOCTL_SYNC_ALL } from './sync-filter.ts';
 
 type Answer = Uint8Array | undefined;
 type Send = (message: Uint8Array[]) => void;
@@ -25,6 +26,8 @@ type Send = (message: Uint8Array[]) => void;
 const KEEP_SIZE = 1;
 const PUNCH_HOLE = 2;
 const NO_REPLACE = 1;
+/** A `fuse_ioctl_out` with result 0. */
+const IOCTL_DONE = new Uint8Array(16);
 /** The bits of a file's flags that say whether it is read or written. */
 const ACCESS = constants.O_WRONLY | constants.O_RDWR;
 
@@ -36,6 +39,8 @@ export class Requests {
   /** Folders that are being read, as they were when that began. */
   readonly #folders = new Map<number, readonly DirectoryEntry[]>();
   #nextFolder = 1;
+  /** Whether the running program's `sync` and `syncfs` calls reach the disk (`sync-filter.ts`). */
+  seesSyncfs = false;
 
   constructor(parts: { files: Files; health: Health; root: string; send: Send }) {
     this.#files = parts.files;
@@ -53,7 +58,8 @@ export class Requests {
     try {
       if (op !== OP.release && op !== OP.releasedir && op !== OP.init) this.#health.check();
       if (op === OP.fsync) this.#sync(unique, body.u64(0));
-      else if (op === OP.fsyncdir) this.#syncFolder(unique);
+      else if (op === OP.fsyncdir) this.#pass(unique, true, this.#files.syncFolder(node));
+      else if (op === OP.ioctl) this.#ioctl(unique, body.u32(12));
       else this.#send(reply(unique, 0, this.#do(request)));
     } catch (error) {
       this.#send(reply(unique, errnoOf(error)));
@@ -155,15 +161,18 @@ export class Requests {
     this.#pass(unique, isSynced, succeed);
   }
 
-  /** Names are durable at once; but a disk in trouble is so for them as well. */
-  #syncFolder(unique: bigint): void {
-    this.#pass(unique, true, () => undefined);
+  #ioctl(unique: bigint, command: number): void {
+    if (command === IOCTL_SYNC_ALL)
+      return this.#pass(unique, this.#files.isSynced(), this.#files.syncAll(), IOCTL_DONE);
+    if (command !== IOCTL_FILTERED) failure('ENOTTY');
+    this.seesSyncfs = true;
+    this.#send(reply(unique, 0, IOCTL_DONE));
   }
 
-  #pass(unique: bigint, isSynced: boolean, succeed: () => void): void {
+  #pass(unique: bigint, isSynced: boolean, succeed: () => void, answer?: Answer): void {
     const done = (): void => {
       succeed();
-      this.#send(reply(unique, 0));
+      this.#send(reply(unique, 0, answer));
     };
     this.#health.sync(isSynced, done, (error) => this.#send(reply(unique, errnoOf(error))));
   }

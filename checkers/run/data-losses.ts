@@ -1,0 +1,86 @@
+/** What the crashes and power losses of a run undid, as hosts of programs record it in the faults' evidence. */
+import { isObject, memberOf } from '../../history/json.ts';
+import type { Json } from '../../history/op.ts';
+import type { Fault } from './faults.ts';
+
+export type NodeLoss = {
+  readonly node: string;
+  /** The power loss's `loses`, or `nothing` for a killed process. */
+  readonly loses: string;
+  readonly bytes: number;
+  /** The files that lost the most, and how many others lost data. */
+  readonly files: readonly { readonly file: string; readonly bytes: number }[];
+  readonly moreFiles: number;
+  /** The last name changes that were undone, such as `rename a to b`, and how many others were. */
+  readonly names: readonly string[];
+  readonly moreNames: number;
+  /** Whether the disk could not see `sync` and `syncfs` calls. */
+  readonly missesSyncfs: boolean;
+};
+
+/** `time` is when the fault was requested, in ns. */
+export type TimedLoss = NodeLoss & { readonly time: number };
+
+const SHOWN = 3;
+
+/** Reads the `lost` member of a fault's evidence. */
+export function lossesIn(evidence: Json): readonly NodeLoss[] {
+  const lost = memberOf(evidence, 'lost');
+  if (lost === undefined || !isObject(lost)) return [];
+  return Object.entries(lost).map(([node, loss]) => {
+    const list = (name: string): readonly Json[] => [memberOf(loss, name) ?? []].flat();
+    const number = (name: string): number => Number(memberOf(loss, name) ?? 0);
+    return {
+      node,
+      loses: String(memberOf(loss, 'loses')),
+      bytes: number('bytes'),
+      files: list('files').map((file) => ({
+        file: String(memberOf(file, 'file')),
+        bytes: Number(memberOf(file, 'bytes')),
+      })),
+      moreFiles: number('moreFiles'),
+      names: list('names').map(String),
+      moreNames: number('moreNames'),
+      missesSyncfs: memberOf(loss, 'missesSyncfs') === true,
+    };
+  });
+}
+
+export function lossesOf(faults: readonly Fault[]): readonly TimedLoss[] {
+  return faults.flatMap(({ evidence, from }) => lossesIn(evidence).map((loss) => ({ ...loss, time: from })));
+}
+
+export function hasUndone({ files, names }: NodeLoss): boolean {
+  return files.length > 0 || names.length > 0;
+}
+
+/** For example `640 bytes of log, rename a to b`, or `nothing`. */
+export function describeUndone(loss: NodeLoss): string {
+  const { files, names } = loss;
+  const moreFiles = loss.moreFiles + Math.max(0, files.length - SHOWN);
+  const moreNames = loss.moreNames + Math.max(0, names.length - SHOWN);
+  const parts = [
+    ...files.slice(0, SHOWN).map(({ file, bytes }) => `${counted(bytes, 'byte')} of ${file}`),
+    ...(moreFiles > 0 ? [`data of ${counted(moreFiles, 'more file')}`] : []),
+    ...names.slice(0, SHOWN).map((change) => `“${change}”`),
+    ...(moreNames > 0 ? [counted(moreNames, 'more name change')] : []),
+  ];
+  return parts.join(', ') || 'nothing';
+}
+
+/** Says which kinds of crash a run had. Returns no phrase if the host does not record that. */
+export function summarizeLosses(losses: readonly NodeLoss[]): readonly string[] {
+  const power = losses.filter(({ loses }) => loses !== 'nothing');
+  const kills = losses.length - power.length;
+  const bytes = power.reduce((sum, loss) => sum + loss.bytes, 0);
+  const names = power.reduce((sum, loss) => sum + loss.names.length + loss.moreNames, 0);
+  const undone = `${counted(bytes, 'unsynced byte')}${names > 0 ? ` and ${counted(names, 'name change')}` : ''}`;
+  return [
+    ...(kills > 0 ? [`${counted(kills, 'process kill')} kept unsynced data`] : []),
+    ...(power.length > 0 ? [`${counted(power.length, 'power loss', 'es')} undid ${undone}`] : []),
+  ];
+}
+
+function counted(count: number, noun: string, suffix = 's'): string {
+  return `${count.toLocaleString('en-US')} ${noun}${count === 1 ? '' : suffix}`;
+}

@@ -1,0 +1,57 @@
+import { z } from 'zod';
+import { LOSSES } from '../../nemesis/entry.ts';
+import { faults } from '../../nemesis/faults.ts';
+import { MAX_SEED } from '../../nemesis/power-loss.ts';
+import { fields } from '../plan/fields.ts';
+import { crashEvidence } from './crash.ts';
+import type { FaultFace } from './face.ts';
+import { faultField, nodes, target, timing, when, WHO } from './fields.ts';
+import { targetWords } from './words.ts';
+
+const { defaults } = faults['power-loss'];
+const SEED = `an integer from 0 to ${MAX_SEED}`;
+
+const loses = z
+  .enum(LOSSES)
+  .prefault(defaults.loses)
+  .describe(
+    'What is undone. unsynced: all unsynced data; torn: all but its first pages; names: also the last changes of names since any sync; pages: any unsynced pages; folders: like names, but only a sync of its folder saves a name.',
+  );
+
+const written = fields({
+  fault: faultField('power-loss'),
+  target: target.prefault(defaults.target).describe(WHO),
+  loses,
+  ...timing('power-loss', {}),
+});
+
+const scheduled = fields({
+  ...when('power-loss', false),
+  nodes,
+  loses,
+  seed: z
+    .int({ error: SEED })
+    .min(0, { error: SEED })
+    .max(MAX_SEED, { error: SEED })
+    .prefault(0)
+    .describe('Chooses the pages and names that survive.'),
+});
+
+export const powerLoss: FaultFace<'power-loss', z.output<typeof written>, z.output<typeof scheduled>> = {
+  hosts: ['netns'],
+
+  written,
+  toEntry: ({ fault, target, loses }, timing) => ({ fault, target, loses, timing }),
+  toWritten: ({ timing: _, ...entry }) => entry,
+  mistakes: () => [],
+
+  scheduled,
+  toEffect: ({ fault, nodes, loses, seed }) => ({ fault, about: nodes.join(' '), nodes, loses, seed }),
+  toScheduled: ({ fault, nodes, loses, seed }) => ({ fault, nodes: [...nodes], loses, seed }),
+
+  describe: ({ target, loses }) => `cut the power of ${targetWords(target)} (loses: ${loses})`,
+  evidence: crashEvidence,
+
+  exploration: { isNeverDrawn: true, draw: () => ({}) },
+  byHand: () => [],
+};

@@ -1,0 +1,30 @@
+/** Which unsynced pages survive each kind of power loss, and the record of what did not. */
+import type { DataLoss, Losses } from '../../../../nemesis/host.ts';
+import type { Random } from '../../../../nemesis/random.ts';
+import type { Survivors } from './undo-log.ts';
+
+/** How many files and names the history lists for one power loss. */
+const MAX_LISTED = 10;
+
+export interface Undone {
+  readonly files: DataLoss['files'];
+  readonly names: DataLoss['names'];
+}
+
+export function survivorsOf(loses: Losses, random: Random): Survivors {
+  if (loses === 'unsynced') return () => [];
+  if (loses === 'pages') return (pages) => pages.filter(() => random.int(2) === 0);
+  return (pages) => pages.slice(0, random.int(pages.length + 1));
+}
+
+export function dataLoss(loses: Losses, { files, names }: Undone, missesSyncfs: boolean): DataLoss {
+  return {
+    loses,
+    bytes: files.reduce((sum, { bytes }) => sum + bytes, 0),
+    files: files.toSorted((a, b) => b.bytes - a.bytes).slice(0, MAX_LISTED),
+    names: names.slice(0, MAX_LISTED),
+    ...(files.length > MAX_LISTED && { moreFiles: files.length - MAX_LISTED }),
+    ...(names.length > MAX_LISTED && { moreNames: names.length - MAX_LISTED }),
+    ...(missesSyncfs && { missesSyncfs }),
+  };
+}
