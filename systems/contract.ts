@@ -188,6 +188,10 @@ export interface ClientEnv {
   readonly nodes: readonly NodeId[];
   /** The node that this client should always use, if the host assigns one. */
   readonly home?: NodeId;
+  /** With fewer clients than nodes: the nodes that this client asks in turn, so that every node is asked. */
+  readonly homes?: readonly NodeId[];
+  /** Ends the run because this client cannot work at all. Only available to clients of programs. */
+  abort?(error: Error): void;
   /** Returns the harness's monotonic clock in ms. */
   now(): number;
   /** Calls `fire` once after `delay` ms. Returns a function that cancels the timer. */
@@ -211,6 +215,11 @@ export interface Invocation {
   readonly f: string;
   readonly key?: string;
   readonly value?: Json;
+  /**
+   * The type of the object: `kv`, `set`, `counter`, `bank`, `queue`, `lock`, `lists`, `registers`, … It tells `add` on a
+   * set from `add` on a counter. Only clients of programs get this field; the history does not record it.
+   */
+  readonly object?: string;
   /** The node to contact, for operations that are repeated on every node. */
   readonly node?: NodeId;
   /** Marks a final read, made after all faults are healed. This flag is not recorded in the history. */
@@ -255,7 +264,7 @@ export interface SystemConfig {
   readonly bugs: readonly string[];
   /** The value of every option, with defaults applied. */
   readonly options: OptionValues;
-  /** The workload's name, so that a client can tell a set's `add` from a counter's, for example. */
+  /** The name or path of the workload. To tell a set from a counter, use `Invocation.object`. */
   readonly workload?: string;
 }
 
@@ -272,6 +281,16 @@ export type ActionEnd =
   | { readonly idle: string }
   | { readonly error: string };
 
+/** The parts of a plan on which the effect of an option can depend. */
+export interface RunShape {
+  readonly options: OptionValues;
+  readonly nodes: number;
+  /** The client operations that the workload invokes. */
+  readonly operations: readonly string[];
+  /** ms */
+  readonly opTimeout: number;
+}
+
 /** The properties shared by all systems, including external programs. */
 export interface SystemTraits {
   readonly name: string;
@@ -283,6 +302,10 @@ export interface SystemTraits {
   readonly nodes: { readonly default: number; readonly min: number; readonly max: number };
   /** The operations that the client supports, such as `get` and `put`. */
   readonly operations: readonly string[];
+  /** For operations that the client supports only on some object types: operation → those types. */
+  readonly objects?: { readonly [operation: string]: readonly string[] };
+  /** Returns the options that would have no effect in this run: option → reason. Such a plan is rejected. */
+  ineffectiveOptions?(run: RunShape): { readonly [option: string]: string | false };
   /** A one-line description of each seeded bug, by name. */
   readonly bugs: { readonly [name: string]: string };
   readonly options: { readonly [name: string]: OptionSpec };

@@ -31,8 +31,8 @@ export interface Executable {
   readonly first?: readonly string[];
   /** Folders to look in after PATH. */
   readonly paths?: readonly string[];
-  /** The Debian package that has it, for the message that it is missing. */
-  readonly package: string;
+  /** The Debian package that provides the executable, if known; named when the executable is missing. */
+  readonly package?: string;
 }
 
 /** One node as its description sees it. */
@@ -127,11 +127,6 @@ export interface ProgramSystem extends SystemTraits {
 }
 
 export type AnySystem = System | ProgramSystem;
-
-/** The node that a client begins with: its own where its host spreads clients, else one that is drawn. */
-export function homeOf(env: ClientEnv): NodeId {
-  return env.home ?? env.nodes[Math.floor(env.random('node') * env.nodes.length)]!;
-}
 
 export function isProgram(system: SystemTraits): system is ProgramSystem {
   return 'program' in system;

@@ -23,6 +23,7 @@ export const listAppend: Workload = {
   ...SHARED,
   name: 'list-append',
   checks: ['transactions', 'durability'],
+  object: 'lists',
   about: 'transactions that append to lists and read them; tells every level of isolation apart',
   defaultKeys: 5,
   generator: (options, random) => new TransactionGenerator('append', options, random),

@@ -53,6 +53,8 @@ export interface Workload {
   readonly needs: readonly string[];
   /** Functions for which the client has another word: `read` is a `get`. */
   readonly words?: { readonly [f: string]: string };
+  /** The type of its objects (`Invocation.object`). Defaults to the type that the model or the checks imply. */
+  readonly object?: string | undefined;
   generator(options: WorkloadOptions, random: Random): Generator;
   /** What its histories are held against, where a plan does not say. */
   readonly checks: readonly CheckerName[];

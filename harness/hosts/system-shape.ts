@@ -45,7 +45,7 @@ function makesInvariants(make: unknown): boolean {
 /** What of `Program` can be seen before it is started. */
 const programShape = z.object(
   {
-    needs: z.array(z.object({ name: z.string(), package: z.string() }), {
+    needs: z.array(z.object({ name: z.string(), package: z.string().optional() }), {
       error: 'expected a list of { name, package }',
     }),
     command: made,

@@ -88,16 +88,20 @@ export async function nodesNamed(name: string): Promise<System> {
   throw new Unprepared(`${system.name} is a program of its own, which only host netns can run`);
 }
 
+/** Imports a user's module. Rejects with `Unprepared`, which gives the place of the error. */
+export async function importedAt(path: string, name: string): Promise<{ readonly [name: string]: unknown }> {
+  const file = fileOf(path, name);
+  try {
+    return (await import(pathToFileURL(file).href)) as { readonly [name: string]: unknown };
+  } catch (error) {
+    throw new Unprepared(`the ${name}'s module ${shownSystem(file)} can't be loaded: ${reasonOf(error, file)}`);
+  }
+}
+
 /** What a user's module exports under that name. Rejects with `Unprepared`. */
 export async function exportedAt(path: string, name: 'system' | 'workload'): Promise<unknown> {
-  const file = fileOf(path, name);
-  const shown = shownSystem(file);
-  let module: { readonly [name: string]: unknown };
-  try {
-    module = (await import(pathToFileURL(file).href)) as typeof module;
-  } catch (error) {
-    throw new Unprepared(`the ${name}'s module ${shown} can't be loaded: ${reasonOf(error, file)}`);
-  }
+  const module = await importedAt(path, name);
+  const shown = shownSystem(fileOf(path, name));
   if (module[name] === undefined) {
     const found = Object.keys(module);
     const example = name === 'system' ? '. "faultline init" makes one to look at' : '';

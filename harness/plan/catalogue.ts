@@ -22,7 +22,7 @@ export interface Catalogue {
   readonly hosts: Readonly<Record<HostName, HostEntry>>;
 }
 
-export type SystemEntry = Pick<SystemTraits, 'nodes' | 'bugs' | 'options' | 'operations' | 'marks'> & {
+export type SystemEntry = Pick<SystemTraits, 'nodes' | 'bugs' | 'options' | 'operations' | 'objects' | 'ineffectiveOptions' | 'marks'> & {
   /** Undefined if the roles are known only at run time. */
   readonly roles: readonly string[] | undefined;
   readonly hasInvariants: boolean;
@@ -38,7 +38,7 @@ export type SystemEntry = Pick<SystemTraits, 'nodes' | 'bugs' | 'options' | 'ope
 
 export type WorkloadEntry = Pick<
   Workload,
-  'functions' | 'defaultKeys' | 'needs' | 'words' | 'checks' | 'inTransactions'
+  'functions' | 'defaultKeys' | 'needs' | 'words' | 'checks' | 'inTransactions' | 'object'
 > & {
   readonly hasModel: boolean;
   /** The operations used to read the final state. */

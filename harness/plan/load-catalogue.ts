@@ -135,6 +135,7 @@ async function workloadAt(path: string): Promise<WorkloadEntry> {
   try {
     return entryOfWorkload(workload);
   } catch (error) {
+    if (error instanceof Unprepared) throw error;
     const why = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
     throw new Unprepared(`the generator of ${shownSystem(path)} can't be used: ${why}`);
   }

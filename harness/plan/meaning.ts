@@ -7,6 +7,7 @@ import { needsValues, ownWorkload } from '../../workloads/own.ts';
 import { isSystemPath } from '../hosts/system.ts';
 import type { Catalogue, SystemEntry, WorkloadEntry } from './catalogue.ts';
 import { checkChecks, checkLevels } from './meaning-checks.ts';
+import { checkEffect } from './meaning-effect.ts';
 import { checkExplore } from './meaning-explore.ts';
 import { checkNemesis } from './meaning-nemesis.ts';
 import { checkOperations } from './meaning-operations.ts';
@@ -49,6 +50,7 @@ export function checkMeaning(data: unknown, catalogue: Catalogue): Mistake[] {
     ...(knownWorkload ? checkOps(own(workload, 'ops'), knownWorkload) : []),
     ...(knownSystem ? checkNeeds(workload, knownWorkload, knownSystem, catalogue.workloads) : []),
     ...(knownWorkload ? checkChecks(own(data, 'checks'), workload, knownWorkload, knownSystem) : []),
+    ...(knownSystem && knownWorkload && !catalogue.isToRead ? checkEffect(data, knownSystem, knownWorkload) : []),
     ...checkLevels(data),
     ...checkHost(hostOf(data, knownSystem, catalogue.hosts), knownSystem, catalogue),
     ...checkNemesis(data, knownSystem, catalogue),

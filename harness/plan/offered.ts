@@ -52,7 +52,8 @@ export function checkNeeds(
   ];
 }
 
-function wordsOf(given: unknown, workload: WorkloadEntry): readonly string[] {
+/** Returns the client operations that a run invokes, including the final reads. */
+export function wordsOf(given: unknown, workload: WorkloadEntry): readonly string[] {
   const known = invokedBy(given, workload.functions).filter((f) => Object.hasOwn(workload.functions, f));
   return [...new Set([...known, ...workload.finalReads].map((f) => wordFor(f, workload)))];
 }

@@ -1,7 +1,8 @@
 /** Builds the catalogue entry and program definition for a `system` section that has a `command`. */
-import { describedSystem, operationsOf, type Described } from '../programs/described.ts';
+import { operationsOf } from '../programs/clients/index.ts';
+import { describedSystem, type Described } from '../programs/described.ts';
 import { portsOf } from '../programs/ports.ts';
-import { FUNCTIONS, programFields } from '../programs/fields.ts';
+import { programFields, type ClientFields } from '../programs/fields.ts';
 import { maelstromSystem } from '../programs/maelstrom/system.ts';
 import type { SystemEntry } from './catalogue.ts';
 import { own } from './mistake.ts';
@@ -25,9 +26,7 @@ export function entryOfProgram(system: unknown): SystemEntry | undefined {
     actions: Object.keys((own(system, 'actions') as object | null | undefined) ?? {}),
     // Roles are known only at run time, and only if the plan defines a `status` probe.
     roles: own(system, 'status') === undefined ? [] : undefined,
-    operations: Array.isArray(listed)
-      ? listed.map(String)
-      : operationsOf(Object.fromEntries(FUNCTIONS.map((name) => [name, own(client, name)])) as never),
+    operations: Array.isArray(listed) ? listed.map(String) : operationsOf({ ...(client as ClientFields), operations: undefined }),
     ...(typeof marks === 'object' && marks !== null && { marks: marks as SystemEntry['marks'] }),
   };
 }

@@ -5,6 +5,7 @@ import type { Input, Output } from '../../checkers/linearizable/recorded-operati
 import { userModel } from '../../checkers/user-model/user-model.ts';
 import type { Generator, Random, Workload, WorkloadOptions } from '../../workloads/types.ts';
 import { Weights } from '../../workloads/weights.ts';
+import { guardedWorkload } from './guarded-workload.ts';
 
 /** The `workload` export of a custom module. Omitted properties get defaults. */
 export interface UserWorkload extends Partial<Omit<Workload, 'name' | 'generator' | 'model'>> {
@@ -37,6 +38,7 @@ const shape = z
           error: 'expected the name of a model (`faultline list models`), or { name, init, step }',
         })
         .optional(),
+      object: z.string({ error: 'expected an object type, such as counter or set' }).optional(),
       checks: z.array(z.string(), { error: 'expected a list of checks' }).optional(),
     },
     { error: 'expected an object' },
@@ -49,7 +51,7 @@ const shape = z
 /** Returns the workload with defaults applied, or a one-line error message. */
 export function usableWorkload(name: string, exported: unknown): Workload | { readonly wrong: string } {
   const read = shape.safeParse(exported);
-  if (read.success) return filledIn(name, exported as UserWorkload);
+  if (read.success) return guardedWorkload(filledIn(name, exported as UserWorkload));
   const wrong = read.error.issues.map(
     ({ path, message }) => `${['workload', ...path].join('.')}: ${message}`,
   );

@@ -1,6 +1,7 @@
 /** Builds the catalogue entry against which a plan's `workload` section is validated. */
 import { models } from 'porcupine-ts';
 import { z } from 'zod';
+import { objectTypeOf } from '../../workloads/object-type.ts';
 import { ownWorkload, usualFunctions, type OwnWorkload } from '../../workloads/own.ts';
 import type { Workload } from '../../workloads/types.ts';
 import type { Catalogue, WorkloadEntry } from './catalogue.ts';
@@ -11,6 +12,7 @@ import { ownFunctionsSchema } from './own-fields.ts';
 export function entryOf(workload: Workload): WorkloadEntry {
   return {
     ...workload,
+    object: objectTypeOf(workload),
     hasModel: workload.model !== undefined,
     finalReads: finalReadsOf(workload),
     withArgument: withArgument(workload),

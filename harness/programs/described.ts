@@ -1,23 +1,11 @@
 /** A system made of what a plan says of a program (`fields.ts`): the same to everything else as one that ships. */
-import { statSync } from 'node:fs';
-import { resolve } from 'node:path';
-import type { Client, ClientEnv, NodeId, SystemConfig } from '../../systems/contract.ts';
-import type {
-  Command,
-  Executable,
-  Program,
-  ProgramEnv,
-  ProgramNode,
-  ProgramSystem,
-  RunOn,
-} from '../../systems/program.ts';
-import { stageEnvironment } from '../hosts/netns/enter.ts';
-import { Unprepared } from '../hosts/prepare.ts';
-import { locate } from './executables.ts';
-import { FUNCTIONS, type ClientFields, type ProgramFields } from './fields.ts';
+import type { NodeId } from '../../systems/contract.ts';
+import type { Command, Program, ProgramEnv, ProgramNode, ProgramSystem, RunOn } from '../../systems/program.ts';
+import { operationsOf, prepareClients } from './clients/index.ts';
+import type { CreateClient } from './clients/module-client.ts';
+import { needsOf, placed } from './executables.ts';
+import type { ProgramFields } from './fields.ts';
 import { fillIn, type Fillings } from './fillings.ts';
-import { HttpClient } from './http-client.ts';
-import { Pool } from './line-client.ts';
 import { portsOf } from './ports.ts';
 import { actOn, isReady, statusOf } from './probes.ts';
 
@@ -30,15 +18,9 @@ export interface Described extends ProgramFields {
   readonly command: readonly string[];
 }
 
-/** What a client of these fields can do. */
-export function operationsOf(client: ClientFields | undefined): readonly string[] {
-  if (client === undefined) return [];
-  return client.operations ?? FUNCTIONS.filter((name) => client[name] !== undefined);
-}
-
 export function describedSystem(described: Described): ProgramSystem {
   const { name, client = {}, leader = 'leader', marks = {}, folder, command } = described;
-  let makeClient: (env: ClientEnv, config: SystemConfig) => Client;
+  let createClient: CreateClient;
   return {
     name,
     about: `a program of your own: ${command.join(' ')}`,
@@ -51,33 +33,12 @@ export function describedSystem(described: Described): ProgramSystem {
     marks: Object.fromEntries(
       Object.entries(marks).map(([mark, shown]) => [mark, `its output says ${shown}`]),
     ),
-    async prepare(_config, load) {
-      makeClient = await clientMaker(client, folder, load);
+    async prepare() {
+      createClient = await prepareClients(client, folder);
     },
-    createClient: (env, config) => makeClient(env, config),
+    createClient: (env, config) => createClient(env, config),
     program: programOf(described),
   };
-}
-
-async function clientMaker(
-  client: ClientFields,
-  folder: string,
-  load: (path: string) => PromiseLike<unknown>,
-): Promise<(env: ClientEnv, config: SystemConfig) => Client> {
-  const { module, program, clients } = client;
-  if (program !== undefined) {
-    const command = placed(program, folder).map((word) => fillIn(word, { folder }));
-    locate(needsOf(command), stageEnvironment()['PATH'] ?? '');
-    const pool = new Pool({ command, cwd: folder, isShared: clients === 'shared' });
-    return (env: ClientEnv): Client => pool.client(env);
-  }
-  if (module !== undefined) {
-    const { createClient } = (await load(resolve(folder, module))) as { readonly createClient?: unknown };
-    if (typeof createClient === 'function')
-      return createClient as (env: ClientEnv, config: SystemConfig) => Client;
-    throw new Unprepared(`the client's module ${module} exports no function \`createClient\``);
-  }
-  return (env: ClientEnv): Client => new HttpClient(env, client, client.http ?? 0);
 }
 
 function programOf(described: Described): Program {
@@ -153,27 +114,3 @@ function fillingsFor(node: ProgramNode, { lists = {}, folder }: Described): Fill
   return { ...own, ...(Object.fromEntries(made) as Fillings) };
 }
 
-/**
- * A word that names a file beside the plan is that file, wherever the program runs: `./server`, `server.py`. Other
- * words stay as they are, and so does a program that is to be found in PATH.
- */
-export function placed(words: readonly string[], folder: string): readonly string[] {
-  return words.map((word, index) => {
-    const path = resolve(folder, word);
-    return word !== '' && (index > 0 || /[./]/.test(word)) && isFile(path) ? path : word;
-  });
-}
-
-/** No word is too long for that, or too odd: it may be a whole script. */
-function isFile(path: string): boolean {
-  try {
-    return statSync(path).isFile();
-  } catch {
-    return false;
-  }
-}
-
-/** What has to be installed for a command; nothing for one that is named by its path. */
-export function needsOf([program = '']: readonly string[]): readonly Executable[] {
-  return program.includes('/') ? [] : [{ name: program, package: program }];
-}

@@ -7,8 +7,10 @@ import { duration, fields, text } from '../plan/fields.ts';
 import { TOPOLOGIES } from '../hosts/stdio/topologies.ts';
 import { commandLine } from './command-line.ts';
 
-/** What an HTTP client can be told to do: the functions of the workloads for stores. */
-export const FUNCTIONS = ['get', 'put', 'cas', 'append', 'delete', 'add', 'read'] as const;
+/** The operations that have a field of their own in an HTTP mapping. Any other operation goes under `requests`. */
+export const FUNCTIONS = [
+  'get', 'put', 'cas', 'append', 'delete', 'add', 'read', 'enqueue', 'dequeue', 'acquire', 'release', 'generate', 'transfer', 'txn',
+] as const;
 
 const METHODS = ['GET', 'PUT', 'POST', 'DELETE', 'PATCH', 'HEAD'];
 const ENDPOINT = new RegExp(`^(${METHODS.join('|')}) :(\\d{1,5})(/\\S*)$`);
@@ -55,7 +57,7 @@ const read = z
   .union([z.string().regex(PART), z.null()], {
     error: 'text, json, a part of the JSON such as json.value, or null',
   })
-  .describe('Where the response holds the value that was read.');
+  .describe('Where the response holds the result of a read, or the flag that confirms a write.');
 const done = z.union([codes, z.record(z.string().regex(/^\d{3}$/), read)], {
   error: 'an HTTP status, a list of them, or a mapping such as { 200: text, 404: null }',
 });
@@ -66,14 +68,15 @@ const headers = z.record(z.string(), z.string({ error: 'a string' }), { error: '
 
 const operation = fields({
   do: request.describe(
-    'Method and path, such as `PUT /kv/{key}`. Placeholders: `{key}`, `{value}`, `{old}`, `{new}`.',
+    'Method and path, such as `PUT /kv/{key}`. Placeholders: `{key}`, `{value}`; `{old}` and `{new}` for a cas; `{from}`, `{to}` and `{amount}` for a transfer.',
   ),
   body: text('a string').optional().describe('Request body, such as `{value}`.'),
   json: json.optional().describe("JSON request body, such as `{ expect: '{old}', value: '{new}' }`."),
+  headers: headers.optional().describe("Headers for this request, such as `{ if-match: '{old}' }`."),
   ok: done.describe(
-    'Status codes that mean success. For reads, map each code to the result: `{ 200: text, 404: null }`.',
+    'Status codes that mean success. For reads, map each code to the result: `{ 200: text, 404: null }`. For writes, map a code to a flag that must be true: `{ 200: json.succeeded }`.',
   ),
-  mismatch: codes.optional().describe('For a cas, status codes that mean the current value was different.'),
+  mismatch: codes.optional().describe('Status codes that mean the condition of a `cas`, `acquire` or `release` did not hold.'),
   refused: codes.optional().describe('Status codes that mean the operation definitely had no effect.'),
 });
 export type HttpOperation = z.output<typeof operation>;
@@ -92,11 +95,15 @@ const client = fields({
   ...(Object.fromEntries(
     FUNCTIONS.map((name) => [name, operation.optional().describe(`The HTTP request for \`${name}\`.`)]),
   ) as Record<(typeof FUNCTIONS)[number], z.ZodOptional<typeof operation>>),
+  requests: z
+    .record(z.string(), operation, { error: 'a mapping of operations to requests' })
+    .optional()
+    .describe('HTTP requests for other operations, such as `push` and `pop`.'),
   refused: codes.optional().describe('Status codes that mean any operation definitely had no effect.'),
   headers: headers.optional().describe('Headers to send with every request.'),
   module: text('the path of a module')
     .optional()
-    .describe('Path of a module that exports `createClient`, relative to the plan.'),
+    .describe('Path of a module that exports one async function for each operation, or `createClient`.'),
   program: commandLine
     .optional()
     .describe('A client program that reads operations and writes results as JSON lines.'),
@@ -104,12 +111,22 @@ const client = fields({
     .array(text('the name of an operation'), { error: 'a list of operations' })
     .optional()
     .describe('The operations that the module or program supports, such as `[get, put, cas]`.'),
+  options: z
+    .record(z.string(), json, { error: 'a mapping of options' })
+    .optional()
+    .describe('Settings that are passed to the module or program.'),
   clients: z
     .enum(['each', 'shared'])
     .optional()
     .describe('Whether each client gets its own process (the default) or all clients share one.'),
 });
 export type ClientFields = z.output<typeof client>;
+
+/** Returns the requests of an HTTP mapping by operation. */
+export function requestsOf(client: ClientFields): ReadonlyMap<string, HttpOperation> {
+  const direct = FUNCTIONS.flatMap((name) => (client[name] === undefined ? [] : [[name, client[name]] as const]));
+  return new Map([...direct, ...Object.entries(client.requests ?? {})]);
+}
 
 const list = fields({
   of: z

@@ -6,7 +6,7 @@ export type Fillings = { readonly [word: string]: string };
 /** What each node of a program's description can name. */
 export const NODE_WORDS = ['node', 'number', 'ip', 'host', 'data', 'folder'] as const;
 /** What a request of a client can name. */
-export const REQUEST_WORDS = ['key', 'value', 'old', 'new'] as const;
+export const REQUEST_WORDS = ['key', 'value', 'old', 'new', 'from', 'to', 'amount'] as const;
 
 export function fillIn(text: string, fillings: Fillings, write = (value: string): string => value): string {
   return text.replaceAll(FILLING, (whole, literal?: string, word?: string) => {

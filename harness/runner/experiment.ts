@@ -53,6 +53,8 @@ export interface ExperimentOptions {
   readonly schedule?: readonly RecordedFault[] | undefined;
   /** For a live observer such as the dashboard: more events, and control of the run. */
   readonly live?: Live | undefined;
+  /** Called if a client or the workload throws; it must abort `signal`. Without it the error propagates. */
+  readonly onFailure?: ((error: unknown) => void) | undefined;
 }
 
 interface Reporting {
@@ -77,7 +79,7 @@ export async function experiment(
   const { signal, live, onEvent = ignore } = options;
   const ms = (): number => timeline.now();
   const seconds = options.onEvent && new Seconds();
-  const load = makeLoad(plan, stage, seconds, () => onEvent({ kind: 'first-op', ms: ms() }));
+  const load = makeLoad(plan, stage, seconds, () => onEvent({ kind: 'first-op', ms: ms() }), options.onFailure);
   const { settle = SETTLE_MS } = plan;
   const start = ms();
   const recordsStatuses = plan.checks.includes('invariants');
@@ -238,6 +240,7 @@ function makeLoad(
   { system, workload: asked, host, timeline, history }: Stage,
   seconds: Seconds | undefined,
   onFirst: () => void,
+  onFailure: ExperimentOptions['onFailure'],
 ): Load {
   const { clients, rate, opTimeout, keys, operations } = plan.workload;
   const workload = wordedFor(system, asked, keys);
@@ -261,6 +264,7 @@ function makeLoad(
     history,
     clientEnv: (process, client) => host.clientEnv(subSeed(clientSeed, String(process)), client, process),
     readsOn: system.readsEachNode === true ? host.nodes : undefined,
+    onFailure,
     onCompletion: (completion, latency) => {
       if (first && completion.type === 'ok') {
         first = false;

@@ -334,3 +334,45 @@ test('a paused load that is drained is over, and its final reads are read', asyn
       .map(({ key }) => key),
   ).toEqual(['k1', 'k2', 'k3']);
 });
+
+/** A load of `counter` operations on a program with five nodes. */
+function programLoad(createClient: System['createClient'], onFailure?: (error: unknown) => void): Load {
+  const workload = workloads['counter']!;
+  return new Load({
+    system: { program: {}, createClient } as unknown as System,
+    config: { bugs: [], options: {} },
+    workload,
+    source: new Drawn(workload.generator({ keys: 1, ops: { add: 1 } }, randomOf(1)), 100),
+    clients: 2,
+    opTimeout: 1000,
+    timeline: new RealTime(),
+    history,
+    clientEnv: () => ({ nodes: ['n1', 'n2', 'n3', 'n4', 'n5'] }) as unknown as ClientEnv,
+    onCompletion: () => {},
+    onFailure,
+  });
+}
+
+test('clients of a program share all its nodes, and are given the object type', () => {
+  const invoke = vi.fn();
+  const createClient = vi.fn((_: ClientEnv) => ({ invoke, close() {} }));
+  const load = programLoad(createClient);
+  load.start();
+  load.close();
+  expect(createClient.mock.calls.map(([env]) => env.homes?.join())).toEqual(['n1,n3,n5', 'n2,n4']);
+  expect(invoke.mock.calls[0]![0]).toMatchObject({ f: 'add', object: 'counter' });
+});
+
+test('a client that throws stops the load, and its error is reported once', async () => {
+  const error = new Error('broken');
+  const onFailure = vi.fn();
+  const broken = (): never => {
+    throw error;
+  };
+  const load = programLoad(() => ({ invoke: broken, close: broken }), onFailure);
+  load.start();
+  await vi.advanceTimersByTimeAsync(3000);
+  load.close();
+  expect(onFailure.mock.calls).toEqual([[error]]);
+  expect(invocations(recorded())).toHaveLength(1);
+});

@@ -1,10 +1,8 @@
 /**
- * The clients of a run: workers that invoke what a source of operations says is due, and record each
- * invocation and completion.
+ * The clients of a run: workers that invoke the operations that are due, and record each invocation and completion.
  *
- * A worker runs one logical process at a time. When an outcome is unknown (`info`), the operation may
- * still take effect at any later time, so its process stays open for ever and the worker goes on as a
- * new one, with a new client.
+ * A worker runs one logical process at a time. An operation with an unknown outcome (`info`) can take effect at any
+ * later time, so its process stays open and the worker continues as a new process, with a new client.
  */
 import type {
   Client,
@@ -15,16 +13,19 @@ import type {
   SystemConfig,
   SystemTraits,
 } from '../../systems/contract.ts';
+import { isProgram } from '../../systems/program.ts';
+import { objectTyper } from '../../workloads/object-type.ts';
 import type { Workload } from '../../workloads/types.ts';
+import { extended } from '../../history/extended.ts';
 import type { Recorder } from '../../history/recorder.ts';
 import type { Next, Source } from './source.ts';
 import type { Timeline } from './timeline.ts';
 
-/** After so many dispatches in a row other events get their turn. */
+/** Dispatches in a row before the event loop gets a turn. */
 const BURST = 256;
-/** A client must answer within its timeout; one that is later than this is given up, ms. */
+/** How long after its timeout an operation that a client has not completed is recorded as `info`, ms. */
 const GRACE_MS = 1000;
-/** The longest pause between two reads of a node that still lacks something. */
+/** The longest pause before an incomplete final read is repeated. */
 const MAX_PAUSE_MS = 1000;
 
 export interface LoadOptions {
@@ -37,12 +38,14 @@ export interface LoadOptions {
   readonly opTimeout: number;
   readonly timeline: Timeline;
   readonly history: Recorder;
-  /** A new env for each logical process; `client`: the worker that runs it, from 0. */
+  /** Returns a new env for each logical process. `client` is the index of its worker. */
   readonly clientEnv: (process: number, client: number) => ClientEnv;
-  /** The nodes on which each final read is done; undefined where any node will do. */
+  /** The nodes on which each final read is done; undefined if any node will do. */
   readonly readsOn?: readonly NodeId[] | undefined;
   /** Called for each completion; `latency` in ms. */
   readonly onCompletion: (completion: Completion, latency: number) => void;
+  /** Called once if a client or the workload throws; the load then stops. Without this callback the error propagates. */
+  readonly onFailure?: ((error: unknown) => void) | undefined;
 }
 
 interface Worker {
@@ -72,19 +75,23 @@ export class Load {
   #cancelPump: () => void = () => {};
   /** Cancels the next check for late clients. */
   #cancelGuard: () => void = () => {};
-  /** When the load started, ms; moves on by the time that it was paused. */
+  /** When the load started, ms, shifted by the duration of pauses. */
   #start = 0;
   #pausedAt: number | undefined;
-  /** Final reads not yet answered, and until when they are tried again. */
+  /** The unanswered final reads, and the deadline for retrying them. */
   #final: Invocation[] = [];
   #finalDeadline = 0;
-  /** How often each of them was answered with too little, and how many wait to be done again. */
+  /** How often each final read was incomplete, and how many are waiting to be repeated. */
   readonly #tries = new Map<Invocation, number>();
   #later = 0;
   #onIdle: (() => void) | undefined;
+  #hasFailed = false;
+  /** Undefined unless the system is a program. */
+  readonly #objectOf: ((invocation: Invocation) => string | undefined) | undefined;
 
   constructor(options: LoadOptions) {
     this.#options = options;
+    this.#objectOf = isProgram(options.system) ? objectTyper(options.workload) : undefined;
     this.#nextProcess = options.clients;
     this.#workers = Array.from({ length: options.clients }, (_, process) => ({
       client: process,
@@ -102,7 +109,7 @@ export class Load {
     this.#pump();
   }
 
-  /** Starts no more operations until `resume`; those under way end as they will. False where it makes no difference. */
+  /** Starts no more operations until `resume`. Returns false if the load is already paused or over. */
   pause(): boolean {
     if (this.#phase !== 'running' || this.#pausedAt !== undefined) return false;
     this.#pausedAt = this.#options.timeline.now();
@@ -110,7 +117,7 @@ export class Load {
     return true;
   }
 
-  /** Still starts operations, or will again once it is resumed. */
+  /** Whether the load is starting operations, or will after `resume`. */
   get isRunning(): boolean {
     return this.#phase === 'running';
   }
@@ -119,7 +126,7 @@ export class Load {
     return this.#phase === 'running' && this.#pausedAt !== undefined;
   }
 
-  /** Goes on where it was paused, as if no time had passed. */
+  /** Continues as if no time had passed since the pause. */
   resume(): void {
     if (!this.isPaused) return;
     this.#start += this.#options.timeline.now() - this.#pausedAt!;
@@ -136,7 +143,7 @@ export class Load {
 
   /**
    * Invokes the workload's final reads, each again until it is `ok`, for at most `patience` ms.
-   * Resolves with those that never were.
+   * Resolves with the reads that never succeeded.
    */
   async finalReads(patience: number): Promise<readonly Invocation[]> {
     this.#phase = 'final';
@@ -148,27 +155,52 @@ export class Load {
     return this.#final;
   }
 
-  /** Ends everything at once; what is under way stays open in the history. */
+  /** Closes all clients. Operations in progress stay open in the history. */
   close(): void {
     this.#phase = 'idle';
     this.#cancelPump();
     this.#cancelGuard();
     for (const worker of this.#workers) {
       worker.current = undefined;
-      worker.connection.close();
+      try {
+        worker.connection.close();
+      } catch (error) {
+        this.#fail(error);
+      }
     }
   }
 
-  #newClient(process: number, client: number): Client {
-    const { system, config, clientEnv } = this.#options;
-    return system.createClient(clientEnv(process, client), config);
+  #fail(error: unknown): void {
+    const { onFailure } = this.#options;
+    if (onFailure === undefined) throw error;
+    if (this.#hasFailed) return;
+    this.#hasFailed = true;
+    onFailure(error);
   }
 
-  /** Gives idle workers what is due. Never re-entered: a completion inside it only frees its worker. */
+  #newClient(process: number, client: number): Client {
+    const { system, config, clientEnv, clients } = this.#options;
+    const env = clientEnv(process, client);
+    if (!isProgram(system)) return system.createClient(env, config);
+    const homes = clients < env.nodes.length && { homes: env.nodes.filter((_, at) => at % clients === client) };
+    return system.createClient({ ...env, ...homes, abort: (error) => this.#fail(error) }, config);
+  }
+
+  /** Dispatches due operations to idle workers. Not re-entrant: a synchronous completion only frees its worker. */
   #pump(): void {
-    if (this.#pumping) return;
+    if (this.#pumping || this.#hasFailed) return;
     this.#pumping = true;
     this.#cancelPump();
+    try {
+      this.#dispatchDue();
+    } catch (error) {
+      this.#fail(error);
+    }
+    this.#pumping = false;
+    if (this.#isQuiet()) this.#onIdle?.();
+  }
+
+  #dispatchDue(): void {
     let burst = BURST;
     while (this.#idle.length > 0) {
       const next = this.#next();
@@ -181,13 +213,11 @@ export class Load {
         break;
       }
     }
-    this.#pumping = false;
-    if (this.#isQuiet()) this.#onIdle?.();
   }
 
   readonly #pumpLater = (): void => this.#pump();
 
-  /** What is due now, or undefined: then a timer, or a completion, pumps again. */
+  /** Returns the operation that is due now. If there is none, a timer or a completion pumps again. */
   #next(): Extract<Next, { by: number }> | undefined {
     if (this.#phase === 'final') {
       const invocation = this.#final.shift();
@@ -202,34 +232,37 @@ export class Load {
   }
 
   #dispatch(worker: Worker, invocation: Invocation, retry: boolean): void {
-    const { history, timeline, workload, opTimeout, onCompletion, source } = this.#options;
+    const { history, timeline, workload, opTimeout } = this.#options;
     const { process, connection } = worker;
     const { f, key, value, node: asked } = invocation;
     history.record({ process, type: 'invoke', f, key, value, node: asked });
     const pending: Pending = { invocation, startedAt: timeline.now(), retry };
     worker.current = pending;
-    const words = workload.toClient(invocation);
-    const told = retry
-      ? { ...words, ...(asked !== undefined && { node: asked }), final: true as const }
-      : words;
-    connection.invoke(told, opTimeout, (answer) => {
-      if (worker.current !== pending) return; // cut off before, or closed
-      const completion = workload.fromClient(invocation, answer);
-      const latency = timeline.now() - pending.startedAt;
-      const { type, node, error } = completion;
-      history.record({
-        process,
-        type,
-        f,
-        key,
-        value: completion.value === undefined ? value : completion.value,
-        node,
-        error,
-      });
-      source.completed(invocation, completion);
-      this.#free(worker, completion);
-      onCompletion(completion, latency);
+    const translated = workload.toClient(invocation);
+    const object = this.#objectOf?.(translated);
+    const typed = object === undefined ? translated : extended(translated, { object });
+    const request = retry ? { ...typed, ...(asked !== undefined && { node: asked }), final: true as const } : typed;
+    connection.invoke(request, opTimeout, (answer) => {
+      if (worker.current !== pending) return; // already given up, or closed
+      try {
+        this.#complete(worker, pending, answer);
+      } catch (error) {
+        this.#fail(error);
+      }
     });
+  }
+
+  #complete(worker: Worker, { invocation, startedAt }: Pending, answer: Completion): void {
+    const { history, timeline, workload, onCompletion, source } = this.#options;
+    const completion = workload.fromClient(invocation, answer);
+    const latency = timeline.now() - startedAt;
+    const { f, key } = invocation;
+    const { type, node, error } = completion;
+    const value = completion.value === undefined ? invocation.value : completion.value;
+    history.record({ process: worker.process, type, f, key, value, node, error });
+    source.completed(invocation, completion);
+    this.#free(worker, completion);
+    onCompletion(completion, latency);
   }
 
   #free(worker: Worker, completion: Completion): void {
@@ -253,7 +286,7 @@ export class Load {
     this.#release(worker);
   }
 
-  /** It was answered, and not all that must be there has arrived: less and less often, while there is time. */
+  /** Repeats an incomplete final read with exponential backoff, until the deadline. */
   #readLater(invocation: Invocation): void {
     const { timeline } = this.#options;
     const tries = this.#tries.get(invocation) ?? 0;
@@ -275,12 +308,16 @@ export class Load {
 
   #guard(): void {
     this.#cancelGuard = this.#options.timeline.after(GRACE_MS / 4, () => {
-      this.#cutOffLate();
+      try {
+        this.#cutOffLate();
+      } catch (error) {
+        this.#fail(error);
+      }
       this.#guard();
     });
   }
 
-  /** A client that broke its promise to answer in time: its outcome is unknown. */
+  /** Records `info` for the operations that a client did not complete in time. */
   #cutOffLate(): void {
     const now = this.#options.timeline.now();
     for (const worker of this.#workers) {

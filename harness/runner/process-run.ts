@@ -1,11 +1,13 @@
 /** The running half of a run on real processes, whichever host has them. */
 import { onlineChecks } from '../../checkers/online-checks.ts';
 import type { SystemTraits } from '../../systems/contract.ts';
+import { isProgram } from '../../systems/program.ts';
 import { HistoryWriter } from '../../history/writer.ts';
 import type { Host, HostOptions } from '../hosts/host.ts';
 import { prepareSystem } from '../hosts/prepare.ts';
 import { startProcessHost } from '../hosts/process/index.ts';
 import { systemOf } from '../programs/system-of.ts';
+import { attributed, catchUncaught, userCodeOf } from '../programs/user-code.ts';
 import { nodeNames, workloadNamed, type Plan } from '../plan/index.ts';
 import type { RunFolder } from '../store/run-folder.ts';
 import { experiment, hostEntry } from './experiment.ts';
@@ -32,13 +34,6 @@ export async function realRun(
   options: RunOptions,
 ): Promise<Ending> {
   const { onEvent, schedule, live } = options;
-  const system = await systemOf(plan.system);
-  await prepareSystem(system, plan.system);
-  const workload = await workloadNamed(plan.workload);
-  const { model } = workload;
-  const timeline = new RealTime();
-  const ms = (): number => timeline.now();
-
   // Whatever ends the run early: the user, or a failure that leaves no point in going on.
   const stop = new AbortController();
   const signal = AbortSignal.any([options.signal, stop.signal]);
@@ -47,6 +42,16 @@ export async function realRun(
     failure ??= error;
     stop.abort();
   };
+
+  const system = await systemOf(plan.system);
+  const userCode = userCodeOf(plan);
+  // The clients of a program run in the sandbox process.
+  if (isProgram(system)) catchUncaught(userCode, fail);
+  await prepareSystem(system, plan.system);
+  const workload = await workloadNamed(plan.workload);
+  const { model } = workload;
+  const timeline = new RealTime();
+  const ms = (): number => timeline.now();
 
   let seen: SeenViolation | undefined;
   const history = new HistoryWriter(
@@ -116,7 +121,7 @@ export async function realRun(
       const happened = await experiment(
         plan,
         { system, workload, host, timeline, history },
-        { signal, onEvent, schedule, live },
+        { signal, onEvent, schedule, live, onFailure: (error) => fail(attributed(userCode, error)) },
       );
       history.record(machine());
       folder.write(folder.schedule, `${JSON.stringify(happened, null, 2)}\n`);

@@ -1,16 +1,20 @@
-/**
- * A client of etcd's JSON gateway. It sends each request once, and knows whether it left: libraries repeat a write
- * whose answer was lost, which makes two of it.
- *
- * A write that is answered by anything but 200 may still take effect: a leader that steps down says "no leader" of
- * what the next one commits. Only a transaction that did not succeed is a refusal.
- */
-import { MISMATCH } from '../../../history/op.ts';
-import type { Client, Completion, Invocation, Json, NodeId } from '../../contract.ts';
+/** The adapter for etcd's JSON gateway. */
+import type { Invocation, Json } from '../../contract.ts';
 import type { ProgramEnv } from '../../program.ts';
-import { JsonHttp } from '../wire/json-http.ts';
-import { unanswered } from '../wire/outcome.ts';
+import type { Attempt } from '../kit/attempt.ts';
+import type { Adapter } from '../kit/client.ts';
+import { HttpSender } from '../kit/http.ts';
+import { DECLINED, type Outcome } from '../kit/outcome.ts';
 import {
+  decodeElement,
+  decodeNumber,
+  decodeValue,
+  newClientName,
+  storeOperation,
+  type StoreOperation,
+} from '../kit/store.ts';
+import {
+  fieldOf,
   found,
   get,
   holds,
@@ -23,197 +27,146 @@ import {
   revisionOf,
   succeeded,
   transaction,
+  type Compare,
   type KeyValue,
   type Request,
+  type Step,
 } from './requests.ts';
 
 export const CLIENT_PORT = 2379;
+const HEADERS = { 'content-type': 'application/json' };
 
-export interface EtcdClientOptions {
-  /** Reads are answered by the node that is asked, from what it has. */
+/**
+ * Errors that the server returns before it proposes a write; README.md gives the source. Even "no leader" is not among
+ * them: a leader that steps down reports it for a write that the next leader can commit.
+ */
+const REJECTED = ['etcdserver: too many requests', 'etcdserver: request is too large'];
+
+export interface EtcdOptions {
+  /** Reads are answered from the local state of the node that is asked. */
   readonly serializable: boolean;
-  readonly workload: string | undefined;
 }
 
-export class EtcdClient implements Client {
+export class EtcdAdapter implements Adapter {
+  readonly routing = 'any-node';
   readonly #env: ProgramEnv;
-  readonly #options: EtcdClientOptions;
-  readonly #http = new JsonHttp();
-  #node: NodeId;
+  readonly #serializable: boolean;
+  readonly #http = new HttpSender();
+  readonly #name = newClientName();
+  #enqueued = 0;
 
-  constructor(env: ProgramEnv, options: EtcdClientOptions) {
+  constructor(env: ProgramEnv, { serializable }: EtcdOptions) {
     this.#env = env;
-    this.#options = options;
-    this.#node = this.#anyNode();
+    this.#serializable = serializable;
   }
 
-  invoke(invocation: Invocation, timeout: number, done: (completion: Completion) => void): void {
-    const operation = new Operation(this.#env, this.#http, this.#node, invocation, timeout);
-    void this.#run(operation, invocation).then((completion) => {
-      // A node that can't be reached is not asked again and again.
-      if (completion.type === 'fail' && operation.wasUnsent) this.#node = this.#anyNode();
-      done(completion);
-    });
+  async invoke(invocation: Invocation, attempt: Attempt): Promise<Outcome> {
+    try {
+      return await this.#perform(storeOperation(invocation, this.#name), attempt);
+    } catch (error) {
+      if (error instanceof Error && REJECTED.includes(error.message)) return { kind: 'refused', error: error.message };
+      throw error;
+    }
   }
 
   close(): void {
     this.#http.close();
   }
 
-  async #run(operation: Operation, { f, key = '', value = null }: Invocation): Promise<Completion> {
-    const { serializable, workload } = this.#options;
-    const text = (): string => String(value);
-    switch (workload === 'counter' || workload === 'bank' ? `${workload} ${f}` : f) {
-      case 'get':
-        return operation.read(get(key, serializable), ([kv]) => kv?.value ?? null);
-      case 'put':
-        return operation.write(put(key, text()));
-      case 'delete':
-        return operation.write(remove(key));
-      case 'cas': {
-        const [expected, next] = (value as readonly Json[]).map(String) as [string, string];
-        return operation.transact([holds(key, expected)], [putting(key, next)], MISMATCH);
-      }
-      case 'add':
-        return operation.write(put(`${key}/${text()}`, ''));
-      case 'read':
-        return operation.read(list(`${key}/`, serializable), (all) => all.map((kv) => nameIn(kv)));
-      case 'generate':
-        return operation.write(put('ids', ''), revisionOf);
-      case 'acquire':
-        return operation.transact([isUnchanged(key, '0')], [putting(key, text())], 'held', revisionOf);
-      case 'release':
-        return operation.transact([holds(key, text())], [removing(key)], 'not held');
-      case 'enqueue':
-        return operation.write(put(`${key}/${text()}`, ''));
-      case 'dequeue':
-        return operation.change(
-          list(`${key}/`, false, 1),
-          ([first]) => (first ? [removing(first.key)] : []),
-          ([first]) => (first ? nameIn(first) : null),
-        );
-      case 'counter read':
-        return operation.read(get(key, serializable), ([kv]) => Number(kv?.value ?? 0));
-      case 'counter add':
-        return operation.change(get(key, false), ([kv]) => [
-          putting(key, String(Number(kv?.value ?? 0) + Number(value))),
-        ]);
-      case 'bank read':
-        return operation.read(list('bank/', serializable), (all) =>
-          Object.fromEntries(all.map((kv) => [nameIn(kv), Number(kv.value)])),
-        );
-      case 'bank transfer':
-        return this.#transfer(operation, value as { from: string; to: string; amount: number });
-      default:
-        throw new RangeError(`this client has no function ${f}`);
-    }
-  }
-
-  #transfer(
-    operation: Operation,
-    { from, to, amount }: { from: string; to: string; amount: number },
-  ): Promise<Completion> {
-    const changed = (all: readonly KeyValue[], account: string, by: number): Json => {
-      const before = all.find((kv) => nameIn(kv) === account);
-      return putting(`bank/${account}`, String(Number(before?.value ?? 0) + by));
+  async #perform(operation: StoreOperation, attempt: Attempt): Promise<Outcome> {
+    const { key } = operation;
+    const serializable = this.#serializable;
+    const read = async (request: Request): Promise<readonly KeyValue[]> =>
+      found(await this.#post(request, attempt, false));
+    const write = async (request: Request): Promise<Outcome> => {
+      await this.#post(request, attempt, true);
+      return { kind: 'ok' };
     };
-    return operation.change(
-      list('bank/', false),
-      (all) => [changed(all, from, -amount), changed(all, to, amount)],
-      undefined,
-      [`bank/${from}`, `bank/${to}`],
-    );
-  }
+    const writeIf = async (
+      compare: readonly Compare[],
+      steps: readonly Step[],
+      error: string,
+      valueOf?: (response: Json) => Json,
+    ): Promise<Outcome> => {
+      const response = await this.#post(transaction(compare, steps), attempt, true);
+      if (!succeeded(response)) return { kind: 'declined', error };
+      return valueOf === undefined ? { kind: 'ok' } : ok(valueOf(response));
+    };
+    /** Adds to the numbers at some keys, unless another client changed one of the keys after `before` was read. */
+    const addTo = (before: readonly KeyValue[], amounts: readonly (readonly [string, number])[]): Promise<Outcome> => {
+      const at = (name: string): KeyValue | undefined => before.find((kv) => kv.key === name);
+      return writeIf(
+        amounts.map(([name]) => isUnchanged(name, at(name)?.revision ?? '0')),
+        amounts.map(([name, amount]) => putting(name, String(Number(at(name)?.value ?? 0) + amount))),
+        'conflict',
+      );
+    };
 
-  #anyNode(): NodeId {
-    const { nodes } = this.#env;
-    return nodes[Math.floor(this.#env.random('node') * nodes.length)]!;
-  }
-}
-
-/** `17` of `k1/17`. */
-function nameIn({ key }: KeyValue): string {
-  return key.slice(key.indexOf('/') + 1);
-}
-
-/** One operation on one node, of one request or of two. */
-class Operation {
-  readonly #env: ProgramEnv;
-  readonly #http: JsonHttp;
-  readonly #node: NodeId;
-  readonly #invocation: Invocation;
-  readonly #deadline: number;
-  wasUnsent = false;
-
-  constructor(env: ProgramEnv, http: JsonHttp, node: NodeId, invocation: Invocation, timeout: number) {
-    this.#env = env;
-    this.#http = http;
-    this.#node = node;
-    this.#invocation = invocation;
-    this.#deadline = env.now() + timeout;
-  }
-
-  async read(request: Request, valueOf: (found: readonly KeyValue[]) => Json): Promise<Completion> {
-    const answer = await this.#ask(request, { f: 'read' });
-    return isCompletion(answer) ? answer : this.#ok(valueOf(found(answer.body)));
-  }
-
-  async write(request: Request, valueOf?: (answer: Json) => Json): Promise<Completion> {
-    const answer = await this.#ask(request, this.#invocation);
-    return isCompletion(answer) ? answer : this.#ok(valueOf?.(answer.body));
-  }
-
-  async transact(
-    compare: readonly Json[],
-    success: readonly Json[],
-    refusal: string,
-    valueOf?: (answer: Json) => Json,
-  ): Promise<Completion> {
-    const answer = await this.#ask(transaction(compare, success), this.#invocation);
-    if (isCompletion(answer)) return answer;
-    if (!succeeded(answer.body)) return { type: 'fail', error: refusal, node: this.#node };
-    return this.#ok(valueOf?.(answer.body));
-  }
-
-  /** Reads, and changes what it read unless another was faster. `keys` may be changed though they are not there yet. */
-  async change(
-    request: Request,
-    steps: (found: readonly KeyValue[]) => readonly Json[],
-    valueOf?: (found: readonly KeyValue[]) => Json,
-    keys: readonly string[] = [],
-  ): Promise<Completion> {
-    const answer = await this.#ask(request, { f: 'read' });
-    if (isCompletion(answer)) return answer;
-    const all = found(answer.body);
-    const doing = steps(all);
-    const value = valueOf?.(all);
-    if (doing.length === 0) return this.#ok(value);
-    const guarded = keys.length > 0 ? keys : [all[0]?.key ?? this.#invocation.key ?? ''];
-    const compare = guarded.map((key) => isUnchanged(key, all.find((kv) => kv.key === key)?.revision ?? '0'));
-    return this.transact(compare, doing, 'conflict', () => value ?? null);
-  }
-
-  /** `as`: what the request is of, where it changes nothing whatever the operation does. */
-  async #ask(
-    { path, body }: Request,
-    as: Pick<Invocation, 'f'>,
-  ): Promise<{ readonly body: Json } | Completion> {
-    const left = Math.max(1, this.#deadline - this.#env.now());
-    const reply = await this.#http.post(this.#env.reach(this.#node, CLIENT_PORT), path, body, left);
-    if (reply.kind !== 'answered') {
-      this.wasUnsent = reply.kind === 'unsent';
-      return unanswered(as, reply, this.#node);
+    switch (operation.name) {
+      case 'get': {
+        const [kv] = await read(get(key, serializable));
+        return ok(kv === undefined ? operation.absent : decodeValue(kv.value));
+      }
+      case 'put':
+        return write(put(key, operation.text));
+      case 'delete':
+        return write(remove(key));
+      case 'cas': {
+        const { expected, text } = operation;
+        const compare = expected === undefined ? isUnchanged(key, '0') : holds(key, expected);
+        return writeIf([compare], [putting(key, text)], DECLINED.cas);
+      }
+      case 'set-add':
+        return write(put(`${key}/${operation.text}`, ''));
+      case 'set-read':
+        return ok((await read(list(`${key}/`, serializable))).map((kv) => decodeElement(kv.key.slice(key.length + 1))));
+      case 'generate':
+        return ok(revisionOf(await this.#post(put('ids', ''), attempt, true)));
+      case 'acquire':
+        return writeIf([isUnchanged(key, '0')], [putting(key, operation.text)], DECLINED.acquire, (response) =>
+          decodeNumber(revisionOf(response)),
+        );
+      case 'release':
+        return writeIf([holds(key, operation.text)], [removing(key)], DECLINED.release);
+      case 'enqueue': // every element gets its own key, because elements can be equal
+        return write(put(`${key}/${this.#name}-${++this.#enqueued}`, operation.text));
+      case 'dequeue': {
+        const [head] = await read(list(`${key}/`, false, 1));
+        if (head === undefined) return ok(null);
+        const compare = isUnchanged(head.key, head.revision);
+        return writeIf([compare], [removing(head.key)], 'conflict', () => decodeElement(head.value));
+      }
+      case 'counter-read':
+        return ok(decodeNumber((await read(get(key, serializable)))[0]?.value));
+      case 'counter-add':
+        return addTo(await read(get(key, false)), [[key, operation.amount]]);
+      case 'bank-read': {
+        const accounts = await read(list(BANK, serializable));
+        return ok(Object.fromEntries(accounts.map((kv) => [kv.key.slice(BANK.length), decodeNumber(kv.value)])));
+      }
+      case 'transfer':
+        return addTo(await read(list(BANK, false)), [
+          [BANK + operation.from, -operation.amount],
+          [BANK + operation.to, operation.amount],
+        ]);
+      case 'append':
+        throw new Error('etcd has no operation append');
     }
-    const { status, body: answer } = reply.answer;
-    if (status === 200 && answer !== undefined) return { body: answer };
-    return unanswered(as, { kind: 'lost', error: `status ${status}` }, this.#node);
   }
 
-  #ok(value: Json | undefined): Completion {
-    return { type: 'ok', node: this.#node, ...(value !== undefined && { value }) };
+  async #post({ path, body }: Request, attempt: Attempt, canTakeEffect: boolean): Promise<Json> {
+    const request = { method: 'POST', path, body: JSON.stringify(body), headers: HEADERS };
+    const address = this.#env.reach(attempt.node!, CLIENT_PORT);
+    const response = await this.#http.send(address, request, attempt, canTakeEffect);
+    const json = decodeElement(response.body);
+    if (response.status === 200 && typeof json === 'object' && fieldOf(json, 'header') !== null) return json;
+    const message = fieldOf(json, 'message') ?? fieldOf(json, 'error');
+    throw new Error(typeof message === 'string' ? message : `unexpected response with status ${response.status}`);
   }
 }
 
-function isCompletion(answer: { readonly body: Json } | Completion): answer is Completion {
-  return 'type' in answer;
+const BANK = 'bank/';
+
+function ok(value: Json): Outcome {
+  return { kind: 'ok', value };
 }

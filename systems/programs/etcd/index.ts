@@ -1,13 +1,15 @@
 /** etcd as it is: every node a member of one cluster, asked by its JSON gateway. */
 import type { Json, NodeId, ProgramStatus } from '../../contract.ts';
 import type { ProgramEnv, ProgramSystem } from '../../program.ts';
-import { JsonHttp } from '../wire/json-http.ts';
-import { CLIENT_PORT, EtcdClient } from './client.ts';
+import { clientOf } from '../kit/client.ts';
+import { sendOnce, statusText } from '../kit/http.ts';
+import { STORE_OBJECTS } from '../kit/store.ts';
+import { CLIENT_PORT, EtcdAdapter } from './client.ts';
 import { fieldOf } from './requests.ts';
 
 const PEER_PORT = 2380;
-/** ms; a busy machine is no dead one. */
-const PATIENCE = 3000;
+/** Status timeout in ms, generous for slow machines. */
+const STATUS_TIMEOUT = 3000;
 
 export const system: ProgramSystem = {
   name: 'etcd',
@@ -15,10 +17,8 @@ export const system: ProgramSystem = {
   roles: ['leader', 'follower'],
   leaderRole: 'leader',
   nodes: { default: 3, min: 1, max: 9 },
-  operations: [
-    ...['get', 'put', 'cas', 'delete', 'add', 'read', 'generate', 'acquire', 'release'],
-    ...['enqueue', 'dequeue', 'transfer'],
-  ],
+  operations: 'get put cas delete add read generate acquire release enqueue dequeue transfer'.split(' '),
+  objects: STORE_OBJECTS,
   bugs: {},
   options: {
     reads: {
@@ -28,6 +28,9 @@ export const system: ProgramSystem = {
       values: ['linearizable', 'serializable'],
     },
   },
+  ineffectiveOptions: ({ operations }) => ({
+    reads: !operations.some((f) => f === 'get' || f === 'read') && 'this workload has no `get` or `read`',
+  }),
   program: {
     needs: [{ name: 'etcd', package: 'etcd-server' }],
     ports: [CLIENT_PORT, PEER_PORT],
@@ -47,39 +50,38 @@ export const system: ProgramSystem = {
       const all = await Promise.all(nodes.map((node) => statusOf(env, node)));
       return all.every((status) => Number(fieldOf(status, 'leader')) > 0);
     },
-    async status(env, node) {
-      const status = await statusOf(env, node);
-      return status === undefined ? undefined : describe(env, node, status);
-    },
+    status: async (env, node) => describe(node, await statusOf(env, node)),
   },
-  createClient: (env, { options, workload }) =>
-    new EtcdClient(env as ProgramEnv, { serializable: options['reads'] === 'serializable', workload }),
+  createClient: (env, { options }) =>
+    clientOf(env, new EtcdAdapter(env as ProgramEnv, { serializable: options['reads'] === 'serializable' })),
 };
 
-async function statusOf(env: ProgramEnv, node: NodeId): Promise<Json | undefined> {
-  const http = new JsonHttp();
-  try {
-    const address = env.reach(node, CLIENT_PORT);
-    const reply = await http.post(address, '/v3/maintenance/status', {}, PATIENCE);
-    return reply.kind === 'answered' && reply.answer.status === 200 ? reply.answer.body : undefined;
-  } finally {
-    http.close();
-  }
+async function statusOf(env: ProgramEnv, node: NodeId): Promise<Json> {
+  const request = { method: 'POST', path: '/v3/maintenance/status', body: '{}' };
+  const response = await sendOnce(env.reach(node, CLIENT_PORT), request, STATUS_TIMEOUT);
+  if (response.status !== 200) throw new Error(`${node}: ${statusText(response)}`);
+  const status = JSON.parse(response.body) as Json;
+  members.set(memberIdOf(status), node);
+  return status;
 }
 
-/** Members by their number in the cluster, as they told it: of others a node knows no more than that. */
-const members = new WeakMap<ProgramEnv, Map<string, NodeId>>();
+function memberIdOf(status: Json): string {
+  return String(fieldOf(fieldOf(status, 'header'), 'member_id'));
+}
 
-function describe(env: ProgramEnv, node: NodeId, status: Json): ProgramStatus {
-  const known = members.get(env) ?? new Map<string, NodeId>();
-  members.set(env, known);
-  const own = String(fieldOf(fieldOf(status, 'header'), 'member_id'));
-  known.set(own, node);
+/**
+ * Member ID → node, learned from each member's own status. A member reports its leader only by ID. The ID is a hash of
+ * the member's peer URL, and every run has a sandbox process of its own.
+ */
+const members = new Map<string, NodeId>();
+
+function describe(node: NodeId, status: Json): ProgramStatus {
+  const own = memberIdOf(status);
   const leader = String(fieldOf(status, 'leader'));
   const applied = Number(fieldOf(status, 'raftAppliedIndex'));
   return {
     role: leader === own ? 'leader' : 'follower',
-    leader: known.get(leader) ?? null,
+    leader: members.get(leader) ?? null,
     term: Number(fieldOf(status, 'raftTerm')),
     logEnd: Number(fieldOf(status, 'raftIndex')),
     ...(applied > 0 && { applied }),

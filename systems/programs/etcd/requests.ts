@@ -52,6 +52,7 @@ export function holds(key: string, value: string): Compare {
   return { key: encoded(key), target: 'VALUE', result: 'EQUAL', value: encoded(value) };
 }
 
+/** Revision 0 means that the key does not exist. */
 export function isUnchanged(key: string, revision: string): Compare {
   return { key: encoded(key), target: 'MOD', result: 'EQUAL', modRevision: revision };
 }

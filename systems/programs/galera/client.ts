@@ -1,93 +1,81 @@
-/**
- * A client of Galera: one connection to one node, one statement or transaction an operation, none ever repeated. It
- * goes to another node when that one can't be reached, or takes no statements.
- */
-import type { Client, Completion, Invocation, Json, NodeId } from '../../contract.ts';
-import { homeOf, type ProgramEnv } from '../../program.ts';
-import { operate, type Dialect } from '../sql/operate.ts';
-import type { Session } from '../sql/transaction.ts';
-import { reasonOf, unanswered } from '../wire/outcome.ts';
-import { connected, isRefusal, NOT_READY } from './connection.ts';
+/** The adapter for Galera: one statement or transaction for each operation, on any node. */
+import type { Invocation, NodeId } from '../../contract.ts';
+import type { ProgramEnv } from '../../program.ts';
+import type { Attempt } from '../kit/attempt.ts';
+import type { Adapter } from '../kit/client.ts';
+import { Connections } from '../kit/connections.ts';
+import type { Outcome } from '../kit/outcome.ts';
+import { newClientName } from '../kit/store.ts';
+import { operate, type Dialect } from '../sql/session.ts';
+import type { Query } from '../sql/transaction.ts';
+import { within } from '../wire/within.ts';
+import { connected, noEffect } from './connection.ts';
 import type { MysqlConnection } from './driver.ts';
-import { TEXTS, transactionTexts, withPlaces } from './statements.ts';
+import { TEXTS, TRANSACTION_TEXTS, withPlaces } from './statements.ts';
 
-export interface GaleraClientOptions {
-  /** Before it answers, a node applies all that the others had committed. */
+export interface GaleraOptions {
+  /** A node applies everything that the others have committed before it answers. */
   readonly syncWait: boolean;
-  readonly workload: string | undefined;
-  /** Of transactions, in MariaDB's words. */
+  /** The isolation level, as SQL spells it. */
   readonly isolation: string;
 }
 
-/** Reads, changes and insertions. */
+/** The `wsrep_sync_wait` bits for reads, updates and inserts. */
 const ALL_STATEMENTS = 7;
+/** ms */
+const CONNECT_TIMEOUT = 3000;
 
-export class GaleraClient implements Client {
-  readonly #env: ProgramEnv;
-  readonly #dialect: Dialect;
-  readonly #settings: string;
-  #node: NodeId;
-  #connection: MysqlConnection | undefined;
+const DIALECT: Dialect = {
+  texts: TEXTS,
+  transaction: TRANSACTION_TEXTS,
+  decodeList: (stored) => String(stored).split(',').map(Number),
+  noEffect,
+};
 
-  constructor(env: ProgramEnv, { syncWait, workload, isolation }: GaleraClientOptions) {
-    this.#env = env;
-    this.#dialect = {
-      texts: TEXTS,
-      transaction: transactionTexts(workload),
-      workload,
-      ...(workload === 'list-append' && { read: (list: Json) => String(list).split(',').map(Number) }),
-    };
-    const level = isolation.toUpperCase().replace(' ', '-');
-    this.#settings = `set session wsrep_sync_wait = ${syncWait ? ALL_STATEMENTS : 0}, tx_isolation = '${level}'`;
-    this.#node = homeOf(env);
+export class GaleraAdapter implements Adapter {
+  readonly routing = 'any-node';
+  readonly #name = newClientName();
+  readonly #connections: Connections<NodeId, MysqlConnection>;
+
+  constructor(env: ProgramEnv, options: GaleraOptions) {
+    this.#connections = new Connections({
+      open: (node, onClose) => openSession(env, node, options, onClose),
+      close: (connection) => connection.destroy(),
+    });
   }
 
-  invoke(invocation: Invocation, timeout: number, done: (completion: Completion) => void): void {
-    void this.#run(invocation, timeout).then(done);
+  async invoke(invocation: Invocation, attempt: Attempt): Promise<Outcome> {
+    const connection = await this.#connections.use(attempt.node!, attempt);
+    return operate({ query: queryOn(connection), dialect: DIALECT, client: this.#name }, invocation, attempt);
   }
 
   close(): void {
-    this.#connection?.destroy();
-    this.#connection = undefined;
-  }
-
-  async #run(invocation: Invocation, timeout: number): Promise<Completion> {
-    const deadline = this.#env.now() + timeout;
-    const node = this.#node;
-    let connection: MysqlConnection;
-    try {
-      connection = this.#connection ?? (await this.#connect(timeout));
-    } catch (error) {
-      this.#leave();
-      return unanswered(invocation, { kind: 'unsent', error: reasonOf(error) }, node);
-    }
-    const session = { ask: sending(connection), isRefusal };
-    const left = deadline - this.#env.now();
-    const completion = await operate(session, this.#dialect, invocation, node, left);
-    const isRead = invocation.f === 'get' || invocation.f === 'read';
-    const isGone = completion.type === 'info' || (completion.type === 'fail' && isRead);
-    if (isGone || completion.error === NOT_READY) this.#leave();
-    return completion;
-  }
-
-  async #connect(timeout: number): Promise<MysqlConnection> {
-    const connection = await connected(this.#env, this.#node, timeout);
-    connection.on('end', () => {
-      if (this.#connection === connection) this.#connection = undefined;
-    });
-    await connection.query(this.#settings);
-    return (this.#connection = connection);
-  }
-
-  /** The next operation asks the next node. */
-  #leave(): void {
-    this.close();
-    const { nodes } = this.#env;
-    this.#node = nodes[(nodes.indexOf(this.#node) + 1) % nodes.length]!;
+    this.#connections.close();
   }
 }
 
-function sending(connection: MysqlConnection): Session['ask'] {
+async function openSession(
+  env: ProgramEnv,
+  node: NodeId,
+  { syncWait, isolation }: GaleraOptions,
+  onClose: () => void,
+): Promise<MysqlConnection> {
+  const connection = await connected(env, node, CONNECT_TIMEOUT);
+  connection.on('error', onClose);
+  try {
+    const configured = Promise.all([
+      connection.query(`set session wsrep_sync_wait = ${syncWait ? ALL_STATEMENTS : 0}`),
+      connection.query(`set session transaction isolation level ${isolation}`),
+    ]);
+    if ((await within(CONNECT_TIMEOUT, configured)) === undefined) throw new Error('timeout while connecting');
+    return connection;
+  } catch (error) {
+    connection.destroy();
+    throw error;
+  }
+}
+
+function queryOn(connection: MysqlConnection): Query {
   return async (text, values = []) => {
     const placed = withPlaces(text, values);
     const [answer] = await connection.query(placed.text, placed.values);

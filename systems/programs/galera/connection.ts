@@ -2,6 +2,7 @@
 import { connect } from 'node:net';
 import type { NodeId } from '../../contract.ts';
 import type { ProgramEnv } from '../../program.ts';
+import type { NoEffect } from '../sql/session.ts';
 import { mysql, type MysqlAnswer, type MysqlConnection } from './driver.ts';
 
 export const GALERA_PORT = 3306;
@@ -40,19 +41,17 @@ export async function once(
 }
 
 /**
- * After these a statement did nothing. Any other error of a write leaves that open: a node that loses the others while
- * they are asked about a commit can't tell what they made of it.
+ * Errors that the server raises before it replicates a write; README.md gives the sources. ER_LOCK_DEADLOCK is missing
+ * on purpose: a commit also reports it if the connection to the group fails while the transaction is being aborted.
  */
-const REFUSALS: ReadonlySet<unknown> = new Set([
-  'ER_LOCK_DEADLOCK', // another write to the same row came first, here or elsewhere
-  'ER_LOCK_WAIT_TIMEOUT',
-  'ER_DUP_ENTRY',
-  'ER_UNKNOWN_COM_ERROR', // the node has no majority with it, or has to catch up first
-]);
+const NO_EFFECT: { readonly [code: string]: NoEffect['kind'] } = {
+  ER_LOCK_WAIT_TIMEOUT: 'declined',
+  ER_DUP_ENTRY: 'declined',
+  ER_UNKNOWN_COM_ERROR: 'refused', // the node has no quorum, or is catching up
+};
 
-export function isRefusal(code: string): boolean {
-  return REFUSALS.has(code);
+export function noEffect(error: unknown, wasCommitSent: boolean): NoEffect | undefined {
+  const { code = '' } = error as { readonly code?: string };
+  if (code === 'ER_LOCK_DEADLOCK' && !wasCommitSent) return { kind: 'declined', error: code };
+  return Object.hasOwn(NO_EFFECT, code) ? { kind: NO_EFFECT[code]!, error: code } : undefined;
 }
-
-/** The node takes no statements now; others may. */
-export const NOT_READY = 'ER_UNKNOWN_COM_ERROR';

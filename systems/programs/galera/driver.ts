@@ -9,7 +9,7 @@ export interface MysqlConnection {
   query(text: string, values?: readonly unknown[]): Promise<readonly [MysqlAnswer, unknown]>;
   /** Ends it at once; what is under way is not answered any more. */
   destroy(): void;
-  on(event: 'error' | 'end', listen: () => void): void;
+  on(event: 'error', listen: () => void): void;
 }
 /** Rows, or how many there were that a statement was for. */
 export type MysqlAnswer = readonly Row[] | { readonly affectedRows: number };

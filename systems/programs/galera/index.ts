@@ -4,8 +4,10 @@
  */
 import type { NodeId, ProgramStatus } from '../../contract.ts';
 import type { ProgramEnv, ProgramNode, ProgramSystem } from '../../program.ts';
+import { clientOf } from '../kit/client.ts';
+import { STORE_OBJECTS } from '../kit/store.ts';
 import { OPERATIONS } from '../sql/operations.ts';
-import { GaleraClient } from './client.ts';
+import { GaleraAdapter } from './client.ts';
 import { GALERA_PORT, once } from './connection.ts';
 import { mysql } from './driver.ts';
 import { TABLES } from './statements.ts';
@@ -35,6 +37,7 @@ export const system: ProgramSystem = {
   leaderRole: 'synced',
   nodes: { default: 3, min: 1, max: 9 },
   operations: OPERATIONS,
+  objects: STORE_OBJECTS,
   bugs: {},
   options: {
     syncWait: {
@@ -50,12 +53,13 @@ export const system: ProgramSystem = {
       max: 2,
     },
     isolation: {
-      about: 'of transactions (list-append, rw-register, long-fork)',
+      about: 'the isolation level of all transactions and single statements',
       kind: 'choice',
       default: 'repeatable read',
       values: ['read committed', 'repeatable read', 'serializable'],
     },
   },
+  ineffectiveOptions: ({ nodes }) => ({ syncWait: nodes === 1 && 'a single node has no other node to wait for' }),
   async prepare() {
     mysql();
   },
@@ -94,12 +98,10 @@ export const system: ProgramSystem = {
     },
     status: statusOf,
   },
-  createClient: (env, { options, workload }) =>
-    new GaleraClient(env as ProgramEnv, {
-      syncWait: options['syncWait'] === true,
-      isolation: String(options['isolation']),
-      workload,
-    }),
+  createClient(env, { options }) {
+    const settings = { syncWait: options['syncWait'] === true, isolation: String(options['isolation']) };
+    return clientOf(env, new GaleraAdapter(env as ProgramEnv, settings));
+  },
 };
 
 function settingsOf({ id, nodes, address, addressOf, data, options }: ProgramNode): string[] {

@@ -20,6 +20,7 @@ export const TEXTS: Texts = {
   get: 'select v from kv where k = $1',
   put: 'insert into kv values ($1, $2) on duplicate key update v = values(v)',
   cas: 'update kv set v = $3 where k = $1 and v = $2',
+  create: 'insert ignore into kv values ($1, $2)',
   append: 'insert into kv values ($1, $2) on duplicate key update v = concat(v, values(v))',
   delete: 'delete from kv where k = $1',
   add: 'insert into elements values ($1, $2)',
@@ -35,16 +36,13 @@ export const TEXTS: Texts = {
   accounts: 'select k, v from sums',
 };
 
-/** Lists are texts with a comma between their elements. */
-export function transactionTexts(workload: string | undefined): TransactionTexts {
-  const table = workload === 'list-append' ? 'lists' : 'registers';
-  return {
-    begin: 'begin',
-    append: `insert into lists values ($1, $2) on duplicate key update v = concat(v, ',', values(v))`,
-    write: 'insert into registers values ($1, $2) on duplicate key update v = values(v)',
-    read: `select v from ${table} where k = $1`,
-  };
-}
+/** A list is stored as its elements joined by commas. */
+export const TRANSACTION_TEXTS: TransactionTexts = {
+  append: `insert into lists values ($1, $2) on duplicate key update v = concat(v, ',', values(v))`,
+  write: 'insert into registers values ($1, $2) on duplicate key update v = values(v)',
+  readList: 'select v from lists where k = $1',
+  readRegister: 'select v from registers where k = $1',
+};
 
 /** The driver has a `?` for each value, in their order. */
 export function withPlaces<Value>(

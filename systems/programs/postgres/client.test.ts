@@ -1,74 +1,58 @@
 import type { Socket } from 'node:net';
-import { expect, test } from 'vitest';
-import { envOf, invoked, mockServer, type Mock } from '../testing/mock.ts';
-import { PostgresClient } from './client.ts';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { clientFor, closedPort, envOf, invoked } from '../testing/mock.ts';
+import { GREETING, postgresServer } from '../testing/postgres.ts';
+import { system } from './index.ts';
 
-/** One message of PostgreSQL's protocol. */
-function message(type: string, body: string | Buffer = ''): Buffer {
-  const bytes = Buffer.from(body);
-  const length = Buffer.alloc(4);
-  length.writeUInt32BE(bytes.length + 4);
-  return Buffer.concat([Buffer.from(type), length, bytes]);
-}
-const GREETING = Buffer.concat([message('R', Buffer.alloc(4)), message('Z', 'I')]);
-const isRecovering = (value: string): Buffer => {
-  const column = Buffer.concat([Buffer.from([0, 1]), Buffer.from('standby\0'), Buffer.alloc(18)]);
-  column.writeUInt32BE(16, column.length - 12); // a boolean
-  return Buffer.concat([
-    message('T', column),
-    message('D', Buffer.concat([Buffer.from([0, 1, 0, 0, 0, 1]), Buffer.from(value)])),
-    ...[message('C', 'SELECT 1\0'), message('Z', 'I')],
-  ]);
-};
-const DONE = Buffer.concat([
-  ...[message('1'), message('2'), message('n'), message('C', 'INSERT 0 1\0'), message('Z', 'I')],
-]);
+const PUT = { f: 'put', key: 'k1', value: '1' };
+const READ_ONLY = { f: 'txn', value: [['r', 'k1', null]] };
+const silent = () => postgresServer({ greet: () => undefined });
+const standby = () => postgresServer({ isStandby: true });
+const envFor = (servers: readonly { readonly port: number }[]) => envOf(...servers.map(({ port }) => port));
 
-/** `greet` is given each connection that comes. */
-function server(greet: (socket: Socket) => void, standby: 't' | 'f' = 'f'): Promise<Mock> {
-  return mockServer((text, socket) => {
-    if (text.includes('pg_is_in_recovery')) socket.write(isRecovering(standby));
-    else if (text.includes('insert into')) socket.write(DONE);
-    else greet(socket);
-  });
-}
-const atOnce = (socket: Socket): void => void socket.write(GREETING);
-const put = { f: 'put', key: 'k1', value: '1' };
-const OPTIONS = {
-  reads: 'primary',
-  cancelAfter: undefined,
-  workload: 'kv',
-  isolation: 'serializable',
-} as const;
-
-test('a server that takes longer to greet a client than an operation lasts is used by the next one', async () => {
+test('a connection that outlasts one operation is used by the next', async () => {
   let greeted: Socket | undefined;
-  const slow = await server((socket) => (greeted ??= socket));
-  const client = new PostgresClient(envOf(slow.port), OPTIONS);
-  expect(await invoked(client, put, 50)).toEqual({ type: 'fail', error: 'no primary' });
-  const next = invoked(client, put);
+  const slow = await postgresServer({ greet: (socket) => (greeted ??= socket) });
+  const client = clientFor(system, envOf(slow.port));
+  expect(await invoked(client, PUT, 1)).toEqual({ type: 'fail', error: 'timeout while connecting' });
+  const next = invoked(client, PUT);
   await expect.poll(() => greeted).toBeDefined();
-  atOnce(greeted!);
+  greeted!.write(GREETING);
   expect(await next).toEqual({ type: 'ok', node: 'n1' });
-  client.close();
+  expect(slow.connections()).toBe(1);
 });
 
-test('of two servers that take writes the one that was promoted last is asked', async () => {
-  const [first, silent, promoted] = await Promise.all([
-    server(atOnce),
-    server(() => undefined),
-    server(atOnce),
-  ]);
-  const client = new PostgresClient(envOf(first.port, silent.port, promoted.port), OPTIONS);
-  expect(await invoked(client, put)).toEqual({ type: 'ok', node: 'n3' });
-  client.close();
+test('of two primaries, the one that was promoted last is asked', async () => {
+  const env = envFor(await Promise.all([postgresServer(), silent(), postgresServer()]));
+  expect(await invoked(clientFor(system, env), PUT)).toEqual({ type: 'ok', node: 'n3' });
 });
 
-test('a server that does not answer keeps nobody from the one that does', async () => {
-  const [primary, standby, silent] = await Promise.all([
-    ...[server(atOnce), server(atOnce, 't'), server(() => undefined)],
-  ]);
-  const client = new PostgresClient(envOf(primary!.port, standby!.port, silent!.port), OPTIONS);
-  expect(await invoked(client, put)).toEqual({ type: 'ok', node: 'n1' });
-  client.close();
+test('a server that does not answer does not block the search', async () => {
+  const env = envFor(await Promise.all([postgresServer(), standby(), silent()]));
+  expect(await invoked(clientFor(system, env), PUT)).toEqual({ type: 'ok', node: 'n1' });
+});
+
+test('without a primary, the error says why each node was rejected', async () => {
+  const env = envOf(await closedPort(), (await standby()).port);
+  const error = 'no primary (n1: ECONNREFUSED, n2: standby)';
+  expect(await invoked(clientFor(system, env), PUT)).toEqual({ type: 'fail', error });
+});
+
+test.each(['n2', 'n3'])('with `reads: standby`, a client at %s sends read-only transactions there', async (home) => {
+  const env = { ...envFor(await Promise.all([postgresServer(), standby(), standby()])), home };
+  const client = clientFor(system, env, { reads: 'standby' });
+  const writing = { f: 'txn', value: [...READ_ONLY.value, ['append', 'k1', 1]] };
+  expect(await invoked(client, READ_ONLY)).toMatchObject({ type: 'ok', node: home });
+  expect(await invoked(client, writing)).toMatchObject({ type: 'ok', node: 'n1' });
+  expect(await invoked(client, { ...READ_ONLY, final: true })).toMatchObject({ type: 'ok', node: 'n1' });
+});
+
+test('the session has the isolation level of the plan, whatever the environment says', async () => {
+  vi.stubEnv('PGSSLMODE', 'require');
+  vi.stubEnv('PGOPTIONS', '-c default_transaction_read_only=on');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const { port, received } = await postgresServer();
+  const client = clientFor(system, envOf(port), { isolation: 'serializable' });
+  expect((await invoked(client, PUT)).type).toBe('ok');
+  expect(received[0]).toContain('options\0-c default_transaction_isolation=serializable\0');
 });

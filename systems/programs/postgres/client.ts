@@ -1,183 +1,120 @@
 /**
- * A client of PostgreSQL: one connection, one statement or transaction an operation, none ever repeated. It looks for a
- * server that takes writes when it has no connection, the newest primary, and stays with it until the connection ends.
+ * The adapter for PostgreSQL: one statement or transaction for each operation. Writes go to the newest primary, and a
+ * client stays with that server until the connection ends.
  */
-import { setTimeout as sleep } from 'node:timers/promises';
-import type { Client, Completion, Invocation, NodeId } from '../../contract.ts';
+import type { Invocation, Json, NodeId } from '../../contract.ts';
 import type { ProgramEnv } from '../../program.ts';
-import { operate, type Dialect } from '../sql/operate.ts';
-import type { Session } from '../sql/transaction.ts';
-import { unanswered } from '../wire/outcome.ts';
-import { within } from '../wire/within.ts';
-import { connected, isRefusal, isStandby } from './connection.ts';
-import type { PgClient } from './driver.ts';
-import { TEXTS, transactionTexts } from './statements.ts';
+import type { Attempt } from '../kit/attempt.ts';
+import type { Adapter } from '../kit/client.ts';
+import { Connections } from '../kit/connections.ts';
+import { homeAt, homesOf } from '../kit/node-choice.ts';
+import { isRead, type Outcome } from '../kit/outcome.ts';
+import { newClientName } from '../kit/store.ts';
+import { operate, type Dialect } from '../sql/session.ts';
+import type { Query } from '../sql/transaction.ts';
+import { connected, noEffect } from './connection.ts';
+import { disconnect, findServer, type Server } from './servers.ts';
+import { TEXTS, TRANSACTION_TEXTS } from './statements.ts';
 
-/** The notice of a commit that stopped waiting for its standby: it is here, and perhaps nowhere else. */
+/** The warning of a commit that stopped waiting for its standby: the commit may exist on this node only. */
 const NOT_REPLICATED = '01000';
-/** How long a server may take to greet a client, and to say what it is, ms. */
-const PATIENCE = 2000;
-/** How long a search waits for a newer primary when it has found one, ms. */
-const GRACE = 300;
 
-export interface PostgresClientOptions {
-  /** Who answers reads; `any`: now the primary, now a standby. */
+const DIALECT: Dialect = {
+  texts: TEXTS,
+  transaction: TRANSACTION_TEXTS,
+  decodeList: (stored) => stored as Json,
+  noEffect,
+};
+
+export interface PostgresOptions {
+  /** Which node answers reads and read-only transactions; `any` chooses at random each time. */
   readonly reads: 'primary' | 'standby' | 'any';
-  /** ms until the server is asked to cancel a statement, whose answer is then believed; undefined: never. */
+  /** Milliseconds after which the client cancels a statement and then trusts its result; undefined for never. */
   readonly cancelAfter: number | undefined;
-  readonly workload: string | undefined;
-  /** Of transactions, in PostgreSQL's words. */
+  /** The isolation level, as SQL spells it. */
   readonly isolation: string;
 }
 
-interface Connection {
-  readonly node: NodeId;
-  readonly client: PgClient;
-  /** Of the statement under way. */
+interface Connection extends Server {
+  /** The codes of the notices that the current operation received. */
   notices: string[];
 }
 
-type Kind = 'primary' | 'standby';
+/** The primary, or the first standby starting from a node. */
+type Target = 'primary' | `standby ${NodeId}`;
 
-export class PostgresClient implements Client {
+export class PostgresAdapter implements Adapter {
+  readonly routing = 'own';
   readonly #env: ProgramEnv;
-  readonly #options: PostgresClientOptions;
-  readonly #dialect: Dialect;
-  readonly #connections = new Map<Kind, Connection>();
-  readonly #searches = new Map<Kind, Promise<Connection | undefined>>();
-  #isClosed = false;
+  readonly #options: PostgresOptions;
+  readonly #name = newClientName();
+  readonly #homes: readonly NodeId[];
+  readonly #connections = new Connections<Target, Connection>({
+    open: (target, onClose) => this.#open(target, onClose),
+    close: disconnect,
+  });
 
-  constructor(env: ProgramEnv, options: PostgresClientOptions) {
+  constructor(env: ProgramEnv, options: PostgresOptions) {
     this.#env = env;
     this.#options = options;
-    const { workload, isolation } = options;
-    this.#dialect = { texts: TEXTS, transaction: transactionTexts(isolation, workload), workload };
+    this.#homes = homesOf(env);
   }
 
-  invoke(invocation: Invocation, timeout: number, done: (completion: Completion) => void): void {
-    void this.#run(invocation, timeout).then(done);
+  async invoke(invocation: Invocation, attempt: Attempt): Promise<Outcome> {
+    const connection = await this.#connections.use(this.#targetOf(invocation), attempt);
+    attempt.node = connection.node;
+    connection.notices = [];
+    const query: Query = async (text, values) => {
+      const { rows, rowCount } = await connection.client.query(text, values);
+      return { rows, count: rowCount ?? 0 };
+    };
+    const { cancelAfter } = this.#options;
+    const timer = cancelAfter === undefined ? undefined : setTimeout(() => void this.#cancel(connection), cancelAfter);
+    try {
+      const outcome = await operate({ query, dialect: DIALECT, client: this.#name }, invocation, attempt);
+      const isDoubtful =
+        outcome.kind === 'ok' && cancelAfter === undefined && connection.notices.includes(NOT_REPLICATED);
+      return isDoubtful ? { kind: 'error', error: 'not replicated' } : outcome;
+    } finally {
+      clearTimeout(timer);
+    }
   }
 
   close(): void {
-    this.#isClosed = true;
-    for (const kind of this.#connections.keys()) this.#drop(kind);
+    this.#connections.close();
   }
 
-  async #run(invocation: Invocation, timeout: number): Promise<Completion> {
-    const deadline = this.#env.now() + timeout;
-    const isRead = invocation.f === 'get' || invocation.f === 'read';
-    const kind = isRead ? this.#reader() : 'primary';
-    const connection = await this.#connected(kind, deadline);
-    if (connection === undefined) return { type: 'fail', error: `no ${kind}` };
-    const completion = await this.#ask(connection, invocation, deadline);
-    const isGone = completion.type === 'info' || (completion.type === 'fail' && isRead);
-    if (isGone || completion.error === READ_ONLY) this.#drop(kind);
-    return completion;
-  }
-
-  async #ask(connection: Connection, invocation: Invocation, deadline: number): Promise<Completion> {
-    const { node, client } = connection;
-    connection.notices = [];
-    const cancelling = this.#cancelLater(connection);
-    const session = { ask: sending(client), isRefusal };
-    const left = deadline - this.#env.now();
-    const completion = await operate(session, this.#dialect, invocation, node, left);
-    clearTimeout(cancelling);
-    const isDoubtful =
-      completion.type === 'ok' &&
-      connection.notices.includes(NOT_REPLICATED) &&
-      this.#options.cancelAfter === undefined;
-    return isDoubtful ? unanswered(invocation, { kind: 'lost', error: 'not replicated' }, node) : completion;
-  }
-
-  /** As drivers do that have a timeout for queries: from another connection. */
-  #cancelLater({ node, client }: Connection): NodeJS.Timeout | undefined {
-    const { cancelAfter } = this.#options;
-    if (cancelAfter === undefined) return undefined;
-    return setTimeout(() => {
-      void connected(this.#env, node, 1000)
-        .then((other) =>
-          other
-            .query('select pg_cancel_backend($1)', [client.processID])
-            .finally(() => other.connection.stream.destroy()),
-        )
-        .catch(() => undefined); // then the statement goes on until its own timeout
-    }, cancelAfter);
-  }
-
-  #reader(): Kind {
+  #targetOf(invocation: Invocation): Target {
     const { reads } = this.#options;
-    return reads !== 'any' ? reads : this.#env.random('reads') < 0.5 ? 'primary' : 'standby';
+    // The final transactions show which appends were kept, so they must not read from a standby that lags.
+    const isFinalTransaction = invocation.final === true && invocation.f === 'txn';
+    if (reads === 'primary' || !isRead(invocation) || isFinalTransaction) return 'primary';
+    if (reads === 'any' && this.#env.random('reads') < 0.5) return 'primary';
+    return `standby ${homeAt(this.#homes, this.#env.now())}`;
   }
 
-  /**
-   * A search goes on when its operation is over, and the next one finds what it found: on a busy machine a server
-   * may take longer to greet a client than an operation has.
-   */
-  async #connected(kind: Kind, deadline: number): Promise<Connection | undefined> {
-    const known = this.#connections.get(kind);
-    if (known !== undefined) return known;
-    let search = this.#searches.get(kind);
-    if (search === undefined) {
-      search = this.#find(kind).finally(() => this.#searches.delete(kind));
-      this.#searches.set(kind, search);
-    }
-    return within(deadline - this.#env.now(), search);
+  async #open(target: Target, onClose: () => void): Promise<Connection> {
+    const { nodes } = this.#env;
+    const role = target === 'primary' ? 'primary' : 'standby';
+    const start = nodes.findIndex((node) => target === `standby ${node}`);
+    // Standbys follow the first primary in `nodes`, so the last node that accepts writes was promoted last.
+    const candidates = role === 'primary' ? nodes.toReversed() : [...nodes.slice(start), ...nodes.slice(0, start)];
+    const server = await findServer(this.#env, role, candidates, this.#options.isolation);
+    const connection: Connection = { ...server, notices: [] };
+    server.client.on('notice', ({ code }) => connection.notices.push(code ?? ''));
+    server.client.on('end', onClose);
+    return connection;
   }
 
-  /** Standbys come after the first primary, so the last server that takes writes was promoted last. */
-  async #find(kind: Kind): Promise<Connection | undefined> {
-    const asked = [...this.#env.nodes].reverse().map((node) => this.#tried(kind, node));
-    const any = Promise.any(
-      asked.map(async (one) => (await one) ?? Promise.reject(new Error('not this one'))),
-    );
-    // What is newer than the first that was found may only be slower.
-    const isLate = any.then(
-      () => sleep(GRACE),
-      () => undefined,
-    );
-    let found: Connection | undefined;
-    for (const one of asked) {
-      found = await Promise.race([one, isLate.then(() => undefined)]);
-      if (found !== undefined) break;
-    }
-    const kept = this.#isClosed ? undefined : found;
-    for (const one of asked) void one.then((other) => other !== undefined && other !== kept && end(other));
-    if (kept !== undefined) this.#connections.set(kind, kept);
-    return kept;
-  }
-
-  /** Undefined where it can't be reached, and where it is of the other kind. */
-  async #tried(kind: Kind, node: NodeId): Promise<Connection | undefined> {
+  /** Cancels the current statement from another connection, as drivers with a query timeout do. */
+  async #cancel({ node, client }: Connection): Promise<void> {
     try {
-      const client = await connected(this.#env, node, PATIENCE);
-      const connection: Connection = { node, client, notices: [] };
-      client.on('notice', ({ code }) => connection.notices.push(code ?? ''));
-      if ((await isStandby(client, PATIENCE)) === (kind === 'standby')) return connection;
-      end(connection);
+      const other = await connected(this.#env, node, 1000);
+      await other
+        .query('select pg_cancel_backend($1)', [client.processID])
+        .finally(() => other.connection.stream.destroy());
     } catch {
-      // Not this one.
+      // The statement continues until the operation times out.
     }
-    return undefined;
   }
-
-  #drop(kind: Kind): void {
-    const connection = this.#connections.get(kind);
-    if (connection !== undefined) end(connection);
-    this.#connections.delete(kind);
-  }
-}
-
-function end({ client }: Connection): void {
-  client.connection.stream.destroy();
-}
-
-/** It became a standby. */
-const READ_ONLY = '25006';
-
-function sending(client: PgClient): Session['ask'] {
-  return async (text, values) => {
-    const { rows, rowCount } = await client.query(text, values);
-    return { rows, count: rowCount ?? 0 };
-  };
 }

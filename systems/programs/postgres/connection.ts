@@ -3,25 +3,40 @@ import { Socket } from 'node:net';
 import type { NodeId } from '../../contract.ts';
 import type { Address, ProgramEnv } from '../../program.ts';
 import type { Row } from '../sql/operations.ts';
+import type { NoEffect } from '../sql/session.ts';
 import { pg, type PgClient } from './driver.ts';
 
 export const POSTGRES_PORT = 5432;
 export const USER = 'faultline';
 
-/** Rejects where there is none within `timeout` ms. */
-export async function connected(env: ProgramEnv, node: NodeId, timeout: number): Promise<PgClient> {
+/** Rejects if there is no connection after `timeout` ms. `isolation` is the session's default level. */
+export async function connected(
+  env: ProgramEnv,
+  node: NodeId,
+  timeout: number,
+  isolation = 'read committed',
+): Promise<PgClient> {
   const { Client } = pg();
   const address = env.reach(node, POSTGRES_PORT);
+  // The driver takes every setting that is left out from a PG* variable.
   const client = new Client({
-    ...{ stream: () => socketTo(address), user: USER, database: 'postgres' },
+    stream: () => socketTo(address),
+    host: address.host,
+    port: address.port,
+    user: USER,
+    database: 'postgres',
+    ssl: false,
+    sslnegotiation: 'postgres',
+    replication: 'false',
+    options: `-c default_transaction_isolation=${isolation.replace(' ', '\\ ')}`,
     connectionTimeoutMillis: Math.max(1, timeout),
   });
-  client.on('error', () => undefined); // a query under way rejects; without one the next does
+  client.on('error', () => undefined); // the current or the next query rejects
   await client.connect();
   return client;
 }
 
-/** The driver has no word for the address that a connection comes from, so the socket knows where it leads. */
+/** The driver has no option for the local address, so the socket is bound to the whole address. */
 function socketTo(address: Address): Socket {
   const socket = new Socket();
   const connect = socket.connect.bind(socket);
@@ -56,10 +71,17 @@ export async function once(
   }
 }
 
-/**
- * A statement that fails with a state of its own did nothing. Not so where the server goes away (class 57, which
- * also has the cancelled ones) or the connection does (08, or no state at all).
- */
-export function isRefusal(code: string): boolean {
-  return /^[0-9A-Z]{5}$/.test(code) && !/^(57|08)/.test(code);
+/** SQLSTATEs that abort a transaction before its commit record is written; README.md gives the sources. */
+const NO_EFFECT: { readonly [state: string]: NoEffect['kind'] } = {
+  '40001': 'declined', // serialization_failure
+  '40P01': 'declined', // deadlock_detected
+  '23505': 'declined', // unique_violation
+  '55P03': 'declined', // lock_not_available
+  '25006': 'refused', // read_only_sql_transaction: the node is a standby
+};
+
+/** After FATAL or PANIC the server may still recover the commit, whatever the SQLSTATE is. */
+export function noEffect(error: unknown): NoEffect | undefined {
+  const { code = '', severity } = error as { readonly code?: string; readonly severity?: string };
+  return severity === 'ERROR' && Object.hasOwn(NO_EFFECT, code) ? { kind: NO_EFFECT[code]!, error: code } : undefined;
 }

@@ -11,7 +11,7 @@ export interface PgClient {
   ): Promise<{ readonly rows: readonly Row[]; readonly rowCount: number | null }>;
   end(): Promise<void>;
   on(
-    event: 'error' | 'notice',
+    event: 'error' | 'end' | 'notice',
     listen: (said: { readonly code?: string; readonly message?: string }) => void,
   ): void;
   readonly processID: number;

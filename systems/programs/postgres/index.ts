@@ -4,8 +4,10 @@
  */
 import type { NodeId, ProgramStatus } from '../../contract.ts';
 import type { ProgramEnv, ProgramNode, ProgramSystem } from '../../program.ts';
+import { clientOf } from '../kit/client.ts';
+import { STORE_OBJECTS } from '../kit/store.ts';
 import { OPERATIONS } from '../sql/operations.ts';
-import { PostgresClient } from './client.ts';
+import { PostgresAdapter } from './client.ts';
 import { once, POSTGRES_PORT, USER } from './connection.ts';
 import { pg } from './driver.ts';
 import { TABLES } from './statements.ts';
@@ -23,6 +25,7 @@ export const system: ProgramSystem = {
   leaderRole: 'primary',
   nodes: { default: 2, min: 1, max: 5 },
   operations: OPERATIONS,
+  objects: STORE_OBJECTS,
   bugs: {},
   options: {
     replication: {
@@ -38,13 +41,13 @@ export const system: ProgramSystem = {
       values: ['on', 'remote_apply', 'local'],
     },
     reads: {
-      about: 'who answers reads; any: now the primary, now a standby',
+      about: 'which node answers reads and read-only transactions; any: the primary or a standby, at random',
       kind: 'choice',
       default: 'primary',
       values: ['primary', 'standby', 'any'],
     },
     isolation: {
-      about: 'of transactions (list-append, rw-register, long-fork)',
+      about: 'the isolation level of all transactions and single statements',
       kind: 'choice',
       default: 'read committed',
       values: ['read committed', 'repeatable read', 'serializable'],
@@ -58,6 +61,15 @@ export const system: ProgramSystem = {
       max: 60_000,
     },
   },
+  ineffectiveOptions: ({ options, nodes, operations, opTimeout }) => ({
+    replication: nodes === 1 && 'a single node has no standby',
+    commit: options['replication'] !== 'sync' && 'a commit waits for a standby only with `replication: sync`',
+    reads:
+      (nodes === 1 && 'a single node has no standby') ||
+      (!operations.some((f) => ['get', 'read', 'txn'].includes(f)) && 'this workload has no reads') ||
+      (options['isolation'] === 'serializable' && 'a standby rejects `isolation: serializable`'),
+    cancelAfter: Number(options['cancelAfter']) >= opTimeout && 'clients give up earlier, at `workload.opTimeout`',
+  }),
   async prepare() {
     pg();
   },
@@ -105,13 +117,14 @@ export const system: ProgramSystem = {
       },
     },
   },
-  createClient: (env, { options, workload }) =>
-    new PostgresClient(env as ProgramEnv, {
+  createClient(env, { options }) {
+    const adapter = new PostgresAdapter(env as ProgramEnv, {
       reads: options['reads'] as 'primary' | 'standby' | 'any',
       cancelAfter: Number(options['cancelAfter']) || undefined,
-      workload,
       isolation: String(options['isolation']),
-    }),
+    });
+    return clientOf(env, adapter);
+  },
 };
 
 /** On the command line, so that a standby does not take over those that the first primary has for itself. */

@@ -20,6 +20,7 @@ export const TEXTS: Texts = {
   get: 'select v from kv where k = $1',
   put: 'insert into kv values ($1, $2) on conflict (k) do update set v = excluded.v',
   cas: 'update kv set v = $3 where k = $1 and v = $2',
+  create: 'insert into kv values ($1, $2) on conflict do nothing',
   append: 'insert into kv values ($1, $2) on conflict (k) do update set v = kv.v || excluded.v',
   delete: 'delete from kv where k = $1',
   add: 'insert into elements values ($1, $2)',
@@ -36,13 +37,9 @@ export const TEXTS: Texts = {
   accounts: 'select k, v from sums',
 };
 
-export function transactionTexts(isolation: string, workload: string | undefined): TransactionTexts {
-  const table = workload === 'list-append' ? 'lists' : 'registers';
-  return {
-    begin: `begin isolation level ${isolation}`,
-    append:
-      'insert into lists values ($1, array[$2::int]) on conflict (k) do update set v = lists.v || excluded.v',
-    write: 'insert into registers values ($1, $2::int) on conflict (k) do update set v = excluded.v',
-    read: `select v from ${table} where k = $1`,
-  };
-}
+export const TRANSACTION_TEXTS: TransactionTexts = {
+  append: 'insert into lists values ($1, array[$2::int]) on conflict (k) do update set v = lists.v || excluded.v',
+  write: 'insert into registers values ($1, $2::int) on conflict (k) do update set v = excluded.v',
+  readList: 'select v from lists where k = $1',
+  readRegister: 'select v from registers where k = $1',
+};

@@ -1,168 +1,98 @@
 /**
- * A client of RabbitMQ: one connection to one node, each message published once and confirmed, each taken one
- * acknowledged. What is taken and not acknowledged goes back into its queue, so a dequeue without an answer took nothing.
+ * The adapter for RabbitMQ. Each message is published once and confirmed. A message that is not acknowledged returns
+ * to its queue, so a dequeue takes effect only when the client sends the acknowledgement.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Client, Completion, Invocation, Json, NodeId } from '../../contract.ts';
-import { homeOf, type ProgramEnv } from '../../program.ts';
-import { reasonOf, unanswered } from '../wire/outcome.ts';
-import { within } from '../wire/within.ts';
+import type { Invocation, Json, NodeId } from '../../contract.ts';
+import type { ProgramEnv } from '../../program.ts';
+import type { Attempt } from '../kit/attempt.ts';
+import type { Adapter } from '../kit/client.ts';
+import { Connections } from '../kit/connections.ts';
+import type { Outcome } from '../kit/outcome.ts';
+import { decodeElement } from '../kit/store.ts';
 import { connected, end } from './connection.ts';
 import type { AmqpChannel, AmqpConnection } from './driver.ts';
 
-/** Until then a broker may keep messages for a connection that broke; ms. */
-const GIVEN_BACK = 8000;
-const ASK_AGAIN = 100;
-const EMPTY_FOR_NOW = 'empty for now';
+/** How long a broker may keep unacknowledged messages for a broken connection, ms. */
+const REQUEUE_DELAY = 8000;
+const POLL_INTERVAL = 100;
+
+type QueueArguments = { readonly [argument: string]: Json };
 
 interface Channel {
-  readonly node: NodeId;
   readonly connection: AmqpConnection;
   readonly channel: AmqpChannel;
-  /** Queues that are there. */
-  readonly queues: Set<string>;
-  /** The message under way came back: no queue has it. */
+  readonly declaredQueues: Set<string>;
+  /** The broker returned the current message because no queue received it. */
   isReturned: boolean;
 }
 
-export class RabbitClient implements Client {
+export class RabbitAdapter implements Adapter {
+  readonly routing = 'any-node';
   readonly #env: ProgramEnv;
-  /** How queues are declared. */
-  readonly #queue: { readonly [argument: string]: Json };
-  #node: NodeId;
-  /** It goes on when its operation is over, and the next one finds it: a busy broker takes long to greet a client. */
-  #opening: Promise<Channel> | undefined;
-  #channel: Channel | undefined;
-  #isClosed = false;
-  /** When the first of the last dequeues was asked for, ms. */
-  #lastSince: number | undefined;
+  readonly #queueArguments: QueueArguments;
+  readonly #channels: Connections<NodeId, Channel>;
+  /** When the first final dequeue was invoked, ms. */
+  #finalSince: number | undefined;
 
-  constructor(env: ProgramEnv, queue: { readonly [argument: string]: Json }) {
+  constructor(env: ProgramEnv, queueArguments: QueueArguments) {
     this.#env = env;
-    this.#queue = queue;
-    this.#node = homeOf(env);
+    this.#queueArguments = queueArguments;
+    this.#channels = new Connections({
+      open: (node, onClose) => openChannel(env, node, onClose),
+      close: ({ connection }) => end(connection),
+    });
   }
 
-  invoke(invocation: Invocation, timeout: number, done: (completion: Completion) => void): void {
-    void this.#run(invocation, timeout).then(done);
+  async invoke({ f, key = 'k1', value = null, final }: Invocation, attempt: Attempt): Promise<Outcome> {
+    const open = await this.#channels.use(attempt.node!, attempt);
+    if (!open.declaredQueues.has(key)) {
+      await open.channel.assertQueue(key, { durable: true, arguments: this.#queueArguments });
+      open.declaredQueues.add(key);
+    }
+    return f === 'enqueue' ? enqueue(open, key, value, attempt) : this.#dequeue(open, key, final === true, attempt);
   }
 
   close(): void {
-    this.#isClosed = true;
-    this.#drop();
+    this.#channels.close();
   }
 
-  async #run(invocation: Invocation, timeout: number): Promise<Completion> {
-    const deadline = this.#env.now() + timeout;
-    const left = (): number => deadline - this.#env.now();
-    const node = this.#node;
-    const opened = await within(timeout, this.#opened().catch(reasonOf));
-    if (opened === undefined) return { type: 'fail', error: 'no greeting yet', node };
-    if (typeof opened === 'string') {
-      this.#leave();
-      return { type: 'fail', error: opened, node };
-    }
-    const ready = await within(left(), declared(opened, invocation, this.#queue));
-    if (ready === undefined || typeof ready === 'string') {
-      this.#drop();
-      return { type: 'fail', error: ready ?? 'timeout', node };
-    }
-    const completion =
-      invocation.f === 'enqueue'
-        ? await this.#enqueue(ready, invocation, left())
-        : await this.#dequeue(ready, invocation, left());
-    if (completion.type !== 'ok' && completion.error !== EMPTY_FOR_NOW) this.#drop();
-    return completion;
-  }
-
-  async #enqueue(channel: Channel, invocation: Invocation, timeout: number): Promise<Completion> {
-    const { key = '', value = null } = invocation;
-    const { node } = channel;
-    channel.isReturned = false;
-    const confirmed = new Promise<string>((resolve) => {
-      const options = { persistent: true, mandatory: true };
-      channel.channel.sendToQueue(key, Buffer.from(JSON.stringify(value)), options, (error) =>
-        resolve(error === null ? 'confirmed' : reasonOf(error)),
-      );
-    });
-    const answer = (await within(timeout, confirmed.catch(reasonOf))) ?? 'timeout';
-    if (channel.isReturned) return { type: 'fail', error: 'no queue', node };
-    if (answer === 'confirmed') return { type: 'ok', node };
-    // Also one that the broker did not confirm may be in the queue.
-    return unanswered(invocation, { kind: 'lost', error: answer }, node);
-  }
-
-  async #dequeue(channel: Channel, { key = '', final }: Invocation, timeout: number): Promise<Completion> {
-    const { node } = channel;
-    const deadline = this.#env.now() + timeout;
-    if (final) this.#lastSince ??= this.#env.now();
+  async #dequeue({ channel }: Channel, queue: string, isFinal: boolean, attempt: Attempt): Promise<Outcome> {
+    if (isFinal) this.#finalSince ??= this.#env.now();
     for (;;) {
-      const asked = channel.channel.get(key, { noAck: false }).catch(reasonOf);
-      const message = await within(deadline - this.#env.now(), asked);
-      if (message === undefined || typeof message === 'string') {
-        return { type: 'fail', error: message ?? 'timeout', node };
-      }
+      const message = await channel.get(queue, { noAck: false });
       if (message !== false) {
-        channel.channel.ack(message);
-        return { type: 'ok', value: JSON.parse(message.content.toString()) as Json, node };
+        attempt.sending();
+        channel.ack(message);
+        return { kind: 'ok', value: decodeElement(message.content.toString()) };
       }
-      const isEmpty = final !== true || this.#env.now() - this.#lastSince! > GIVEN_BACK;
-      if (isEmpty) return { type: 'ok', value: null, node };
-      if (this.#env.now() + ASK_AGAIN > deadline) return { type: 'fail', error: EMPTY_FOR_NOW, node };
-      await sleep(ASK_AGAIN);
+      if (!isFinal || this.#env.now() - this.#finalSince! > REQUEUE_DELAY) return { kind: 'ok', value: null };
+      if (attempt.timeLeft < 2 * POLL_INTERVAL) return { kind: 'declined', error: 'empty for now' };
+      await sleep(POLL_INTERVAL);
     }
-  }
-
-  async #opened(): Promise<Channel> {
-    if (this.#channel !== undefined) return this.#channel;
-    this.#opening ??= this.#open().finally(() => (this.#opening = undefined));
-    return this.#opening;
-  }
-
-  async #open(): Promise<Channel> {
-    const node = this.#node;
-    const connection = await connected(this.#env, node);
-    const channel = await connection.createConfirmChannel();
-    const made: Channel = { node, connection, channel, queues: new Set(), isReturned: false };
-    const forget = (): void => {
-      if (this.#channel === made) this.#drop();
-    };
-    connection.on('close', forget);
-    channel.on('error', () => undefined);
-    channel.on('close', forget);
-    channel.on('return', () => (made.isReturned = true));
-    this.#channel = made;
-    if (this.#isClosed) this.#drop();
-    return made;
-  }
-
-  #drop(): void {
-    const channel = this.#channel;
-    this.#channel = undefined;
-    if (channel !== undefined) end(channel.connection);
-  }
-
-  /** The next operation asks the next node. One that greets its clients is kept, as applications do, whatever it answers. */
-  #leave(): void {
-    this.#drop();
-    const { nodes } = this.#env;
-    this.#node = nodes[(nodes.indexOf(this.#node) + 1) % nodes.length]!;
   }
 }
 
-/** The channel when the queue can be used on it; else why not. */
-async function declared(
-  channel: Channel,
-  { key = '' }: Invocation,
-  settings: { readonly [argument: string]: Json },
-): Promise<Channel | string> {
-  try {
-    if (!channel.queues.has(key)) {
-      await channel.channel.assertQueue(key, { durable: true, arguments: settings });
-      channel.queues.add(key);
-    }
-    return channel;
-  } catch (error) {
-    return reasonOf(error);
-  }
+async function enqueue(open: Channel, queue: string, value: Json, attempt: Attempt): Promise<Outcome> {
+  open.isReturned = false;
+  attempt.sending();
+  // A negative confirm rejects: the message may still be in the queue.
+  await new Promise<void>((resolve, reject) => {
+    const options = { persistent: true, mandatory: true };
+    open.channel.sendToQueue(queue, Buffer.from(JSON.stringify(value)), options, (error) =>
+      error === null ? resolve() : reject(error),
+    );
+  });
+  return open.isReturned ? { kind: 'refused', error: 'no queue' } : { kind: 'ok' };
+}
+
+async function openChannel(env: ProgramEnv, node: NodeId, onClose: () => void): Promise<Channel> {
+  const connection = await connected(env, node);
+  connection.on('close', onClose);
+  const channel = await connection.createConfirmChannel();
+  const open: Channel = { connection, channel, declaredQueues: new Set(), isReturned: false };
+  channel.on('error', () => undefined); // `close` follows
+  channel.on('close', onClose);
+  channel.on('return', () => (open.isReturned = true));
+  return open;
 }

@@ -5,7 +5,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Json, NodeId, OptionValues } from '../../contract.ts';
 import type { ProgramEnv, ProgramNode, ProgramSystem, RunOn } from '../../program.ts';
-import { RabbitClient } from './client.ts';
+import { clientOf } from '../kit/client.ts';
+import { RabbitAdapter } from './client.ts';
 import { AMQP_PORT, connected, end } from './connection.ts';
 import { amqp } from './driver.ts';
 
@@ -40,6 +41,7 @@ export const system: ProgramSystem = {
       values: ['ignore', 'pause_minority', 'autoheal'],
     },
   },
+  ineffectiveOptions: ({ nodes }) => ({ partitions: nodes === 1 && 'a single node cannot be partitioned' }),
   async prepare() {
     amqp();
   },
@@ -92,7 +94,7 @@ export const system: ProgramSystem = {
     },
   },
   createClient: (env, { options }) =>
-    new RabbitClient(env as ProgramEnv, argumentsOf(options, env.nodes.length)),
+    clientOf(env, new RabbitAdapter(env as ProgramEnv, argumentsOf(options, env.nodes.length))),
 };
 
 function argumentsOf({ queues }: OptionValues, nodes: number): { readonly [argument: string]: Json } {

@@ -5,7 +5,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeId } from '../../contract.ts';
 import type { ProgramEnv, ProgramSystem } from '../../program.ts';
-import { RedisClient, REDIS_PORT } from '../redis/client.ts';
+import { clientOf } from '../kit/client.ts';
+import { STORE_OBJECTS } from '../kit/store.ts';
+import { RedisAdapter, REDIS_PORT } from '../redis/client.ts';
 import { OPERATIONS } from '../redis/commands.ts';
 import { answersPing, ask, statusOf } from '../redis/probes.ts';
 import { ClusterRoute } from './route.ts';
@@ -22,6 +24,7 @@ export const system: ProgramSystem = {
   leaderRole: 'master',
   nodes: { default: 6, min: 6, max: 30 },
   operations: OPERATIONS,
+  objects: STORE_OBJECTS,
   bugs: {},
   options: {
     nodeTimeout: {
@@ -71,8 +74,7 @@ export const system: ProgramSystem = {
     },
     status: statusOf,
   },
-  createClient: (env, { workload }) =>
-    new RedisClient(env as ProgramEnv, new ClusterRoute(env as ProgramEnv), workload),
+  createClient: (env) => clientOf(env, new RedisAdapter(env as ProgramEnv, new ClusterRoute(env as ProgramEnv))),
 };
 
 async function isServing(env: ProgramEnv, node: NodeId): Promise<boolean> {

@@ -1,24 +1,22 @@
 /** Clients of a cluster, whose servers say who has a key. */
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
+import type { Client } from '../../contract.ts';
 import type { ProgramEnv } from '../../program.ts';
-import { RedisClient } from '../redis/client.ts';
-import { closedPort, envOf, invoked, mockServer } from '../testing/mock.ts';
-import { ClusterRoute } from './route.ts';
+import { clientFor, closedPort, envOf, invoked, mockServer } from '../testing/mock.ts';
+import { system } from './index.ts';
 
 const PUT = { f: 'put', key: 'k1', value: '7' };
 
 /** Two names of one machine, so that nodes are told apart as in a run: by where they are. */
 const HOSTS = ['127.0.0.1', 'localhost'];
 
-function clientOf(...ports: readonly number[]): RedisClient {
+function clientOf(...ports: readonly number[]): Client {
   const plain = envOf(...ports);
   const env: ProgramEnv = {
     ...plain,
     reach: (node, port) => ({ ...plain.reach(node, port), host: HOSTS[plain.nodes.indexOf(node)]! }),
   };
-  const client = new RedisClient(env, new ClusterRoute(env), 'kv');
-  onTestFinished(() => client.close());
-  return client;
+  return clientFor(system, env);
 }
 
 test('the node that is named is asked at once, and first the next time', async () => {

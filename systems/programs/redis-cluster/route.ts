@@ -2,7 +2,6 @@
 import type { NodeId } from '../../contract.ts';
 import type { ProgramEnv } from '../../program.ts';
 import { REDIS_PORT, type Route } from '../redis/client.ts';
-import type { RedisCommand } from '../redis/commands.ts';
 
 /** `MOVED 3999 10.9.0.2:6379`: the slot, and who has it. */
 const MOVED = /^MOVED \d+ (\S+):\d+$/;
@@ -16,7 +15,7 @@ export class ClusterRoute implements Route {
     this.#env = env;
   }
 
-  nodeFor({ key }: RedisCommand): NodeId {
+  nodeFor(key: string): NodeId {
     const { nodes } = this.#env;
     const known = this.#masters.get(key);
     if (known !== undefined) return known;
@@ -25,7 +24,7 @@ export class ClusterRoute implements Route {
     return any;
   }
 
-  refused(_node: NodeId, error: string, { key }: RedisCommand): void {
+  forget(key: string, error: string): void {
     const address = MOVED.exec(error)?.[1];
     const master = this.#env.nodes.find((node) => this.#env.reach(node, REDIS_PORT).host === address);
     if (master === undefined) this.#masters.delete(key);

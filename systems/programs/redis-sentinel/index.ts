@@ -4,7 +4,9 @@
  */
 import type { NodeId } from '../../contract.ts';
 import type { ProgramEnv, ProgramNode, ProgramSystem } from '../../program.ts';
-import { RedisClient, REDIS_PORT, type Route } from '../redis/client.ts';
+import { clientOf } from '../kit/client.ts';
+import { STORE_OBJECTS } from '../kit/store.ts';
+import { RedisAdapter, REDIS_PORT, type Route } from '../redis/client.ts';
 import { OPERATIONS } from '../redis/commands.ts';
 import { answersPing, ask, statusOf } from '../redis/probes.ts';
 import type { RespValue } from '../wire/resp.ts';
@@ -20,6 +22,7 @@ export const system: ProgramSystem = {
   leaderRole: 'master',
   nodes: { default: 3, min: 3, max: 9 },
   operations: OPERATIONS,
+  objects: STORE_OBJECTS,
   bugs: {},
   options: {
     minReplicas: {
@@ -32,17 +35,12 @@ export const system: ProgramSystem = {
     },
   },
   program: {
-    needs: [
-      { name: 'redis-server', package: 'redis-server' },
-      { name: 'redis-sentinel', package: 'redis-sentinel' },
-    ],
+    needs: [{ name: 'redis-server', package: 'redis-server' }],
     ports: [REDIS_PORT, SENTINEL_PORT],
     // Both belong to the node: what pauses or kills it does so to both.
+    // A `redis-server` is a Sentinel with `--sentinel`, so both are always of one release. `system.args` go to the server.
     command: ({ pathOf }) => ({
-      argv: [
-        ...['sh', '-c', '"$0" sentinel.conf & exec "$1" redis.conf'],
-        ...[pathOf('redis-sentinel'), pathOf('redis-server')],
-      ],
+      argv: ['sh', '-c', '"$0" sentinel.conf --sentinel & exec "$0" redis.conf "$@"', pathOf('redis-server')],
     }),
     // Sentinels keep in these files who leads; written again they would forget it.
     files(node): { readonly [path: string]: string } {
@@ -59,8 +57,7 @@ export const system: ProgramSystem = {
     },
     status: statusOf,
   },
-  createClient: (env, { workload }) =>
-    new RedisClient(env as ProgramEnv, new SentinelRoute(env as ProgramEnv), workload),
+  createClient: (env) => clientOf(env, new RedisAdapter(env as ProgramEnv, new SentinelRoute(env as ProgramEnv))),
 };
 
 function redisConf({ id, nodes, address, addressOf, options }: ProgramNode): string {
@@ -103,17 +100,18 @@ async function knownTo(env: ProgramEnv, node: NodeId): Promise<ReadonlyMap<RespV
 /** Asks a Sentinel who leads, and stays there until the connection breaks or the node refuses, as clients do. */
 class SentinelRoute implements Route {
   readonly #env: ProgramEnv;
-  #master: NodeId | undefined;
+  /** The search continues after an operation times out, and the next operation gets the result. */
+  #master: Promise<NodeId> | undefined;
 
   constructor(env: ProgramEnv) {
     this.#env = env;
   }
 
-  async nodeFor(): Promise<NodeId> {
-    return (this.#master ??= await this.#find());
+  nodeFor(): Promise<NodeId> {
+    return (this.#master ??= this.#find());
   }
 
-  refused(): void {
+  forget(): void {
     this.#master = undefined;
   }
 

@@ -1,96 +1,71 @@
-/**
- * A client of one Redis server after another: each command is sent once, on a connection that the operation before
- * it left in order. An error reply is a refusal: a single command that is refused did nothing.
- */
-import type { Client, Completion, Invocation, NodeId } from '../../contract.ts';
+/** The adapter for Redis, Sentinel and Cluster. A command is sent again only after a MOVED redirection. */
+import type { Invocation, NodeId } from '../../contract.ts';
 import type { ProgramEnv } from '../../program.ts';
-import { unanswered } from '../wire/outcome.ts';
-import { Refusal, Resp } from '../wire/resp.ts';
-import { commandFor, type RedisCommand } from './commands.ts';
+import type { Attempt } from '../kit/attempt.ts';
+import type { Adapter } from '../kit/client.ts';
+import { Connections } from '../kit/connections.ts';
+import type { Outcome } from '../kit/outcome.ts';
+import { newClientName, storeOperation } from '../kit/store.ts';
+import { ErrorReply, Resp } from '../wire/resp.ts';
+import { commandFor } from './commands.ts';
+import { outcomeOfError } from './errors.ts';
 
 export const REDIS_PORT = 6379;
-/** How often a server of a cluster may name another one that is to be asked, for one command. */
-const MOST_HOPS = 4;
+const MAX_REDIRECTS = 4;
+/** ms */
+const CONNECT_TIMEOUT = 1000;
 
-/** Which node is asked. */
+/** Finds the master of a key. */
 export interface Route {
-  nodeFor(command: RedisCommand): NodeId | Promise<NodeId>;
-  /** What it refused, or that it could not be reached: the next one may be better. */
-  refused(node: NodeId, error: string, command: RedisCommand): void;
+  nodeFor(key: string): NodeId | Promise<NodeId>;
+  /** Called if the node refused a command or lost its connection. `error` may name the right node. */
+  forget(key: string, error: string): void;
 }
 
-export class RedisClient implements Client {
-  readonly #env: ProgramEnv;
+export class RedisAdapter implements Adapter {
+  readonly routing = 'own';
   readonly #route: Route;
-  readonly #workload: string | undefined;
-  readonly #connections = new Map<NodeId, Resp>();
+  readonly #name = newClientName();
+  readonly #connections: Connections<NodeId, Resp>;
+  /** Nodes that have been asked. If one of them has no connection now, it may no longer be the master. */
+  readonly #asked = new Set<NodeId>();
 
-  constructor(env: ProgramEnv, route: Route, workload: string | undefined) {
-    this.#env = env;
+  constructor(env: ProgramEnv, route: Route) {
     this.#route = route;
-    this.#workload = workload;
+    this.#connections = new Connections({
+      open: (node, onClose) => Resp.open(env.reach(node, REDIS_PORT), CONNECT_TIMEOUT, onClose),
+      close: (connection) => connection.close(),
+    });
   }
 
-  invoke(invocation: Invocation, timeout: number, done: (completion: Completion) => void): void {
-    void this.#run(invocation, timeout).then(done);
+  async invoke(invocation: Invocation, attempt: Attempt): Promise<Outcome> {
+    const { key, words, outcome } = commandFor(storeOperation(invocation, this.#name));
+    for (let redirects = 0; ; redirects++) {
+      attempt.node = await this.#nodeFor(key);
+      const connection = await this.#connections.use(attempt.node, attempt);
+      attempt.sending();
+      const reply = await connection.ask(words);
+      if (!(reply instanceof ErrorReply)) return outcome(reply);
+      const failure = outcomeOfError(reply.message);
+      if (failure.kind !== 'refused') return failure;
+      this.#route.forget(key, reply.message);
+      if (failure.error !== 'MOVED' || redirects === MAX_REDIRECTS) return failure;
+      attempt.redirected();
+    }
   }
 
   close(): void {
-    for (const connection of this.#connections.values()) connection.close();
+    this.#connections.close();
   }
 
-  async #run(invocation: Invocation, timeout: number): Promise<Completion> {
-    const began = this.#env.now();
-    const command = commandFor(invocation, this.#workload);
-    let node = await this.#route.nodeFor(command);
-    if (this.#connections.get(node)?.isOpen === false) {
-      // A server that was made a replica ends its connections: it may lead no more.
-      this.#connections.delete(node);
-      this.#route.refused(node, 'closed', command);
-      node = await this.#route.nodeFor(command);
+  async #nodeFor(key: string): Promise<NodeId> {
+    let node = await this.#route.nodeFor(key);
+    if (!this.#connections.has(node) && this.#asked.delete(node)) {
+      // A master that is demoted closes its client connections.
+      this.#route.forget(key, 'closed');
+      node = await this.#route.nodeFor(key);
     }
-    for (let hops = 0; ; hops++) {
-      const left = Math.max(1, timeout - (this.#env.now() - began));
-      const { completion, refusal } = await this.#ask(node, command, invocation, left);
-      // Whatever a script of ours answers is no reason to go elsewhere.
-      if (refusal === undefined) return completion;
-      this.#route.refused(node, refusal, command);
-      if (!refusal.startsWith('MOVED ') || hops === MOST_HOPS) return completion;
-      node = await this.#route.nodeFor(command);
-    }
+    this.#asked.add(node);
+    return node;
   }
-
-  async #ask(node: NodeId, command: RedisCommand, invocation: Invocation, timeout: number): Promise<Asked> {
-    const began = this.#env.now();
-    const connection = await this.#connected(node, timeout);
-    if (typeof connection === 'string') {
-      return {
-        completion: unanswered(invocation, { kind: 'unsent', error: connection }, node),
-        refusal: connection,
-      };
-    }
-    const left = Math.max(1, timeout - (this.#env.now() - began));
-    const reply = await connection.ask(command.words, left);
-    if (reply.kind !== 'answered') return { completion: unanswered(invocation, reply, node) };
-    const { answer } = reply;
-    if (answer instanceof Refusal) {
-      const error = answer.message.split(' ')[0]!;
-      return { completion: { type: 'fail', error, node }, refusal: answer.message };
-    }
-    return { completion: { ...command.ended(answer), node } };
-  }
-
-  async #connected(node: NodeId, timeout: number): Promise<Resp | string> {
-    const known = this.#connections.get(node);
-    if (known?.isOpen) return known;
-    const opened = await Resp.open(this.#env.reach(node, REDIS_PORT), timeout);
-    if (typeof opened !== 'string') this.#connections.set(node, opened);
-    return opened;
-  }
-}
-
-interface Asked {
-  readonly completion: Completion;
-  /** Why another node may be the better one to ask. */
-  readonly refusal?: string;
 }

@@ -1,27 +1,27 @@
-/**
- * What each operation is as one command of Redis: what takes several is a script, which the server runs as one.
- * `key` is whose server must be asked, where there are several.
- */
-import { MISMATCH } from '../../../history/op.ts';
-import type { Completion, Invocation, Json } from '../../contract.ts';
+/** Each store operation as one Redis command. Operations with several steps are Lua scripts, which run atomically. */
+import type { Json } from '../../contract.ts';
+import { DECLINED, type Outcome } from '../kit/outcome.ts';
+import { decodeElement, decodeNumber, decodeValue, type StoreOperation } from '../kit/store.ts';
 import type { RespValue } from '../wire/resp.ts';
 
 export interface RedisCommand {
+  /** In a cluster, the key decides which node is asked. */
   readonly key: string;
   readonly words: readonly (string | number)[];
-  /** How the operation ended, by an answer that is no refusal. */
-  ended(answer: RespValue): Pick<Completion, 'type' | 'value' | 'error'>;
+  /** Decodes a reply that is not an error. */
+  outcome(reply: RespValue): Outcome;
 }
 
-type Ended = RedisCommand['ended'];
+type Decode = RedisCommand['outcome'];
 
-const done: Ended = () => ({ type: 'ok' });
-const valued: Ended = (answer) => ({ type: 'ok', value: jsonOf(answer) });
-/** 0 or nothing where the script changed nothing. */
-const unless =
-  (error: string, ended: Ended): Ended =>
-  (answer) =>
-    answer === 0 || answer === null ? { type: 'fail', error } : ended(answer);
+const ok = (value: Json): Outcome => ({ kind: 'ok', value });
+const done: Decode = () => ({ kind: 'ok' });
+const numeric: Decode = (reply) => ok(decodeNumber(reply));
+/** A conditional command returns 0 if it changed nothing. */
+const unlessZero =
+  (error: string, decode: Decode): Decode =>
+  (reply) =>
+    reply === 0 ? { kind: 'declined', error } : decode(reply);
 
 const CAS = `if redis.call('get', KEYS[1]) ~= ARGV[1] then return 0 end
 redis.call('set', KEYS[1], ARGV[2]) return 1`;
@@ -31,71 +31,62 @@ const RELEASE = `if redis.call('get', KEYS[1]) ~= ARGV[1] then return 0 end retu
 const TRANSFER = `redis.call('hincrby', KEYS[1], ARGV[1], -ARGV[3])
 redis.call('hincrby', KEYS[1], ARGV[2], ARGV[3]) return 1`;
 
-export const OPERATIONS = [
-  ...['get', 'put', 'cas', 'append', 'delete', 'add', 'read', 'enqueue', 'dequeue'],
-  ...['acquire', 'release', 'generate', 'transfer'],
-];
+export const OPERATIONS =
+  'get put cas append delete add read enqueue dequeue acquire release generate transfer'.split(' ');
 
-export function commandFor(
-  { f, key = '', value = null }: Invocation,
-  workload: string | undefined,
-): RedisCommand {
-  const text = typeof value === 'string' ? value : JSON.stringify(value);
-  const command = (words: readonly (string | number)[], ended: Ended): RedisCommand => ({
+export function commandFor(operation: StoreOperation): RedisCommand {
+  const { key } = operation;
+  const command = (words: readonly (string | number)[], outcome: Decode): RedisCommand => ({
     key: String(words[0] === 'eval' ? words[3] : words[1]),
     words,
-    ended,
+    outcome,
   });
-  switch (workload === 'counter' || workload === 'bank' ? `${workload} ${f}` : f) {
+  switch (operation.name) {
     case 'get':
-      return command(['get', key], valued);
+      return command(['get', key], (reply) => ok(reply === null ? operation.absent : decodeValue(String(reply))));
     case 'put':
-      return command(['set', key, text], done);
+      return command(['set', key, operation.text], done);
     case 'cas': {
-      const [expected, next] = (value as readonly Json[]).map(String) as [string, string];
-      return command(['eval', CAS, 1, key, expected, next], unless(MISMATCH, done));
+      const { expected, text } = operation;
+      const words = expected === undefined ? ['setnx', key, text] : ['eval', CAS, 1, key, expected, text];
+      return command(words, unlessZero(DECLINED.cas, done));
     }
     case 'append':
-      return command(['append', key, text], done);
+      return command(['append', key, operation.text], done);
     case 'delete':
       return command(['del', key], done);
-    case 'add':
-      return command(['sadd', key, text], done);
-    case 'read':
-      return command(['smembers', key], valued);
+    case 'set-add':
+      return command(['sadd', key, operation.text], done);
+    case 'set-read':
+      return command(['smembers', key], (reply) => ok(listOf(reply).map(decodeElement)));
     case 'enqueue':
-      return command(['rpush', key, text], done);
+      return command(['rpush', key, operation.text], done);
     case 'dequeue':
-      return command(['lpop', key], valued);
-    case 'acquire': // `{…}`: both on one server of a cluster
-      return command(['eval', ACQUIRE, 2, key, `{${key}}:token`, text], unless('held', valued));
+      return command(['lpop', key], (reply) => ok(reply === null ? null : decodeElement(String(reply))));
+    case 'acquire': // the hash tag `{…}` puts both keys on one node of a cluster
+      return command(['eval', ACQUIRE, 2, key, `{${key}}:token`, operation.text], unlessZero(DECLINED.acquire, numeric));
     case 'release':
-      return command(['eval', RELEASE, 1, key, text], unless('not held', done));
+      return command(['eval', RELEASE, 1, key, operation.text], unlessZero(DECLINED.release, done));
     case 'generate':
-      return command(['incr', 'ids'], valued);
-    case 'counter add':
-      return command(['incrby', key, text], done);
-    case 'counter read':
-      return command(['get', key], (answer) => ({ type: 'ok', value: Number(answer ?? 0) }));
-    case 'bank transfer': {
-      const { from, to, amount } = value as { from: string; to: string; amount: number };
-      return command(['eval', TRANSFER, 1, 'bank', from, to, amount], done);
-    }
-    case 'bank read':
-      return command(['hgetall', 'bank'], (answer) => ({ type: 'ok', value: mappingOf(answer) }));
-    default:
-      throw new RangeError(`this client has no function ${f}`);
+      return command(['incr', 'ids'], numeric);
+    case 'counter-add':
+      return command(['incrby', key, operation.amount], done);
+    case 'counter-read':
+      return command(['get', key], numeric);
+    case 'transfer':
+      return command(['eval', TRANSFER, 1, 'bank', operation.from, operation.to, operation.amount], done);
+    case 'bank-read':
+      return command(['hgetall', 'bank'], (reply) => ok(balancesOf(listOf(reply))));
   }
 }
 
-function jsonOf(value: RespValue): Json {
-  if (Array.isArray(value)) return value.map(jsonOf);
-  return typeof value === 'string' || typeof value === 'number' ? value : null;
+function listOf(reply: RespValue): readonly string[] {
+  if (!Array.isArray(reply)) throw new Error('the reply is not a list');
+  return reply.map(String);
 }
 
-/** Redis answers a hash as a list: a name, its value, the next name, … */
-function mappingOf(answer: RespValue): Json {
-  const list: readonly RespValue[] = Array.isArray(answer) ? answer : [];
+/** Redis returns a hash as a flat list of names and values. */
+function balancesOf(list: readonly string[]): Json {
   const names = list.filter((_, index) => index % 2 === 0);
-  return Object.fromEntries(names.map((name, index) => [String(name), Number(list[2 * index + 1])]));
+  return Object.fromEntries(names.map((name, index) => [name, decodeNumber(list[2 * index + 1])]));
 }

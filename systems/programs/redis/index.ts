@@ -1,6 +1,8 @@
 /** One Redis server. Synced at every write it must keep all that it acknowledged; else it promises less. */
 import type { ProgramEnv, ProgramSystem } from '../../program.ts';
-import { RedisClient, REDIS_PORT } from './client.ts';
+import { clientOf } from '../kit/client.ts';
+import { STORE_OBJECTS } from '../kit/store.ts';
+import { RedisAdapter, REDIS_PORT } from './client.ts';
 import { OPERATIONS } from './commands.ts';
 import { answersPing, statusOf } from './probes.ts';
 
@@ -11,6 +13,7 @@ export const system: ProgramSystem = {
   leaderRole: 'master',
   nodes: { default: 1, min: 1, max: 1 },
   operations: OPERATIONS,
+  objects: STORE_OBJECTS,
   bugs: {},
   options: {
     appendfsync: {
@@ -33,8 +36,8 @@ export const system: ProgramSystem = {
     ready: answersPing,
     status: statusOf,
   },
-  createClient(env, { workload }) {
+  createClient(env) {
     const node = env.nodes[0]!;
-    return new RedisClient(env as ProgramEnv, { nodeFor: () => node, refused: () => undefined }, workload);
+    return clientOf(env, new RedisAdapter(env as ProgramEnv, { nodeFor: () => node, forget: () => undefined }));
   },
 };

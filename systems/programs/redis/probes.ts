@@ -2,23 +2,28 @@
 import type { NodeId, ProgramStatus } from '../../contract.ts';
 import type { ProgramEnv } from '../../program.ts';
 import { Resp, type RespValue } from '../wire/resp.ts';
+import { within } from '../wire/within.ts';
 import { REDIS_PORT } from './client.ts';
 
-/** ms; a busy machine is no dead one. */
-const PATIENCE = 3000;
+/** Probe timeout in ms, generous for slow machines. */
+const TIMEOUT = 3000;
 
-/** Undefined where there was no answer. */
+/** Sends one command on a connection of its own. Returns undefined if there is no reply. */
 export async function ask(
   env: ProgramEnv,
   node: NodeId,
   words: readonly string[],
   port = REDIS_PORT,
 ): Promise<RespValue | undefined> {
-  const connection = await Resp.open(env.reach(node, port), PATIENCE);
-  if (typeof connection === 'string') return undefined;
-  const reply = await connection.ask(words, PATIENCE);
-  connection.close();
-  return reply.kind === 'answered' ? reply.answer : undefined;
+  let connection: Resp | undefined;
+  try {
+    connection = await Resp.open(env.reach(node, port), TIMEOUT);
+    return await within(TIMEOUT, connection.ask(words));
+  } catch {
+    return undefined;
+  } finally {
+    connection?.close();
+  }
 }
 
 export async function answersPing(env: ProgramEnv, nodes: readonly NodeId[]): Promise<boolean> {

@@ -1,11 +1,9 @@
-/**
- * What each operation is as one statement, which a server does whole or not at all. Databases differ in how it is
- * written, so each has texts of its own.
- */
-import { MISMATCH } from '../../../history/op.ts';
-import type { Completion, Invocation, Json } from '../../contract.ts';
+/** Each store operation as one SQL statement, which the server executes atomically. Each dialect has its own texts. */
+import type { Json } from '../../contract.ts';
+import { DECLINED, type Outcome } from '../kit/outcome.ts';
+import { decodeElement, decodeNumber, decodeValue, type StoreOperation } from '../kit/store.ts';
 
-/** `$1` stands for the first of the values that are named here, and so on. */
+/** Each comment lists the parameters `$1`, `$2`, … of the statement. */
 export interface Texts {
   /** key */
   readonly get: string;
@@ -13,7 +11,9 @@ export interface Texts {
   readonly put: string;
   /** key, expected, next */
   readonly cas: string;
-  /** key, what is appended */
+  /** key, value; changes no row if the key exists */
+  readonly create: string;
+  /** key, suffix */
   readonly append: string;
   /** key */
   readonly delete: string;
@@ -41,91 +41,82 @@ export interface Texts {
   readonly accounts: string;
 }
 
-export const OPERATIONS = [
-  ...['get', 'put', 'cas', 'append', 'delete', 'add', 'read', 'enqueue', 'dequeue'],
-  ...['acquire', 'release', 'generate', 'transfer', 'txn'],
-];
+export const OPERATIONS =
+  'get put cas append delete add read enqueue dequeue acquire release generate transfer txn'.split(' ');
 
-/** What is asked for is in the column `v`. */
+/** Results are in the column `v`. */
 export type Row = { readonly [column: string]: unknown };
-export interface Answer {
+export interface Result {
   readonly rows: readonly Row[];
-  /** The rows that the statement changed, or answers. */
+  /** The number of rows that the statement changed or returned. */
   readonly count: number;
 }
 
-export type Ended = Pick<Completion, 'type' | 'value' | 'error'>;
 export interface Statement {
   readonly text: string;
   readonly values: readonly Json[];
-  ended(answer: Answer): Ended;
+  outcome(result: Result): Outcome;
 }
 
-type End = Statement['ended'];
-const done: End = () => ({ type: 'ok' });
-const first: End = ({ rows }) => ({ type: 'ok', value: (rows[0]?.['v'] as Json | undefined) ?? null });
-const all: End = ({ rows }) => ({ type: 'ok', value: rows.map((row) => row['v'] as Json) });
-const unless =
-  (error: string, end: End): End =>
-  (answer) =>
-    answer.count === 0 ? { type: 'fail', error } : end(answer);
+type Decode = Statement['outcome'];
+const ok = (value: Json): Outcome => ({ kind: 'ok', value });
+const done: Decode = () => ({ kind: 'ok' });
+const first =
+  (decode: (text: string) => Json, absent: Json = null): Decode =>
+  ({ rows: [row] }) =>
+    ok(row === undefined ? absent : decode(String(row['v'])));
+const unlessUnchanged =
+  (error: string, decode: Decode): Decode =>
+  (result) =>
+    result.count === 0 ? { kind: 'declined', error } : decode(result);
 
-export function statementFor(
-  texts: Texts,
-  { f, key = '', value = null }: Invocation,
-  workload: string | undefined,
-): Statement {
-  const text = typeof value === 'string' ? value : JSON.stringify(value);
-  switch (workload === 'counter' || workload === 'bank' ? `${workload} ${f}` : f) {
+export function statementFor(texts: Texts, operation: StoreOperation): Statement {
+  const { key } = operation;
+  const statement = (text: string, values: readonly Json[], outcome: Decode): Statement => ({ text, values, outcome });
+  switch (operation.name) {
     case 'get':
-      return { text: texts.get, values: [key], ended: first };
+      return statement(texts.get, [key], first(decodeValue, operation.absent));
     case 'put':
-      return { text: texts.put, values: [key, text], ended: done };
-    case 'cas': {
-      const [expected, next] = (value as readonly Json[]).map(String) as [string, string];
-      return { text: texts.cas, values: [key, expected, next], ended: unless(MISMATCH, done) };
-    }
     case 'append':
-      return { text: texts.append, values: [key, text], ended: done };
-    case 'delete':
-      return { text: texts.delete, values: [key], ended: done };
-    case 'add':
-      return { text: texts.add, values: [key, text], ended: done };
-    case 'read':
-      return { text: texts.read, values: [key], ended: all };
     case 'enqueue':
-      return { text: texts.enqueue, values: [key, text], ended: done };
+      return statement(texts[operation.name], [key, operation.text], done);
+    case 'cas': {
+      const { expected, text } = operation;
+      const outcome = unlessUnchanged(DECLINED.cas, done);
+      return expected === undefined
+        ? statement(texts.create, [key, text], outcome)
+        : statement(texts.cas, [key, expected, text], outcome);
+    }
+    case 'delete':
+      return statement(texts.delete, [key], done);
+    case 'set-add':
+      return statement(texts.add, [key, operation.text], done);
+    case 'set-read':
+      return statement(texts.read, [key], ({ rows }) => ok(rows.map(({ v }) => decodeElement(String(v)))));
     case 'dequeue':
-      return { text: texts.dequeue, values: [key], ended: first };
+      return statement(texts.dequeue, [key], first(decodeElement));
     case 'acquire':
-      return { text: texts.acquire, values: [key, text], ended: unless('held', first) };
+      return statement(texts.acquire, [key, operation.text], unlessUnchanged(DECLINED.acquire, first(decodeNumber)));
     case 'release':
-      return { text: texts.release, values: [key, text], ended: unless('not held', done) };
+      return statement(texts.release, [key, operation.text], unlessUnchanged(DECLINED.release, done));
     case 'generate':
-      return { text: texts.generate, values: [], ended: first };
-    case 'counter add':
-      return { text: texts.count, values: [key, value], ended: done };
-    case 'counter read':
-      return { text: texts.sum, values: [key], ended: first };
-    case 'bank transfer': {
-      const { from, to, amount } = value as { from: string; to: string; amount: number };
-      // In one order, or transfers there and back would wait for each other.
+      return statement(texts.generate, [], first(decodeNumber));
+    case 'counter-add':
+      return statement(texts.count, [key, operation.amount], done);
+    case 'counter-read':
+      return statement(texts.sum, [key], first(decodeNumber, 0));
+    case 'transfer': {
+      const { from, to, amount } = operation;
+      // A fixed order of rows keeps opposite transfers from deadlocking.
       const rows = [
         [from, -amount],
         [to, amount],
       ].sort();
-      return { text: texts.transfer, values: rows.flat(), ended: done };
+      return statement(texts.transfer, rows.flat(), done);
     }
-    case 'bank read':
-      return {
-        text: texts.accounts,
-        values: [],
-        ended: ({ rows }) => ({
-          type: 'ok',
-          value: Object.fromEntries(rows.map(({ k, v }) => [k, v as Json])),
-        }),
-      };
-    default:
-      throw new RangeError(`this client has no function ${f}`);
+    case 'bank-read':
+      return statement(texts.accounts, [], ({ rows }) =>
+        ok(Object.fromEntries(rows.map(({ k, v }) => [k, decodeNumber(v)]))),
+      );
   }
 }

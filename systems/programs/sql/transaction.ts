@@ -1,51 +1,49 @@
-/** A transaction of several steps, a statement each, as an application would send them. */
-import type { Json } from '../../contract.ts';
-import { reasonOf } from '../wire/outcome.ts';
-import type { Answer, Ended } from './operations.ts';
+/** Runs a transaction with one statement for each step, as an application would. */
+import type { Invocation, Json } from '../../contract.ts';
+import type { Attempt } from '../kit/attempt.ts';
+import { isReadStep, type Outcome } from '../kit/outcome.ts';
+import type { Result } from './operations.ts';
 
-/** `$1` is the key, `$2` what is written. */
+/** `$1` is the key and `$2` the written value. */
 export interface TransactionTexts {
-  readonly begin: string;
   readonly append: string;
   readonly write: string;
-  /** Of what is read: `$1` is the key. */
-  readonly read: string;
+  readonly readList: string;
+  readonly readRegister: string;
 }
 
-export interface Session {
-  /** Sends one statement, once. Rejects with an error that `reasonOf` can tell. */
-  ask(text: string, values?: readonly Json[]): Promise<Answer>;
-  /** Whether a statement that ended so surely did nothing. */
-  isRefusal(reason: string): boolean;
+/** Sends one statement, once. */
+export type Query = (text: string, values?: readonly Json[]) => Promise<Result>;
+
+interface TransactionDialect {
+  readonly transaction: TransactionTexts;
+  decodeList(stored: unknown): Json;
 }
 
-type Step = readonly [f: string, key: string, value: Json];
+type Step = readonly [f: string, key: Json, value: Json];
 
-/** Rejects with the error that ended it, after which the connection takes another one, or is gone. */
+/** Nothing takes effect before `commit` is sent, so an earlier error or timeout is a `fail`. */
 export async function transact(
-  session: Session,
-  texts: TransactionTexts,
-  value: Json,
-  read: (found: Json) => Json = (found) => found,
-): Promise<Ended> {
-  const steps = value as unknown as readonly Step[];
-  const answered: Json[] = [];
-  try {
-    await session.ask(texts.begin);
-    for (const [f, key, written] of steps) {
-      if (f === 'r') {
-        const { rows } = await session.ask(texts.read, [key]);
-        const found = (rows[0]?.['v'] as Json | undefined) ?? null;
-        answered.push([f, key, found === null ? null : read(found)]);
-      } else {
-        await session.ask(f === 'append' ? texts.append : texts.write, [key, written]);
-        answered.push([f, key, written]);
-      }
-    }
-    await session.ask('commit');
-  } catch (error) {
-    if (session.isRefusal(reasonOf(error))) await session.ask('rollback');
-    throw error;
+  query: Query,
+  { transaction: texts, decodeList }: TransactionDialect,
+  { value, object }: Invocation,
+  attempt: Attempt,
+): Promise<Outcome> {
+  const isOfLists = object === 'lists';
+  const results: Json[] = [];
+  await query('begin');
+  for (const [f, key, written] of value as unknown as readonly Step[]) {
+    if (isReadStep(f)) {
+      const { rows } = await query(isOfLists ? texts.readList : texts.readRegister, [String(key)]);
+      const stored = (rows[0]?.['v'] as Json | undefined) ?? null;
+      results.push([f, key, isOfLists && stored !== null ? decodeList(stored) : stored]);
+    } else if (f === 'append' || f === 'w' || f === 'write') {
+      if (!Number.isInteger(written)) throw new Error('transactions can only write integers');
+      await query(f === 'append' ? texts.append : texts.write, [String(key), written]);
+      results.push([f, key, written]);
+    } else throw new Error(`a transaction has no step ${f}`);
   }
-  return { type: 'ok', value: answered };
+  attempt.sending();
+  await query('commit');
+  return { kind: 'ok', value: results };
 }

@@ -1,7 +1,7 @@
 /** Servers on loopback that lose answers, refuse and break off, for the tests of clients; and an env that reaches them. */
 import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { onTestFinished } from 'vitest';
-import type { Client, Completion, Invocation } from '../../contract.ts';
+import type { Client, Completion, Invocation, OptionValues, SystemTraits } from '../../contract.ts';
 import type { ProgramEnv } from '../../program.ts';
 
 export interface Mock {
@@ -71,4 +71,16 @@ export function envOf(...ports: readonly number[]): ProgramEnv {
 
 export function invoked(client: Client, invocation: Invocation, timeout = 5000): Promise<Completion> {
   return new Promise((resolve) => client.invoke(invocation, timeout, resolve));
+}
+
+/** Returns a client of the system, with default options unless `given` has others. It is closed after the test. */
+export function clientFor(system: SystemTraits, env: ProgramEnv, given: OptionValues = {}): Client {
+  const defaults = Object.entries(system.options).map(([name, option]) => [name, option.default]);
+  const client = system.createClient(env, { bugs: [], options: { ...Object.fromEntries(defaults), ...given } });
+  onTestFinished(() => client.close());
+  return client;
+}
+
+export function httpResponse(status: number, body: string): string {
+  return `HTTP/1.1 ${status} X\r\ncontent-length: ${Buffer.byteLength(body)}\r\n\r\n${body}`;
 }

@@ -1,13 +1,9 @@
-/**
- * The protocol of Redis (RESP2) on one connection, for a client that must know what became of each command:
- * nothing waits in a queue while the connection is down, and nothing is ever sent again.
- */
+/** The Redis protocol (RESP2) on one connection. Commands are never queued while disconnected, and never retried. */
 import { connect, type Socket } from 'node:net';
 import type { Address } from '../../program.ts';
-import { reasonOf, type Reply } from './outcome.ts';
 
-/** A refusal of the server's: it did not do what it was asked. */
-export class Refusal {
+/** An error reply. Only some errors guarantee that the command had no effect. */
+export class ErrorReply {
   readonly message: string;
 
   constructor(message: string) {
@@ -15,69 +11,57 @@ export class Refusal {
   }
 }
 
-export type RespValue = string | number | null | Refusal | readonly RespValue[];
+export type RespValue = string | number | null | ErrorReply | readonly RespValue[];
 
 interface Waiting {
-  readonly end: (reply: Reply<RespValue>) => void;
+  readonly resolve: (reply: RespValue) => void;
+  readonly reject: (error: Error) => void;
 }
 
 export class Resp {
   readonly #socket: Socket;
   readonly #waiting: Waiting[] = [];
   #received: Buffer = Buffer.alloc(0);
-  #isOpen = true;
 
-  private constructor(socket: Socket) {
+  private constructor(socket: Socket, onClose: (() => void) | undefined) {
     this.#socket = socket;
+    let reason = new Error('closed');
     socket.on('data', (piece: Buffer) => this.#read(piece));
-    socket.on('error', () => undefined); // `close` follows
+    socket.on('error', (error) => (reason = error)); // `close` follows
     socket.on('close', () => {
-      this.#isOpen = false;
-      for (const { end } of this.#waiting.splice(0)) end({ kind: 'lost', error: 'closed' });
+      onClose?.();
+      for (const { reject } of this.#waiting.splice(0)) reject(reason);
     });
   }
 
-  /** Resolves with the connection, or with why there is none; at the latest after `timeout` ms. */
-  static open(address: Address, timeout: number): Promise<Resp | string> {
-    return new Promise((resolve) => {
+  /** Rejects if there is no connection after `timeout` ms. */
+  static open(address: Address, timeout: number, onClose?: () => void): Promise<Resp> {
+    return new Promise((resolve, reject) => {
       const socket = connect({ ...address, noDelay: true });
-      const late = setTimeout(() => socket.destroy(new Error('timeout')), timeout);
-      const fail = (error: unknown): void => {
-        clearTimeout(late);
-        resolve(reasonOf(error));
+      const timer = setTimeout(() => socket.destroy(new Error('timeout while connecting')), timeout);
+      const fail = (error: Error): void => {
+        clearTimeout(timer);
+        reject(error);
       };
       socket.once('error', fail);
       socket.once('connect', () => {
-        clearTimeout(late);
+        clearTimeout(timer);
         socket.off('error', fail);
-        resolve(new Resp(socket));
+        resolve(new Resp(socket, onClose));
       });
     });
   }
 
-  get isOpen(): boolean {
-    return this.#isOpen;
-  }
-
-  /** One command. A late answer would be taken for that of the next one, so after `timeout` ms the connection ends. */
-  ask(command: readonly (string | number)[], timeout: number): Promise<Reply<RespValue>> {
-    if (!this.#isOpen) return Promise.resolve({ kind: 'unsent', error: 'closed' });
-    return new Promise((resolve) => {
-      const late = setTimeout(() => {
-        resolve({ kind: 'lost', error: 'timeout' });
-        this.close();
-      }, timeout);
-      const end = (reply: Reply<RespValue>): void => {
-        clearTimeout(late);
-        resolve(reply);
-      };
-      this.#waiting.push({ end });
+  /** Sends one command. Rejects if the connection closes before the reply. */
+  ask(command: readonly (string | number)[]): Promise<RespValue> {
+    if (this.#socket.destroyed) return Promise.reject(new Error('closed'));
+    return new Promise((resolve, reject) => {
+      this.#waiting.push({ resolve, reject });
       this.#socket.write(encoded(command));
     });
   }
 
   close(): void {
-    this.#isOpen = false;
     this.#socket.destroy();
   }
 
@@ -86,9 +70,9 @@ export class Resp {
     while (this.#waiting.length > 0) {
       const found = decoded(this.#received, 0);
       if (found === undefined) return;
-      if (found === 'garbage') return this.close();
+      if (found === 'garbage') return void this.#socket.destroy(new Error('the reply is not RESP'));
       this.#received = this.#received.subarray(found.end);
-      this.#waiting.shift()!.end({ kind: 'answered', answer: found.value });
+      this.#waiting.shift()!.resolve(found.value);
     }
   }
 }
@@ -100,11 +84,11 @@ function encoded(command: readonly (string | number)[]): string {
 
 interface Decoded {
   readonly value: RespValue;
-  /** Where the next one begins. */
+  /** Offset of the next reply. */
   readonly end: number;
 }
 
-/** Undefined while the reply is not complete; `garbage` where it is none of Redis. */
+/** Returns undefined if the reply is incomplete, and `garbage` if the bytes are not RESP. */
 function decoded(bytes: Buffer, start: number): Decoded | 'garbage' | undefined {
   const lineEnd = bytes.indexOf('\r\n', start);
   if (lineEnd < 0) return undefined;
@@ -114,7 +98,7 @@ function decoded(bytes: Buffer, start: number): Decoded | 'garbage' | undefined 
     case '+':
       return { value: line, end };
     case '-':
-      return { value: new Refusal(line), end };
+      return { value: new ErrorReply(line), end };
     case ':':
       return { value: Number(line), end };
     case '$': {

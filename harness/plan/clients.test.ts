@@ -1,0 +1,74 @@
+/** A setting of a client or a shipped program either takes effect or is rejected with its place. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import { loadCatalogue } from './load-catalogue.ts';
+import { resolvePlan } from './resolve.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'faultline-plans-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+async function problems(system: string, workload = '{ name: kv }'): Promise<string> {
+  const source = { text: `system: ${system}\nworkload: ${workload}`, file: join(folder, 'plan.yaml') };
+  const resolved = resolvePlan(source.text, source.file, {}, await loadCatalogue([source]));
+  return 'problems' in resolved ? resolved.problems.map(({ path, message }) => `${path}: ${message}`).join('\n') : '';
+}
+
+const HTTP = "http: 80, get: { do: 'GET /', ok: 200 }, put: { do: 'PUT /', ok: 200 }";
+const MODULE = 'module: ./client.mjs, operations: [get, put]';
+
+test.each([
+  [HTTP, /^$/],
+  [`${HTTP}, headers: { token: "a\\n" }`, /^system.client.headers.token: .* cannot contain "\\n"$/],
+  [`${HTTP}, headers: { token: 'a€' }`, /^system.client.headers.token: .* cannot contain "€"$/],
+  [`${HTTP}, headers: { 'my token': a }`, /^system.client.headers.my token: .* not a valid header name$/],
+  [`${HTTP}, cas: { do: 'PUT /', ok: 200, headers: { 'a:': b } }`, /^system.client.cas.headers.a:: /],
+  [`${HTTP}, cas: { do: 'PUT /ключ', ok: 200 }`, /^system.client.cas.do: .* cannot contain "к"$/],
+  [`${HTTP}, cas: { do: 'PUT /', ok: { 200: text }, mismatch: 200 }`, /^system.client.cas.mismatch: .* under `ok`$/],
+  [`${HTTP}, operations: [get, put, cas]`, /^system.client.operations.2: no request is defined for `cas`$/],
+  [`${HTTP}, requests: { get: { do: 'GET /', ok: 200 } }`, /^system.client.requests.get: .* twice$/],
+  [`${HTTP}, clients: shared`, /^system.client.clients: .* only to a client with `program`$/],
+  [`${HTTP}, options: { a: 1 }`, /^system.client.options: /],
+  [`${MODULE}, options: { a: [1] }`, /^$/],
+  [`${MODULE}, refused: 503`, /^system.client.refused: .* only to a client with `http`$/],
+  [`${MODULE}, headers: { a: b }`, /^system.client.headers: /],
+  ["program: 'python3 client.py {ip}', operations: [get, put]", /^system.client.program: `\{ip\}` is not replaced/],
+])('client: { %s }', async (client, expected) => {
+  expect(await problems(`{ command: ./server, client: { ${client} } }`)).toMatch(expected);
+});
+
+test.each([
+  ['postgres, options: { reads: any }', '{ name: list-append }', /^$/],
+  ['postgres, nodes: 1, options: { reads: primary, replication: async }', '{ name: queue }', /^$/],
+  ['postgres, nodes: 1, options: { reads: any }', '{ name: kv }', /^system.options.reads: .* no standby$/],
+  ['postgres, options: { reads: standby }', '{ name: queue }', /^system.options.reads: .* no reads$/],
+  ['postgres, options: { reads: any, isolation: serializable }', '{ name: kv }', /^system.options.reads: /],
+  ['postgres, nodes: 1, options: { replication: sync }', '{ name: kv }', /^system.options.replication: /],
+  ['postgres, options: { commit: remote_apply }', '{ name: kv }', /^system.options.commit: /],
+  ['postgres, options: { cancelAfter: 2s }', '{ name: kv }', /^system.options.cancelAfter: /],
+  ['postgres, options: { cancelAfter: 2s }', '{ name: kv, opTimeout: 3s }', /^$/],
+  ['etcd, options: { reads: serializable }', '{ name: register }', /^$/],
+  ['etcd, options: { reads: serializable }', '{ name: lock }', /^system.options.reads: /],
+  ['redis', '{ model: string-append }', /^$/],
+  ['redis', '{ model: log }', /^workload.model: .* no `read` for an object of type `log`$/],
+])('{ name: %s } with %s', async (system, workload, expected) => {
+  expect(await problems(`{ name: ${system} }`, workload)).toMatch(expected);
+});
+
+const GENERATOR = "generator: () => ({ next: () => ({ f: 'read' }), final: () => [{ f: 'read' }] })";
+let modules = 0;
+
+test.each([
+  [`model: 'counter', ${GENERATOR}`, /^$/],
+  [`model: { name: 'sum', init: () => 0, step: () => 0 }, ${GENERATOR}`, /^$/],
+  [`model: { name: 'bag', init: () => ({}), step: () => 0 }, ${GENERATOR}`, /does not say which type of object/],
+  [`model: { name: 'bag', init: () => ({}), step: () => 0 }, object: 'set', ${GENERATOR}`, /^$/],
+  ["model: 'set', generator() {\nthrow new Error('no seed') }", /generator\(\) of .* threw Error: no seed \(.*\.mjs:2\)/],
+  ["model: 'set', generator: () => ({ next() {}, final: () => [] })", /next\(\) of .* returned undefined/],
+  ["model: 'set', generator: () => ({ next: () => ({ f: 'read' }) })", /expected \{ next\(\), final\(\) \}/],
+])('on Redis, a workload module with `add`, `read` and %s', async (members, expected) => {
+  const file = `workload-${++modules}.mjs`;
+  writeFileSync(join(folder, file), `export const workload = { functions: { add: 1, read: 1 }, ${members} };`);
+  expect(await problems('{ name: redis }', `{ name: ./${file} }`)).toMatch(expected);
+});

@@ -1,0 +1,67 @@
+/** Wraps a workload from the user's module, so that its exceptions and malformed results are reported as the user's. */
+import { inspect } from 'node:util';
+import type { Invocation } from '../../systems/contract.ts';
+import type { Generator, Workload } from '../../workloads/types.ts';
+import { Unprepared } from '../hosts/prepare.ts';
+import { shownSystem } from '../hosts/system.ts';
+import { nonJsonPart } from '../programs/clients/results.ts';
+import { userError } from '../programs/user-code.ts';
+
+/** Returns what is wrong with a result, or undefined. */
+type Check = (result: unknown) => string | undefined;
+
+export function guardedWorkload(workload: Workload): Workload {
+  const subject = (method: string): string => `${method}() of the workload module ${shownSystem(workload.name)}`;
+  const guard = <Owner, Method extends keyof Owner & string>(owner: Owner, method: Method, check?: Check) =>
+    ((...args: unknown[]): unknown => {
+      let result: unknown;
+      try {
+        result = (owner[method] as (...args: unknown[]) => unknown)(...args);
+      } catch (error) {
+        throw userError(subject(method), error);
+      }
+      const problem = check?.(result);
+      if (problem === undefined) return result;
+      // The run ends with the message below; a rejection of this promise must not be reported as well.
+      if (result instanceof Promise) result.catch(() => undefined);
+      const shown = result instanceof Promise ? 'a Promise' : inspect(result, { depth: 1, breakLength: Infinity, maxArrayLength: 5 });
+      throw new Unprepared(`${subject(method)} returned ${shown}: ${problem}`);
+    }) as NonNullable<Owner[Method]>;
+  const createGenerator = guard(workload, 'generator', checkGenerator);
+  return {
+    ...workload,
+    toClient: guard(workload, 'toClient', checkInvocation),
+    fromClient: guard(workload, 'fromClient', checkCompletion),
+    generator(options, random): Generator {
+      const generator = createGenerator(options, random);
+      return {
+        ...(generator.takesTurns !== undefined && { takesTurns: generator.takesTurns }),
+        next: guard(generator, 'next', checkInvocation),
+        final: guard(generator, 'final', checkInvocations),
+        ...(generator.listed && { listed: guard(generator, 'listed') }),
+        ...(generator.completed && { completed: guard(generator, 'completed') }),
+        ...(generator.isSettled && { isSettled: guard(generator, 'isSettled') }),
+      };
+    },
+  };
+}
+
+const checkGenerator: Check = (result) => {
+  const { next, final } = (result ?? {}) as Partial<Generator>;
+  return typeof next === 'function' && typeof final === 'function' ? undefined : 'expected { next(), final() }';
+};
+
+const checkInvocation: Check = (result) => {
+  const { f, value } = (result ?? {}) as Partial<Invocation>;
+  if (typeof f !== 'string') return 'expected an operation such as { f, key, value }';
+  const part = nonJsonPart(value);
+  return part && `\`value\` contains ${part}, which is not a JSON value`;
+};
+
+const checkInvocations: Check = (result) =>
+  Array.isArray(result) ? result.map(checkInvocation).find(Boolean) : 'expected a list of operations';
+
+const checkCompletion: Check = (result) =>
+  ['ok', 'fail', 'info'].includes(String((result as { readonly type?: unknown } | null | undefined)?.type))
+    ? undefined
+    : "expected { type: 'ok' | 'fail' | 'info' }";

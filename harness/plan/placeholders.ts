@@ -1,0 +1,24 @@
+/** Validates the `{placeholders}` in the strings of a plan. */
+import { wordsIn } from '../programs/fillings.ts';
+import { didYouMean, quoted, type Mistake, type Path } from './mistake.ts';
+
+/** Reports unknown `{placeholders}` in a string, or recursively in a list or mapping. */
+export function checkPlaceholders(path: Path, value: unknown, known: readonly string[]): Mistake[] {
+  if (typeof value === 'string') {
+    const unknown = [...new Set(wordsIn(value))].filter((word) => !known.includes(word));
+    return unknown.slice(0, 1).map((word) => ({
+      path,
+      at: 'value',
+      message: `unknown placeholder ${quoted(`{${word}}`)}`,
+      expected: `one of ${known.map((name) => `{${name}}`).join(', ')}, or {{${word}}} for literal braces`,
+      ...didYouMean(word, known),
+    }));
+  }
+  if (Array.isArray(value))
+    return value.flatMap((inner: unknown, index) => checkPlaceholders([...path, index], inner, known));
+  return entriesOf(value).flatMap(([name, inner]) => checkPlaceholders([...path, name], inner, known));
+}
+
+export function entriesOf(value: unknown): [string, unknown][] {
+  return typeof value === 'object' && value !== null && !Array.isArray(value) ? Object.entries(value) : [];
+}

@@ -1,0 +1,186 @@
+/** Every client against a mock of its server: `fail` must be true, a request is sent once, and the deadline holds. */
+import type { Socket } from 'node:net';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import type { Client, Invocation } from '../../../systems/contract.ts';
+import { systems } from '../../../systems/index.ts';
+import { isProgram, type ProgramEnv } from '../../../systems/program.ts';
+import { broker, confirmed, refused, returned } from '../../../systems/programs/testing/amqp.ts';
+import { clientFor, closedPort, envOf, httpResponse, invoked, mockServer } from '../../../systems/programs/testing/mock.ts';
+import { changed, mysqlError, mysqlServer } from '../../../systems/programs/testing/mysql.ts';
+import { DONE, pgError, postgresServer } from '../../../systems/programs/testing/postgres.ts';
+import type { ClientFields } from '../fields.ts';
+import { prepareClients } from './index.ts';
+
+type Reply = string | Buffer;
+type OnRequest = (socket: Socket) => void;
+
+interface Subject {
+  /** Starts a server that handles the handshake itself and passes the request of each operation on. */
+  serve(onRequest: OnRequest): Promise<{ readonly port: number }>;
+  /** Defaults to the client of the shipped system with the subject's name. */
+  client?(port: number): ClientFields;
+  readonly write?: Invocation;
+  readonly read?: Invocation;
+  readonly ok: Reply;
+  /** Errors that guarantee that a write had no effect, and errors that do not. */
+  readonly noEffect: readonly Reply[];
+  readonly unknown: readonly Reply[];
+}
+
+const plain: Subject['serve'] = (onRequest) => mockServer((_, socket) => onRequest(socket));
+const etcdError = (message: string): string => httpResponse(503, JSON.stringify({ error: message, message }));
+const redis: Subject = {
+  serve: (onRequest) =>
+    mockServer((text, socket) =>
+      text.includes('sentinel') ? socket.write('*2\r\n$9\r\n127.0.0.1\r\n$4\r\n6379\r\n') : onRequest(socket),
+    ),
+  ok: '+OK\r\n',
+  noEffect: [
+    '-READONLY You cannot write against a read only replica.\r\n',
+    '-NOREPLICAS Not enough good replicas to write.\r\n',
+    '-MISCONF Errors writing to the AOF file\r\n',
+    '-CLUSTERDOWN The cluster is down\r\n',
+    '-BUSY Redis is busy running a script.\r\n',
+    '-ERR Error running script (call to f_1): @user_script:1: -READONLY You cannot write\r\n',
+  ],
+  unknown: [
+    '-ERR something new\r\n',
+    '-UNBLOCKED force unblock from blocking operation\r\n',
+    '-MISCONF Errors writing to the AOF file script: 1, on @user_script:2.\r\n',
+    'HTTP/1.1 400 Bad Request\r\n\r\n',
+  ],
+};
+const httpStore = { serve: plain, ok: httpResponse(200, ''), noEffect: [httpResponse(503, '')], unknown: [httpResponse(500, '')] };
+
+const SUBJECTS: { readonly [name: string]: Subject } = {
+  etcd: {
+    serve: plain,
+    ok: httpResponse(200, '{"header":{}}'),
+    noEffect: [etcdError('etcdserver: too many requests')],
+    unknown: [etcdError('etcdserver: no leader'), etcdError('etcdserver: request timed out'), httpResponse(200, '<html>')],
+  },
+  redis,
+  'redis-sentinel': redis,
+  'redis-cluster': redis,
+  postgres: {
+    serve: (answer) => postgresServer({ answer }),
+    ok: DONE,
+    noEffect: ['40001', '40P01', '23505', '25006'].map((state) => pgError('ERROR', state)),
+    unknown: [
+      ...['58030', '53100', 'XX000', '57014', '08006', '40003'].map((state) => pgError('ERROR', state)),
+      pgError('PANIC', '58030'),
+      pgError('FATAL', '40001'),
+    ],
+  },
+  galera: {
+    serve: mysqlServer,
+    ok: changed(1),
+    noEffect: [1205, 1062, 1047].map(mysqlError),
+    unknown: [1213, 1180, 1317].map(mysqlError),
+  },
+  rabbitmq: {
+    serve: (onRequest) => broker((_, socket) => onRequest(socket)),
+    write: { f: 'enqueue', key: 'k1', value: 7 },
+    read: { f: 'dequeue', key: 'k1' },
+    ok: confirmed,
+    noEffect: [Buffer.concat([returned, confirmed])],
+    unknown: [refused],
+  },
+  'an HTTP mapping': {
+    ...httpStore,
+    client: () => ({ http: 8080, get: { do: 'GET /{key}', ok: 200 }, put: { do: 'PUT /{key}', ok: 200 }, refused: 503 }),
+  },
+  'a client module': { ...httpStore, client: () => ({ module: 'store-client.mjs', operations: ['get', 'put'] }) },
+  'a client program': {
+    ...httpStore,
+    client: (port) => ({ program: [process.execPath, 'store-program.mjs'], options: { ports: { n1: port } } }),
+  },
+};
+
+/** An env whose deadlines pass only when the test calls `expire`. */
+function envWithDeadline(port: number): { readonly env: ProgramEnv; expire(): void } {
+  const timers = new Set<() => void>();
+  const after = (_: number, fire: () => void): (() => void) => {
+    timers.add(fire);
+    return () => timers.delete(fire);
+  };
+  return { env: { ...envOf(port), after }, expire: () => [...timers][0]!() };
+}
+
+test('every shipped program is a subject', async () => {
+  for (const [name, load] of Object.entries(systems)) {
+    if (isProgram((await load()).system)) expect(Object.keys(SUBJECTS)).toContain(name);
+  }
+});
+
+describe.each(Object.entries(SUBJECTS))('%s', (name, subject) => {
+  const { write = { f: 'put', key: 'k1', value: '7' }, read = { f: 'get', key: 'k1' } } = subject;
+
+  async function connect(port: number): Promise<{ readonly client: Client; expire(): void }> {
+    const { env, expire } = envWithDeadline(port);
+    if (subject.client === undefined) return { client: clientFor((await systems[name]!()).system, env), expire };
+    const createClient = await prepareClients(subject.client(port), `${import.meta.dirname}/fixtures`);
+    const client = createClient(env, { bugs: [], options: {} });
+    const clientsLog = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+    onTestFinished(() => {
+      client.close();
+      clientsLog.mockRestore();
+    });
+    return { client, expire };
+  }
+
+  /** `script` handles the requests in order. */
+  async function start(script: readonly ((socket: Socket, expire: () => void) => void)[]) {
+    let requests = 0;
+    const { port } = await subject.serve((socket) => script[requests++]?.(socket, expire));
+    const { client, expire } = await connect(port);
+    return { client, expire, requests: () => requests };
+  }
+  const replying = (reply: Reply) => (socket: Socket) => void socket.write(reply);
+
+  test('only an error on the allow-list makes a write `fail`, and nothing is retried', async () => {
+    const cases = [
+      ...subject.noEffect.map((reply) => ({ reply, type: 'fail' })),
+      ...subject.unknown.map((reply) => ({ reply, type: 'info' })),
+    ];
+    const { client, requests } = await start([...cases.map(({ reply }) => reply), subject.ok].map(replying));
+    for (const { reply, type } of cases)
+      expect(await invoked(client, write), String(reply)).toEqual({ type, node: 'n1', error: expect.stringMatching(/\w/) });
+    expect(await invoked(client, write)).toEqual({ type: 'ok', node: 'n1' });
+    expect(requests()).toBe(cases.length + 1);
+  });
+
+  test('after a broken connection a write is `info` and a read is `fail`', async () => {
+    const close = (socket: Socket): void => void socket.destroy();
+    const { client, requests } = await start([close, close]);
+    expect(await invoked(client, write)).toMatchObject({ type: 'info', node: 'n1' });
+    expect(await invoked(client, read)).toMatchObject({ type: 'fail', node: 'n1' });
+    expect(requests()).toBe(2);
+  });
+
+  test('after a timeout a write is `info`, a read is `fail`, and a late reply is not used', async () => {
+    const late = (socket: Socket, expire: () => void): void => {
+      expire();
+      socket.write(subject.noEffect[0]!);
+    };
+    const { client, requests } = await start([late, late, replying(subject.ok)]);
+    expect(await invoked(client, write)).toEqual({ type: 'info', node: 'n1', error: 'timeout' });
+    expect(await invoked(client, read)).toEqual({ type: 'fail', node: 'n1', error: 'timeout' });
+    expect(await invoked(client, write)).toEqual({ type: 'ok', node: 'n1' });
+    expect(requests()).toBe(3);
+  });
+
+  test('a write that times out before it is sent is `fail`, and is never sent', async () => {
+    const { client, expire, requests } = await start([replying(subject.ok), replying(subject.ok)]);
+    const first = invoked(client, write);
+    expire();
+    expect((await first).type).toBe('fail');
+    expect((await invoked(client, write)).type).toBe('ok');
+    expect(requests()).toBe(1);
+  });
+
+  test('a write to a closed port is `fail`', async () => {
+    const { client } = await connect(await closedPort());
+    expect(await invoked(client, write)).toMatchObject({ type: 'fail', error: expect.stringContaining('ECONNREFUSED') });
+  });
+});

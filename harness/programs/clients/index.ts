@@ -1,0 +1,29 @@
+/** Creates the clients that a plan's `client` field describes: an HTTP mapping, a module or a program. */
+import { resolve } from 'node:path';
+import type { ProgramEnv } from '../../../systems/program.ts';
+import { clientOf } from '../../../systems/programs/kit/client.ts';
+import { stageEnvironment } from '../../hosts/netns/enter.ts';
+import { locate, needsOf, placed } from '../executables.ts';
+import { requestsOf, type ClientFields } from '../fields.ts';
+import { fillIn } from '../fillings.ts';
+import { HttpAdapter } from './http-client.ts';
+import { LineAdapter } from './line-client.ts';
+import { LinePool } from './line-pool.ts';
+import { loadClientModule, type CreateClient } from './module-client.ts';
+
+/** Returns the operations that the client supports. */
+export function operationsOf(client: ClientFields | undefined): readonly string[] {
+  return client === undefined ? [] : (client.operations ?? [...requestsOf(client).keys()]);
+}
+
+/** Rejects with `Unprepared` if the module or program cannot be used. Paths are relative to `folder`. */
+export async function prepareClients(client: ClientFields, folder: string): Promise<CreateClient> {
+  const { module, program, options } = client;
+  if (module !== undefined) return loadClientModule(resolve(folder, module), operationsOf(client), options ?? {});
+  if (program === undefined) return (env) => clientOf(env, new HttpAdapter(env as ProgramEnv, client));
+  const command = placed(program, folder).map((word) => fillIn(word, { folder }));
+  locate(needsOf(command), stageEnvironment()['PATH'] ?? '');
+  const pool = new LinePool({ command, cwd: folder, isShared: client.clients === 'shared', options });
+  let clients = 0;
+  return (env) => clientOf(env, new LineAdapter(env as ProgramEnv, pool, clients++));
+}

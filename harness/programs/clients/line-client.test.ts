@@ -1,0 +1,93 @@
+import { expect, onTestFinished, test, vi } from 'vitest';
+import type { Client, Json } from '../../../systems/contract.ts';
+import { clientOf } from '../../../systems/programs/kit/client.ts';
+import { envOf, invoked } from '../../../systems/programs/testing/mock.ts';
+import { LineAdapter } from './line-client.ts';
+import { LinePool } from './line-pool.ts';
+
+/** Does what the value of each operation says. */
+const OBEDIENT = `
+require('node:readline').createInterface({ input: process.stdin }).on('line', (line) => {
+  const { id, f, value, ...rest } = JSON.parse(line);
+  const answer = (fields) => console.log(JSON.stringify({ id, ...fields }));
+  if (f === 'init') return answer({ type: 'ok' });
+  if (value === 'silent') return;
+  if (value === 'throw') throw new Error('no such table');
+  console.log('a line for people');
+  answer(value === 'echo' ? { type: 'ok', value: rest } : value);
+});`;
+
+function runOf(command: readonly string[], isShared = false) {
+  const log = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  const clock = { ahead: 0 };
+  let abort = (_: Error): void => {};
+  const aborted = new Promise<string>((resolve) => (abort = (error) => resolve(`${error.name}: ${error.message}`)));
+  const env = { ...envOf(1, 2), abort, now: () => performance.now() + clock.ahead };
+  const pool = new LinePool({ command, cwd: '.', isShared });
+  const clients: Client[] = [];
+  onTestFinished(() => {
+    for (const client of clients) client.close();
+    pool.close();
+    log.mockRestore();
+  });
+  const newClient = (): Client => clients[clients.push(clientOf(env, new LineAdapter(env, pool, clients.length))) - 1]!;
+  return { newClient, aborted, clock };
+}
+
+const obedient = (isShared?: boolean) => runOf([process.execPath, '-e', OBEDIENT], isShared);
+const put = (client: Client, value: Json, timeout = 60_000) => invoked(client, { f: 'put', key: 'k1', value }, timeout);
+const finalRead = (client: Client) => void invoked(client, { f: 'get', value: 'silent', final: true }, 60_000);
+
+test.each([true, false])('requests and answers, shared: %s', async (isShared) => {
+  const { newClient } = obedient(isShared);
+  const [first, second] = [newClient(), newClient()];
+  expect(await invoked(second, { f: 'read', key: 'k1', value: 'echo', object: 'set', final: true }, 60_000)).toMatchObject({
+    value: { client: 1, node: 'n1', address: '127.0.0.1', key: 'k1', object: 'set', final: true },
+  });
+  expect(await put(first, { type: 'fail', error: 'mismatch' })).toEqual({ type: 'fail', error: 'mismatch', node: 'n1' });
+  expect(await put(first, { type: 'ok', node: 'n2' })).toEqual({ type: 'ok', node: 'n2' });
+  expect(await put(first, 'silent', 20)).toMatchObject({ type: 'info', error: 'timeout' });
+  expect(await put(first, 'throw')).toMatchObject({ type: 'info', error: expect.stringMatching(/ended \(exit code 1\).*no such table/) });
+  expect((await put(first, 'echo')).type).toBe('ok');
+});
+
+test.each([
+  ['exits', 'echo no module named redis >&2; exit 1', /ended \(exit code 1\).*no module named redis/],
+  ['rejects init', `read l; echo '{"id":1,"type":"fail","error":"no licence"}'; exec cat`, /answered `init` with fail \(no licence\)/],
+  ['has a wrong type', `read l; echo '{"id":1,"type":"OK"}'; exec cat`, /"type":"OK".*must be "ok", "fail" or "info"/],
+  ['floods stdout', 'exec yes debugging output of some length', /more than 16 MB without an answer.*debugging/],
+  ['prints an endless line', 'exec cat /dev/zero', /more than 16 MB without an answer/],
+])('a program that %s ends the run before any operation', async (_, script, message) => {
+  const { newClient, aborted } = runOf(['sh', '-c', script]);
+  newClient();
+  expect(await aborted).toMatch(/^Unprepared: the client program/);
+  expect(await aborted).toMatch(message);
+});
+
+test('a program that does not exist ends the run', async () => {
+  const { newClient, aborted } = runOf(['/no/such/program']);
+  newClient();
+  expect(await aborted).toMatch(/could not be started .*ENOENT/);
+});
+
+test('a program that crashes on its first operation ends the run', async () => {
+  const { newClient, aborted } = obedient();
+  await put(newClient(), 'throw');
+  expect(await aborted).toContain('no such table');
+});
+
+test('the final reads do not wait for a program that never answered init', async () => {
+  const { newClient, aborted, clock } = runOf(['sleep', '600']);
+  const client = newClient();
+  clock.ahead = 6000;
+  finalRead(client);
+  expect(await aborted).toContain('did not answer `init`');
+});
+
+test('the final reads do not wait for a program that never answered an operation', async () => {
+  const { newClient, aborted } = obedient(true);
+  const client = newClient();
+  while ((await put(client, 'silent', 20)).type !== 'info');
+  finalRead(client);
+  expect(await aborted).toContain('answered no operation');
+});

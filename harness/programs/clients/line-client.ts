@@ -1,0 +1,74 @@
+/** The adapter for a client program, which performs each operation in a process of its own. */
+import type { Completion, Invocation } from '../../../systems/contract.ts';
+import type { ProgramEnv } from '../../../systems/program.ts';
+import type { Attempt } from '../../../systems/programs/kit/attempt.ts';
+import type { Adapter } from '../../../systems/programs/kit/client.ts';
+import { DECLINED, type Outcome } from '../../../systems/programs/kit/outcome.ts';
+import type { LinePool, PooledProgram } from './line-pool.ts';
+
+export class LineAdapter implements Adapter {
+  readonly routing = 'leader-writes';
+  readonly #env: ProgramEnv;
+  readonly #pool: LinePool;
+  readonly #number: number;
+  #pooled: PooledProgram | undefined;
+
+  /** `number` tells the clients of a shared process apart. */
+  constructor(env: ProgramEnv, pool: LinePool, number: number) {
+    this.#env = env;
+    this.#pool = pool;
+    this.#number = number;
+    this.#pooled = pool.take(env);
+  }
+
+  async invoke({ f, key, value, object, final }: Invocation, attempt: Attempt): Promise<Outcome> {
+    const [env, pool] = [this.#env, this.#pool];
+    if (this.#pooled === undefined || this.#pooled.program.hasEnded) this.#pooled = pool.take(env);
+    const pooled = this.#pooled;
+    if (final) pool.checkAlive(env, pooled);
+    // Waiting for the program says nothing about the node, so the client does not move to another one.
+    attempt.connected();
+    try {
+      await pooled.started;
+    } catch (error) {
+      return { kind: 'error', error: `the client program ${(error as Error).message}` };
+    }
+    attempt.sending();
+    const { node } = attempt;
+    const address = env.reach(node!, 0).host;
+    const timeout = Math.max(1, Math.round(attempt.timeLeft));
+    const request = { client: this.#number, f, node, address, key, value, object, final, timeout };
+    const { answer, forget } = pooled.program.ask(request);
+    let isWaiting = true;
+    attempt.onAbort(() => {
+      if (!isWaiting) return;
+      forget();
+      pool.timedOut(pooled);
+      this.#pooled = undefined;
+    });
+    try {
+      const completion = await answer;
+      pool.answered();
+      if (completion.node !== undefined && env.nodes.includes(completion.node)) attempt.node = completion.node;
+      return outcomeOf(completion);
+    } catch (error) {
+      const { message } = error as Error;
+      pool.crashed(env, message);
+      return { kind: 'error', error: `the client program ${message}` };
+    } finally {
+      isWaiting = false;
+    }
+  }
+
+  close(): void {
+    if (this.#pooled !== undefined) this.#pool.release(this.#pooled);
+    this.#pooled = undefined;
+  }
+}
+
+function outcomeOf({ type, value, error = `the client program answered ${type}` }: Completion): Outcome {
+  const result = value !== undefined && { value };
+  if (type === 'ok') return { kind: 'ok', ...result };
+  if (type === 'info') return { kind: 'error', error, ...result };
+  return { kind: Object.values<string>(DECLINED).includes(error) ? 'declined' : 'refused', error, ...result };
+}

@@ -1,0 +1,108 @@
+/** The processes of a client program in one run. Ends the run if the program has never worked. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { ProgramEnv } from '../../../systems/program.ts';
+import { Unprepared } from '../../hosts/prepare.ts';
+import type { ClientOptions } from './function-client.ts';
+import { LineProgram } from './line-program.ts';
+
+/** How long a program may take to answer `init`, ms: an interpreter on a busy machine is slow to start. */
+const START_TIMEOUT = 30_000;
+/** The shorter limit that applies once the workload has ended, ms. */
+const FINAL_START_TIMEOUT = 5000;
+const FLUSH_HINT = 'it must print one line of JSON with the "id" and a "type" for each request, and flush stdout';
+
+export interface LineOptions {
+  readonly command: readonly string[];
+  readonly cwd: string;
+  /** One process serves all clients. */
+  readonly isShared: boolean;
+  readonly options?: ClientOptions | undefined;
+}
+
+export interface PooledProgram {
+  readonly program: LineProgram;
+  /** Resolves when the program has answered `init`. */
+  readonly started: Promise<void>;
+}
+
+export class LinePool {
+  readonly #options: LineOptions;
+  readonly #idle: PooledProgram[] = [];
+  #shared: PooledProgram | undefined;
+  #firstStart: number | undefined;
+  #hasStarted = false;
+  #hasAnswered = false;
+  /** The program that most recently let an operation time out. */
+  #silent: LineProgram | undefined;
+
+  constructor(options: LineOptions) {
+    this.#options = options;
+  }
+
+  take(env: ProgramEnv): PooledProgram {
+    const { isShared } = this.#options;
+    const existing = isShared ? this.#shared : this.#idle.pop();
+    if (existing !== undefined && !existing.program.hasEnded) return existing;
+    const started = this.#start(env);
+    if (isShared) this.#shared = started;
+    return started;
+  }
+
+  release(pooled: PooledProgram): void {
+    if (!this.#options.isShared) this.#idle.push(pooled);
+  }
+
+  /** Called if an operation timed out. The process may be stuck, so it is replaced unless it is shared. */
+  timedOut({ program }: PooledProgram): void {
+    this.#silent = program;
+    if (!this.#options.isShared) program.close();
+  }
+
+  answered(): void {
+    this.#hasAnswered = true;
+  }
+
+  /** Called if a program ended during an operation. A program that has worked before is simply started again. */
+  crashed(env: ProgramEnv, problem: string): void {
+    if (!this.#hasAnswered) this.#abort(env, problem);
+  }
+
+  /** Called for each final read, so that a run does not wait for a program that has answered nothing. */
+  checkAlive(env: ProgramEnv, { program }: PooledProgram): void {
+    if (this.#hasAnswered) return;
+    if (this.#silent !== undefined) {
+      this.#abort(env, this.#silent.explain(`answered no operation within its timeout; ${FLUSH_HINT}`));
+    } else if (!this.#hasStarted && env.now() - this.#firstStart! > FINAL_START_TIMEOUT) {
+      this.#abort(env, program.explain(`did not answer \`init\`; ${FLUSH_HINT}`));
+    }
+  }
+
+  /** Ends the processes that no client is using. */
+  close(): void {
+    this.#shared?.program.close();
+    for (const { program } of this.#idle) program.close();
+  }
+
+  #start(env: ProgramEnv): PooledProgram {
+    const { command, cwd, options } = this.#options;
+    this.#firstStart ??= env.now();
+    const program = new LineProgram(command, cwd, (problem) => this.#abort(env, problem));
+    const nodes = Object.fromEntries(env.nodes.map((node) => [node, env.reach(node, 0).host]));
+    const timeout = sleep(START_TIMEOUT, undefined, { ref: false });
+    const started = Promise.race([program.ask({ f: 'init', nodes, options }).answer, timeout]).then((answer) => {
+      if (answer?.type === 'ok') return void (this.#hasStarted = true);
+      const problem = answer
+        ? `answered \`init\` with ${answer.type}${answer.error === undefined ? '' : ` (${answer.error})`}`
+        : `did not answer \`init\` within ${START_TIMEOUT / 1000} s; ${FLUSH_HINT}`;
+      program.close();
+      throw new Error(program.explain(problem));
+    });
+    // A later start can fail because the program connects to a node that is down.
+    started.catch(({ message }: Error) => this.#hasStarted || this.#abort(env, message));
+    return { program, started };
+  }
+
+  #abort(env: ProgramEnv, problem: string): void {
+    env.abort?.(new Unprepared(`the client program (system.client.program) ${problem}`));
+  }
+}

@@ -1,0 +1,125 @@
+/**
+ * One process of a client program. Each request is a line of JSON on its stdin, each answer a line on its stdout.
+ *
+ *     → {"id":1,"f":"init","nodes":{"n1":"10.9.0.1","n2":"10.9.0.2"}}       ← {"id":1,"type":"ok"}
+ *     → {"id":2,"client":3,"f":"put","key":"k1","value":"7","node":"n2","address":"10.9.0.2","timeout":1000}
+ *     ← {"id":2,"type":"fail","error":"not the leader"}
+ */
+import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
+import type { Completion, Json } from '../../../systems/contract.ts';
+import { shortLine } from '../../../systems/programs/kit/outcome.ts';
+import { describeFailure } from '../../words/failure-cause.ts';
+import { memberAt, parsedJson } from '../json-path.ts';
+
+/** The most that a program may print between two answers, in MB. This also limits the length of an answer. */
+const MAX_OUTPUT_MB = 16;
+/** How many characters of other output are kept to explain a failure. */
+const TAIL_LENGTH = 8000;
+
+type Request = { readonly [member: string]: Json | undefined };
+
+interface Waiting {
+  readonly resolve: (answer: Completion) => void;
+  readonly reject: (error: Error) => void;
+}
+
+export class LineProgram {
+  readonly #child: ChildProcessWithoutNullStreams;
+  readonly #onProtocolError: (problem: string) => void;
+  readonly #waiting = new Map<number, Waiting>();
+  #lastId = 0;
+  #ending: string | undefined;
+  #partialLine = '';
+  #tail = '';
+  #sinceAnswer = 0;
+
+  constructor(command: readonly string[], cwd: string, onProtocolError: (problem: string) => void) {
+    const [program = '', ...args] = command;
+    this.#onProtocolError = onProtocolError;
+    this.#child = spawn(program, args, { cwd });
+    this.#child.stdin.on('error', () => undefined); // `close` follows
+    this.#child.stdout.setEncoding('utf8').on('data', (chunk: string) => this.#count(chunk) && this.#read(chunk));
+    this.#child.stderr.setEncoding('utf8').on('data', (chunk: string) => this.#count(chunk) && this.#log(chunk));
+    this.#child.once('error', (error) => this.#end(`could not be started (${error.message})`));
+    this.#child.once('close', (code, signal) => this.#end(`ended (${signal ?? `exit code ${code}`})`));
+  }
+
+  get hasEnded(): boolean {
+    return this.#ending !== undefined;
+  }
+
+  /** Returns `what`, followed by the line of output that looks like the cause, or else by the last lines. */
+  explain(what: string): string {
+    return describeFailure(what, `${this.#tail}\n${this.#partialLine.slice(0, TAIL_LENGTH)}`.split('\n'));
+  }
+
+  /** Rejects if the program ends before it answers. After `forget`, the answer is ignored. */
+  ask(request: Request): { readonly answer: Promise<Completion>; readonly forget: () => void } {
+    const id = ++this.#lastId;
+    const answer = new Promise<Completion>((resolve, reject) => {
+      if (this.#ending !== undefined) return reject(new Error(this.#ending));
+      this.#waiting.set(id, { resolve, reject });
+      this.#child.stdin.write(`${JSON.stringify({ id, ...request })}\n`);
+    });
+    return { answer, forget: () => void this.#waiting.delete(id) };
+  }
+
+  close(): void {
+    this.#child.kill('SIGKILL');
+    // The program's own children may still hold the pipes.
+    this.#child.stdout.destroy();
+    this.#child.stderr.destroy();
+  }
+
+  #count(chunk: string): boolean {
+    this.#sinceAnswer += chunk.length;
+    if (this.#sinceAnswer <= MAX_OUTPUT_MB * 2 ** 20) return true;
+    this.#onProtocolError(this.explain(`printed more than ${MAX_OUTPUT_MB} MB without an answer`));
+    this.close();
+    return false;
+  }
+
+  #read(chunk: string): void {
+    const end = chunk.lastIndexOf('\n');
+    if (end < 0) return void (this.#partialLine += chunk);
+    const lines = (this.#partialLine + chunk.slice(0, end)).split('\n');
+    this.#partialLine = chunk.slice(end + 1);
+    const others = lines.filter((line) => !this.#handleAnswer(line));
+    if (others.length > 0) this.#log(`${others.join('\n')}\n`);
+  }
+
+  /** Returns false if the line is ordinary output. */
+  #handleAnswer(line: string): boolean {
+    const json = /^\s*\{/.test(line) ? parsedJson(line) : undefined;
+    const member = (name: string): Json | undefined => memberAt(json ?? null, [name]);
+    const [id, type, value, error, node] = ['id', 'type', 'value', 'error', 'node'].map(member);
+    if (id === undefined || type === undefined) return false;
+    this.#sinceAnswer = 0;
+    const waiting = this.#waiting.get(Number(id));
+    if (waiting === undefined) return true; // after its timeout
+    if (type !== 'ok' && type !== 'fail' && type !== 'info') {
+      this.#onProtocolError(`answered ${shortLine(line)}; "type" must be "ok", "fail" or "info"`);
+      return true;
+    }
+    this.#waiting.delete(Number(id));
+    waiting.resolve({
+      type,
+      ...(value !== undefined && { value }),
+      ...(error !== undefined && error !== null && { error: typeof error === 'string' ? error : JSON.stringify(error) }),
+      ...(typeof node === 'string' && { node }),
+    });
+    return true;
+  }
+
+  /** The sandbox's stderr goes to clients.log. */
+  #log(text: string): void {
+    this.#tail = (this.#tail + text).slice(-TAIL_LENGTH);
+    process.stderr.write(text);
+  }
+
+  #end(how: string): void {
+    this.#ending ??= this.explain(how);
+    for (const { reject } of this.#waiting.values()) reject(new Error(this.#ending));
+    this.#waiting.clear();
+  }
+}

@@ -1,0 +1,92 @@
+/** Loads a client module, which exports either `createClient` or one function for each operation. */
+import { inspect } from 'node:util';
+import type { Client, ClientEnv, Completion, SystemConfig } from '../../../systems/contract.ts';
+import type { ProgramEnv } from '../../../systems/program.ts';
+import { clientOf } from '../../../systems/programs/kit/client.ts';
+import { errorText } from '../../../systems/programs/kit/outcome.ts';
+import { within } from '../../../systems/programs/wire/within.ts';
+import { Unprepared } from '../../hosts/prepare.ts';
+import { importedAt, shownSystem } from '../../hosts/system.ts';
+import { userError } from '../user-code.ts';
+import { FunctionAdapter, type ClientOptions } from './function-client.ts';
+import { nonJsonPart } from './results.ts';
+
+export type CreateClient = (env: ClientEnv, config: SystemConfig) => Client;
+type Exports = { readonly [name: string]: unknown };
+
+const IMPORT_TIMEOUT_S = 30;
+
+/** Rejects with `Unprepared` if the module cannot be loaded or lacks one of `operations`. */
+export async function loadClientModule(
+  path: string,
+  operations: readonly string[],
+  options: ClientOptions,
+): Promise<CreateClient> {
+  const subject = `the client module ${shownSystem(path)}`;
+  const named = await within(IMPORT_TIMEOUT_S * 1000, importedAt(path, 'client'));
+  if (named === undefined) throw new Unprepared(`${subject} did not finish loading within ${IMPORT_TIMEOUT_S} s`);
+  // The default export covers CommonJS modules, and `delete`, which cannot name a function.
+  const module: Exports = { ...(named['default'] as Exports | undefined), ...named };
+  const { createClient } = module;
+  if (typeof createClient === 'function') {
+    return (env, config) => {
+      const all = { ...config.options, ...options } as SystemConfig['options'];
+      return guarded(subject, env, () => createClient(env, { ...config, options: all }));
+    };
+  }
+  const missing = operations.filter((f) => typeof module[f] !== 'function');
+  if (missing.length === 0) return (env) => clientOf(env, new FunctionAdapter(env as ProgramEnv, module, subject, options));
+  const found = Object.keys(module).filter((name) => name !== 'default');
+  throw new Unprepared(
+    `${subject} exports neither \`createClient\` nor a function for ${missing.join(', ')}; it exports ${found.join(', ') || 'nothing'}`,
+  );
+}
+
+/** Wraps the result of `createClient`, so that its exceptions and malformed completions are reported as the user's. */
+function guarded(subject: string, env: ClientEnv, create: () => unknown): Client {
+  const call = <T>(method: string, run: () => T): T => {
+    try {
+      return run();
+    } catch (error) {
+      throw userError(`${method}() of ${subject}`, error);
+    }
+  };
+  const client = call('createClient', create) as Partial<Client> | null | undefined;
+  if (typeof client?.invoke !== 'function') {
+    const hint = client instanceof Promise ? '; createClient must not be async' : '';
+    throw new Unprepared(`createClient() of ${subject} returned no object with invoke() and close()${hint}`);
+  }
+  return {
+    invoke(invocation, timeout, done) {
+      const complete = (given: unknown): void => {
+        const problem = problemWith(given);
+        if (problem === undefined) return done(withErrorText(given as Completion));
+        const answer = inspect(given, { depth: 1, breakLength: Infinity, maxArrayLength: 5, maxStringLength: 80 });
+        env.abort?.(new Unprepared(`${subject} completed ${invocation.f} with ${answer}: ${problem}`));
+      };
+      const returned: unknown = call('invoke', () => client.invoke!(invocation, timeout, complete));
+      if (!(returned instanceof Promise)) return;
+      returned.then(
+        // An async invoke() may return its completion. The load ignores a second completion.
+        (value: unknown) => problemWith(value) === undefined && complete(value),
+        (error: unknown) => env.abort?.(userError(`invoke() of ${subject}`, error)),
+      );
+    },
+    close: () => call('close', () => client.close?.()),
+  };
+}
+
+function problemWith(completion: unknown): string | undefined {
+  const { type, value, node } = (completion ?? {}) as Exports;
+  if (type !== 'ok' && type !== 'fail' && type !== 'info') return "expected { type: 'ok' | 'fail' | 'info' }";
+  if (node !== undefined && node !== null && typeof node !== 'string') return '`node` must be the name of a node';
+  const part = nonJsonPart(value);
+  return part && `\`value\` contains ${part}, which is not a JSON value`;
+}
+
+function withErrorText(completion: Completion): Completion {
+  const error: unknown = completion.error;
+  return error === undefined || error === null || typeof error === 'string'
+    ? completion
+    : { ...completion, error: errorText(error) };
+}

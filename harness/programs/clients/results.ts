@@ -1,0 +1,29 @@
+/** What the operations of custom clients return, and whether a history can record it. */
+import type { Invocation } from '../../../systems/contract.ts';
+
+const WITHOUT_RESULT = ['put', 'append', 'delete', 'add', 'enqueue', 'transfer'];
+
+/** Whether the operation is an unconditional write that returns nothing. An append to a log returns an offset. */
+export function hasNoResult({ f, object }: Invocation): boolean {
+  return WITHOUT_RESULT.includes(f) && !(f === 'append' && object === 'log');
+}
+
+const MAX_DEPTH = 100;
+
+/** Describes the first part of a value that JSON cannot represent, such as `a Buffer`; undefined if there is none. */
+export function nonJsonPart(value: unknown, depth = 0): string | undefined {
+  if (typeof value === 'number') return Number.isFinite(value) ? undefined : String(value);
+  if (['bigint', 'function', 'symbol'].includes(typeof value)) return `a ${typeof value}`;
+  if (typeof value !== 'object' || value === null) return undefined;
+  if (depth > MAX_DEPTH) return 'a circular reference';
+  const isBinary = value instanceof Uint8Array;
+  // A Date has a JSON form. So has a Buffer, but it never equals the string that was written.
+  if (!isBinary && 'toJSON' in value) return undefined;
+  if (isBinary || !['[object Object]', '[object Array]'].includes(Object.prototype.toString.call(value)))
+    return `an instance of ${value.constructor.name}`;
+  for (const member of Object.values(value)) {
+    const part = nonJsonPart(member, depth + 1);
+    if (part !== undefined) return part;
+  }
+  return undefined;
+}

@@ -1,0 +1,84 @@
+/** Attributes errors in the user's modules to those modules, so that they are not reported as Faultline's own. */
+import { dirname, relative, sep } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { inspect } from 'node:util';
+import { Unprepared } from '../hosts/prepare.ts';
+import { isSystemPath, shownSystem } from '../hosts/system.ts';
+import type { ProgramFields } from './fields.ts';
+
+/** The folder that contains Faultline's compiled code. */
+const OWN_FOLDER = dirname(dirname(dirname(fileURLToPath(import.meta.url)))) + sep;
+const FRAME = /^\s+at (?:async )?(?:.*?\()?((?:file:\/\/)?\/[^\n]+?):(\d+):\d+\)?$/gm;
+
+interface Frame {
+  readonly file: string;
+  readonly line: string;
+}
+
+interface NamedModules {
+  readonly system: { readonly name: string; readonly described?: Pick<ProgramFields, 'client'> };
+  readonly workload: { readonly name: string };
+}
+
+/** Names the user's modules that a plan runs, for error messages; undefined if there are none. */
+export function userCodeOf({ system, workload }: NamedModules): string | undefined {
+  const client = system.described?.client?.module;
+  const modules = [
+    ...(client === undefined ? [] : [`the client module ${client}`]),
+    ...(isSystemPath(system.name) ? [`the system module ${shownSystem(system.name)}`] : []),
+    ...(isSystemPath(workload.name) ? [`the workload module ${shownSystem(workload.name)}`] : []),
+  ];
+  return modules.length === 0 ? undefined : modules.join(' or ');
+}
+
+/** Returns `SUBJECT threw TypeError: … (file:line)` as an error that the command line reports as the user's. */
+export function userError(subject: string, thrown: unknown): Error {
+  if (isReported(thrown)) return thrown;
+  const text = thrown instanceof Error ? `${thrown.name}: ${thrown.message}` : inspect(thrown, { depth: 1 });
+  const frames = framesOf(thrown).filter(({ file }) => !file.startsWith(OWN_FOLDER));
+  const frame = frames.find(({ file }) => !file.includes(`${sep}node_modules${sep}`)) ?? frames[0];
+  const place = frame === undefined ? '' : ` (${shortPath(frame.file)}:${frame.line})`;
+  return new Unprepared(`${subject} threw ${text}${place}`);
+}
+
+/** Like `userError`, for an error of unknown origin. Returns the error unchanged if Faultline's own code threw it. */
+export function attributed(subject: string | undefined, thrown: unknown): unknown {
+  return subject === undefined || framesOf(thrown)[0]?.file.startsWith(OWN_FOLDER) === true ? thrown : userError(subject, thrown);
+}
+
+/**
+ * Reports the errors that nothing catches, such as a throw in a timer or an unhandled rejection, and calls of
+ * `process.exit` in the user's code. Only for the sandbox process, which belongs to one run.
+ */
+export function catchUncaught(subject: string | undefined, onError: (error: unknown) => void): void {
+  const report = (error: unknown): void => onError(attributed(subject, error));
+  process.on('uncaughtException', report);
+  process.on('unhandledRejection', report);
+  if (subject === undefined) return;
+  const exit = process.exit.bind(process);
+  process.exit = (code) => {
+    const caller = framesOf(new Error())[1];
+    if (caller === undefined || caller.file.startsWith(OWN_FOLDER)) return exit(code);
+    const error = new Unprepared(`${subject} called process.exit(${code ?? ''}) (${shortPath(caller.file)}:${caller.line})`);
+    onError(error);
+    throw error;
+  };
+}
+
+function isReported(thrown: unknown): thrown is Error {
+  return thrown instanceof Error && ['Unprepared', 'ModelError'].includes(thrown.name);
+}
+
+/** Innermost first, without Node's internal frames. */
+function framesOf(thrown: unknown): readonly Frame[] {
+  const stack = thrown instanceof Error ? (thrown.stack ?? '') : '';
+  return [...stack.matchAll(FRAME)].map(([, where, line]) => ({
+    file: where!.startsWith('file:') ? fileURLToPath(where!) : where!,
+    line: line!,
+  }));
+}
+
+function shortPath(file: string): string {
+  const path = relative(process.cwd(), file);
+  return path.startsWith('..') ? file : path;
+}

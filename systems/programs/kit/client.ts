@@ -1,0 +1,58 @@
+/**
+ * Turns an adapter, which only speaks a protocol, into a `Client`. The kit chooses the node, enforces the deadline and
+ * decides between `fail` and `info`. No request is ever retried.
+ */
+import type { Client, ClientEnv, Completion, Invocation } from '../../contract.ts';
+import { Attempt } from './attempt.ts';
+import { NodeChoice, type Routing } from './node-choice.ts';
+import { completionType, errorText, type Outcome } from './outcome.ts';
+
+export interface Adapter {
+  /** `own`: the adapter finds the node itself and sets `attempt.node`. */
+  readonly routing: Routing | 'own';
+  /** Performs one operation. A rejection is an outcome of kind `error`. */
+  invoke(invocation: Invocation, attempt: Attempt): Promise<Outcome>;
+  close(): void;
+}
+
+const TIMEOUT: Outcome = { kind: 'error', error: 'timeout' };
+const NO_CONNECTION: Outcome = { kind: 'error', error: 'timeout while connecting' };
+
+export function clientOf(env: ClientEnv, adapter: Adapter): Client {
+  const choice = adapter.routing === 'own' ? undefined : new NodeChoice(env, adapter.routing);
+  let cancelCurrent: (() => void) | undefined;
+  return {
+    invoke(invocation, timeout, done) {
+      const attempt = new Attempt(env, invocation.node ?? choice?.nodeFor(invocation), timeout);
+      const finish = (outcome: Outcome): void => {
+        if (attempt.isOver) return;
+        cancelTimer();
+        attempt.end(outcome.kind === 'error' || outcome.kind === 'refused');
+        choice?.learn(invocation, outcome, attempt);
+        done(completionOf(invocation, outcome, attempt));
+      };
+      const cancelTimer = env.after(timeout, () => finish(attempt.wasConnected ? TIMEOUT : NO_CONNECTION));
+      cancelCurrent = () => {
+        cancelTimer();
+        if (!attempt.isOver) attempt.end(true);
+      };
+      adapter
+        .invoke(invocation, attempt)
+        .then(finish, (error: unknown) => finish({ kind: 'error', error: errorText(error) }));
+    },
+    close() {
+      cancelCurrent?.();
+      adapter.close();
+    },
+  };
+}
+
+function completionOf(invocation: Invocation, outcome: Outcome, { node, wasSent }: Attempt): Completion {
+  const completion: { -readonly [Field in keyof Completion]: Completion[Field] } = {
+    type: completionType(invocation, outcome, wasSent),
+  };
+  if (node !== undefined) completion.node = node;
+  if (outcome.kind !== 'ok') completion.error = outcome.error;
+  if (outcome.value !== undefined) completion.value = outcome.value;
+  return completion;
+}

@@ -1,0 +1,86 @@
+/** Sends HTTP requests exactly once, and reports when a request leaves. HTTP libraries retry and hide both. */
+import { Agent, request, type OutgoingHttpHeaders } from 'node:http';
+import type { Address } from '../../program.ts';
+import { within } from '../wire/within.ts';
+import type { Attempt } from './attempt.ts';
+import { shortLine } from './outcome.ts';
+
+/** A longer response is an error, and its connection is closed. */
+const MAX_RESPONSE_MB = 16;
+
+export interface HttpRequest {
+  readonly method: string;
+  readonly path: string;
+  readonly body?: string | undefined;
+  readonly headers?: OutgoingHttpHeaders | undefined;
+}
+
+export interface HttpResponse {
+  readonly status: number;
+  readonly body: string;
+}
+
+type Progress = Pick<Attempt, 'onAbort' | 'connected' | 'sending'>;
+
+/** Keeps connections alive between requests. Ignores proxy variables and does not follow redirects. */
+export class HttpSender {
+  readonly #agent = new Agent({ keepAlive: true });
+
+  /** `canTakeEffect` is false for a request that only reads, even as part of a write operation. */
+  send(address: Address, message: HttpRequest, attempt: Progress, canTakeEffect = true): Promise<HttpResponse> {
+    return new Promise((resolve, reject) => {
+      const { method, path, body } = message;
+      const length = body === undefined ? undefined : { 'content-length': Buffer.byteLength(body) };
+      // Throws after the deadline, before a request exists.
+      attempt.onAbort(() => undefined);
+      const headers = { ...length, ...message.headers };
+      const sent = request({ ...address, method, path, headers, agent: this.#agent }, (response) => {
+        const chunks: Buffer[] = [];
+        let size = 0;
+        response.on('data', (chunk: Buffer) => {
+          chunks.push(chunk);
+          size += chunk.length;
+          if (size <= MAX_RESPONSE_MB * 2 ** 20) return;
+          reject(new Error(`the response is longer than ${MAX_RESPONSE_MB} MB`));
+          sent.destroy();
+        });
+        response.on('end', () => resolve({ status: response.statusCode ?? 0, body: Buffer.concat(chunks).toString() }));
+        response.on('error', reject);
+      });
+      attempt.onAbort(() => sent.destroy());
+      // Node writes the request as soon as the socket is connected.
+      const onConnect = (): void => {
+        if (sent.destroyed) return;
+        if (canTakeEffect) attempt.sending();
+        else attempt.connected();
+      };
+      sent.on('socket', (socket) => (socket.connecting ? socket.once('connect', onConnect) : onConnect()));
+      sent.on('error', reject);
+      sent.end(body);
+    });
+  }
+
+  close(): void {
+    this.#agent.destroy();
+  }
+}
+
+const UNTRACKED: Progress = { onAbort() {}, connected() {}, sending() {} };
+
+/** Sends one request on a connection of its own, for probes and actions. Rejects after `timeout` ms. */
+export async function sendOnce(address: Address, message: HttpRequest, timeout: number): Promise<HttpResponse> {
+  const sender = new HttpSender();
+  try {
+    const response = await within(timeout, sender.send(address, message, UNTRACKED));
+    if (response === undefined) throw new Error(`no response within ${timeout} ms`);
+    return response;
+  } finally {
+    sender.close();
+  }
+}
+
+/** Returns the status and the start of the body, unless the body is an HTML page. */
+export function statusText({ status, body }: HttpResponse): string {
+  const text = shortLine(body);
+  return text === '' || text.startsWith('<') ? `status ${status}` : `status ${status}: ${text}`;
+}

@@ -1,0 +1,66 @@
+/**
+ * Chooses the node that a client asks. A client stays with its home node even while requests time out, because a node
+ * that is cut off is the one that gives stale answers. The client leaves only if the node refuses or is unreachable.
+ */
+import type { ClientEnv, Invocation, NodeId } from '../../contract.ts';
+import type { Attempt } from './attempt.ts';
+import { isRead, type Outcome } from './outcome.ts';
+
+/** `any-node`: every node accepts every operation. `leader-writes`: writes stay with a node that accepts them. */
+export type Routing = 'any-node' | 'leader-writes';
+
+/** How long a client with several home nodes stays with each, ms. */
+const TURN = 250;
+/** How long a client avoids a home node that refused it or was unreachable, ms. */
+const AVOID = 3000;
+
+export class NodeChoice {
+  readonly #env: ClientEnv;
+  readonly #routing: Routing;
+  readonly #homes: readonly NodeId[];
+  readonly #avoidedUntil = new Map<NodeId, number>();
+  /** Used while the home node is avoided. */
+  #fallback: NodeId | undefined;
+  #leader: NodeId | undefined;
+
+  constructor(env: ClientEnv, routing: Routing) {
+    this.#env = env;
+    this.#routing = routing;
+    this.#homes = homesOf(env);
+  }
+
+  nodeFor(invocation: Invocation): NodeId {
+    if (this.#leader !== undefined && this.#needsLeader(invocation)) return this.#leader;
+    const now = this.#env.now();
+    const home = homeAt(this.#homes, now);
+    return now < (this.#avoidedUntil.get(home) ?? 0) ? this.#fallback! : home;
+  }
+
+  learn(invocation: Invocation, { kind }: Outcome, { node, wasConnected }: Attempt): void {
+    // A final read is repeated until it succeeds, so any error is a reason to try another node.
+    const isUseless = kind === 'refused' || (kind === 'error' && (!wasConnected || invocation.final === true));
+    if (!isUseless || node === undefined) return;
+    const { nodes } = this.#env;
+    const next = nodes[(nodes.indexOf(node) + 1) % nodes.length]!;
+    if (this.#needsLeader(invocation)) {
+      this.#leader = next;
+      return;
+    }
+    this.#avoidedUntil.set(node, this.#env.now() + AVOID);
+    if (this.#fallback === undefined || this.#fallback === node) this.#fallback = next;
+  }
+
+  #needsLeader(invocation: Invocation): boolean {
+    return this.#routing === 'leader-writes' && !isRead(invocation);
+  }
+}
+
+/** Returns the nodes that the host assigned to this client, or one random node if the host assigned none. */
+export function homesOf(env: ClientEnv): readonly NodeId[] {
+  return env.homes ?? [env.home ?? env.nodes[Math.floor(env.random('node') * env.nodes.length)]!];
+}
+
+/** Depends only on the time, so the rotation continues when a client is replaced after an `info`. */
+export function homeAt(homes: readonly NodeId[], now: number): NodeId {
+  return homes[Math.floor(now / TURN) % homes.length]!;
+}

@@ -1,0 +1,51 @@
+/** How an operation ended, and the one rule that turns an outcome into `ok`, `fail` or `info`. */
+import type { Completion, Invocation, Json } from '../../contract.ts';
+
+export type Outcome = { readonly value?: Json } & (
+  | { readonly kind: 'ok' }
+  /** The node processed the request and changed nothing: a comparison failed, or a transaction lost a conflict. */
+  | { readonly kind: 'declined'; readonly error: string }
+  /** The node answered with an error that is known to have no effect. Another node may accept the request. */
+  | { readonly kind: 'refused'; readonly error: string }
+  /** Any other error, including timeouts and broken connections. */
+  | { readonly kind: 'error'; readonly error: string });
+
+/** Checkers assume that a `fail` had no effect, so any error on a write that was sent is `info`. */
+export function completionType(invocation: Invocation, { kind }: Outcome, wasSent: boolean): Completion['type'] {
+  if (kind === 'ok') return 'ok';
+  return kind === 'error' && wasSent && !isRead(invocation) ? 'info' : 'fail';
+}
+
+/** Whether the operation changes nothing: a `get`, a `read`, or a transaction that only reads. */
+export function isRead({ f, value }: Pick<Invocation, 'f' | 'value'>): boolean {
+  if (f !== 'txn') return f === 'get' || f === 'read';
+  return Array.isArray(value) && value.every((step: Json) => Array.isArray(step) && isReadStep(step[0]));
+}
+
+export function isReadStep(name: unknown): boolean {
+  return name === 'r' || name === 'read';
+}
+
+/** The error that is recorded when the condition of a conditional operation does not hold. */
+export const DECLINED = { cas: 'mismatch', acquire: 'held', release: 'not held' } as const;
+
+export function isConditional(f: string): f is keyof typeof DECLINED {
+  return Object.hasOwn(DECLINED, f);
+}
+
+/** Longest error text that is recorded in a history. */
+const MAX_ERROR_LENGTH = 200;
+
+/** Returns one short line: the code of a system error, such as ECONNREFUSED, or else the code and the message. */
+export function errorText(error: unknown): string {
+  if (!(error instanceof Error)) return shortLine(String(error));
+  const { code, syscall } = error as NodeJS.ErrnoException;
+  if (typeof code === 'string' && (syscall !== undefined || code === 'ECONNRESET')) return code;
+  const cause = error.cause instanceof Error ? `: ${errorText(error.cause)}` : '';
+  return shortLine(`${typeof code === 'string' ? `${code}: ` : ''}${error.message}${cause}`);
+}
+
+export function shortLine(text: string): string {
+  const line = text.slice(0, 4 * MAX_ERROR_LENGTH).trim().replaceAll(/\s+/g, ' ');
+  return line.length > MAX_ERROR_LENGTH ? `${line.slice(0, MAX_ERROR_LENGTH)}…` : line;
+}

@@ -1,0 +1,36 @@
+/** A mock MySQL server. */
+import type { Socket } from 'node:net';
+import { mockServer } from './mock.ts';
+
+/** One packet of MySQL's protocol. */
+function packet(place: number, ...parts: readonly (string | readonly number[])[]): Buffer {
+  const body = Buffer.concat(parts.map((part) => Buffer.from(part as string)));
+  return Buffer.concat([Buffer.from([body.length, 0, 0, place]), body]);
+}
+const ZEROS = (count: number): readonly number[] => Array.from({ length: count }, () => 0);
+const GREETING = packet(
+  0,
+  ...['\x0amock\0', [1, 0, 0, 0], 'saltsalt', [0, 0xff, 0xf7, 33, 2, 0, 0x0f, 0x80, 21]],
+  ...[ZEROS(10), 'saltsaltsalt\0', 'mysql_native_password\0'],
+);
+export const changed = (rows: number, place = 1): Buffer => packet(place, [0, rows, 0, 2, 0, 0, 0]);
+export const mysqlError = (code: number): Buffer => packet(1, [0xff, code & 0xff, code >> 8], '#HY000no');
+
+/** Starts a server that passes every statement except session settings to `answer`, and lists them. */
+export async function mysqlServer(
+  answer: (socket: Socket, statement: string) => void,
+): Promise<{ readonly port: number; readonly statements: readonly string[] }> {
+  const statements: string[] = [];
+  const { port } = await mockServer((text, socket) => {
+    const isLogin = text.charCodeAt(3) === 1;
+    const statement = text.slice(5);
+    if (isLogin) socket.write(changed(0, 2));
+    else if (statement.startsWith('set session')) socket.write(changed(0));
+    else {
+      statements.push(statement);
+      answer(socket, statement);
+    }
+  }, GREETING);
+  return { port, statements };
+}
+

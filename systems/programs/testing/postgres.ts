@@ -1,0 +1,46 @@
+/** A mock PostgreSQL server. */
+import type { Socket } from 'node:net';
+import { mockServer, type Mock } from './mock.ts';
+
+function message(type: string, body: string | Buffer = ''): Buffer {
+  const bytes = Buffer.from(body);
+  const length = Buffer.alloc(4);
+  length.writeUInt32BE(bytes.length + 4);
+  return Buffer.concat([Buffer.from(type), length, bytes]);
+}
+
+const READY = message('Z', 'I');
+export const GREETING = Buffer.concat([message('R', Buffer.alloc(4)), READY]);
+/** The reply to a statement that changed one row and returned none. */
+export const DONE = Buffer.concat([message('C', 'INSERT 0 1\0'), READY]);
+
+export function pgError(severity: string, state: string): Buffer {
+  return Buffer.concat([message('E', `S${severity}\0C${state}\0Mit went wrong\0\0`), READY]);
+}
+
+function recoveryRow(isStandby: boolean): Buffer {
+  const column = Buffer.concat([Buffer.from([0, 1]), Buffer.from('standby\0'), Buffer.alloc(18)]);
+  column.writeUInt32BE(16, column.length - 12); // the type boolean
+  const row = Buffer.concat([Buffer.from([0, 1, 0, 0, 0, 1]), Buffer.from(isStandby ? 't' : 'f')]);
+  return Buffer.concat([message('T', column), message('D', row), message('C', 'SELECT 1\0'), READY]);
+}
+
+interface Behaviour {
+  readonly isStandby?: boolean;
+  /** Called for each startup message. */
+  readonly greet?: (socket: Socket) => void;
+  /** Called for each statement of an operation. */
+  readonly answer?: (socket: Socket) => void;
+}
+
+export function postgresServer({
+  isStandby = false,
+  greet = (socket) => socket.write(GREETING),
+  answer = (socket) => socket.write(DONE),
+}: Behaviour = {}): Promise<Mock> {
+  return mockServer((text, socket) => {
+    if (text.includes('pg_is_in_recovery')) socket.write(recoveryRow(isStandby));
+    else if (text.includes('user\0faultline')) greet(socket);
+    else if (/insert|select|begin|commit/.test(text)) answer(socket);
+  });
+}

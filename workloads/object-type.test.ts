@@ -1,0 +1,16 @@
+import { expect, test } from 'vitest';
+import { workloads } from './index.ts';
+import { objectTypeOf, objectTyper } from './object-type.ts';
+
+test('the type comes from the model or the checks, never from the name', () => {
+  const names = ['kv', 'register', 'set', 'counter', 'queue', 'lock', 'bank'];
+  const types = names.map((name) => objectTypeOf({ ...workloads[name]!, name: './mine.js' }));
+  expect(types).toEqual(['kv', 'kv', 'set', 'counter', 'queue', 'lock', 'bank']);
+});
+
+test('transactions of a workload that declares no type are on lists from the first append on', () => {
+  const typeOf = objectTyper({ ...workloads['list-append']!, object: undefined });
+  const read = { f: 'txn', value: [['r', 'k1', null]] };
+  const append = { f: 'txn', value: [['append', 'k1', 1]] };
+  expect([read, append, read].map(typeOf)).toEqual(['registers', 'lists', 'lists']);
+});
