@@ -55,7 +55,8 @@ export function objectTyper(workload: Workload): (invocation: Invocation) => str
   let areLists = declared === 'lists' || declared === 'bank';
   return ({ f, value }) => {
     if (f !== 'txn') return declared;
-    areLists ||= Array.isArray(value) && value.some((step: Json) => Array.isArray(step) && step[0] === 'append');
+    areLists ||=
+      Array.isArray(value) && value.some((step: Json) => Array.isArray(step) && step[0] === 'append');
     return areLists ? 'lists' : 'registers';
   };
 }

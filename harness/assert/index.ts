@@ -25,7 +25,13 @@ export type { RunVerdict } from '../store/verdict.ts';
 export { ILLEGAL, type Model } from 'porcupine-ts';
 export type * from '../../systems/contract.ts';
 export type * from '../../systems/program.ts';
-export type { ClientModule, ClientOptions, NodeContext, OperationContext, OperationFunction } from '../programs/clients/function-client.ts';
+export type {
+  ClientModule,
+  ClientOptions,
+  NodeContext,
+  OperationContext,
+  OperationFunction,
+} from '../programs/clients/function-client.ts';
 export type { UserWorkload as Workload } from '../plan/user-workload.ts';
 
 /**

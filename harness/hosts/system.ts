@@ -94,7 +94,9 @@ export async function importedAt(path: string, name: string): Promise<{ readonly
   try {
     return (await import(pathToFileURL(file).href)) as { readonly [name: string]: unknown };
   } catch (error) {
-    throw new Unprepared(`the ${name}'s module ${shownSystem(file)} can't be loaded: ${reasonOf(error, file)}`);
+    throw new Unprepared(
+      `the ${name}'s module ${shownSystem(file)} can't be loaded: ${reasonOf(error, file)}`,
+    );
   }
 }
 

@@ -22,7 +22,10 @@ export interface Catalogue {
   readonly hosts: Readonly<Record<HostName, HostEntry>>;
 }
 
-export type SystemEntry = Pick<SystemTraits, 'nodes' | 'bugs' | 'options' | 'operations' | 'objects' | 'ineffectiveOptions' | 'marks'> & {
+export type SystemEntry = Pick<
+  SystemTraits,
+  'nodes' | 'bugs' | 'options' | 'operations' | 'objects' | 'ineffectiveOptions' | 'marks'
+> & {
   /** Undefined if the roles are known only at run time. */
   readonly roles: readonly string[] | undefined;
   readonly hasInvariants: boolean;

@@ -12,7 +12,9 @@ afterAll(() => rmSync(folder, { recursive: true }));
 async function problems(system: string, workload = '{ name: kv }'): Promise<string> {
   const source = { text: `system: ${system}\nworkload: ${workload}`, file: join(folder, 'plan.yaml') };
   const resolved = resolvePlan(source.text, source.file, {}, await loadCatalogue([source]));
-  return 'problems' in resolved ? resolved.problems.map(({ path, message }) => `${path}: ${message}`).join('\n') : '';
+  return 'problems' in resolved
+    ? resolved.problems.map(({ path, message }) => `${path}: ${message}`).join('\n')
+    : '';
 }
 
 const HTTP = "http: 80, get: { do: 'GET /', ok: 200 }, put: { do: 'PUT /', ok: 200 }";
@@ -25,7 +27,10 @@ test.each([
   [`${HTTP}, headers: { 'my token': a }`, /^system.client.headers.my token: .* not a valid header name$/],
   [`${HTTP}, cas: { do: 'PUT /', ok: 200, headers: { 'a:': b } }`, /^system.client.cas.headers.a:: /],
   [`${HTTP}, cas: { do: 'PUT /ключ', ok: 200 }`, /^system.client.cas.do: .* cannot contain "к"$/],
-  [`${HTTP}, cas: { do: 'PUT /', ok: { 200: text }, mismatch: 200 }`, /^system.client.cas.mismatch: .* under `ok`$/],
+  [
+    `${HTTP}, cas: { do: 'PUT /', ok: { 200: text }, mismatch: 200 }`,
+    /^system.client.cas.mismatch: .* under `ok`$/,
+  ],
   [`${HTTP}, operations: [get, put, cas]`, /^system.client.operations.2: no request is defined for `cas`$/],
   [`${HTTP}, requests: { get: { do: 'GET /', ok: 200 } }`, /^system.client.requests.get: .* twice$/],
   [`${HTTP}, clients: shared`, /^system.client.clients: .* only to a client with `program`$/],
@@ -33,7 +38,10 @@ test.each([
   [`${MODULE}, options: { a: [1] }`, /^$/],
   [`${MODULE}, refused: 503`, /^system.client.refused: .* only to a client with `http`$/],
   [`${MODULE}, headers: { a: b }`, /^system.client.headers: /],
-  ["program: 'python3 client.py {ip}', operations: [get, put]", /^system.client.program: `\{ip\}` is not replaced/],
+  [
+    "program: 'python3 client.py {ip}', operations: [get, put]",
+    /^system.client.program: `\{ip\}` is not replaced/,
+  ],
 ])('client: { %s }', async (client, expected) => {
   expect(await problems(`{ command: ./server, client: { ${client} } }`)).toMatch(expected);
 });
@@ -62,13 +70,22 @@ let modules = 0;
 test.each([
   [`model: 'counter', ${GENERATOR}`, /^$/],
   [`model: { name: 'sum', init: () => 0, step: () => 0 }, ${GENERATOR}`, /^$/],
-  [`model: { name: 'bag', init: () => ({}), step: () => 0 }, ${GENERATOR}`, /does not say which type of object/],
+  [
+    `model: { name: 'bag', init: () => ({}), step: () => 0 }, ${GENERATOR}`,
+    /does not say which type of object/,
+  ],
   [`model: { name: 'bag', init: () => ({}), step: () => 0 }, object: 'set', ${GENERATOR}`, /^$/],
-  ["model: 'set', generator() {\nthrow new Error('no seed') }", /generator\(\) of .* threw Error: no seed \(.*\.mjs:2\)/],
+  [
+    "model: 'set', generator() {\nthrow new Error('no seed') }",
+    /generator\(\) of .* threw Error: no seed \(.*\.mjs:2\)/,
+  ],
   ["model: 'set', generator: () => ({ next() {}, final: () => [] })", /next\(\) of .* returned undefined/],
   ["model: 'set', generator: () => ({ next: () => ({ f: 'read' }) })", /expected \{ next\(\), final\(\) \}/],
 ])('on Redis, a workload module with `add`, `read` and %s', async (members, expected) => {
   const file = `workload-${++modules}.mjs`;
-  writeFileSync(join(folder, file), `export const workload = { functions: { add: 1, read: 1 }, ${members} };`);
+  writeFileSync(
+    join(folder, file),
+    `export const workload = { functions: { add: 1, read: 1 }, ${members} };`,
+  );
   expect(await problems('{ name: redis }', `{ name: ./${file} }`)).toMatch(expected);
 });

@@ -11,7 +11,8 @@ import { userError } from '../programs/user-code.ts';
 type Check = (result: unknown) => string | undefined;
 
 export function guardedWorkload(workload: Workload): Workload {
-  const subject = (method: string): string => `${method}() of the workload module ${shownSystem(workload.name)}`;
+  const subject = (method: string): string =>
+    `${method}() of the workload module ${shownSystem(workload.name)}`;
   const guard = <Owner, Method extends keyof Owner & string>(owner: Owner, method: Method, check?: Check) =>
     ((...args: unknown[]): unknown => {
       let result: unknown;
@@ -24,7 +25,10 @@ export function guardedWorkload(workload: Workload): Workload {
       if (problem === undefined) return result;
       // The run ends with the message below; a rejection of this promise must not be reported as well.
       if (result instanceof Promise) result.catch(() => undefined);
-      const shown = result instanceof Promise ? 'a Promise' : inspect(result, { depth: 1, breakLength: Infinity, maxArrayLength: 5 });
+      const shown =
+        result instanceof Promise
+          ? 'a Promise'
+          : inspect(result, { depth: 1, breakLength: Infinity, maxArrayLength: 5 });
       throw new Unprepared(`${subject(method)} returned ${shown}: ${problem}`);
     }) as NonNullable<Owner[Method]>;
   const createGenerator = guard(workload, 'generator', checkGenerator);
@@ -48,7 +52,9 @@ export function guardedWorkload(workload: Workload): Workload {
 
 const checkGenerator: Check = (result) => {
   const { next, final } = (result ?? {}) as Partial<Generator>;
-  return typeof next === 'function' && typeof final === 'function' ? undefined : 'expected { next(), final() }';
+  return typeof next === 'function' && typeof final === 'function'
+    ? undefined
+    : 'expected { next(), final() }';
 };
 
 const checkInvocation: Check = (result) => {

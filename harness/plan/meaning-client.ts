@@ -19,7 +19,9 @@ const APPLIES_TO: { readonly [field: string]: readonly string[] } = {
 export function checkClient(client: unknown): Mistake[] {
   if (client === undefined) {
     const message = 'missing field `client`, which defines how to send requests to the program';
-    return [{ path: PATH, at: 'name', message, expected: 'client: { http: … }, { module: … } or { program: … }' }];
+    return [
+      { path: PATH, at: 'name', message, expected: 'client: { http: … }, { module: … } or { program: … }' },
+    ];
   }
   if (typeof client !== 'object' || client === null || Array.isArray(client)) return [];
   const kinds = KINDS.filter((kind) => own(client, kind) !== undefined);
@@ -41,7 +43,10 @@ export function checkClient(client: unknown): Mistake[] {
   const mistakes = [...foreign, ...checkClientCommand(own(client, 'program'))];
   if (own(client, 'operations') !== undefined) return mistakes;
   const message = 'missing field `operations`, which lists the operations that this client supports';
-  return [...mistakes, { path: [...PATH, 'operations'], at: 'name', message, expected: 'a list such as [get, put, cas]' }];
+  return [
+    ...mistakes,
+    { path: [...PATH, 'operations'], at: 'name', message, expected: 'a list such as [get, put, cas]' },
+  ];
 }
 
 /** One process serves several nodes, so the placeholders of a node are not replaced in its command. */
@@ -49,7 +54,9 @@ function checkClientCommand(command: unknown): Mistake[] {
   const word = /(?<!\{)\{(node|number|ip|host|data)\}/.exec([command].flat().join(' '))?.[0];
   if (word === undefined) return [];
   const message = `${quoted(word)} is not replaced in the command of a client program`;
-  return [{ path: [...PATH, 'program'], at: 'value', message, hint: 'each request has `node` and `address`' }];
+  return [
+    { path: [...PATH, 'program'], at: 'value', message, hint: 'each request has `node` and `address`' },
+  ];
 }
 
 function checkHttpClient(client: unknown): Mistake[] {
@@ -67,7 +74,14 @@ function checkHttpClient(client: unknown): Mistake[] {
     ...(Array.isArray(listed) ? listed : []).flatMap((name: unknown, index): Mistake[] => {
       if (direct.includes(String(name)) || others.some(([other]) => other === name)) return [];
       const message = `no request is defined for ${quoted(String(name))}`;
-      return [{ path: [...PATH, 'operations', index], at: 'value', message, hint: 'define one, or remove `operations`' }];
+      return [
+        {
+          path: [...PATH, 'operations', index],
+          at: 'value',
+          message,
+          hint: 'define one, or remove `operations`',
+        },
+      ];
     }),
   ];
 }
@@ -81,7 +95,11 @@ function checkRequest(path: Path, request: unknown): Mistake[] {
     ...checkHeaders([...path, 'headers'], own(request, 'headers')),
   ];
   if (own(request, 'body') !== undefined && own(request, 'json') !== undefined)
-    mistakes.push({ path: [...path, 'json'], at: 'name', message: '`body` and `json` are mutually exclusive' });
+    mistakes.push({
+      path: [...path, 'json'],
+      at: 'name',
+      message: '`body` and `json` are mutually exclusive',
+    });
   const meanings = new Map<number, string>();
   for (const field of ['ok', 'mismatch', 'refused']) {
     for (const status of new Set(statusesOf(own(request, field)))) {
@@ -100,11 +118,20 @@ function checkRequest(path: Path, request: unknown): Mistake[] {
 export function checkRequestLine(path: Path, line: unknown): Mistake[] {
   const [, port, target = ''] = /^[A-Z]+ (?::(\d+))?(\/\S*)$/.exec(String(line)) ?? [];
   if (port !== undefined && (Number(port) < 1 || Number(port) > 65_535))
-    return [{ path, at: 'value', message: `${port} is not a valid port`, expected: 'a port from 1 to 65535' }];
+    return [
+      { path, at: 'value', message: `${port} is not a valid port`, expected: 'a port from 1 to 65535' },
+    ];
   const character = /[^\u0021-\u00ff]/u.exec(target)?.[0];
   if (character === undefined) return [];
   const message = `a request path cannot contain ${JSON.stringify(character)}`;
-  return [{ path, at: 'value', message, hint: `write it as ${encodeURIComponent(Buffer.from(character).toString())}` }];
+  return [
+    {
+      path,
+      at: 'value',
+      message,
+      hint: `write it as ${encodeURIComponent(Buffer.from(character).toString())}`,
+    },
+  ];
 }
 
 function checkHeaders(path: Path, headers: unknown): Mistake[] {
@@ -113,11 +140,14 @@ function checkHeaders(path: Path, headers: unknown): Mistake[] {
     if (throws(() => validateHeaderName(name)))
       return [{ path: place, at: 'name', message: `${JSON.stringify(name)} is not a valid header name` }];
     if (name.toLowerCase() === 'trailer')
-      return [{ path: place, at: 'name', message: 'requests cannot have trailers', hint: 'remove this header' }];
+      return [
+        { path: place, at: 'name', message: 'requests cannot have trailers', hint: 'remove this header' },
+      ];
     const character = [...String(value)].find((one) => throws(() => validateHeaderValue(name, one)));
     if (character === undefined) return [];
     const message = `the value of header ${quoted(name)} cannot contain ${JSON.stringify(character)}`;
-    const hint = character === '\n' && 'a YAML block ends with a line break unless it starts with `|-` or `>-`';
+    const hint =
+      character === '\n' && 'a YAML block ends with a line break unless it starts with `|-` or `>-`';
     return [{ path: place, at: 'value', message, ...(hint && { hint }) }];
   });
 }

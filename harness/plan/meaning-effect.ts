@@ -9,7 +9,10 @@ const DEFAULT_OP_TIMEOUT = 1000;
 
 export function checkEffect(data: unknown, system: SystemEntry, workload: WorkloadEntry): Mistake[] {
   const operations = wordsOf(own(data, 'workload'), workload);
-  return [...checkObject(own(data, 'workload'), system, workload, operations), ...checkOptions(data, system, operations)];
+  return [
+    ...checkObject(own(data, 'workload'), system, workload, operations),
+    ...checkOptions(data, system, operations),
+  ];
 }
 
 /** `add` and `read` need an object type that the client knows. */

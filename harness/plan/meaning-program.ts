@@ -15,10 +15,17 @@ export function checkProgram(system: unknown, known: SystemEntry | undefined): M
   if (own(system, 'protocol') !== undefined) return [];
   return [
     ...['command', 'env', 'files', 'setup'].flatMap((field) =>
-      checkPlaceholders(['system', field], own(system, field), [...NODE_WORDS, ...namesIn(own(system, 'lists'))]),
+      checkPlaceholders(['system', field], own(system, field), [
+        ...NODE_WORDS,
+        ...namesIn(own(system, 'lists')),
+      ]),
     ),
     ...namesIn(own(system, 'lists')).flatMap((name) =>
-      checkPlaceholders(['system', 'lists', name, 'each'], own(own(own(system, 'lists'), name), 'each'), NODE_WORDS),
+      checkPlaceholders(
+        ['system', 'lists', name, 'each'],
+        own(own(own(system, 'lists'), name), 'each'),
+        NODE_WORDS,
+      ),
     ),
     ...patternsIn(system).flatMap(([path, pattern]) => checkPattern(path, pattern)),
     ...checkRequestLine(['system', 'ready', 'http'], own(own(system, 'ready'), 'http')),
@@ -88,4 +95,3 @@ function checkPattern(path: Path, pattern: unknown): Mistake[] {
 function namesIn(value: unknown): readonly string[] {
   return entriesOf(value).map(([name]) => name);
 }
-

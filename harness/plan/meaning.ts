@@ -50,7 +50,9 @@ export function checkMeaning(data: unknown, catalogue: Catalogue): Mistake[] {
     ...(knownWorkload ? checkOps(own(workload, 'ops'), knownWorkload) : []),
     ...(knownSystem ? checkNeeds(workload, knownWorkload, knownSystem, catalogue.workloads) : []),
     ...(knownWorkload ? checkChecks(own(data, 'checks'), workload, knownWorkload, knownSystem) : []),
-    ...(knownSystem && knownWorkload && !catalogue.isToRead ? checkEffect(data, knownSystem, knownWorkload) : []),
+    ...(knownSystem && knownWorkload && !catalogue.isToRead
+      ? checkEffect(data, knownSystem, knownWorkload)
+      : []),
     ...checkLevels(data),
     ...checkHost(hostOf(data, knownSystem, catalogue.hosts), knownSystem, catalogue),
     ...checkNemesis(data, knownSystem, catalogue),

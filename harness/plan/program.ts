@@ -26,7 +26,9 @@ export function entryOfProgram(system: unknown): SystemEntry | undefined {
     actions: Object.keys((own(system, 'actions') as object | null | undefined) ?? {}),
     // Roles are known only at run time, and only if the plan defines a `status` probe.
     roles: own(system, 'status') === undefined ? [] : undefined,
-    operations: Array.isArray(listed) ? listed.map(String) : operationsOf({ ...(client as ClientFields), operations: undefined }),
+    operations: Array.isArray(listed)
+      ? listed.map(String)
+      : operationsOf({ ...(client as ClientFields), operations: undefined }),
     ...(typeof marks === 'object' && marks !== null && { marks: marks as SystemEntry['marks'] }),
   };
 }

@@ -74,7 +74,7 @@ describe('a module that is no workload', () => {
     [
       'throws',
       'export const workload = { functions: { a: 1 }, model: "set", generator() { throw new Error("oh no"); } };',
-      "threw Error: oh no",
+      'threw Error: oh no',
     ],
   ])('%s: said at its place', async (name, code, message) => {
     const file = join(folder, `${name.replaceAll(' ', '-')}.mjs`);

@@ -1,6 +1,13 @@
 /** A system made of what a plan says of a program (`fields.ts`): the same to everything else as one that ships. */
 import type { NodeId } from '../../systems/contract.ts';
-import type { Command, Program, ProgramEnv, ProgramNode, ProgramSystem, RunOn } from '../../systems/program.ts';
+import type {
+  Command,
+  Program,
+  ProgramEnv,
+  ProgramNode,
+  ProgramSystem,
+  RunOn,
+} from '../../systems/program.ts';
 import { operationsOf, prepareClients } from './clients/index.ts';
 import type { CreateClient } from './clients/module-client.ts';
 import { needsOf, placed } from './executables.ts';
@@ -113,4 +120,3 @@ function fillingsFor(node: ProgramNode, { lists = {}, folder }: Described): Fill
   });
   return { ...own, ...(Object.fromEntries(made) as Fillings) };
 }
-

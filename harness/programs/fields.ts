@@ -9,7 +9,20 @@ import { commandLine } from './command-line.ts';
 
 /** The operations that have a field of their own in an HTTP mapping. Any other operation goes under `requests`. */
 export const FUNCTIONS = [
-  'get', 'put', 'cas', 'append', 'delete', 'add', 'read', 'enqueue', 'dequeue', 'acquire', 'release', 'generate', 'transfer', 'txn',
+  'get',
+  'put',
+  'cas',
+  'append',
+  'delete',
+  'add',
+  'read',
+  'enqueue',
+  'dequeue',
+  'acquire',
+  'release',
+  'generate',
+  'transfer',
+  'txn',
 ] as const;
 
 const METHODS = ['GET', 'PUT', 'POST', 'DELETE', 'PATCH', 'HEAD'];
@@ -76,7 +89,9 @@ const operation = fields({
   ok: done.describe(
     'Status codes that mean success. For reads, map each code to the result: `{ 200: text, 404: null }`. For writes, map a code to a flag that must be true: `{ 200: json.succeeded }`.',
   ),
-  mismatch: codes.optional().describe('Status codes that mean the condition of a `cas`, `acquire` or `release` did not hold.'),
+  mismatch: codes
+    .optional()
+    .describe('Status codes that mean the condition of a `cas`, `acquire` or `release` did not hold.'),
   refused: codes.optional().describe('Status codes that mean the operation definitely had no effect.'),
 });
 export type HttpOperation = z.output<typeof operation>;
@@ -124,7 +139,9 @@ export type ClientFields = z.output<typeof client>;
 
 /** Returns the requests of an HTTP mapping by operation. */
 export function requestsOf(client: ClientFields): ReadonlyMap<string, HttpOperation> {
-  const direct = FUNCTIONS.flatMap((name) => (client[name] === undefined ? [] : [[name, client[name]] as const]));
+  const direct = FUNCTIONS.flatMap((name) =>
+    client[name] === undefined ? [] : [[name, client[name]] as const],
+  );
   return new Map([...direct, ...Object.entries(client.requests ?? {})]);
 }
 

@@ -59,12 +59,19 @@ export async function actOn(action: Probe, env: ProgramEnv, node: NodeId, runOn:
 }
 
 /** Returns the node's answer. Rejects with the reason if the command or request fails. */
-async function answerTo({ http, command }: Probe, env: ProgramEnv, node: NodeId, runOn: RunOn): Promise<string> {
+async function answerTo(
+  { http, command }: Probe,
+  env: ProgramEnv,
+  node: NodeId,
+  runOn: RunOn,
+): Promise<string> {
   if (command !== undefined) return runOn(node, { argv: command });
   const [, method = '', port = '', path = ''] = /^(\w+) :(\d+)(.*)$/.exec(http ?? '') ?? [];
-  const response = await sendOnce(env.reach(node, Number(port)), { method, path }, TIMEOUT).catch((error: unknown) => {
-    throw new Error(`${http} on ${node}: ${errorText(error)}`);
-  });
+  const response = await sendOnce(env.reach(node, Number(port)), { method, path }, TIMEOUT).catch(
+    (error: unknown) => {
+      throw new Error(`${http} on ${node}: ${errorText(error)}`);
+    },
+  );
   if (response.status >= 200 && response.status < 300) return response.body;
   throw new Error(`${http} on ${node}: ${statusText(response)}`);
 }
@@ -76,7 +83,9 @@ function acceptsConnections(address: Address): Promise<void> {
       resolve();
     });
     socket.once('error', reject);
-    socket.once('timeout', () => socket.destroy(new Error(`connect to ${address.host}:${address.port} timed out`)));
+    socket.once('timeout', () =>
+      socket.destroy(new Error(`connect to ${address.host}:${address.port} timed out`)),
+    );
   });
 }
 

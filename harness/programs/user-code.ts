@@ -43,7 +43,9 @@ export function userError(subject: string, thrown: unknown): Error {
 
 /** Like `userError`, for an error of unknown origin. Returns the error unchanged if Faultline's own code threw it. */
 export function attributed(subject: string | undefined, thrown: unknown): unknown {
-  return subject === undefined || framesOf(thrown)[0]?.file.startsWith(OWN_FOLDER) === true ? thrown : userError(subject, thrown);
+  return subject === undefined || framesOf(thrown)[0]?.file.startsWith(OWN_FOLDER) === true
+    ? thrown
+    : userError(subject, thrown);
 }
 
 /**
@@ -59,7 +61,9 @@ export function catchUncaught(subject: string | undefined, onError: (error: unkn
   process.exit = (code) => {
     const caller = framesOf(new Error())[1];
     if (caller === undefined || caller.file.startsWith(OWN_FOLDER)) return exit(code);
-    const error = new Unprepared(`${subject} called process.exit(${code ?? ''}) (${shortPath(caller.file)}:${caller.line})`);
+    const error = new Unprepared(
+      `${subject} called process.exit(${code ?? ''}) (${shortPath(caller.file)}:${caller.line})`,
+    );
     onError(error);
     throw error;
   };

@@ -79,7 +79,13 @@ export async function experiment(
   const { signal, live, onEvent = ignore } = options;
   const ms = (): number => timeline.now();
   const seconds = options.onEvent && new Seconds();
-  const load = makeLoad(plan, stage, seconds, () => onEvent({ kind: 'first-op', ms: ms() }), options.onFailure);
+  const load = makeLoad(
+    plan,
+    stage,
+    seconds,
+    () => onEvent({ kind: 'first-op', ms: ms() }),
+    options.onFailure,
+  );
   const { settle = SETTLE_MS } = plan;
   const start = ms();
   const recordsStatuses = plan.checks.includes('invariants');

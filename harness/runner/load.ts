@@ -182,7 +182,9 @@ export class Load {
     const { system, config, clientEnv, clients } = this.#options;
     const env = clientEnv(process, client);
     if (!isProgram(system)) return system.createClient(env, config);
-    const homes = clients < env.nodes.length && { homes: env.nodes.filter((_, at) => at % clients === client) };
+    const homes = clients < env.nodes.length && {
+      homes: env.nodes.filter((_, at) => at % clients === client),
+    };
     return system.createClient({ ...env, ...homes, abort: (error) => this.#fail(error) }, config);
   }
 
@@ -241,7 +243,9 @@ export class Load {
     const translated = workload.toClient(invocation);
     const object = this.#objectOf?.(translated);
     const typed = object === undefined ? translated : extended(translated, { object });
-    const request = retry ? { ...typed, ...(asked !== undefined && { node: asked }), final: true as const } : typed;
+    const request = retry
+      ? { ...typed, ...(asked !== undefined && { node: asked }), final: true as const }
+      : typed;
     connection.invoke(request, opTimeout, (answer) => {
       if (worker.current !== pending) return; // already given up, or closed
       try {

@@ -5,7 +5,14 @@ import type { Client, Invocation } from '../../../systems/contract.ts';
 import { systems } from '../../../systems/index.ts';
 import { isProgram, type ProgramEnv } from '../../../systems/program.ts';
 import { broker, confirmed, refused, returned } from '../../../systems/programs/testing/amqp.ts';
-import { clientFor, closedPort, envOf, httpResponse, invoked, mockServer } from '../../../systems/programs/testing/mock.ts';
+import {
+  clientFor,
+  closedPort,
+  envOf,
+  httpResponse,
+  invoked,
+  mockServer,
+} from '../../../systems/programs/testing/mock.ts';
 import { changed, mysqlError, mysqlServer } from '../../../systems/programs/testing/mysql.ts';
 import { DONE, pgError, postgresServer } from '../../../systems/programs/testing/postgres.ts';
 import type { ClientFields } from '../fields.ts';
@@ -50,14 +57,23 @@ const redis: Subject = {
     'HTTP/1.1 400 Bad Request\r\n\r\n',
   ],
 };
-const httpStore = { serve: plain, ok: httpResponse(200, ''), noEffect: [httpResponse(503, '')], unknown: [httpResponse(500, '')] };
+const httpStore = {
+  serve: plain,
+  ok: httpResponse(200, ''),
+  noEffect: [httpResponse(503, '')],
+  unknown: [httpResponse(500, '')],
+};
 
 const SUBJECTS: { readonly [name: string]: Subject } = {
   etcd: {
     serve: plain,
     ok: httpResponse(200, '{"header":{}}'),
     noEffect: [etcdError('etcdserver: too many requests')],
-    unknown: [etcdError('etcdserver: no leader'), etcdError('etcdserver: request timed out'), httpResponse(200, '<html>')],
+    unknown: [
+      etcdError('etcdserver: no leader'),
+      etcdError('etcdserver: request timed out'),
+      httpResponse(200, '<html>'),
+    ],
   },
   redis,
   'redis-sentinel': redis,
@@ -88,12 +104,23 @@ const SUBJECTS: { readonly [name: string]: Subject } = {
   },
   'an HTTP mapping': {
     ...httpStore,
-    client: () => ({ http: 8080, get: { do: 'GET /{key}', ok: 200 }, put: { do: 'PUT /{key}', ok: 200 }, refused: 503 }),
+    client: () => ({
+      http: 8080,
+      get: { do: 'GET /{key}', ok: 200 },
+      put: { do: 'PUT /{key}', ok: 200 },
+      refused: 503,
+    }),
   },
-  'a client module': { ...httpStore, client: () => ({ module: 'store-client.mjs', operations: ['get', 'put'] }) },
+  'a client module': {
+    ...httpStore,
+    client: () => ({ module: 'store-client.mjs', operations: ['get', 'put'] }),
+  },
   'a client program': {
     ...httpStore,
-    client: (port) => ({ program: [process.execPath, 'store-program.mjs'], options: { ports: { n1: port } } }),
+    client: (port) => ({
+      program: [process.execPath, 'store-program.mjs'],
+      options: { ports: { n1: port } },
+    }),
   },
 };
 
@@ -118,7 +145,8 @@ describe.each(Object.entries(SUBJECTS))('%s', (name, subject) => {
 
   async function connect(port: number): Promise<{ readonly client: Client; expire(): void }> {
     const { env, expire } = envWithDeadline(port);
-    if (subject.client === undefined) return { client: clientFor((await systems[name]!()).system, env), expire };
+    if (subject.client === undefined)
+      return { client: clientFor((await systems[name]!()).system, env), expire };
     const createClient = await prepareClients(subject.client(port), `${import.meta.dirname}/fixtures`);
     const client = createClient(env, { bugs: [], options: {} });
     const clientsLog = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
@@ -145,7 +173,11 @@ describe.each(Object.entries(SUBJECTS))('%s', (name, subject) => {
     ];
     const { client, requests } = await start([...cases.map(({ reply }) => reply), subject.ok].map(replying));
     for (const { reply, type } of cases)
-      expect(await invoked(client, write), String(reply)).toEqual({ type, node: 'n1', error: expect.stringMatching(/\w/) });
+      expect(await invoked(client, write), String(reply)).toEqual({
+        type,
+        node: 'n1',
+        error: expect.stringMatching(/\w/),
+      });
     expect(await invoked(client, write)).toEqual({ type: 'ok', node: 'n1' });
     expect(requests()).toBe(cases.length + 1);
   });
@@ -181,6 +213,9 @@ describe.each(Object.entries(SUBJECTS))('%s', (name, subject) => {
 
   test('a write to a closed port is `fail`', async () => {
     const { client } = await connect(await closedPort());
-    expect(await invoked(client, write)).toMatchObject({ type: 'fail', error: expect.stringContaining('ECONNREFUSED') });
+    expect(await invoked(client, write)).toMatchObject({
+      type: 'fail',
+      error: expect.stringContaining('ECONNREFUSED'),
+    });
   });
 });

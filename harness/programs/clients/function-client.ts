@@ -5,7 +5,13 @@ import type { Address, ProgramEnv } from '../../../systems/program.ts';
 import type { Attempt } from '../../../systems/programs/kit/attempt.ts';
 import type { Adapter } from '../../../systems/programs/kit/client.ts';
 import { Connections } from '../../../systems/programs/kit/connections.ts';
-import { DECLINED, errorText, isConditional, isRead, type Outcome } from '../../../systems/programs/kit/outcome.ts';
+import {
+  DECLINED,
+  errorText,
+  isConditional,
+  isRead,
+  type Outcome,
+} from '../../../systems/programs/kit/outcome.ts';
 import { Unprepared } from '../../hosts/prepare.ts';
 import { userError } from '../user-code.ts';
 import { hasNoResult, nonJsonPart } from './results.ts';

@@ -8,7 +8,10 @@ import { HttpAdapter } from './http-client.ts';
 async function exchange(invocation: Invocation, operation: HttpOperation, status: number, body = '') {
   const { port, received } = await mockServer((_, socket) => socket.write(httpResponse(status, body)));
   const env = envOf(port);
-  const client = clientOf(env, new HttpAdapter(env, { http: port, requests: { [invocation.f]: operation }, refused: [503] }));
+  const client = clientOf(
+    env,
+    new HttpAdapter(env, { http: port, requests: { [invocation.f]: operation }, refused: [503] }),
+  );
   onTestFinished(() => client.close());
   const { node: _, ...completion } = await invoked(client, invocation, 60_000);
   return { request: received.join(''), completion };
@@ -17,15 +20,30 @@ async function exchange(invocation: Invocation, operation: HttpOperation, status
 test.each<[Invocation, Omit<HttpOperation, 'ok'>, RegExp]>([
   [{ f: 'get', key: 'a/b' }, { do: 'GET /kv/{key}' }, /^GET \/kv\/a%2Fb /],
   [{ f: 'put', value: 12 }, { do: 'PUT /', body: '{value}' }, /\r\n12$/],
-  [{ f: 'cas', value: [3, '4'] }, { do: 'POST /', json: { was: '{old}', text: 'to {new}' } }, /\{"was":3,"text":"to 4"\}$/],
+  [
+    { f: 'cas', value: [3, '4'] },
+    { do: 'POST /', json: { was: '{old}', text: 'to {new}' } },
+    /\{"was":3,"text":"to 4"\}$/,
+  ],
   [{ f: 'cas', value: [3, 4] }, { do: 'PUT /', headers: { 'if-match': '{old}' } }, /\r\nif-match: 3\r\n/],
-  [{ f: 'transfer', value: { from: 'a', to: 'b', amount: 2 } }, { do: 'POST /{from}/{to}?n={amount}' }, /^POST \/a\/b\?n=2 /],
-  [{ f: 'txn', value: [['r', 'k1', null]] }, { do: 'POST /', json: { ops: '{value}' } }, /\{"ops":\[\["r","k1",null\]\]\}$/],
+  [
+    { f: 'transfer', value: { from: 'a', to: 'b', amount: 2 } },
+    { do: 'POST /{from}/{to}?n={amount}' },
+    /^POST \/a\/b\?n=2 /,
+  ],
+  [
+    { f: 'txn', value: [['r', 'k1', null]] },
+    { do: 'POST /', json: { ops: '{value}' } },
+    /\{"ops":\[\["r","k1",null\]\]\}$/,
+  ],
 ])('%j fills in %j', async (invocation, operation, expected) => {
   expect((await exchange(invocation, { ...operation, ok: 204 }, 204)).request).toMatch(expected);
 });
 
-const ok = (value?: Completion['value']): Completion => ({ type: 'ok', ...(value !== undefined && { value }) });
+const ok = (value?: Completion['value']): Completion => ({
+  type: 'ok',
+  ...(value !== undefined && { value }),
+});
 const fail = (error: string): Completion => ({ type: 'fail', error });
 const info = (error: string): Completion => ({ type: 'info', error });
 
@@ -58,7 +76,9 @@ test.each<[string, string | null, string, Completion]>([
 ])('%s with `ok: { 200: %s }` and the body %j', async (name, part, body, expected) => {
   const [f = '', object] = name.split(' ');
   const invocation = { f, value: [1, 2], ...(object && { object }) };
-  expect((await exchange(invocation, { do: 'POST /', ok: { 200: part } }, 200, body)).completion).toEqual(expected);
+  expect((await exchange(invocation, { do: 'POST /', ok: { 200: part } }, 200, body)).completion).toEqual(
+    expected,
+  );
 });
 
 test.each<[string, number, string, Completion]>([
@@ -68,10 +88,17 @@ test.each<[string, number, string, Completion]>([
   ['put', 500, '<html>', info('status 500')],
   ['get', 500, '', fail('status 500')],
 ])('%s with status %i', async (f, status, body, expected) => {
-  expect((await exchange({ f }, { do: 'POST /', ok: 200, mismatch: 409 }, status, body)).completion).toEqual(expected);
+  expect((await exchange({ f }, { do: 'POST /', ok: 200, mismatch: 409 }, status, body)).completion).toEqual(
+    expected,
+  );
 });
 
 test('a response of more than 16 MB is an error', async () => {
-  const { completion } = await exchange({ f: 'get' }, { do: 'GET /', ok: 200 }, 200, 'x'.repeat(16 * 2 ** 20 + 1));
+  const { completion } = await exchange(
+    { f: 'get' },
+    { do: 'GET /', ok: 200 },
+    200,
+    'x'.repeat(16 * 2 ** 20 + 1),
+  );
   expect(completion).toEqual(fail('the response is longer than 16 MB'));
 });

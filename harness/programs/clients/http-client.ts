@@ -28,7 +28,8 @@ export class HttpAdapter implements Adapter {
   async invoke(invocation: Invocation, attempt: Attempt): Promise<Outcome> {
     const { http: port = 0, headers, refused } = this.#fields;
     const operation = this.#requests.get(invocation.f);
-    if (operation === undefined) return { kind: 'declined', error: `the plan has no request for ${invocation.f}` };
+    if (operation === undefined)
+      return { kind: 'declined', error: `the plan has no request for ${invocation.f}` };
     const request = requestOf(invocation, operation, headers);
     const response = await this.#http.send(this.#env.reach(attempt.node!, port), request, attempt);
     return outcomeOf(invocation, operation, response, refused);
@@ -55,13 +56,16 @@ function requestOf(
     to: part('to'),
     amount: part('amount'),
   };
-  const texts: Fillings = Object.fromEntries(Object.entries(values).map(([name, one]) => [name, textOf(one)]));
+  const texts: Fillings = Object.fromEntries(
+    Object.entries(values).map(([name, one]) => [name, textOf(one)]),
+  );
   const { body, json } = operation;
   const headers = Object.entries({ ...commonHeaders, ...operation.headers });
   return {
     method,
     path: fillIn(path, texts, encodeURIComponent),
-    body: json === undefined ? body && fillIn(body, texts) : JSON.stringify(filled(json as Json, values, texts)),
+    body:
+      json === undefined ? body && fillIn(body, texts) : JSON.stringify(filled(json as Json, values, texts)),
     headers: {
       ...(json !== undefined && { 'content-type': 'application/json' }),
       ...Object.fromEntries(headers.map(([name, text]) => [name, fillIn(text, texts)])),

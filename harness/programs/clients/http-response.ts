@@ -26,7 +26,8 @@ export function outcomeOf(
     if (isMapping) return successOf(invocation, ok[status] ?? null, response.body);
     return BODY_IS_RESULT.includes(f) ? successOf(invocation, 'text', response.body) : { kind: 'ok' };
   }
-  if (statusesOf(mismatch).includes(status)) return { kind: 'declined', error: DECLINED[isConditional(f) ? f : 'cas'] };
+  if (statusesOf(mismatch).includes(status))
+    return { kind: 'declined', error: DECLINED[isConditional(f) ? f : 'cas'] };
   const isRefused = statusesOf(refused).includes(status) || statusesOf(alwaysRefused).includes(status);
   return { kind: isRefused ? 'refused' : 'error', error: statusText(response) };
 }
@@ -41,9 +42,11 @@ export function statusesOf(field: unknown): readonly number[] {
 function successOf(invocation: Invocation, part: string | null, body: string): Outcome {
   const { f, object = '' } = invocation;
   const isFlag = isConditional(f) || hasNoResult(invocation);
-  if (part === null) return isFlag ? { kind: 'ok' } : { kind: 'ok', value: (f === 'read' ? EMPTY[object] : null) ?? null };
+  if (part === null)
+    return isFlag ? { kind: 'ok' } : { kind: 'ok', value: (f === 'read' ? EMPTY[object] : null) ?? null };
   const json = part === 'text' ? undefined : parsedJson(body);
-  if (part !== 'text' && json === undefined) return { kind: 'error', error: shortLine(`the response is not JSON: ${body}`) };
+  if (part !== 'text' && json === undefined)
+    return { kind: 'error', error: shortLine(`the response is not JSON: ${body}`) };
   const selected = json === undefined ? body : memberAt(json, part.split('.').slice(1));
   if (isFlag) return flagOutcome(f, part, selected, body);
   if (selected === undefined) return { kind: 'error', error: `the response has no ${part}` };

@@ -19,7 +19,8 @@ export function operationsOf(client: ClientFields | undefined): readonly string[
 /** Rejects with `Unprepared` if the module or program cannot be used. Paths are relative to `folder`. */
 export async function prepareClients(client: ClientFields, folder: string): Promise<CreateClient> {
   const { module, program, options } = client;
-  if (module !== undefined) return loadClientModule(resolve(folder, module), operationsOf(client), options ?? {});
+  if (module !== undefined)
+    return loadClientModule(resolve(folder, module), operationsOf(client), options ?? {});
   if (program === undefined) return (env) => clientOf(env, new HttpAdapter(env as ProgramEnv, client));
   const command = placed(program, folder).map((word) => fillIn(word, { folder }));
   locate(needsOf(command), stageEnvironment()['PATH'] ?? '');

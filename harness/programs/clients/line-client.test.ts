@@ -21,7 +21,9 @@ function runOf(command: readonly string[], isShared = false) {
   const log = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
   const clock = { ahead: 0 };
   let abort = (_: Error): void => {};
-  const aborted = new Promise<string>((resolve) => (abort = (error) => resolve(`${error.name}: ${error.message}`)));
+  const aborted = new Promise<string>(
+    (resolve) => (abort = (error) => resolve(`${error.name}: ${error.message}`)),
+  );
   const env = { ...envOf(1, 2), abort, now: () => performance.now() + clock.ahead };
   const pool = new LinePool({ command, cwd: '.', isShared });
   const clients: Client[] = [];
@@ -30,32 +32,56 @@ function runOf(command: readonly string[], isShared = false) {
     pool.close();
     log.mockRestore();
   });
-  const newClient = (): Client => clients[clients.push(clientOf(env, new LineAdapter(env, pool, clients.length))) - 1]!;
+  const newClient = (): Client =>
+    clients[clients.push(clientOf(env, new LineAdapter(env, pool, clients.length))) - 1]!;
   return { newClient, aborted, clock };
 }
 
 const obedient = (isShared?: boolean) => runOf([process.execPath, '-e', OBEDIENT], isShared);
-const put = (client: Client, value: Json, timeout = 60_000) => invoked(client, { f: 'put', key: 'k1', value }, timeout);
-const finalRead = (client: Client) => void invoked(client, { f: 'get', value: 'silent', final: true }, 60_000);
+const put = (client: Client, value: Json, timeout = 60_000) =>
+  invoked(client, { f: 'put', key: 'k1', value }, timeout);
+const finalRead = (client: Client) =>
+  void invoked(client, { f: 'get', value: 'silent', final: true }, 60_000);
 
 test.each([true, false])('requests and answers, shared: %s', async (isShared) => {
   const { newClient } = obedient(isShared);
   const [first, second] = [newClient(), newClient()];
-  expect(await invoked(second, { f: 'read', key: 'k1', value: 'echo', object: 'set', final: true }, 60_000)).toMatchObject({
+  expect(
+    await invoked(second, { f: 'read', key: 'k1', value: 'echo', object: 'set', final: true }, 60_000),
+  ).toMatchObject({
     value: { client: 1, node: 'n1', address: '127.0.0.1', key: 'k1', object: 'set', final: true },
   });
-  expect(await put(first, { type: 'fail', error: 'mismatch' })).toEqual({ type: 'fail', error: 'mismatch', node: 'n1' });
+  expect(await put(first, { type: 'fail', error: 'mismatch' })).toEqual({
+    type: 'fail',
+    error: 'mismatch',
+    node: 'n1',
+  });
   expect(await put(first, { type: 'ok', node: 'n2' })).toEqual({ type: 'ok', node: 'n2' });
   expect(await put(first, 'silent', 20)).toMatchObject({ type: 'info', error: 'timeout' });
-  expect(await put(first, 'throw')).toMatchObject({ type: 'info', error: expect.stringMatching(/ended \(exit code 1\).*no such table/) });
+  expect(await put(first, 'throw')).toMatchObject({
+    type: 'info',
+    error: expect.stringMatching(/ended \(exit code 1\).*no such table/),
+  });
   expect((await put(first, 'echo')).type).toBe('ok');
 });
 
 test.each([
   ['exits', 'echo no module named redis >&2; exit 1', /ended \(exit code 1\).*no module named redis/],
-  ['rejects init', `read l; echo '{"id":1,"type":"fail","error":"no licence"}'; exec cat`, /answered `init` with fail \(no licence\)/],
-  ['has a wrong type', `read l; echo '{"id":1,"type":"OK"}'; exec cat`, /"type":"OK".*must be "ok", "fail" or "info"/],
-  ['floods stdout', 'exec yes debugging output of some length', /more than 16 MB without an answer.*debugging/],
+  [
+    'rejects init',
+    `read l; echo '{"id":1,"type":"fail","error":"no licence"}'; exec cat`,
+    /answered `init` with fail \(no licence\)/,
+  ],
+  [
+    'has a wrong type',
+    `read l; echo '{"id":1,"type":"OK"}'; exec cat`,
+    /"type":"OK".*must be "ok", "fail" or "info"/,
+  ],
+  [
+    'floods stdout',
+    'exec yes debugging output of some length',
+    /more than 16 MB without an answer.*debugging/,
+  ],
   ['prints an endless line', 'exec cat /dev/zero', /more than 16 MB without an answer/],
 ])('a program that %s ends the run before any operation', async (_, script, message) => {
   const { newClient, aborted } = runOf(['sh', '-c', script]);

@@ -49,7 +49,8 @@ export class LineAdapter implements Adapter {
     try {
       const completion = await answer;
       pool.answered();
-      if (completion.node !== undefined && env.nodes.includes(completion.node)) attempt.node = completion.node;
+      if (completion.node !== undefined && env.nodes.includes(completion.node))
+        attempt.node = completion.node;
       return outcomeOf(completion);
     } catch (error) {
       const { message } = error as Error;

@@ -9,7 +9,8 @@ import { LineProgram } from './line-program.ts';
 const START_TIMEOUT = 30_000;
 /** The shorter limit that applies once the workload has ended, ms. */
 const FINAL_START_TIMEOUT = 5000;
-const FLUSH_HINT = 'it must print one line of JSON with the "id" and a "type" for each request, and flush stdout';
+const FLUSH_HINT =
+  'it must print one line of JSON with the "id" and a "type" for each request, and flush stdout';
 
 export interface LineOptions {
   readonly command: readonly string[];
@@ -89,14 +90,16 @@ export class LinePool {
     const program = new LineProgram(command, cwd, (problem) => this.#abort(env, problem));
     const nodes = Object.fromEntries(env.nodes.map((node) => [node, env.reach(node, 0).host]));
     const timeout = sleep(START_TIMEOUT, undefined, { ref: false });
-    const started = Promise.race([program.ask({ f: 'init', nodes, options }).answer, timeout]).then((answer) => {
-      if (answer?.type === 'ok') return void (this.#hasStarted = true);
-      const problem = answer
-        ? `answered \`init\` with ${answer.type}${answer.error === undefined ? '' : ` (${answer.error})`}`
-        : `did not answer \`init\` within ${START_TIMEOUT / 1000} s; ${FLUSH_HINT}`;
-      program.close();
-      throw new Error(program.explain(problem));
-    });
+    const started = Promise.race([program.ask({ f: 'init', nodes, options }).answer, timeout]).then(
+      (answer) => {
+        if (answer?.type === 'ok') return void (this.#hasStarted = true);
+        const problem = answer
+          ? `answered \`init\` with ${answer.type}${answer.error === undefined ? '' : ` (${answer.error})`}`
+          : `did not answer \`init\` within ${START_TIMEOUT / 1000} s; ${FLUSH_HINT}`;
+        program.close();
+        throw new Error(program.explain(problem));
+      },
+    );
     // A later start can fail because the program connects to a node that is down.
     started.catch(({ message }: Error) => this.#hasStarted || this.#abort(env, message));
     return { program, started };

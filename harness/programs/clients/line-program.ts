@@ -38,8 +38,12 @@ export class LineProgram {
     this.#onProtocolError = onProtocolError;
     this.#child = spawn(program, args, { cwd });
     this.#child.stdin.on('error', () => undefined); // `close` follows
-    this.#child.stdout.setEncoding('utf8').on('data', (chunk: string) => this.#count(chunk) && this.#read(chunk));
-    this.#child.stderr.setEncoding('utf8').on('data', (chunk: string) => this.#count(chunk) && this.#log(chunk));
+    this.#child.stdout
+      .setEncoding('utf8')
+      .on('data', (chunk: string) => this.#count(chunk) && this.#read(chunk));
+    this.#child.stderr
+      .setEncoding('utf8')
+      .on('data', (chunk: string) => this.#count(chunk) && this.#log(chunk));
     this.#child.once('error', (error) => this.#end(`could not be started (${error.message})`));
     this.#child.once('close', (code, signal) => this.#end(`ended (${signal ?? `exit code ${code}`})`));
   }
@@ -105,7 +109,8 @@ export class LineProgram {
     waiting.resolve({
       type,
       ...(value !== undefined && { value }),
-      ...(error !== undefined && error !== null && { error: typeof error === 'string' ? error : JSON.stringify(error) }),
+      ...(error !== undefined &&
+        error !== null && { error: typeof error === 'string' ? error : JSON.stringify(error) }),
       ...(typeof node === 'string' && { node }),
     });
     return true;

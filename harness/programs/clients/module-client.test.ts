@@ -24,18 +24,38 @@ async function perform(source: string, invocation: Invocation = { f: 'put' }): P
 const withInvoke = (body: string): string => `export const createClient = (env, config) => ({\n${body} });`;
 
 test.each<[string, string, Partial<Completion>]>([
-  ['get', 'export const get = async (_, { options }) => options.level', { type: 'ok', value: 'one', node: 'n1' }],
+  [
+    'get',
+    'export const get = async (_, { options }) => options.level',
+    { type: 'ok', value: 'one', node: 'n1' },
+  ],
   ['get', 'export const get = () => {}', { type: 'ok', value: null }],
   ['get', "export const get = (_, context) => void (context.node = 'n2')", { type: 'ok', node: 'n2' }],
   ['get', "export const get = () => { throw 'down' }", { type: 'fail', error: 'down' }],
   ['put', 'export const put = () => new Map()', { type: 'ok' }],
-  ['put', "export const put = () => { throw new TypeError('fetch failed') }", { type: 'info', error: 'fetch failed' }],
-  ['put', "export const put = () => {}, connect = () => { throw new Error('no route') }", { type: 'fail', error: 'no route' }],
+  [
+    'put',
+    "export const put = () => { throw new TypeError('fetch failed') }",
+    { type: 'info', error: 'fetch failed' },
+  ],
+  [
+    'put',
+    "export const put = () => {}, connect = () => { throw new Error('no route') }",
+    { type: 'fail', error: 'no route' },
+  ],
   ['cas', 'export const cas = () => false', { type: 'fail', error: 'mismatch' }],
   ['acquire', 'export const acquire = () => 12', { type: 'ok', value: 12 }],
   ['delete', 'export default { delete() {} }', { type: 'ok' }],
-  ['put', withInvoke("invoke: (op, ms, done) => done({ type: 'ok', value: config.options.level })"), { value: 'one' }],
-  ['put', withInvoke("invoke: (op, ms, done) => done({ type: 'info', error: new Error('lost') })"), { error: 'lost' }],
+  [
+    'put',
+    withInvoke("invoke: (op, ms, done) => done({ type: 'ok', value: config.options.level })"),
+    { value: 'one' },
+  ],
+  [
+    'put',
+    withInvoke("invoke: (op, ms, done) => done({ type: 'info', error: new Error('lost') })"),
+    { error: 'lost' },
+  ],
   ['put', withInvoke("invoke: async () => ({ type: 'ok' })"), { type: 'ok' }],
 ])('%s by `%s`', async (f, source, expected) => {
   expect(await perform(source, { f })).toMatchObject(expected);
@@ -44,14 +64,29 @@ test.each<[string, string, Partial<Completion>]>([
 test.each([
   ['put', "\nthrow new Error('no config')", /mine\.mjs .*no config/],
   ['put', 'export const get = () => {}', /neither `createClient` nor a function for put; it exports get/],
-  ['put', 'export const put = () =>\n missing()', /threw ReferenceError: missing is not defined \(.*mine\.mjs:2\)/],
+  [
+    'put',
+    'export const put = () =>\n missing()',
+    /threw ReferenceError: missing is not defined \(.*mine\.mjs:2\)/,
+  ],
   ['cas', 'export const cas = () => {}', /cas\(\) returned undefined; expected true or false/],
   ['get', "export const get = () => Buffer.from('7')", /get\(\) returned an instance of Buffer/],
   ['put', 'export const createClient = async () => ({})', /must not be async/],
-  ['put', withInvoke("invoke() { throw new TypeError('broken') }"), /^invoke\(\) of .* TypeError: broken \(.*mine\.mjs:2\)/],
-  ['put', withInvoke("async invoke() { await 0; throw new Error('later') }"), /threw Error: later \(.*mine\.mjs:2\)/],
+  [
+    'put',
+    withInvoke("invoke() { throw new TypeError('broken') }"),
+    /^invoke\(\) of .* TypeError: broken \(.*mine\.mjs:2\)/,
+  ],
+  [
+    'put',
+    withInvoke("async invoke() { await 0; throw new Error('later') }"),
+    /threw Error: later \(.*mine\.mjs:2\)/,
+  ],
   ['put', withInvoke("invoke: (op, ms, done) => done('ok')"), /completed put with 'ok': expected \{ type/],
   ['put', withInvoke("invoke: (op, ms, done) => done({ type: 'ok', value: [1n] })"), /contains a bigint/],
 ])('%s by `%s` is reported as a mistake in the module', async (f, source, message) => {
-  await expect(perform(source, { f })).rejects.toMatchObject({ name: 'Unprepared', message: expect.stringMatching(message) });
+  await expect(perform(source, { f })).rejects.toMatchObject({
+    name: 'Unprepared',
+    message: expect.stringMatching(message),
+  });
 });

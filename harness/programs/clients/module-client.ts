@@ -24,7 +24,8 @@ export async function loadClientModule(
 ): Promise<CreateClient> {
   const subject = `the client module ${shownSystem(path)}`;
   const named = await within(IMPORT_TIMEOUT_S * 1000, importedAt(path, 'client'));
-  if (named === undefined) throw new Unprepared(`${subject} did not finish loading within ${IMPORT_TIMEOUT_S} s`);
+  if (named === undefined)
+    throw new Unprepared(`${subject} did not finish loading within ${IMPORT_TIMEOUT_S} s`);
   // The default export covers CommonJS modules, and `delete`, which cannot name a function.
   const module: Exports = { ...(named['default'] as Exports | undefined), ...named };
   const { createClient } = module;
@@ -35,7 +36,8 @@ export async function loadClientModule(
     };
   }
   const missing = operations.filter((f) => typeof module[f] !== 'function');
-  if (missing.length === 0) return (env) => clientOf(env, new FunctionAdapter(env as ProgramEnv, module, subject, options));
+  if (missing.length === 0)
+    return (env) => clientOf(env, new FunctionAdapter(env as ProgramEnv, module, subject, options));
   const found = Object.keys(module).filter((name) => name !== 'default');
   throw new Unprepared(
     `${subject} exports neither \`createClient\` nor a function for ${missing.join(', ')}; it exports ${found.join(', ') || 'nothing'}`,
@@ -61,7 +63,12 @@ function guarded(subject: string, env: ClientEnv, create: () => unknown): Client
       const complete = (given: unknown): void => {
         const problem = problemWith(given);
         if (problem === undefined) return done(withErrorText(given as Completion));
-        const answer = inspect(given, { depth: 1, breakLength: Infinity, maxArrayLength: 5, maxStringLength: 80 });
+        const answer = inspect(given, {
+          depth: 1,
+          breakLength: Infinity,
+          maxArrayLength: 5,
+          maxStringLength: 80,
+        });
         env.abort?.(new Unprepared(`${subject} completed ${invocation.f} with ${answer}: ${problem}`));
       };
       const returned: unknown = call('invoke', () => client.invoke!(invocation, timeout, complete));
@@ -79,7 +86,8 @@ function guarded(subject: string, env: ClientEnv, create: () => unknown): Client
 function problemWith(completion: unknown): string | undefined {
   const { type, value, node } = (completion ?? {}) as Exports;
   if (type !== 'ok' && type !== 'fail' && type !== 'info') return "expected { type: 'ok' | 'fail' | 'info' }";
-  if (node !== undefined && node !== null && typeof node !== 'string') return '`node` must be the name of a node';
+  if (node !== undefined && node !== null && typeof node !== 'string')
+    return '`node` must be the name of a node';
   const part = nonJsonPart(value);
   return part && `\`value\` contains ${part}, which is not a JSON value`;
 }

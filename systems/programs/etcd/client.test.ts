@@ -5,7 +5,8 @@ import { system } from './index.ts';
 const GET = { f: 'get', key: 'k1' };
 const CAS = { f: 'cas', key: 'k1', value: ['6', '7'] };
 
-const response = (body: object): string => httpResponse(200, JSON.stringify({ header: { revision: '2' }, ...body }));
+const response = (body: object): string =>
+  httpResponse(200, JSON.stringify({ header: { revision: '2' }, ...body }));
 
 test('decodes responses, on one connection', async () => {
   // The gateway omits members that are false.
@@ -23,7 +24,9 @@ test.each([
   [0, 'fail'],
   [1, 'info'],
 ])('an increment that loses the response to request %i of its read and write is %s', async (lost, type) => {
-  const { port } = await mockServer((_, socket, n) => (n === lost ? socket.destroy() : socket.write(response({}))));
+  const { port } = await mockServer((_, socket, n) =>
+    n === lost ? socket.destroy() : socket.write(response({})),
+  );
   const add = { f: 'add', key: 'k1', value: 2, object: 'counter' };
   expect((await invoked(clientFor(system, envOf(port)), add)).type).toBe(type);
 });
@@ -35,7 +38,8 @@ test('a client starts with its home node', async () => {
 });
 
 test('a follower names its leader, although every probe gets a new env', async () => {
-  const member = (id: string) => mockServer((_, socket) => socket.write(response({ header: { member_id: id }, leader: '11' })));
+  const member = (id: string) =>
+    mockServer((_, socket) => socket.write(response({ header: { member_id: id }, leader: '11' })));
   const ports = [(await member('11')).port, (await member('22')).port];
   const status = (node: string) => system.program.status!(envOf(...ports), node, async () => '');
   expect(await status('n1')).toMatchObject({ role: 'leader', leader: 'n1' });

@@ -64,7 +64,8 @@ export class EtcdAdapter implements Adapter {
     try {
       return await this.#perform(storeOperation(invocation, this.#name), attempt);
     } catch (error) {
-      if (error instanceof Error && REJECTED.includes(error.message)) return { kind: 'refused', error: error.message };
+      if (error instanceof Error && REJECTED.includes(error.message))
+        return { kind: 'refused', error: error.message };
       throw error;
     }
   }
@@ -93,7 +94,10 @@ export class EtcdAdapter implements Adapter {
       return valueOf === undefined ? { kind: 'ok' } : ok(valueOf(response));
     };
     /** Adds to the numbers at some keys, unless another client changed one of the keys after `before` was read. */
-    const addTo = (before: readonly KeyValue[], amounts: readonly (readonly [string, number])[]): Promise<Outcome> => {
+    const addTo = (
+      before: readonly KeyValue[],
+      amounts: readonly (readonly [string, number])[],
+    ): Promise<Outcome> => {
       const at = (name: string): KeyValue | undefined => before.find((kv) => kv.key === name);
       return writeIf(
         amounts.map(([name]) => isUnchanged(name, at(name)?.revision ?? '0')),
@@ -119,12 +123,19 @@ export class EtcdAdapter implements Adapter {
       case 'set-add':
         return write(put(`${key}/${operation.text}`, ''));
       case 'set-read':
-        return ok((await read(list(`${key}/`, serializable))).map((kv) => decodeElement(kv.key.slice(key.length + 1))));
+        return ok(
+          (await read(list(`${key}/`, serializable))).map((kv) =>
+            decodeElement(kv.key.slice(key.length + 1)),
+          ),
+        );
       case 'generate':
         return ok(revisionOf(await this.#post(put('ids', ''), attempt, true)));
       case 'acquire':
-        return writeIf([isUnchanged(key, '0')], [putting(key, operation.text)], DECLINED.acquire, (response) =>
-          decodeNumber(revisionOf(response)),
+        return writeIf(
+          [isUnchanged(key, '0')],
+          [putting(key, operation.text)],
+          DECLINED.acquire,
+          (response) => decodeNumber(revisionOf(response)),
         );
       case 'release':
         return writeIf([holds(key, operation.text)], [removing(key)], DECLINED.release);
@@ -142,7 +153,9 @@ export class EtcdAdapter implements Adapter {
         return addTo(await read(get(key, false)), [[key, operation.amount]]);
       case 'bank-read': {
         const accounts = await read(list(BANK, serializable));
-        return ok(Object.fromEntries(accounts.map((kv) => [kv.key.slice(BANK.length), decodeNumber(kv.value)])));
+        return ok(
+          Object.fromEntries(accounts.map((kv) => [kv.key.slice(BANK.length), decodeNumber(kv.value)])),
+        );
       }
       case 'transfer':
         return addTo(await read(list(BANK, false)), [
@@ -161,7 +174,9 @@ export class EtcdAdapter implements Adapter {
     const json = decodeElement(response.body);
     if (response.status === 200 && typeof json === 'object' && fieldOf(json, 'header') !== null) return json;
     const message = fieldOf(json, 'message') ?? fieldOf(json, 'error');
-    throw new Error(typeof message === 'string' ? message : `unexpected response with status ${response.status}`);
+    throw new Error(
+      typeof message === 'string' ? message : `unexpected response with status ${response.status}`,
+    );
   }
 }
 

@@ -67,7 +67,8 @@ async function openSession(
       connection.query(`set session wsrep_sync_wait = ${syncWait ? ALL_STATEMENTS : 0}`),
       connection.query(`set session transaction isolation level ${isolation}`),
     ]);
-    if ((await within(CONNECT_TIMEOUT, configured)) === undefined) throw new Error('timeout while connecting');
+    if ((await within(CONNECT_TIMEOUT, configured)) === undefined)
+      throw new Error('timeout while connecting');
     return connection;
   } catch (error) {
     connection.destroy();

@@ -59,7 +59,9 @@ export const system: ProgramSystem = {
       values: ['read committed', 'repeatable read', 'serializable'],
     },
   },
-  ineffectiveOptions: ({ nodes }) => ({ syncWait: nodes === 1 && 'a single node has no other node to wait for' }),
+  ineffectiveOptions: ({ nodes }) => ({
+    syncWait: nodes === 1 && 'a single node has no other node to wait for',
+  }),
   async prepare() {
     mysql();
   },

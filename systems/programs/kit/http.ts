@@ -27,7 +27,12 @@ export class HttpSender {
   readonly #agent = new Agent({ keepAlive: true });
 
   /** `canTakeEffect` is false for a request that only reads, even as part of a write operation. */
-  send(address: Address, message: HttpRequest, attempt: Progress, canTakeEffect = true): Promise<HttpResponse> {
+  send(
+    address: Address,
+    message: HttpRequest,
+    attempt: Progress,
+    canTakeEffect = true,
+  ): Promise<HttpResponse> {
     return new Promise((resolve, reject) => {
       const { method, path, body } = message;
       const length = body === undefined ? undefined : { 'content-length': Buffer.byteLength(body) };
@@ -44,7 +49,9 @@ export class HttpSender {
           reject(new Error(`the response is longer than ${MAX_RESPONSE_MB} MB`));
           sent.destroy();
         });
-        response.on('end', () => resolve({ status: response.statusCode ?? 0, body: Buffer.concat(chunks).toString() }));
+        response.on('end', () =>
+          resolve({ status: response.statusCode ?? 0, body: Buffer.concat(chunks).toString() }),
+        );
         response.on('error', reject);
       });
       attempt.onAbort(() => sent.destroy());
@@ -68,7 +75,11 @@ export class HttpSender {
 const UNTRACKED: Progress = { onAbort() {}, connected() {}, sending() {} };
 
 /** Sends one request on a connection of its own, for probes and actions. Rejects after `timeout` ms. */
-export async function sendOnce(address: Address, message: HttpRequest, timeout: number): Promise<HttpResponse> {
+export async function sendOnce(
+  address: Address,
+  message: HttpRequest,
+  timeout: number,
+): Promise<HttpResponse> {
   const sender = new HttpSender();
   try {
     const response = await within(timeout, sender.send(address, message, UNTRACKED));

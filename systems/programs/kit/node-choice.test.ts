@@ -25,7 +25,11 @@ function clientAt(homes: readonly string[], routing: Routing = 'leader-writes') 
 
 test('reads stay with a node that times out, while writes leave a node that refuses them', () => {
   const { ask, clock } = clientAt(['n2']);
-  expect([ask(GET, ERROR), ask(PUT, REFUSED), ask(PUT, { kind: 'declined', error: 'mismatch' })]).toEqual(['n2', 'n2', 'n3']);
+  expect([ask(GET, ERROR), ask(PUT, REFUSED), ask(PUT, { kind: 'declined', error: 'mismatch' })]).toEqual([
+    'n2',
+    'n2',
+    'n3',
+  ]);
   clock.now = 60_000;
   expect([ask(GET), ask(PUT)]).toEqual(['n2', 'n3']);
 });
@@ -33,7 +37,13 @@ test('reads stay with a node that times out, while writes leave a node that refu
 test('reads pass every unreachable node, and try the home node again later', () => {
   const { ask, clock } = clientAt(['n3']);
   const unreachable = (): string => ask(GET, ERROR, false);
-  expect([unreachable(), unreachable(), unreachable(), ask(GET), ask(GET)]).toEqual(['n3', 'n4', 'n1', 'n2', 'n2']);
+  expect([unreachable(), unreachable(), unreachable(), ask(GET), ask(GET)]).toEqual([
+    'n3',
+    'n4',
+    'n1',
+    'n2',
+    'n2',
+  ]);
   clock.now = 60_000;
   expect([unreachable(), ask(GET)]).toEqual(['n3', 'n2']);
 });

@@ -38,7 +38,8 @@ export class NodeChoice {
 
   learn(invocation: Invocation, { kind }: Outcome, { node, wasConnected }: Attempt): void {
     // A final read is repeated until it succeeds, so any error is a reason to try another node.
-    const isUseless = kind === 'refused' || (kind === 'error' && (!wasConnected || invocation.final === true));
+    const isUseless =
+      kind === 'refused' || (kind === 'error' && (!wasConnected || invocation.final === true));
     if (!isUseless || node === undefined) return;
     const { nodes } = this.#env;
     const next = nodes[(nodes.indexOf(node) + 1) % nodes.length]!;

@@ -8,10 +8,15 @@ export type Outcome = { readonly value?: Json } & (
   /** The node answered with an error that is known to have no effect. Another node may accept the request. */
   | { readonly kind: 'refused'; readonly error: string }
   /** Any other error, including timeouts and broken connections. */
-  | { readonly kind: 'error'; readonly error: string });
+  | { readonly kind: 'error'; readonly error: string }
+);
 
 /** Checkers assume that a `fail` had no effect, so any error on a write that was sent is `info`. */
-export function completionType(invocation: Invocation, { kind }: Outcome, wasSent: boolean): Completion['type'] {
+export function completionType(
+  invocation: Invocation,
+  { kind }: Outcome,
+  wasSent: boolean,
+): Completion['type'] {
   if (kind === 'ok') return 'ok';
   return kind === 'error' && wasSent && !isRead(invocation) ? 'info' : 'fail';
 }
@@ -46,6 +51,9 @@ export function errorText(error: unknown): string {
 }
 
 export function shortLine(text: string): string {
-  const line = text.slice(0, 4 * MAX_ERROR_LENGTH).trim().replaceAll(/\s+/g, ' ');
+  const line = text
+    .slice(0, 4 * MAX_ERROR_LENGTH)
+    .trim()
+    .replaceAll(/\s+/g, ' ');
   return line.length > MAX_ERROR_LENGTH ? `${line.slice(0, MAX_ERROR_LENGTH)}…` : line;
 }

@@ -31,7 +31,10 @@ export function newClientName(): string {
 }
 
 /** Throws if a store has no such operation, or if the value has the wrong shape. */
-export function storeOperation({ f, key = 'k1', value = null, object }: Invocation, client: string): StoreOperation {
+export function storeOperation(
+  { f, key = 'k1', value = null, object }: Invocation,
+  client: string,
+): StoreOperation {
   const name = f === 'add' || f === 'read' ? (BY_OBJECT[f] as Record<string, string>)[object ?? 'set'] : f;
   switch (name) {
     case 'get':
@@ -54,9 +57,15 @@ export function storeOperation({ f, key = 'k1', value = null, object }: Invocati
     case 'release':
       return { name, key, text: encodeValue(value ?? client) };
     case 'cas': {
-      if (!Array.isArray(value) || value.length !== 2) throw new Error('the value of cas must be [expected, new]');
+      if (!Array.isArray(value) || value.length !== 2)
+        throw new Error('the value of cas must be [expected, new]');
       const [expected, next] = value as [Json, Json];
-      return { name, key, expected: expected === null ? undefined : encodeValue(expected), text: encodeValue(next) };
+      return {
+        name,
+        key,
+        expected: expected === null ? undefined : encodeValue(expected),
+        text: encodeValue(next),
+      };
     }
     case 'counter-add':
       if (!Number.isSafeInteger(value)) throw new Error('the value added to a counter must be an integer');
@@ -76,7 +85,9 @@ export function storeOperation({ f, key = 'k1', value = null, object }: Invocati
 const JSON_PREFIX = 'json:';
 
 function encodeValue(value: Json): string {
-  return typeof value === 'string' && !value.startsWith(JSON_PREFIX) ? value : JSON_PREFIX + JSON.stringify(value);
+  return typeof value === 'string' && !value.startsWith(JSON_PREFIX)
+    ? value
+    : JSON_PREFIX + JSON.stringify(value);
 }
 
 export function decodeValue(text: string): Json {

@@ -38,14 +38,17 @@ test('without a primary, the error says why each node was rejected', async () =>
   expect(await invoked(clientFor(system, env), PUT)).toEqual({ type: 'fail', error });
 });
 
-test.each(['n2', 'n3'])('with `reads: standby`, a client at %s sends read-only transactions there', async (home) => {
-  const env = { ...envFor(await Promise.all([postgresServer(), standby(), standby()])), home };
-  const client = clientFor(system, env, { reads: 'standby' });
-  const writing = { f: 'txn', value: [...READ_ONLY.value, ['append', 'k1', 1]] };
-  expect(await invoked(client, READ_ONLY)).toMatchObject({ type: 'ok', node: home });
-  expect(await invoked(client, writing)).toMatchObject({ type: 'ok', node: 'n1' });
-  expect(await invoked(client, { ...READ_ONLY, final: true })).toMatchObject({ type: 'ok', node: 'n1' });
-});
+test.each(['n2', 'n3'])(
+  'with `reads: standby`, a client at %s sends read-only transactions there',
+  async (home) => {
+    const env = { ...envFor(await Promise.all([postgresServer(), standby(), standby()])), home };
+    const client = clientFor(system, env, { reads: 'standby' });
+    const writing = { f: 'txn', value: [...READ_ONLY.value, ['append', 'k1', 1]] };
+    expect(await invoked(client, READ_ONLY)).toMatchObject({ type: 'ok', node: home });
+    expect(await invoked(client, writing)).toMatchObject({ type: 'ok', node: 'n1' });
+    expect(await invoked(client, { ...READ_ONLY, final: true })).toMatchObject({ type: 'ok', node: 'n1' });
+  },
+);
 
 test('the session has the isolation level of the plan, whatever the environment says', async () => {
   vi.stubEnv('PGSSLMODE', 'require');

@@ -69,7 +69,8 @@ export class PostgresAdapter implements Adapter {
       return { rows, count: rowCount ?? 0 };
     };
     const { cancelAfter } = this.#options;
-    const timer = cancelAfter === undefined ? undefined : setTimeout(() => void this.#cancel(connection), cancelAfter);
+    const timer =
+      cancelAfter === undefined ? undefined : setTimeout(() => void this.#cancel(connection), cancelAfter);
     try {
       const outcome = await operate({ query, dialect: DIALECT, client: this.#name }, invocation, attempt);
       const isDoubtful =
@@ -98,7 +99,8 @@ export class PostgresAdapter implements Adapter {
     const role = target === 'primary' ? 'primary' : 'standby';
     const start = nodes.findIndex((node) => target === `standby ${node}`);
     // Standbys follow the first primary in `nodes`, so the last node that accepts writes was promoted last.
-    const candidates = role === 'primary' ? nodes.toReversed() : [...nodes.slice(start), ...nodes.slice(0, start)];
+    const candidates =
+      role === 'primary' ? nodes.toReversed() : [...nodes.slice(start), ...nodes.slice(0, start)];
     const server = await findServer(this.#env, role, candidates, this.#options.isolation);
     const connection: Connection = { ...server, notices: [] };
     server.client.on('notice', ({ code }) => connection.notices.push(code ?? ''));

@@ -83,5 +83,7 @@ const NO_EFFECT: { readonly [state: string]: NoEffect['kind'] } = {
 /** After FATAL or PANIC the server may still recover the commit, whatever the SQLSTATE is. */
 export function noEffect(error: unknown): NoEffect | undefined {
   const { code = '', severity } = error as { readonly code?: string; readonly severity?: string };
-  return severity === 'ERROR' && Object.hasOwn(NO_EFFECT, code) ? { kind: NO_EFFECT[code]!, error: code } : undefined;
+  return severity === 'ERROR' && Object.hasOwn(NO_EFFECT, code)
+    ? { kind: NO_EFFECT[code]!, error: code }
+    : undefined;
 }

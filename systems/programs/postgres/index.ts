@@ -68,7 +68,8 @@ export const system: ProgramSystem = {
       (nodes === 1 && 'a single node has no standby') ||
       (!operations.some((f) => ['get', 'read', 'txn'].includes(f)) && 'this workload has no reads') ||
       (options['isolation'] === 'serializable' && 'a standby rejects `isolation: serializable`'),
-    cancelAfter: Number(options['cancelAfter']) >= opTimeout && 'clients give up earlier, at `workload.opTimeout`',
+    cancelAfter:
+      Number(options['cancelAfter']) >= opTimeout && 'clients give up earlier, at `workload.opTimeout`',
   }),
   async prepare() {
     pg();

@@ -29,7 +29,9 @@ export async function findServer(
   const tries = candidates.map((node) =>
     connectAs(env, node, role, isolation).catch((error: unknown) => void reasons.set(node, errorText(error))),
   );
-  const graceOver = Promise.any(tries.map(async (one) => (await one) ?? Promise.reject(new Error('no match')))).then(
+  const graceOver = Promise.any(
+    tries.map(async (one) => (await one) ?? Promise.reject(new Error('no match'))),
+  ).then(
     () => sleep(GRACE, undefined),
     () => undefined,
   );
@@ -38,7 +40,8 @@ export async function findServer(
     found = await Promise.race([one, graceOver]);
     if (found !== undefined) break;
   }
-  for (const one of tries) void one.then((other) => other !== undefined && other !== found && disconnect(other));
+  for (const one of tries)
+    void one.then((other) => other !== undefined && other !== found && disconnect(other));
   if (found !== undefined) return found;
   throw new Error(`no ${role} (${env.nodes.map((node) => `${node}: ${reasons.get(node)}`).join(', ')})`);
 }

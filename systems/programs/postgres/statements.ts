@@ -38,7 +38,8 @@ export const TEXTS: Texts = {
 };
 
 export const TRANSACTION_TEXTS: TransactionTexts = {
-  append: 'insert into lists values ($1, array[$2::int]) on conflict (k) do update set v = lists.v || excluded.v',
+  append:
+    'insert into lists values ($1, array[$2::int]) on conflict (k) do update set v = lists.v || excluded.v',
   write: 'insert into registers values ($1, $2::int) on conflict (k) do update set v = excluded.v',
   readList: 'select v from lists where k = $1',
   readRegister: 'select v from registers where k = $1',

@@ -50,7 +50,9 @@ export class RabbitAdapter implements Adapter {
       await open.channel.assertQueue(key, { durable: true, arguments: this.#queueArguments });
       open.declaredQueues.add(key);
     }
-    return f === 'enqueue' ? enqueue(open, key, value, attempt) : this.#dequeue(open, key, final === true, attempt);
+    return f === 'enqueue'
+      ? enqueue(open, key, value, attempt)
+      : this.#dequeue(open, key, final === true, attempt);
   }
 
   close(): void {

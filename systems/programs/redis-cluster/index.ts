@@ -74,7 +74,8 @@ export const system: ProgramSystem = {
     },
     status: statusOf,
   },
-  createClient: (env) => clientOf(env, new RedisAdapter(env as ProgramEnv, new ClusterRoute(env as ProgramEnv))),
+  createClient: (env) =>
+    clientOf(env, new RedisAdapter(env as ProgramEnv, new ClusterRoute(env as ProgramEnv))),
 };
 
 async function isServing(env: ProgramEnv, node: NodeId): Promise<boolean> {

@@ -57,7 +57,8 @@ export const system: ProgramSystem = {
     },
     status: statusOf,
   },
-  createClient: (env) => clientOf(env, new RedisAdapter(env as ProgramEnv, new SentinelRoute(env as ProgramEnv))),
+  createClient: (env) =>
+    clientOf(env, new RedisAdapter(env as ProgramEnv, new SentinelRoute(env as ProgramEnv))),
 };
 
 function redisConf({ id, nodes, address, addressOf, options }: ProgramNode): string {

@@ -25,7 +25,12 @@ test.each([
 ])('%j is sent as %s', async (invocation, command) => {
   const { port, received } = await mockServer((_, socket) => socket.write(':1\r\n'));
   await invoked(clientFor(system, envOf(port)), { key: 'k1', ...invocation });
-  expect(received[0]!.split('\r\n').filter((line) => /^[^*$]/.test(line)).join(' ')).toBe(command);
+  expect(
+    received[0]!
+      .split('\r\n')
+      .filter((line) => /^[^*$]/.test(line))
+      .join(' '),
+  ).toBe(command);
 });
 
 test.each(['7', 7, 'json:7', { a: [1] }, false])('the value %j is read back with its type', async (value) => {

@@ -43,7 +43,9 @@ export function commandFor(operation: StoreOperation): RedisCommand {
   });
   switch (operation.name) {
     case 'get':
-      return command(['get', key], (reply) => ok(reply === null ? operation.absent : decodeValue(String(reply))));
+      return command(['get', key], (reply) =>
+        ok(reply === null ? operation.absent : decodeValue(String(reply))),
+      );
     case 'put':
       return command(['set', key, operation.text], done);
     case 'cas': {
@@ -64,7 +66,10 @@ export function commandFor(operation: StoreOperation): RedisCommand {
     case 'dequeue':
       return command(['lpop', key], (reply) => ok(reply === null ? null : decodeElement(String(reply))));
     case 'acquire': // the hash tag `{…}` puts both keys on one node of a cluster
-      return command(['eval', ACQUIRE, 2, key, `{${key}}:token`, operation.text], unlessZero(DECLINED.acquire, numeric));
+      return command(
+        ['eval', ACQUIRE, 2, key, `{${key}}:token`, operation.text],
+        unlessZero(DECLINED.acquire, numeric),
+      );
     case 'release':
       return command(['eval', RELEASE, 1, key, operation.text], unlessZero(DECLINED.release, done));
     case 'generate':

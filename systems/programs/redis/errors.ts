@@ -2,7 +2,8 @@
 import { shortLine, type Outcome } from '../kit/outcome.ts';
 
 /** The server sends these errors instead of executing the command. */
-const REJECTED = /^(READONLY|NOREPLICAS|MISCONF|OOM|LOADING|MASTERDOWN|BUSY|NOAUTH|NOPERM|MOVED|ASK|TRYAGAIN|CLUSTERDOWN)\b/;
+const REJECTED =
+  /^(READONLY|NOREPLICAS|MISCONF|OOM|LOADING|MASTERDOWN|BUSY|NOAUTH|NOPERM|MOVED|ASK|TRYAGAIN|CLUSTERDOWN)\b/;
 /**
  * A script that fails keeps its earlier writes. These two conditions cannot change while a script runs, so they stop
  * its first write. Redis 6 nests the code in the message.

@@ -38,6 +38,9 @@ export const system: ProgramSystem = {
   },
   createClient(env) {
     const node = env.nodes[0]!;
-    return clientOf(env, new RedisAdapter(env as ProgramEnv, { nodeFor: () => node, forget: () => undefined }));
+    return clientOf(
+      env,
+      new RedisAdapter(env as ProgramEnv, { nodeFor: () => node, forget: () => undefined }),
+    );
   },
 };

@@ -72,7 +72,11 @@ const unlessUnchanged =
 
 export function statementFor(texts: Texts, operation: StoreOperation): Statement {
   const { key } = operation;
-  const statement = (text: string, values: readonly Json[], outcome: Decode): Statement => ({ text, values, outcome });
+  const statement = (text: string, values: readonly Json[], outcome: Decode): Statement => ({
+    text,
+    values,
+    outcome,
+  });
   switch (operation.name) {
     case 'get':
       return statement(texts.get, [key], first(decodeValue, operation.absent));
@@ -96,7 +100,11 @@ export function statementFor(texts: Texts, operation: StoreOperation): Statement
     case 'dequeue':
       return statement(texts.dequeue, [key], first(decodeElement));
     case 'acquire':
-      return statement(texts.acquire, [key, operation.text], unlessUnchanged(DECLINED.acquire, first(decodeNumber)));
+      return statement(
+        texts.acquire,
+        [key, operation.text],
+        unlessUnchanged(DECLINED.acquire, first(decodeNumber)),
+      );
     case 'release':
       return statement(texts.release, [key, operation.text], unlessUnchanged(DECLINED.release, done));
     case 'generate':

@@ -72,4 +72,3 @@ export async function broker(
   });
   return { port, methods };
 }
-

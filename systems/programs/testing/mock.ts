@@ -76,7 +76,10 @@ export function invoked(client: Client, invocation: Invocation, timeout = 5000):
 /** Returns a client of the system, with default options unless `given` has others. It is closed after the test. */
 export function clientFor(system: SystemTraits, env: ProgramEnv, given: OptionValues = {}): Client {
   const defaults = Object.entries(system.options).map(([name, option]) => [name, option.default]);
-  const client = system.createClient(env, { bugs: [], options: { ...Object.fromEntries(defaults), ...given } });
+  const client = system.createClient(env, {
+    bugs: [],
+    options: { ...Object.fromEntries(defaults), ...given },
+  });
   onTestFinished(() => client.close());
   return client;
 }

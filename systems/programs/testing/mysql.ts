@@ -33,4 +33,3 @@ export async function mysqlServer(
   }, GREETING);
   return { port, statements };
 }
-
