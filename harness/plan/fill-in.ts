@@ -47,6 +47,7 @@ export function fillIn(wellFormed: WellFormed, file: string, { systems, workload
       ...(described && { described }),
       ...(plan.system.args !== undefined && { args: plan.system.args }),
       ...(plan.system.program !== undefined && { program: plan.system.program }),
+      ...(!described && plan.system.user !== undefined && { user: plan.system.user }),
     },
     workload: {
       ...(ownOne ? { name: ownOne.model, own: ownOne } : { name: plan.workload.name! }),

@@ -85,6 +85,8 @@ export interface PlanSystem {
   readonly args?: readonly string[];
   /** Absolute path of an executable to run instead of the installed one. */
   readonly program?: string;
+  /** The user that runs a program selected by name. A plan with a `command` has its user in `described`. */
+  readonly user?: string;
 }
 
 export interface PlanWorkload {

@@ -69,6 +69,13 @@ test('a run keeps all of it, and can be run again from its folder', async () => 
   expect(again).toEqual({ plan });
 });
 
+test('a shipped program keeps its `user` in the run folder', async () => {
+  const result = await read('system: { name: redis, user: nobody }\nworkload: { name: kv }\nseed: 1');
+  if ('problems' in result) throw new Error(JSON.stringify(result.problems));
+  expect(result.plan.system.user).toBe('nobody');
+  expect(await read(stringifyPlan(result.plan))).toEqual(result);
+});
+
 test.each([
   ['a word that nothing is put for', '{data}', '{dta}'],
   ['a word of another request', "'GET /kv/{key}'", "'GET /kv/{node}'"],

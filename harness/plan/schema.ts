@@ -79,7 +79,7 @@ export const planSchema = fields({
     program: text('the path of a program')
       .optional()
       .describe(
-        'Executable to run instead of the installed one, relative to the plan. Only for systems that are external programs.',
+        'Executable to run instead of the installed one or the first word of `command`, relative to the plan. Only for systems that are external programs.',
       ),
     ...programFields,
   }).describe('The system under test.'),

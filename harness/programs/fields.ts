@@ -210,7 +210,7 @@ export const programFields = {
   user: text('the name of a user')
     .optional()
     .describe(
-      'User to run the program as when Faultline runs as root, for programs that refuse to run as root.',
+      'User to run the program as when Faultline runs as root, for programs that refuse to run as root. If the user does not exist, `nobody` is used.',
     ),
   setup: commandLine.optional().describe('Command to run once per node before its first start.'),
   ready: fields({

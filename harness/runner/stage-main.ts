@@ -26,7 +26,7 @@ function startHost(
   schedule?: readonly RecordedFault[],
 ) {
   if (!isProgram(system)) throw new Error(`${system.name} is no program`);
-  const { args = [], program } = plan.system;
+  const { args = [], program, user } = plan.system;
   // A replay keeps the plan's faults too, because they decide what a crash loses even if they never started.
   const faults = [
     ...plan.nemesis,
@@ -46,6 +46,7 @@ function startHost(
     system,
     args,
     executable: program,
+    user,
     disks: diskPlanOf(faults),
   });
 }

@@ -11,8 +11,10 @@ export function stdioOptions({
   network = PERFECT,
   workload,
 }: Plan): Pick<StdioHostOptions, 'command' | 'network' | 'topology'> {
+  const command = commandOf(system.described!);
+  const [program = '', ...args] = command.argv;
   return {
-    command: commandOf(system.described!),
+    command: { ...command, argv: [system.program ?? program, ...args, ...(system.args ?? [])] },
     network,
     topology: workload.name === 'broadcast' ? (system.described?.topology ?? 'grid') : undefined,
   };

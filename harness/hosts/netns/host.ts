@@ -39,8 +39,10 @@ export interface ProgramHostOptions extends Omit<HostOptions, 'system' | 'bugs'>
   readonly system: ProgramSystem;
   /** Added to the program's command. */
   readonly args: readonly string[];
-  /** Takes the place of the first program that the system needs. */
+  /** Replaces the first executable that the system needs, or else the first word of its command. */
   readonly executable: string | undefined;
+  /** Replaces the user that the system names. */
+  readonly user?: string | undefined;
   readonly disks: DiskPlan;
 }
 
@@ -99,7 +101,7 @@ class ProgramHost implements Host {
       ...locate(given ? others : program.needs, stageEnvironment()['PATH'] ?? ''),
       ...(given ? [[first.name, executable] as const] : []),
     ]);
-    const [user] = await Promise.all([userFor(program.user), prepared(this.#ground.up())]);
+    const [user] = await Promise.all([userFor(this.#options.user ?? program.user), prepared(this.#ground.up())]);
     for (const id of nodes) {
       const logs = join(directory, id);
       mkdirSync(join(logs, 'data'), { recursive: true });
@@ -108,16 +110,14 @@ class ProgramHost implements Host {
       const disk = disks.areMounted
         ? await prepared(this.#ground.disk(data, { logsNames: disks.logsNames }))
         : undefined;
+      const pathOf = (name: string): string => executables.get(name) ?? name;
+      const about = { id, nodes, ...this.#ground.addresses(id), data, options, pathOf };
+      // A command that names its executable by a path needs nothing from PATH.
+      if (executable !== undefined && first === undefined)
+        executables.set(program.command({ ...about, restarted: false }).argv[0]!, executable);
       const node = new ProgramNode({
         program,
-        about: {
-          id,
-          nodes,
-          ...this.#ground.addresses(id),
-          data,
-          options,
-          pathOf: (name) => executables.get(name) ?? name,
-        },
+        about,
         args,
         executables,
         place: this.#ground.place(id),
