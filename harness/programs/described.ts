@@ -8,9 +8,10 @@ import type {
   ProgramSystem,
   RunOn,
 } from '../../systems/program.ts';
+import { stageEnvironment } from '../hosts/netns/enter.ts';
 import { operationsOf, prepareClients } from './clients/index.ts';
 import type { CreateClient } from './clients/module-client.ts';
-import { needsOf, placed } from './executables.ts';
+import { locate, needsOf, placed } from './executables.ts';
 import type { ProgramFields } from './fields.ts';
 import { fillIn, type Fillings } from './fillings.ts';
 import { portsOf } from './ports.ts';
@@ -41,11 +42,23 @@ export function describedSystem(described: Described): ProgramSystem {
       Object.entries(marks).map(([mark, shown]) => [mark, `its output says ${shown}`]),
     ),
     async prepare() {
+      locateProbes(described);
       createClient = await prepareClients(client, folder);
     },
     createClient: (env, config) => createClient(env, config),
     program: programOf(described),
   };
+}
+
+/** Throws if the command of a probe is not in PATH. Otherwise the nodes would merely seem not to answer. */
+function locateProbes({ command, ready, status, env, folder }: Described): void {
+  if (env?.['PATH'] !== undefined) return;
+  const needs = [ready, status].flatMap((probe) =>
+    probe?.command ? needsOf(placed(probe.command, folder)) : [],
+  );
+  // The host locates the node's own executable, which `system.program` can replace.
+  const others = needs.filter(({ name }) => name !== command[0] && !name.includes('{'));
+  locate(others, stageEnvironment()['PATH'] ?? '');
 }
 
 function programOf(described: Described): Program {

@@ -1,4 +1,5 @@
 /** Attributes errors in the user's modules to those modules, so that they are not reported as Faultline's own. */
+import { syncBuiltinESMExports } from 'node:module';
 import { dirname, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { inspect } from 'node:util';
@@ -37,8 +38,7 @@ export function userError(subject: string, thrown: unknown): Error {
   const text = thrown instanceof Error ? `${thrown.name}: ${thrown.message}` : inspect(thrown, { depth: 1 });
   const frames = framesOf(thrown).filter(({ file }) => !file.startsWith(OWN_FOLDER));
   const frame = frames.find(({ file }) => !file.includes(`${sep}node_modules${sep}`)) ?? frames[0];
-  const place = frame === undefined ? '' : ` (${shortPath(frame.file)}:${frame.line})`;
-  return new Unprepared(`${subject} threw ${text}${place}`);
+  return new Unprepared(`${subject} threw ${text}${placeOf(frame)}`);
 }
 
 /** Like `userError`, for an error of unknown origin. Returns the error unchanged if Faultline's own code threw it. */
@@ -60,13 +60,14 @@ export function catchUncaught(subject: string | undefined, onError: (error: unkn
   const exit = process.exit.bind(process);
   process.exit = (code) => {
     const caller = framesOf(new Error())[1];
-    if (caller === undefined || caller.file.startsWith(OWN_FOLDER)) return exit(code);
-    const error = new Unprepared(
-      `${subject} called process.exit(${code ?? ''}) (${shortPath(caller.file)}:${caller.line})`,
-    );
+    if (caller?.file.startsWith(OWN_FOLDER)) return exit(code);
+    // There is no caller if `process.exit` itself is the callback of a timer or an event.
+    const error = new Unprepared(`${subject} called process.exit(${code ?? ''})${placeOf(caller)}`);
     onError(error);
     throw error;
   };
+  // Covers `import { exit } from 'node:process'`.
+  syncBuiltinESMExports();
 }
 
 function isReported(thrown: unknown): thrown is Error {
@@ -80,6 +81,10 @@ function framesOf(thrown: unknown): readonly Frame[] {
     file: where!.startsWith('file:') ? fileURLToPath(where!) : where!,
     line: line!,
   }));
+}
+
+function placeOf(frame: Frame | undefined): string {
+  return frame === undefined ? '' : ` (${shortPath(frame.file)}:${frame.line})`;
 }
 
 function shortPath(file: string): string {

@@ -101,7 +101,10 @@ class ProgramHost implements Host {
       ...locate(given ? others : program.needs, stageEnvironment()['PATH'] ?? ''),
       ...(given ? [[first.name, executable] as const] : []),
     ]);
-    const [user] = await Promise.all([userFor(this.#options.user ?? program.user), prepared(this.#ground.up())]);
+    const [user] = await Promise.all([
+      userFor(this.#options.user ?? program.user),
+      prepared(this.#ground.up()),
+    ]);
     for (const id of nodes) {
       const logs = join(directory, id);
       mkdirSync(join(logs, 'data'), { recursive: true });

@@ -82,12 +82,33 @@ test.each([
     'exec yes debugging output of some length',
     /more than 16 MB without an answer.*debugging/,
   ],
+  [
+    'answers without JSON',
+    `read l; echo "{'id': 1, 'type': 'ok'}"; exec sleep 600`,
+    /with \{'id': 1.*of JSON/,
+  ],
+  ['omits the newline', `read l; printf '{"id":1,"type":"ok"}'; exec sleep 600`, /and no newline/],
   ['prints an endless line', 'exec cat /dev/zero', /more than 16 MB without an answer/],
 ])('a program that %s ends the run before any operation', async (_, script, message) => {
   const { newClient, aborted } = runOf(['sh', '-c', script]);
   newClient();
   expect(await aborted).toMatch(/^Unprepared: the client program/);
   expect(await aborted).toMatch(message);
+});
+
+test.runIf(process.platform === 'linux')(
+  'a program that reads on without answering ends the run',
+  async () => {
+    const { newClient, aborted } = runOf(['sh', '-c', 'while read l; do echo hello there; done']);
+    newClient();
+    expect(await aborted).toMatch(/waits for more input.*hello there/);
+  },
+);
+
+test('a slow program may print log lines before it answers init', async () => {
+  const slow = `console.log('{"id":7,"type":"info"}\\nconnecting'); setTimeout(() => { ${OBEDIENT} }, 2000);`;
+  const { newClient, aborted } = runOf([process.execPath, '-e', slow]);
+  expect(await Promise.race([aborted, put(newClient(), { type: 'ok' })])).toMatchObject({ type: 'ok' });
 });
 
 test('a program that does not exist ends the run', async () => {

@@ -9,6 +9,9 @@ import { LineProgram } from './line-program.ts';
 const START_TIMEOUT = 30_000;
 /** The shorter limit that applies once the workload has ended, ms. */
 const FINAL_START_TIMEOUT = 5000;
+/** A starting program is checked at this interval, ms, and must look stalled this many times in a row. */
+const STALL_INTERVAL = 250;
+const STALL_CHECKS = 6;
 const FLUSH_HINT =
   'it must print one line of JSON with the "id" and a "type" for each request, and flush stdout';
 
@@ -102,7 +105,21 @@ export class LinePool {
     );
     // A later start can fail because the program connects to a node that is down.
     started.catch(({ message }: Error) => this.#hasStarted || this.#abort(env, message));
+    if (!this.#hasStarted) this.#watchStart(env, program);
     return { program, started };
+  }
+
+  /** Ends the run without waiting for the start timeout if the program is evidently not going to answer `init`. */
+  #watchStart(env: ProgramEnv, program: LineProgram): void {
+    let checks = 0;
+    const timer = setInterval(() => {
+      if (this.#hasStarted || program.hasEnded) return clearInterval(timer);
+      const stall = program.stall();
+      checks = stall === undefined ? 0 : checks + 1;
+      if (checks < STALL_CHECKS) return;
+      clearInterval(timer);
+      this.#abort(env, `${stall}; ${FLUSH_HINT}`);
+    }, STALL_INTERVAL).unref();
   }
 
   #abort(env: ProgramEnv, problem: string): void {

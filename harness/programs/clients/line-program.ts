@@ -10,11 +10,14 @@ import type { Completion, Json } from '../../../systems/contract.ts';
 import { shortLine } from '../../../systems/programs/kit/outcome.ts';
 import { describeFailure } from '../../words/failure-cause.ts';
 import { memberAt, parsedJson } from '../json-path.ts';
+import { isBlockedOnStdin } from './blocked-on-stdin.ts';
 
 /** The most that a program may print between two answers, in MB. This also limits the length of an answer. */
 const MAX_OUTPUT_MB = 16;
 /** How many characters of other output are kept to explain a failure. */
 const TAIL_LENGTH = 8000;
+/** An attempt to answer `init` in another format, such as a bare `ok`, a Python dictionary or JSON without the `id`. */
+const MALFORMED_OK = /^\W*ok\W*$|\btype\W{1,4}(init_)?ok\b/i;
 
 type Request = { readonly [member: string]: Json | undefined };
 
@@ -32,6 +35,8 @@ export class LineProgram {
   #partialLine = '';
   #tail = '';
   #sinceAnswer = 0;
+  #hasAnswered = false;
+  #malformedAnswer: string | undefined;
 
   constructor(command: readonly string[], cwd: string, onProtocolError: (problem: string) => void) {
     const [program = '', ...args] = command;
@@ -55,6 +60,18 @@ export class LineProgram {
   /** Returns `what`, followed by the line of output that looks like the cause, or else by the last lines. */
   explain(what: string): string {
     return describeFailure(what, `${this.#tail}\n${this.#partialLine.slice(0, TAIL_LENGTH)}`.split('\n'));
+  }
+
+  /** Returns the evidence that the first request will never be answered; undefined if the program may only be slow. */
+  stall(): string | undefined {
+    if (this.#hasAnswered || this.hasEnded) return undefined;
+    const unfinished = this.#partialLine.slice(0, TAIL_LENGTH);
+    if (MALFORMED_OK.test(unfinished))
+      return `answered \`init\` with ${shortLine(unfinished)} and no newline`;
+    if (this.#malformedAnswer !== undefined)
+      return `answered \`init\` with ${shortLine(this.#malformedAnswer)}`;
+    if (!isBlockedOnStdin(this.#child.pid)) return undefined;
+    return this.explain('read `init` and waits for more input without having answered');
   }
 
   /** Rejects if the program ends before it answers. After `forget`, the answer is ignored. */
@@ -89,6 +106,7 @@ export class LineProgram {
     const lines = (this.#partialLine + chunk.slice(0, end)).split('\n');
     this.#partialLine = chunk.slice(end + 1);
     const others = lines.filter((line) => !this.#handleAnswer(line));
+    if (!this.#hasAnswered) this.#malformedAnswer ??= others.find((line) => MALFORMED_OK.test(line));
     if (others.length > 0) this.#log(`${others.join('\n')}\n`);
   }
 
@@ -98,9 +116,12 @@ export class LineProgram {
     const member = (name: string): Json | undefined => memberAt(json ?? null, [name]);
     const [id, type, value, error, node] = ['id', 'type', 'value', 'error', 'node'].map(member);
     if (id === undefined || type === undefined) return false;
-    this.#sinceAnswer = 0;
     const waiting = this.#waiting.get(Number(id));
-    if (waiting === undefined) return true; // after its timeout
+    // A line with an unknown id is a late answer, unless `init` is still unanswered.
+    if (waiting === undefined && !this.#hasAnswered) return false;
+    this.#sinceAnswer = 0;
+    this.#hasAnswered = true;
+    if (waiting === undefined) return true;
     if (type !== 'ok' && type !== 'fail' && type !== 'info') {
       this.#onProtocolError(`answered ${shortLine(line)}; "type" must be "ok", "fail" or "info"`);
       return true;
