@@ -7,6 +7,7 @@
 import { isList, memberOf } from '../../history/json.ts';
 import { counted } from '../listed.ts';
 import { joined, seconds } from '../wording.ts';
+import { lossesIn } from './data-losses.ts';
 import { wasOn, type Fault, type Moment } from './faults.ts';
 
 /** The part of a history that a proof covers. Positions are op indices. */
@@ -27,7 +28,8 @@ type Started = Fault & { readonly started: Moment };
 
 const MAX_FAULTS = 3;
 /** Faults that end a node's process. */
-const STOPS = ['crash', 'power-loss', 'shutdown'];
+const STOP_KINDS = ['crash', 'power-loss', 'shutdown'] as const;
+const STOPS: readonly string[] = STOP_KINDS;
 /** Faults whose effect is never undone. */
 const PERMANENT = ['flip'];
 
@@ -65,7 +67,7 @@ export function faultSentences(faults: readonly Fault[], span: ProofSpan): reado
   ];
 }
 
-/** Returns the first crash or shutdown of `node` (of any node if undefined) that completed between two op indices. */
+/** Returns the first crash, power loss or shutdown of `node` (of any node if undefined) that completed between two op indices. */
 export function stopBetween(
   faults: readonly Fault[],
   node: string | undefined,
@@ -81,6 +83,12 @@ export function stopBetween(
         fault.started.index < until &&
         (node === undefined || targetsOf(fault).includes(node)),
     )?.started;
+}
+
+/** Returns how a fault ended its targets' processes, if it did. A crash that dropped unsynced data is a power loss. */
+export function stopKindOf({ name, evidence }: Fault): (typeof STOP_KINDS)[number] | undefined {
+  if (name === 'crash' && lossesIn(evidence).some(({ loses }) => loses !== 'nothing')) return 'power-loss';
+  return STOP_KINDS.find((kind) => kind === name);
 }
 
 function hasStarted(fault: Fault): fault is Started {
@@ -110,8 +118,7 @@ function describe(fault: Started, all: readonly Started[], span: ProofSpan): str
   const who =
     isOne && targets[0] === span.answeredBy ? `${targets[0]}, which gave this answer,` : joined(targets);
   if (STOPS.includes(name)) {
-    const how =
-      name === 'shutdown' ? 'had been shut down' : name === 'crash' ? 'had been killed' : 'had lost power';
+    const how = { shutdown: 'had been shut down', crash: 'had been killed', 'power-loss': 'had lost power' }[stopKindOf(fault)!];
     return `${who} ${how} by ${when(started)}${detail}${restart(fault, all, isOne)}.`;
   }
   if (name === 'flip') return `${who} had a bit flipped on disk by ${when(started)}.`;

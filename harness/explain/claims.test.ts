@@ -7,37 +7,9 @@ import { describe, expect, test } from 'vitest';
 import { randomOps } from './testing/broken.ts';
 import { explain } from './testing/explained.ts';
 import type { Json, Op } from '../../history/op.ts';
-
-interface Record {
-  readonly op: number;
-  readonly end: number;
-  readonly type: 'ok' | 'fail' | 'info';
-  readonly process: unknown;
-  readonly f: string;
-  readonly value: Json;
-  readonly result: Json;
-  readonly completed: string;
-}
-
-function recordsOf(ops: readonly Op[]): readonly Record[] {
-  return ops.flatMap((op, at): Record[] => {
-    if (op.type !== 'invoke') return [];
-    const completion = ops.slice(at + 1).find(({ process }) => process === op.process);
-    const type = completion === undefined || completion.type === 'invoke' ? 'info' : completion.type;
-    return [
-      {
-        op: op.index,
-        end: type === 'info' ? Infinity : completion!.index,
-        type,
-        process: op.process,
-        f: op.f,
-        value: op.value ?? null,
-        result: completion?.value ?? null,
-        completed: completion === undefined ? '' : (completion.time / 1e9).toFixed(3),
-      },
-    ];
-  });
-}
+import { draws } from '../../same-draws.ts';
+import { FAULT_CLAIMS, withFaults } from './claims/faults.ts';
+import { recordsOf, unproven, type Record } from './claims/records.ts';
 
 const PUTS = ['write', 'put', 'append', 'add', 'enqueue', 'push'];
 
@@ -50,7 +22,7 @@ function putting(text: string, records: readonly Record[]): readonly Record[] {
   });
 }
 
-type Holds = (found: readonly string[], records: readonly Record[], last: Record, all: string) => boolean;
+type Holds = (found: readonly string[], records: readonly Record[], last: Record, all: string, ops: readonly Op[]) => boolean;
 
 const mayCount = ({ type }: Record): boolean => type !== 'fail';
 const CHANGES = ['put', 'append', 'delete', 'cas'];
@@ -77,6 +49,33 @@ function touches(value: string, { f, value: asked, result }: Record): boolean {
 
 /** Registers that are written together have values of another form. */
 const isOfSeveral = (all: string): boolean => all.includes('\nIt read ');
+
+const opAt = (op: string | undefined, records: readonly Record[]): Record =>
+  records.find((one) => one.op === Number(op))!;
+const numberOf = (times: string): number => ({ once: 1, twice: 2 })[times] ?? Number.parseInt(times);
+
+function certainlyPut(value: string, records: readonly Record[], last: Record): readonly Record[] {
+  return putting(value, records).filter((one) => one.type === 'ok' && one.end < last.op);
+}
+
+/** A count without `bound` is exact: each of those operations was acknowledged before the last one ended. */
+function isPutCount(value: string, bound: string | undefined, count: string, records: readonly Record[], last: Record): boolean {
+  const puts = putting(value, records).filter((one) => mayCount(one) && one.op < last.end);
+  return puts.length === numberOf(count) && (bound !== undefined || puts.every(({ end }) => end < last.end));
+}
+
+/** Was `value` put in at least `put` times, and can it have come out only `out` times (default: never), which is less? */
+function isLeft(value: string, put: string, out: string | undefined, records: readonly Record[], last: Record): boolean {
+  const most = out === undefined ? 0 : numberOf(out);
+  const takes = records.filter(
+    (one) =>
+      one.f === last.f &&
+      one !== last &&
+      one.op < last.end &&
+      (one.type === 'info' || (one.type === 'ok' && JSON.stringify(one.result) === value)),
+  );
+  return certainlyPut(value, records, last).length >= numberOf(put) && takes.length <= most && most < numberOf(put);
+}
 
 /** Each with a test of its own. */
 const CLAIMS: readonly (readonly [RegExp, Holds])[] = [
@@ -112,11 +111,86 @@ const CLAIMS: readonly (readonly [RegExp, Holds])[] = [
   ],
   [
     /^(\S+) was never (?:added|enqueued|pushed)\./,
-    ([value], records) => putting(value!, records).length === 0,
+    ([value], records) => !putting(value!, records).some(mayCount),
   ],
   [
-    /^(\S+) was (?:written|added|appended|enqueued|pushed) only after that/,
-    ([value], records, last) => putting(value!, records).every((one) => one === last || one.op > last.end),
+    /^(\S+) was (?:written|added|appended|enqueued|pushed) only after that: .*\(op (\d+)\), invoked at (\S+) s/,
+    ([value, late, time], records, last) => {
+      const act = opAt(late, records);
+      const isLate = putting(value!, records).every((one) => one === last || one.op > last.end);
+      return isLate && mayCount(act) && act.op > last.end && act.invoked === time;
+    },
+  ],
+  [
+    /^(The only|No|Every) .*\(op (\d+)\), was reported as `fail`/,
+    ([how, op], records, last, all) => {
+      const act = opAt(op, records);
+      if (act.type !== 'fail' || isOfSeveral(all)) return act.type === 'fail';
+      const value = act.f === 'cas' ? (act.value as readonly Json[])[1] : act.value;
+      const others = putting(JSON.stringify(value), records).filter((one) => one !== act && one !== last);
+      return how === 'The only'
+        ? others.every((one) => !mayCount(one) && one.op > last.end)
+        : others.every((one) => one.op > last.end || (!mayCount(one) && one.op > act.op));
+    },
+  ],
+  [
+    /^It holds (\S+) .*, and that was appended (at most )?(once|twice|\d+ times) by then/,
+    ([value, bound, count], records, last) => isPutCount(value!, bound, count!, records, last),
+  ],
+  [
+    /^(?:After \S+ comes )?(".*")(?:, which)? does not start with any text that was written/,
+    ([text], records) =>
+      !records.some(({ f, value }) => PUTS.includes(f) && (JSON.parse(text!) as string).startsWith(String(value))),
+  ],
+  [
+    /^A later read has (\S+) again/,
+    ([value], records, last) =>
+      records.some(
+        (one) =>
+          one.op > last.end &&
+          one.type === 'ok' &&
+          (one.f === 'read'
+            ? (one.result as readonly Json[]).includes(Number(value))
+            : one.result === true && one.value === Number(value)) &&
+          putting(value!, records).filter((add) => mayCount(add) && add.op < one.end).length === 1,
+      ),
+  ],
+  [
+    /^(n\d) was stopped after the acknowledgement, and no read returned that write afterwards/,
+    ([node], records, last, all, ops) => {
+      const write = opAt(/\(op (\d+)\), acknowledged/.exec(all)![1], records);
+      const stop = ops.find(
+        ({ f, type, index, value }) =>
+          /^(crash|power-loss|shutdown)\.start$/.test(f) &&
+          type === 'ok' &&
+          index > write.end &&
+          index < last.end &&
+          JSON.stringify(value).includes(`["${node}"]`),
+      );
+      if (stop === undefined || write.node !== node) return false;
+      if (isOfSeveral(all)) return true;
+      const value = write.f === 'cas' ? (write.value as readonly Json[])[1] : write.value;
+      const returns = ({ result }: Record): boolean =>
+        write.f === 'append' ? String(result ?? '').includes(String(value)) : result === value;
+      return !records.some(
+        (one) => ['read', 'get'].includes(one.f) && one.type === 'ok' && one.end > stop.index && returns(one),
+      );
+    },
+  ],
+  [
+    /^(\S+) had been (?:enqueued|pushed) (?:at least (once|twice|\d+ times) )?(before|after) (\d+)(?:.*at most (once|twice|\d+ times))?/,
+    ([value, put = 'once', side, element, out], records, last) => {
+      const own = putting(element!, records).filter((one) => mayCount(one) && one.op < last.end);
+      const ahead = certainlyPut(value!, records, last).filter((act) =>
+        own.every((one) => (side === 'before' ? act.end < one.op : one.end < act.op)),
+      );
+      return ahead.length >= numberOf(put) && isLeft(value!, put, out, records, last);
+    },
+  ],
+  [
+    /^(\S+) is smaller and was inside: (?:it had been enqueued at least (once|twice|\d+ times), .* at most (once|twice|\d+ times))?/,
+    ([value, put = 'once', out], records, last) =>
+      Number(value) < Number(last.result) && isLeft(value!, put, out, records, last),
   ],
   [
     /^(\S+) had been overwritten by .*? \(op (\d+)\)/,
@@ -162,7 +236,7 @@ const CLAIMS: readonly (readonly [RegExp, Holds])[] = [
     ([change], records, last) => noChangeBut(Number(change), Number(change), records, last, RESETS),
   ],
   [
-    /^(\S+) had been (?:there before|added by).*no operation removed it after that/,
+    /^(\S+) had been (?:there before|added by).*no operation removed it in between/,
     ([value], records, last, all) => {
       const since = Number(/\(op (\d+)\)/.exec(all.split('\n')[1]!)![1]);
       const removes = records.filter(
@@ -205,24 +279,15 @@ const CLAIMS: readonly (readonly [RegExp, Holds])[] = [
     },
   ],
   [
-    /^(\S+) had come out before: .* It was (?:enqueued|pushed) (once|twice|\d+ times)/,
-    ([value, count], records, last) => {
-      const puts = putting(value!, records).filter((one) => mayCount(one) && one.op < last.end).length;
-      return count === (puts === 1 ? 'once' : puts === 2 ? 'twice' : `${puts} times`);
-    },
+    /^(\S+) had come out before.* \(op (\d+)\)\. It was (?:enqueued|pushed) (at most )?(once|twice|\d+ times) by then/,
+    ([value, other, bound, count], records, last) =>
+      opAt(other, records).end < last.end &&
+      JSON.stringify(opAt(other, records).result) === value &&
+      isPutCount(value!, bound, count!, records, last),
   ],
   [
-    /^It was not empty: .*?, and (\S+) had not come out/,
-    ([value], records, last) => {
-      const count = (some: readonly Record[]): number => some.length;
-      const taken = records.filter(
-        (one) => ['dequeue', 'pop'].includes(one.f) && one !== last && one.op < last.end && mayCount(one),
-      );
-      const out = taken.filter((one) => one.type === 'info' || JSON.stringify(one.result) === value);
-      return (
-        count(putting(value!, records).filter((one) => one.type === 'ok' && one.end < last.op)) > count(out)
-      );
-    },
+    /^It was not empty: .*?, and (\S+) had (?:not come out|been \w+ at least (once|twice|\d+ times) .* at most (once|twice|\d+ times))/,
+    ([value, put = 'once', out], records, last) => isLeft(value!, put, out, records, last),
   ],
 ];
 
@@ -246,13 +311,13 @@ function citationsHold(sentence: string, records: readonly Record[]): boolean {
   return true;
 }
 
-const HISTORIES = 100;
+const HISTORIES = draws(1000);
 
 describe.each(Object.keys(models))('%s', (model) => {
-  test('no sentence contradicts the history', async () => {
+  test('no sentence contradicts the history', { tags: ['drawn'] }, async () => {
     const patterns = new Map<string, number>();
     for (let seed = 0; seed < HISTORIES; seed++) {
-      const ops = randomOps(model, seed);
+      const ops = withFaults(randomOps(model, seed), seed);
       const found = await explain(model, ops);
       if (found === undefined) continue;
       patterns.set(found.pattern, (patterns.get(found.pattern) ?? 0) + 1);
@@ -262,10 +327,13 @@ describe.each(Object.keys(models))('%s', (model) => {
       const wrong = found.sentences.filter((sentence) => {
         const isTrue = CLAIMS.every(([claim, holds]) => {
           const match = claim.exec(sentence);
-          return match === null || holds(match.slice(1), records, last, all);
+          return match === null || holds(match.slice(1), records, last, all, ops);
         });
         return !isTrue || !citationsHold(sentence, records);
       });
+      const aboutFaults = found.sentences.filter((sentence) => /^(n\d(?! was stopped)|The same period)/.test(sentence));
+      wrong.push(...unproven(aboutFaults, FAULT_CLAIMS, { ops, revealed: last.end }));
+      if (wrong.length === 0) continue;
       expect(wrong, `seed ${seed}\n${all}\n${ops.map((op) => JSON.stringify(op)).join('\n')}`).toEqual([]);
     }
     const all = [...patterns.values()].reduce((sum, count) => sum + count, 0);

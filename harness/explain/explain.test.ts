@@ -7,7 +7,7 @@ import { Explainer, type Explanation } from './index.ts';
 /**
  * One op a line, 10 ms apart: `0 put k1 a` invokes, `0 ok` completes what process 0 does (a value after
  * `ok` is what came back; `@n2` who answered), `final` is the runner's mark, `cut n2` and `heal` are a
- * fault, `n2 leader 4` is what a node says of itself.
+ * fault, `power off` and `power gone` are a power loss of n1, `n2 leader 4` is what a node says of itself.
  */
 function history(lines: readonly string[]): Op[] {
   const doing = new Map<number, { f: string; key?: string; value?: Json }>();
@@ -24,6 +24,10 @@ function history(lines: readonly string[]): Op[] {
         f: 'partition.start',
         value,
       };
+    }
+    if (who === 'power') {
+      const type = word === 'off' ? 'invoke' : 'ok';
+      return { ...at, process: 'nemesis-0', type, f: 'power-loss.start', value: { targets: ['n1'] } };
     }
     if (who === 'heal') {
       return { ...at, process: 'nemesis-0', type: word === 'done' ? 'ok' : 'invoke', f: 'partition.stop' };
@@ -134,6 +138,16 @@ describe('each pattern, in words', () => {
 });
 
 describe('what was broken at the time', () => {
+  test.each([
+    ['is lost if no read returns it', [], 'lost write'],
+    ['is late if a later read returns it', ['1 get k1', '1 ok a b'], 'stale read'],
+  ])('an append that is missing after a power loss %s', async (_, later, pattern) => {
+    const writes = ['0 put k1 a', '0 ok @n1', '0 append k1 b', '0 ok @n1'];
+    const found = await explained(...writes, 'power off', 'power gone', '1 get k1', '1 ok a @n2', ...later);
+    expect(found?.pattern).toBe(pattern);
+    expect(found?.sentences).toContain('n1 had lost power by 0.050 s.');
+  });
+
   test('a node that was cut off, and still believed itself leader', async () => {
     const found = await explained(
       ...['0 put k1 a', '0 ok @n3', 'cut n3', 'cut n3 on', 'n3 leader 4', 'n1 leader 5'],

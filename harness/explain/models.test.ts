@@ -29,6 +29,8 @@ const HISTORIES: { readonly [model: string]: { readonly [pattern: string]: strin
   'string-append': {
     'a text that nothing spells': `0 append "ab"; 0 ok; 0 read; 0 ok "abc"`,
     'a wrong order': `0 append "a"; 0 ok; 0 append "b"; 0 ok; 0 read; 0 ok "ba"`,
+    'a piece that is cut short': `0 append "abc"; 0 ok; 0 read; 0 ok "ab"`,
+    'a piece read twice whose second append failed': `0 append "a"; 0 ok; 0 append "a"; 0 fail full; 0 read; 0 ok "aa"`,
     'two orders': `0 append "a"; 1 append "b"; 0 ok; 1 ok; 0 read; 0 ok "ab"; 0 read; 0 ok "ba"`,
   },
   'multi-register': {
@@ -46,6 +48,7 @@ const HISTORIES: { readonly [model: string]: { readonly [pattern: string]: strin
   set: {
     'a lost element': `0 add 1; 0 ok; 0 add 2; 0 ok; 1 read; 1 ok [1]`,
     'an element of nowhere': `0 add 1; 0 ok; 1 read; 1 ok [1,3]`,
+    'an element whose only add came later and failed': `1 read; 1 ok [1]; 0 add 1; 0 fail full`,
     'a removed element': `0 add 1; 0 ok; 0 remove 1; 0 ok; 1 read; 1 ok [1]`,
     'an element that went away': `0 add 1; 1 read; 1 ok [1]; 1 read; 1 ok []; 0 ok`,
     'an element named twice': `0 add 1; 0 ok; 1 read; 1 ok [1,1]`,
@@ -63,6 +66,9 @@ const HISTORIES: { readonly [model: string]: { readonly [pattern: string]: strin
   'fifo-queue': {
     'an element that comes out twice': `0 enqueue 1; 0 ok; 1 dequeue; 1 ok 1; 2 dequeue; 2 ok 1`,
     'a wrong order': `0 enqueue 1; 0 ok; 0 enqueue 2; 0 ok; 1 dequeue; 1 ok 2`,
+    'a repeated value that is overtaken': `0 enqueue 1; 0 ok; 0 enqueue 1; 0 ok; 0 enqueue 2; 0 ok; 1 dequeue; 1 ok 1; 1 dequeue; 1 ok 2`,
+    'a repeated value that is left': `0 enqueue 1; 0 ok; 0 enqueue 1; 0 ok; 1 dequeue; 1 ok 1; 1 dequeue; 1 ok null`,
+    'an early element whose first enqueue failed': `1 dequeue; 1 ok 1; 0 enqueue 1; 0 fail full; 0 enqueue 1; 0 ok`,
     'a queue that is not empty': `0 enqueue 1; 0 ok; 1 dequeue; 1 ok null`,
     'an element of nowhere': `0 enqueue 1; 0 ok; 1 dequeue; 1 ok 4`,
   },

@@ -2,7 +2,8 @@
 import type { Json } from '../../history/op.ts';
 import type { Subject } from './about.ts';
 import { isBefore, latest, mayCount, type Act } from './act.ts';
-import { invokedAt, refused, since, times, typeHint, who, whose, type Finding } from './say.ts';
+import { impossibleOrigin } from './origin.ts';
+import { since, times, typeHint, who, whose, type Finding } from './say.ts';
 import { isSame, listed, shown, textOf } from './value.ts';
 
 export type Order = 'fifo' | 'lifo' | 'least' | 'any';
@@ -34,81 +35,115 @@ export function queueIn({ last, acts }: Subject, order: Order): Finding | undefi
   );
 }
 
+const putVerb = ({ f }: Act): string => (f === 'pop' ? 'pushed' : 'enqueued');
+
 function outOfNowhere(element: Json, { last, puts }: Moves): Finding | undefined {
-  const all = puts.filter(({ value }) => isSame(value, element));
-  const inTime = all.filter(({ op }) => op < last.end);
-  const put = last.f === 'pop' ? 'pushed' : 'enqueued';
-  if (all.length === 0) {
-    const hints = typeHint(
-      element,
-      puts.map(({ value }) => value),
-    );
-    return { pattern: 'phantom element', sentences: [`${shown(element)} was never ${put}.`, ...hints] };
-  }
-  if (inTime.length === 0) {
-    const late = all[0]!;
-    const sentence = `${shown(element)} was ${put} only after that: ${whose(late)}${invokedAt(late)}.`;
-    return { pattern: 'early element', sentences: [sentence] };
-  }
-  if (inTime.some(mayCount)) return undefined;
-  const only =
-    inTime.length === 1
-      ? `The only operation that would have ${put} ${shown(element)}`
-      : `No ${inTime[0]!.f} of ${shown(element)} succeeded. The first`;
-  return { pattern: 'dirty read', sentences: refused(inTime[0]!, only) };
+  const verb = putVerb(last);
+  const attempts = puts.filter(({ value }) => isSame(value, element));
+  const values = puts.filter(mayCount).map(({ value }) => value);
+  return impossibleOrigin(attempts, last, {
+    verb,
+    noun: 'element',
+    never: () => ({
+      pattern: 'phantom element',
+      sentences: [`${shown(element)} was never ${verb}.`, ...typeHint(element, values)],
+    }),
+  });
 }
 
 function takenTwice(element: Json, { last, puts, takes }: Moves): Finding | undefined {
-  const before = takes.filter(({ result }) => isSame(result, element));
-  const count = puts.filter((act) => isSame(act.value, element) && mayCount(act) && act.op < last.end).length;
-  if (before.length < count) return undefined;
-  const put = last.f === 'pop' ? 'pushed' : 'enqueued';
-  const other = latest(before)!;
+  // An operation that ended later may have taken a copy that was put in later.
+  const before = takes.filter((act) => isSame(act.result, element) && act.end < last.end);
+  const own = puts.filter((act) => isSame(act.value, element) && mayCount(act) && act.op < last.end);
+  if (before.length < own.length) return undefined;
+  const often = before.length === 1 ? ':' : ` ${times(before.length)}, including`;
+  const bound = own.every((act) => act.end < last.end) ? '' : 'at most ';
   return {
     pattern: 'duplicate element',
-    sentences: [`${shown(element)} had come out before: for ${who(other)}. It was ${put} ${times(count)}.`],
+    sentences: [
+      `${shown(element)} had come out before${often} for ${who(latest(before)!)}. It was ${putVerb(last)} ${bound}${times(own.length)} by then.`,
+    ],
   };
 }
 
-/** Elements that were surely inside all the while that the last operation took. */
-function insideOf({ last, puts, takes, blind }: Moves): readonly Act[] {
+/** A value that was put in more often than it can have come out. Equal values cannot be told apart. */
+interface Surplus {
+  readonly value: Json;
+  readonly puts: readonly Act[];
+  readonly taken: number;
+}
+
+/** Returns the values that were certainly inside throughout the last operation, counting only the puts that `counts`. */
+function insideOf(
+  { last, puts, takes, blind }: Moves,
+  counts: (put: Act) => boolean = () => true,
+): readonly Surplus[] {
   if (blind.length > 0) return [];
-  const taken = new Map<string, number>();
-  for (const { result } of takes) taken.set(textOf(result), (taken.get(textOf(result)) ?? 0) + 1);
-  const counts = new Map<string, number>();
-  const sure = puts.filter((act) => act.outcome === 'ok' && isBefore(act, last));
-  for (const { value } of sure) counts.set(textOf(value), (counts.get(textOf(value)) ?? 0) + 1);
-  return sure.filter(({ value }) => counts.get(textOf(value))! > (taken.get(textOf(value)) ?? 0));
+  const byValue = new Map<string, { value: Json; puts: Act[]; taken: number }>();
+  for (const act of puts) {
+    if (act.outcome !== 'ok' || !isBefore(act, last) || !counts(act)) continue;
+    const text = textOf(act.value);
+    if (!byValue.get(text)?.puts.push(act)) byValue.set(text, { value: act.value, puts: [act], taken: 0 });
+  }
+  for (const { result } of takes) {
+    const surplus = byValue.get(textOf(result));
+    if (surplus !== undefined) surplus.taken++;
+  }
+  return [...byValue.values()].filter((one) => one.puts.length > one.taken);
+}
+
+/** Prefers a value that never came out, for which one operation is the whole proof. */
+function clearest(inside: readonly Surplus[]): readonly Surplus[] {
+  const untaken = inside.filter(({ taken }) => taken === 0);
+  return untaken.length > 0 ? untaken : inside;
 }
 
 function notEmpty(moves: Moves): Finding | undefined {
   const { last } = moves;
   const inside = insideOf(moves);
-  const act = latest(inside);
+  const act = latest(clearest(inside).flatMap(({ puts }) => puts));
   if (act === undefined) return undefined;
-  const all = [...new Map(inside.map(({ value }) => [textOf(value), value])).values()];
-  const sentence = `It was not empty: ${whose(act)} was ${since(act, last)}, and ${shown(act.value)} had not come out.`;
+  const { value, puts, taken } = inside.find((one) => one.puts.includes(act))!;
+  const left =
+    taken === 0
+      ? 'had not come out'
+      : `had been ${putVerb(last)} at least ${times(puts.length)} and had come out at most ${times(taken)}`;
   return {
     pattern: 'wrongly empty',
-    sentences: [sentence, ...(all.length > 1 ? [`In all it held ${listed(all)}.`] : [])],
+    sentences: [
+      `It was not empty: ${whose(act)} was ${since(act, last)}, and ${shown(value)} ${left}.`,
+      ...(inside.length > 1 ? [`It held at least ${listed(inside.map((one) => one.value))}.`] : []),
+    ],
   };
 }
 
-/** Another must have come out first. */
+/** Finds another element that had to come out first. */
 function overtaken(element: Json, moves: Moves, order: Exclude<Order, 'any'>): Finding | undefined {
-  const { last, puts } = moves;
-  const own = puts.filter((act) => isSame(act.value, element) && mayCount(act) && act.op < last.end);
-  const first = insideOf(moves).find((act) => {
+  const { last } = moves;
+  const own = moves.puts.filter((act) => isSame(act.value, element) && mayCount(act) && act.op < last.end);
+  const isAhead = (act: Act): boolean => {
     if (isSame(act.value, element)) return false;
     if (order === 'least')
       return typeof act.value === 'number' && typeof element === 'number' && act.value < element;
     return own.every((one) => (order === 'fifo' ? isBefore(act, one) : isBefore(one, act)));
-  });
-  if (first === undefined) return undefined;
-  const why = {
-    fifo: `${shown(first.value)} had been enqueued before ${shown(element)} was, by ${whose(first)}, and had not come out yet`,
-    lifo: `${shown(first.value)} had been pushed after ${shown(element)}, by ${whose(first)}, and still lay on top of it`,
-    least: `${shown(first.value)} is smaller and was inside: ${whose(first)} was ${since(first, last)}, and it had not come out yet`,
-  }[order];
-  return { pattern: 'wrong order', sentences: [`${why}.`] };
+  };
+  const [ahead] = clearest(insideOf(moves, isAhead));
+  if (ahead === undefined) return undefined;
+  const { puts, taken } = ahead;
+  const [first, other, it] = [puts[0]!, shown(ahead.value), shown(element)];
+  const often = `at least ${times(puts.length)}`;
+  const out = `had come out at most ${times(taken)}`;
+  const why =
+    taken === 0
+      ? {
+          fifo: `${other} had been enqueued before ${it} was, by ${whose(first)}, and had not come out yet`,
+          lifo: `${other} had been pushed after ${it}, by ${whose(first)}, and still lay on top of it`,
+          least: `${other} is smaller and was inside: ${whose(first)} was ${since(first, last)}, and it had not come out yet`,
+        }
+      : {
+          fifo: `${other} had been enqueued ${often} before ${it} was, and ${out}`,
+          lifo: `${other} had been pushed ${often} after ${it}, and ${out}`,
+          least: `${other} is smaller and was inside: it had been enqueued ${often}, and ${out}`,
+        };
+  return { pattern: 'wrong order', sentences: [`${why[order]}.`] };
 }

@@ -9,6 +9,7 @@ import type { Json } from '../../history/op.ts';
 import type { About } from './about.ts';
 import { endOf, isBefore, isUnderWay, latest, mayCount, type Act } from './act.ts';
 import { overlapping } from './lifetimes.ts';
+import { lostWriteSentence } from './lost-write.ts';
 import { invokedAt, refused, since, typeHint, who, whose, type Finding } from './say.ts';
 import { isSame, shown, textOf } from './value.ts';
 import { makersOf, seenBy, type Change, type Sight, type Versions } from './versions.ts';
@@ -119,10 +120,7 @@ function replaced(last: Sight, versions: Versions, about: About): Finding | unde
   };
 }
 
-/**
- * Returns a sentence if the write is lost and not merely late: no read sees any of the `later` writes again, and either the
- * acknowledging node crashed in between or a final read still returns the old value.
- */
+/** The write `over` survived if a read returns any of the `later` writes. */
 function lossOf(
   over: Act,
   later: readonly Change[],
@@ -130,15 +128,12 @@ function lossOf(
   { sights }: Versions,
   about: About,
 ): string | undefined {
-  const crash = about.crashBetween(over, last.act);
   const written = new Set(later.map(({ to }) => textOf(to)));
-  const after = sights.filter(({ act }) => act.end > Math.min(crash ?? Infinity, last.act.op));
-  if (after.some(({ saw }) => written.has(textOf(saw)))) return undefined;
-  const { finalReads = Infinity } = about;
-  if (after.some(({ act, saw }) => act.op > finalReads && isSame(saw, last.saw)))
-    return 'It is missing in every read after that too, when all was healed: it was acknowledged, and is lost.';
-  if (crash === undefined) return undefined;
-  return `${over.node ?? 'A node'} was stopped after the acknowledgement, and no read returned that write afterwards: it is lost.`;
+  const appended = later.flatMap(({ act }) => (act.f === 'append' ? [String(act.value)] : []));
+  const hasWrite = (saw: Json): boolean =>
+    written.has(textOf(saw)) || (typeof saw === 'string' && appended.some((piece) => saw.includes(piece)));
+  const lacksWrite = (saw: Json): boolean => isSame(saw, last.saw);
+  return lostWriteSentence({ write: over, last: last.act, sights, hasWrite, lacksWrite }, about);
 }
 
 /** Another value was seen when nothing could write this one any more. */

@@ -1,7 +1,8 @@
 /** Why what was read of something that only grows at its end (a log, an appended text) can't be right. */
 import type { Json } from '../../history/op.ts';
 import { isBefore, latest, mayCount, type Act } from './act.ts';
-import { invokedAt, refused, since, times, typeHint, who, whose, type Finding } from './say.ts';
+import { impossibleOrigin } from './origin.ts';
+import { since, times, typeHint, who, whose, type Finding } from './say.ts';
 import { isSame, shown, textOf } from './value.ts';
 
 export interface Sequence {
@@ -22,6 +23,8 @@ export interface Growth {
   readonly acts: readonly Act[];
   /** Where a piece was put, if that was told. */
   positionOf?(adder: Act): number | undefined;
+  /** Returns a sentence if an append that the last read lacks is lost and not only late. */
+  lossOf?(adder: Act): string | undefined;
 }
 
 export function sequenceIn(growth: Growth): Finding | undefined {
@@ -40,45 +43,31 @@ export function sequenceIn(growth: Growth): Finding | undefined {
 function unasked({ pieces }: Sequence, { last, adders }: Growth): Finding | undefined {
   const byPiece = grouped(adders);
   for (const piece of pieces) {
-    const all = byPiece.get(textOf(piece)) ?? [];
-    const inTime = all.filter(({ op }) => op < last.end);
-    const [first] = inTime;
-    if (all.length === 0) {
-      const hints = typeHint(
-        piece,
-        adders.map(({ value }) => value),
-      );
-      return {
+    const origin = impossibleOrigin(byPiece.get(textOf(piece)) ?? [], last, {
+      verb: 'appended',
+      noun: 'value',
+      never: () => ({
         pattern: 'phantom value',
-        sentences: [`No operation ever appended ${shown(piece)} to it.`, ...hints],
-      };
-    }
-    if (first === undefined) {
-      const late = all[0]!;
-      return {
-        pattern: 'early value',
-        sentences: [`${shown(piece)} was appended only after that: ${whose(late)}${invokedAt(late)}.`],
-      };
-    }
-    if (inTime.every(({ outcome }) => outcome === 'refused')) {
-      const only =
-        inTime.length === 1
-          ? `The only operation that would have appended ${shown(piece)}`
-          : `No append of ${shown(piece)} succeeded. The first`;
-      return { pattern: 'dirty read', sentences: refused(first, only) };
-    }
+        sentences: [
+          `No operation ever appended ${shown(piece)} to it.`,
+          ...typeHint(piece, adders.filter(mayCount).map(({ value }) => value)),
+        ],
+      }),
+    });
+    if (origin !== undefined) return origin;
   }
   return undefined;
 }
 
-function repeated({ pieces }: Sequence, { adders }: Growth): Finding | undefined {
+function repeated({ pieces }: Sequence, { last, adders }: Growth): Finding | undefined {
   const held = new Map<string, number>();
   for (const piece of pieces) held.set(textOf(piece), (held.get(textOf(piece)) ?? 0) + 1);
-  const asked = grouped(adders);
+  const asked = grouped(adders.filter((act) => mayCount(act) && act.op < last.end));
   for (const piece of pieces) {
-    const [count, wanted] = [held.get(textOf(piece))!, asked.get(textOf(piece))?.length ?? 0];
-    if (count <= wanted) continue;
-    const sentence = `It holds ${shown(piece)} ${times(count)}, and that was appended ${times(wanted)}.`;
+    const [count, appends] = [held.get(textOf(piece))!, asked.get(textOf(piece)) ?? []];
+    if (count <= appends.length) continue;
+    const bound = appends.every((act) => act.end < last.end) ? '' : 'at most ';
+    const sentence = `It holds ${shown(piece)} ${times(count)}, and that was appended ${bound}${times(appends.length)} by then.`;
     return { pattern: 'duplicate append', sentences: [sentence] };
   }
   return undefined;
@@ -101,12 +90,21 @@ function missing({ pieces, from }: Sequence, growth: Growth): Finding | undefine
     ),
   );
   if (lost === undefined) return undefined;
-  const later = growth.acts.some((act) => isBefore(last, act) && holds(growth.seen(act), lost.value));
+  const loss = growth.lossOf?.(lost);
+  // If the piece was appended more than once, a later read may show another copy.
+  const isUnique = adders.every((act) => act === lost || !mayCount(act) || !isSame(act.value, lost.value));
+  const isLate = isUnique && growth.acts.some((act) => isBefore(last, act) && holds(growth.seen(act), lost.value));
+  return missedAppend(lost, last, loss, isLate);
+}
+
+/** `loss` is the sentence that says why the append is lost, if it is. */
+export function missedAppend(append: Act, last: Act, loss: string | undefined, isLate = false): Finding {
   return {
-    pattern: 'stale read',
+    pattern: loss === undefined ? 'stale read' : 'lost write',
     sentences: [
-      `It lacks ${whose(lost)}, ${since(lost, last)}.`,
-      ...(later ? ['A later read has it, so it was late and is not lost.'] : []),
+      `It lacks ${whose(append)}, ${since(append, last)}.`,
+      ...(loss === undefined ? [] : [loss]),
+      ...(isLate ? ['A later read has it, so it was late and is not lost.'] : []),
     ],
   };
 }

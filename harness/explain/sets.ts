@@ -3,7 +3,8 @@ import { isList } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
 import type { Subject } from './about.ts';
 import { isBefore, latest, mayCount, type Act } from './act.ts';
-import { invokedAt, refused, since, times, typeHint, who, whose, type Finding } from './say.ts';
+import { impossibleOrigin } from './origin.ts';
+import { since, times, typeHint, who, whose, type Finding } from './say.ts';
 import { isSame, listed, shown, textOf } from './value.ts';
 
 export function setIn({ last, acts }: Subject): Finding | undefined {
@@ -36,32 +37,19 @@ function namedTwice(elements: readonly Json[]): Finding | undefined {
 /** An element that is there and can't be. */
 function wronglyHeld(elements: readonly Json[], last: Act, acts: readonly Act[]): Finding | undefined {
   const byElement = changesOf(acts);
-  const added = acts.filter(({ f }) => f === 'add').map(({ value }) => value);
+  const added = acts.filter((act) => act.f === 'add' && mayCount(act)).map(({ value }) => value);
   for (const element of elements) {
     const { adds = [], removes = [] } = byElement.get(textOf(element)) ?? {};
-    const inTime = adds.filter(({ op }) => op < last.end);
-    const may = inTime.filter(mayCount);
-    const [first] = inTime;
-    if (adds.length === 0) {
-      return {
+    const origin = impossibleOrigin(adds, last, {
+      verb: 'added',
+      noun: 'element',
+      never: () => ({
         pattern: 'phantom element',
         sentences: [`${shown(element)} was never added.`, ...typeHint(element, added)],
-      };
-    }
-    if (first === undefined) {
-      const late = adds[0]!;
-      return {
-        pattern: 'early element',
-        sentences: [`${shown(element)} was added only after that: ${whose(late)}${invokedAt(late)}.`],
-      };
-    }
-    if (may.length === 0) {
-      const only =
-        inTime.length === 1
-          ? `The only operation that would have added ${shown(element)}`
-          : `No add of ${shown(element)} succeeded. The first`;
-      return { pattern: 'dirty read', sentences: refused(first, only) };
-    }
+      }),
+    });
+    if (origin !== undefined) return origin;
+    const may = adds.filter((act) => act.op < last.end && mayCount(act));
     const gone = latest(
       removes.filter(
         (act) => act.outcome === 'ok' && isBefore(act, last) && may.every((add) => isBefore(add, act)),
@@ -71,7 +59,7 @@ function wronglyHeld(elements: readonly Json[], last: Act, acts: readonly Act[])
       return {
         pattern: 'removed element',
         sentences: [
-          `${shown(element)} had been removed by ${whose(gone)}, ${since(gone, last)}, and was not added again.`,
+          `${shown(element)} had been removed by ${whose(gone)}, ${since(gone, last)}, and was not added again in between.`,
         ],
       };
     }
@@ -105,13 +93,18 @@ function wronglyMissing(
   if (act !== undefined) {
     const others =
       missing.length > 1 ? [`In all it lacks ${listed(missing.map(({ value }) => value))}.`] : [];
-    const later = acts.some((one) => isBefore(last, one) && holds(one, act.value));
+    const again = acts.find((one) => isBefore(last, one) && holds(one, act.value));
+    // Another add of the same element may be what the later read saw.
+    const isAddedAgain = acts.some(
+      (one) =>
+        one !== act && one.f === 'add' && mayCount(one) && isSame(one.value, act.value) && one.op < (again?.end ?? -1),
+    );
     return {
-      pattern: later ? 'stale read' : 'lost element',
+      pattern: again ? 'stale read' : 'lost element',
       sentences: [
-        `${shown(act.value)} had been added by ${whose(act)}, ${since(act, last)}, and no operation removed it after that.`,
+        `${shown(act.value)} had been added by ${whose(act)}, ${since(act, last)}, and no operation removed it in between.`,
         ...others,
-        ...(later ? ['A later read has it again: it was late, and is not lost.'] : []),
+        ...(again && !isAddedAgain ? [`A later read has ${shown(act.value)} again: it was late, and is not lost.`] : []),
       ],
     };
   }
@@ -140,7 +133,7 @@ function vanished(
     return {
       pattern: 'order flip',
       sentences: [
-        `${shown(seen)} had been there before: ${who(act)} saw it, and no operation removed it after that.`,
+        `${shown(seen)} had been there before: ${who(act)} saw it, and no operation removed it in between.`,
       ],
     };
   }

@@ -1,8 +1,9 @@
 /** Texts that are appended to, in the pieces that the appends added. */
 import type { Json } from '../../history/op.ts';
 import { isBefore, latest, mayCount, type Act } from './act.ts';
-import { since, whose, type Finding } from './say.ts';
-import { sequenceIn, type Sequence } from './sequences.ts';
+import { lostWriteSentence } from './lost-write.ts';
+import type { Finding } from './say.ts';
+import { missedAppend, sequenceIn, type Sequence } from './sequences.ts';
 import { settledIn } from './settled.ts';
 import type { Subject } from './about.ts';
 import { shown } from './value.ts';
@@ -10,7 +11,7 @@ import { seenBy } from './versions.ts';
 
 /** `saw` is what `last` read. */
 export function textIn(saw: string, subject: Subject): Finding | undefined {
-  const { last, acts } = subject;
+  const { last, acts, about } = subject;
   const adders = acts.filter(
     ({ f, value }) => (f === 'append' || f === 'put') && typeof value === 'string' && value !== '',
   );
@@ -18,8 +19,16 @@ export function textIn(saw: string, subject: Subject): Finding | undefined {
     ({ f, outcome }) => (f === 'put' || f === 'delete' || f === 'cas') && outcome !== 'mismatch',
   );
   const pieces = new Set(adders.map(({ value }) => value as string));
-  // What a compare-and-set wrote may hold any of them.
-  if (!resets.some(({ f }) => f === 'cas')) {
+  const lossOf = (write: Act): string | undefined => {
+    const hasWrite = (text: Json): boolean => typeof text === 'string' && text.includes(write.value as string);
+    const sights = acts.flatMap((act) => {
+      const text = act === last ? saw : seenBy(act);
+      return text === undefined ? [] : [{ act, saw: text }];
+    });
+    return lostWriteSentence({ write, last, sights, hasWrite, lacksWrite: (text) => !hasWrite(text) }, about);
+  };
+  // A compare-and-set and an initial value contribute text that is not among the pieces.
+  if (!resets.some(({ f }) => f === 'cas') && (about.initial ?? '') === '') {
     const parts = partsOf(saw, pieces);
     if ('rest' in parts) return unspelt(saw, parts.rest);
     const seen = (act: Act): Sequence | undefined => {
@@ -27,21 +36,22 @@ export function textIn(saw: string, subject: Subject): Finding | undefined {
       const found = typeof text === 'string' ? partsOf(text, pieces) : undefined;
       return found !== undefined && 'only' in found ? { pieces: found.only, from: 0 } : undefined;
     };
-    const finding = sequenceIn({ last, adders, resets, acts, seen });
+    const finding = sequenceIn({ last, adders, resets, acts, seen, lossOf });
     if (finding !== undefined) return finding;
   }
   const changes = [...new Set([...adders, ...resets])];
-  return lacking(saw, last, adders, resets) ?? settledIn(saw, subject, changes, resets);
+  const lost = lacking(saw, last, adders, resets);
+  return lost ? missedAppend(lost, last, lossOf(lost)) : settledIn(saw, subject, changes, resets);
 }
 
-/** Without knowing where one piece ends: what does not stand anywhere in it is missing. */
+/** Returns an acknowledged write whose text occurs nowhere in `saw`. Needs no boundaries between pieces. */
 function lacking(
   saw: string,
   last: Act,
   adders: readonly Act[],
   resets: readonly Act[],
-): Finding | undefined {
-  const lost = latest(
+): Act | undefined {
+  return latest(
     adders.filter(
       (act) =>
         act.outcome === 'ok' &&
@@ -52,16 +62,14 @@ function lacking(
         ),
     ),
   );
-  if (lost === undefined) return undefined;
-  return { pattern: 'stale read', sentences: [`It lacks ${whose(lost)}, ${since(lost, last)}.`] };
 }
 
 function unspelt(saw: string, from: number): Finding {
   const [before, after] = [saw.slice(0, from), saw.slice(from)];
   const where =
     before === ''
-      ? `Nothing that was ever written begins like ${shown(after)}.`
-      : `After ${shown(before)} comes ${shown(after)}, which no appended text continues.`;
+      ? `${shown(after)} does not start with any text that was written.`
+      : `After ${shown(before)} comes ${shown(after)}, which does not start with any text that was written.`;
   return { pattern: 'phantom value', sentences: [where] };
 }
 

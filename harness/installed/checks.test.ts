@@ -169,6 +169,7 @@ describe('in the installed package', { tags: ['deep'] }, () => {
       expect(buggy.checks.map(({ checker, verdict }) => `${checker}: ${verdict}`)).toContain(
         `${check}: invalid`,
       );
+      expect(buggy.explanation?.sentences.length).toBeGreaterThan(0);
     });
   });
 

@@ -101,11 +101,17 @@ function logs({ logs, counterexample }: ReportData): string {
 function counterexample({ counterexample }: ReportData): string {
   const { key, of, operations, minimal, orders } = counterexample!;
   const others = operations.filter(({ needed }) => needed === false).map(({ id }) => `op ${id}`);
+  const size =
+    others.length > 0
+      ? `; the proof needs ${operations.length - others.length}, and ${others.join(', ')} ${others.length === 1 ? 'gives' : 'give'} context`
+      : minimal
+        ? ', none of which can be left out'
+        : '';
   const options = orders
     .map((_, at) => `<option value="${at}">order ${at + 1} of ${orders.length}</option>`)
     .join('');
   return `<h2>Counterexample</h2>
-<p>${operations.length - others.length} of the ${of.toLocaleString('en')} operations${key === '' ? '' : ` of key <code>${text(key)}</code>`} are enough to show it${minimal ? ', none of which can be left out' : ''}${others.length === 0 ? '' : `; ${others.join(', ')} ${others.length === 1 ? 'is' : 'are'} shown for context`}. Step through their possible orders: none can include the operation marked ✗.</p>
+<p>${operations.length} of the ${of.toLocaleString('en')} operations${key === '' ? '' : ` of key <code>${text(key)}</code>`} are enough to show it${size}. Step through their possible orders: none can include the operation marked ✗.</p>
 <div class="controls"><button id="earlier">◀ earlier</button><button id="later">later ▶</button><span id="place"></span>
 <select id="orders" aria-label="which order">${options}</select>
 <button id="zoom-out" aria-label="zoom out">−</button><button id="zoom-in" aria-label="zoom in">+</button><button id="scale">by time</button></div>

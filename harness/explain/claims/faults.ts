@@ -3,7 +3,7 @@ import type { Op } from '../../../history/op.ts';
 import { randomOf } from '../../../nemesis/random.ts';
 import { secondsOf, type Claim } from './records.ts';
 
-const FAULTS = ['crash', 'crash', 'partition', 'pause', 'do'];
+const FAULTS = ['crash', 'crash', 'power-loss', 'shutdown', 'partition', 'pause', 'do'];
 
 /** Returns the history with a node on each completion and one lane of slow faults. Ops stay 10 ms apart. */
 export function withFaults(ops: readonly Op[], seed: number): readonly Op[] {
@@ -14,6 +14,8 @@ export function withFaults(ops: readonly Op[], seed: number): readonly Op[] {
   const nextFault = (): typeof pending => {
     const [name, target, process] = [FAULTS[int(FAULTS.length)]!, node(), 'nemesis-0'];
     const about = name === 'do' ? `compact on ${target}` : target;
+    const loses = name === 'power-loss' || (name === 'crash' && int(3) === 0) ? 'unsynced' : 'nothing';
+    const evidence = { lost: { [target]: { loses } } };
     return [
       { process, type: 'invoke', f: `${name}.start` },
       {
@@ -23,7 +25,7 @@ export function withFaults(ops: readonly Op[], seed: number): readonly Op[] {
         value: int(8) === 0 ? { skipped: 'no' } : { targets: [target], about },
       },
       { process, type: 'invoke', f: `${name}.stop` },
-      { process, type: 'ok', f: `${name}.stop`, value: { observed: true } },
+      { process, type: 'ok', f: `${name}.stop`, value: { observed: true, evidence } },
     ];
   };
   for (const op of ops) {
@@ -64,8 +66,17 @@ const WHO = String.raw`^(n\d)(?:, which gave this answer,)?`;
 
 export const FAULT_CLAIMS: readonly Claim<FaultContext>[] = [
   [
-    new RegExp(String.raw`${WHO} had been killed by (\S+) s(?: and was started again at (\S+) s)?\.$`),
-    ([node, from, until], context) => wasActive('crash', node!, from!, until, context),
+    new RegExp(
+      String.raw`${WHO} had (been killed|lost power|been shut down) by (\S+) s(?: and was started again at (\S+) s)?\.$`,
+    ),
+    ([node, how, from, until], context) => {
+      const start = context.ops.find((op) => secondsOf(op) === from)!;
+      const end = context.ops.find((op) => op.index > start.index && op.f.endsWith('.stop') && op.type === 'ok');
+      const name = start.f.replace('.start', '');
+      const crash = JSON.stringify(end?.value ?? null).includes('unsynced') ? 'lost power' : 'been killed';
+      const expected = { crash, 'power-loss': 'lost power', shutdown: 'been shut down' }[name];
+      return how === expected && wasActive(name, node!, from!, until, context);
+    },
   ],
   [
     new RegExp(String.raw`${WHO} was (paused|cut off) from (\S+) s (?:on|to (\S+) s)\.$`),

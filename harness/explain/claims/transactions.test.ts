@@ -81,6 +81,20 @@ function lostIn(context: Context, key: string | undefined): readonly string[] {
 
 const CLAIMS: readonly Claim<Context>[] = [
   ...FAULT_CLAIMS,
+  [
+    /^If these keys had values before the first transaction, pass --init '(.*)'\.$/,
+    ([init], { records }) =>
+      Object.entries(JSON.parse(init!) as object).every(([key, held]) =>
+        [held].flat().every((value) => records.some((one) => saw(one, key, String(value)))),
+      ),
+  ],
+  [
+    /^If every key had that value before the first transaction, pass --init '?\[?([\d,]+)/,
+    ([values], { records }) =>
+      values!.split(',').every((value) =>
+        records.some((one) => stepsOf(one).some(([, key]) => saw(one, String(key), value))),
+      ),
+  ],
   [/^No order of these|^If a transaction that timed out|^Suppose |^… and \d+ more steps/, () => true],
   [
     /^(T\d+) read (\d) from (\w), and no transaction \w+ that value/,

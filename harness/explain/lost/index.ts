@@ -3,6 +3,7 @@
  * between the nodes.
  */
 import type { EverywhereDetails, LostElement } from '../../../checkers/objects/everywhere.ts';
+import { stopKindOf } from '../../../checkers/run/fault-sentences.ts';
 import { FaultLog, startOf, type Fault } from '../../../checkers/run/faults.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { identity } from '../../../checkers/identity.ts';
@@ -15,6 +16,8 @@ import { isService, messagesBeside, readMessages, type RecordedMessage } from '.
 
 /** The number of lost elements to explain. */
 const MOST = 3;
+
+const STOPPED = { crash: 'was killed', 'power-loss': 'lost power', shutdown: 'was shut down' };
 
 type Tries = readonly RecordedMessage[];
 
@@ -137,12 +140,12 @@ export class LostExplainer {
   /** Explains why a node that received the element at `since` did not return it in its last read. */
   #forgot(node: string, since: number): string {
     const read = this.#lastRead.get(node)?.ended ?? Infinity;
-    const killed = this.#faults.faults.find(
-      ({ name, from, targets }) =>
-        name === 'crash' && from >= since && from <= read && Array.isArray(targets) && targets.includes(node),
-    );
-    if (killed === undefined) return `but the last read of ${node} does not contain it`;
-    return `and ${node} forgot it when it was killed at ${seconds(startOf(killed))}`;
+    const stop = this.#faults.faults.find((fault) => {
+      const { from, targets } = fault;
+      return stopKindOf(fault) && from >= since && from <= read && Array.isArray(targets) && targets.includes(node);
+    });
+    if (stop === undefined) return `but the last read of ${node} does not contain it`;
+    return `and ${node} forgot it when it ${STOPPED[stopKindOf(stop)!]} at ${seconds(startOf(stop))}`;
   }
 
   #on(name: string, time: number): readonly Fault[] {

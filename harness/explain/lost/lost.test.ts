@@ -72,3 +72,12 @@ test.each([
   const explanation = await explainFile(file, [judge(new Everywhere(), HISTORY)]);
   expect(explanation?.sentences.join('\n')).toContain(sentence);
 });
+
+test('names a power loss as the reason why a node forgot an element', async () => {
+  const file = join(folder, 'history.jsonl');
+  const history = HISTORY.map((op) => ({ ...op, f: op.f.replace('crash', 'power-loss') }));
+  writeFileSync(file, history.map((op) => `${JSON.stringify(op)}\n`).join(''));
+  writeFileSync(join(folder, 'messages.jsonl'), MESSAGES.join('\n'));
+  const explanation = await explainFile(file, [judge(new Everywhere(), history)]);
+  expect(explanation?.sentences[0]).toContain('n2 forgot it when it lost power at 0.060 s');
+});

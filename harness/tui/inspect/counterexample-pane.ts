@@ -204,17 +204,20 @@ function headLines(
   width: number,
 ): readonly Line[] {
   const named = key === '' ? '' : ` of key ${JSON.stringify(key)}`;
-  const size = minimal ? 'none can be left out' : 'perhaps not the fewest';
   const others = operations.filter(({ needed }) => needed === false).map(({ id }) => `op ${id}`);
+  const size =
+    others.length > 0
+      ? `; the proof needs ${operations.length - others.length}`
+      : `, ${minimal ? 'none can be left out' : 'perhaps not the fewest'}`;
   const before =
     others.length === 0 || width < ROOMY
       ? ''
-      : `; ${others.join(', ')} ${others.length === 1 ? 'is' : 'are'} context`;
+      : `, ${others.join(', ')} ${others.length === 1 ? 'is' : 'are'} context`;
   const failing = operations.find(({ id }) => id === blocked);
   const which = orders.length > 1 ? ` · order ${nth + 1} of ${orders.length}` : '';
   return [
     ...wrapped(
-      `${operations.length - others.length} of the ${plural(of, 'operation')}${named} are enough to show it, ${size}${before}${which}`,
+      `${operations.length} of the ${plural(of, 'operation')}${named} are enough to show it${size}${before}${which}`,
       width,
       'bold',
     ),

@@ -1,0 +1,34 @@
+/** Distinguishes a write that is lost from one that is only late. */
+import type { Json } from '../../history/op.ts';
+import type { About } from './about.ts';
+import type { Act } from './act.ts';
+import type { Sight } from './versions.ts';
+
+export interface MissedWrite {
+  readonly write: Act;
+  /** The operation that should have seen the write. */
+  readonly last: Act;
+  readonly sights: readonly Sight[];
+  /** Whether a value that was read shows that the write survived. */
+  hasWrite(saw: Json): boolean;
+  /** Whether a value that was read certainly lacks the write. */
+  lacksWrite(saw: Json): boolean;
+}
+
+/**
+ * Returns a sentence if no read sees the write again, and either the acknowledging node was stopped in between or a
+ * final read still lacks the write.
+ */
+export function lostWriteSentence(
+  { write, last, sights, hasWrite, lacksWrite }: MissedWrite,
+  about: About,
+): string | undefined {
+  const crash = about.crashBetween(write, last);
+  const after = sights.filter(({ act }) => act.end > Math.min(crash ?? Infinity, last.op));
+  if (after.some(({ saw }) => hasWrite(saw))) return undefined;
+  const { finalReads = Infinity } = about;
+  if (after.some(({ act, saw }) => act.op > finalReads && lacksWrite(saw)))
+    return 'It is missing in every read after that too, when all was healed: it was acknowledged, and is lost.';
+  if (crash === undefined) return undefined;
+  return `${write.node ?? 'A node'} was stopped after the acknowledgement, and no read returned that write afterwards: it is lost.`;
+}

@@ -1,0 +1,37 @@
+/** Explains an element that an answer contains although no operation can have put it there. */
+import { mayCount, type Act } from './act.ts';
+import { invokedAt, refused, whose, type Finding } from './say.ts';
+import { shown } from './value.ts';
+
+interface Wording {
+  /** `added`, `enqueued`, … */
+  readonly verb: string;
+  /** The noun of the pattern `early …`. */
+  readonly noun: string;
+  /** The finding for an element that was never put there. */
+  never(): Finding;
+}
+
+/** `attempts` are all operations that tried to put the element there. Returns undefined if one can explain `last`. */
+export function impossibleOrigin(
+  attempts: readonly Act[],
+  last: Act,
+  { verb, noun, never }: Wording,
+): Finding | undefined {
+  const inTime = attempts.filter(({ op }) => op < last.end);
+  if (inTime.some(mayCount)) return undefined;
+  const [failed, late] = [inTime[0], attempts.find(mayCount)];
+  if (failed !== undefined) {
+    const element = shown(failed.value);
+    const lead =
+      attempts.length === 1
+        ? `The only operation that would have ${verb} ${element}`
+        : `No ${failed.f} of ${element} had succeeded by then. The first`;
+    return { pattern: 'dirty read', sentences: refused(failed, lead) };
+  }
+  if (late === undefined) return never();
+  return {
+    pattern: `early ${noun}`,
+    sentences: [`${shown(late.value)} was ${verb} only after that: ${whose(late)}${invokedAt(late)}.`],
+  };
+}
