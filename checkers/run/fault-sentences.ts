@@ -118,7 +118,9 @@ function describe(fault: Started, all: readonly Started[], span: ProofSpan): str
   const who =
     isOne && targets[0] === span.answeredBy ? `${targets[0]}, which gave this answer,` : joined(targets);
   if (STOPS.includes(name)) {
-    const how = { shutdown: 'had been shut down', crash: 'had been killed', 'power-loss': 'had lost power' }[stopKindOf(fault)!];
+    const how = { shutdown: 'had been shut down', crash: 'had been killed', 'power-loss': 'had lost power' }[
+      stopKindOf(fault)!
+    ];
     return `${who} ${how} by ${when(started)}${detail}${restart(fault, all, isOne)}.`;
   }
   if (name === 'flip') return `${who} had a bit flipped on disk by ${when(started)}.`;

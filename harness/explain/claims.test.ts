@@ -22,7 +22,13 @@ function putting(text: string, records: readonly Record[]): readonly Record[] {
   });
 }
 
-type Holds = (found: readonly string[], records: readonly Record[], last: Record, all: string, ops: readonly Op[]) => boolean;
+type Holds = (
+  found: readonly string[],
+  records: readonly Record[],
+  last: Record,
+  all: string,
+  ops: readonly Op[],
+) => boolean;
 
 const mayCount = ({ type }: Record): boolean => type !== 'fail';
 const CHANGES = ['put', 'append', 'delete', 'cas'];
@@ -59,13 +65,25 @@ function certainlyPut(value: string, records: readonly Record[], last: Record): 
 }
 
 /** A count without `bound` is exact: each of those operations was acknowledged before the last one ended. */
-function isPutCount(value: string, bound: string | undefined, count: string, records: readonly Record[], last: Record): boolean {
+function isPutCount(
+  value: string,
+  bound: string | undefined,
+  count: string,
+  records: readonly Record[],
+  last: Record,
+): boolean {
   const puts = putting(value, records).filter((one) => mayCount(one) && one.op < last.end);
   return puts.length === numberOf(count) && (bound !== undefined || puts.every(({ end }) => end < last.end));
 }
 
 /** Was `value` put in at least `put` times, and can it have come out only `out` times (default: never), which is less? */
-function isLeft(value: string, put: string, out: string | undefined, records: readonly Record[], last: Record): boolean {
+function isLeft(
+  value: string,
+  put: string,
+  out: string | undefined,
+  records: readonly Record[],
+  last: Record,
+): boolean {
   const most = out === undefined ? 0 : numberOf(out);
   const takes = records.filter(
     (one) =>
@@ -74,7 +92,9 @@ function isLeft(value: string, put: string, out: string | undefined, records: re
       one.op < last.end &&
       (one.type === 'info' || (one.type === 'ok' && JSON.stringify(one.result) === value)),
   );
-  return certainlyPut(value, records, last).length >= numberOf(put) && takes.length <= most && most < numberOf(put);
+  return (
+    certainlyPut(value, records, last).length >= numberOf(put) && takes.length <= most && most < numberOf(put)
+  );
 }
 
 /** Each with a test of its own. */
@@ -140,7 +160,9 @@ const CLAIMS: readonly (readonly [RegExp, Holds])[] = [
   [
     /^(?:After \S+ comes )?(".*")(?:, which)? does not start with any text that was written/,
     ([text], records) =>
-      !records.some(({ f, value }) => PUTS.includes(f) && (JSON.parse(text!) as string).startsWith(String(value))),
+      !records.some(
+        ({ f, value }) => PUTS.includes(f) && (JSON.parse(text!) as string).startsWith(String(value)),
+      ),
   ],
   [
     /^A later read has (\S+) again/,
@@ -331,7 +353,9 @@ describe.each(Object.keys(models))('%s', (model) => {
         });
         return !isTrue || !citationsHold(sentence, records);
       });
-      const aboutFaults = found.sentences.filter((sentence) => /^(n\d(?! was stopped)|The same period)/.test(sentence));
+      const aboutFaults = found.sentences.filter((sentence) =>
+        /^(n\d(?! was stopped)|The same period)/.test(sentence),
+      );
       wrong.push(...unproven(aboutFaults, FAULT_CLAIMS, { ops, revealed: last.end }));
       if (wrong.length === 0) continue;
       expect(wrong, `seed ${seed}\n${all}\n${ops.map((op) => JSON.stringify(op)).join('\n')}`).toEqual([]);

@@ -50,7 +50,10 @@ function unasked({ pieces }: Sequence, { last, adders }: Growth): Finding | unde
         pattern: 'phantom value',
         sentences: [
           `No operation ever appended ${shown(piece)} to it.`,
-          ...typeHint(piece, adders.filter(mayCount).map(({ value }) => value)),
+          ...typeHint(
+            piece,
+            adders.filter(mayCount).map(({ value }) => value),
+          ),
         ],
       }),
     });
@@ -93,7 +96,8 @@ function missing({ pieces, from }: Sequence, growth: Growth): Finding | undefine
   const loss = growth.lossOf?.(lost);
   // If the piece was appended more than once, a later read may show another copy.
   const isUnique = adders.every((act) => act === lost || !mayCount(act) || !isSame(act.value, lost.value));
-  const isLate = isUnique && growth.acts.some((act) => isBefore(last, act) && holds(growth.seen(act), lost.value));
+  const isLate =
+    isUnique && growth.acts.some((act) => isBefore(last, act) && holds(growth.seen(act), lost.value));
   return missedAppend(lost, last, loss, isLate);
 }
 

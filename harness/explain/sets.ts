@@ -97,14 +97,20 @@ function wronglyMissing(
     // Another add of the same element may be what the later read saw.
     const isAddedAgain = acts.some(
       (one) =>
-        one !== act && one.f === 'add' && mayCount(one) && isSame(one.value, act.value) && one.op < (again?.end ?? -1),
+        one !== act &&
+        one.f === 'add' &&
+        mayCount(one) &&
+        isSame(one.value, act.value) &&
+        one.op < (again?.end ?? -1),
     );
     return {
       pattern: again ? 'stale read' : 'lost element',
       sentences: [
         `${shown(act.value)} had been added by ${whose(act)}, ${since(act, last)}, and no operation removed it in between.`,
         ...others,
-        ...(again && !isAddedAgain ? [`A later read has ${shown(act.value)} again: it was late, and is not lost.`] : []),
+        ...(again && !isAddedAgain
+          ? [`A later read has ${shown(act.value)} again: it was late, and is not lost.`]
+          : []),
       ],
     };
   }

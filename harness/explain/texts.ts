@@ -20,7 +20,8 @@ export function textIn(saw: string, subject: Subject): Finding | undefined {
   );
   const pieces = new Set(adders.map(({ value }) => value as string));
   const lossOf = (write: Act): string | undefined => {
-    const hasWrite = (text: Json): boolean => typeof text === 'string' && text.includes(write.value as string);
+    const hasWrite = (text: Json): boolean =>
+      typeof text === 'string' && text.includes(write.value as string);
     const sights = acts.flatMap((act) => {
       const text = act === last ? saw : seenBy(act);
       return text === undefined ? [] : [{ act, saw: text }];
@@ -45,12 +46,7 @@ export function textIn(saw: string, subject: Subject): Finding | undefined {
 }
 
 /** Returns an acknowledged write whose text occurs nowhere in `saw`. Needs no boundaries between pieces. */
-function lacking(
-  saw: string,
-  last: Act,
-  adders: readonly Act[],
-  resets: readonly Act[],
-): Act | undefined {
+function lacking(saw: string, last: Act, adders: readonly Act[], resets: readonly Act[]): Act | undefined {
   return latest(
     adders.filter(
       (act) =>

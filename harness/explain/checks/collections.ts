@@ -31,6 +31,9 @@ function suspectIn(details: Json, summary: string): Json | undefined {
 export function setTopic(check: CheckResult): Topic {
   const { key, details } = worstObject(check);
   const suspect = suspectIn(details, check.summary);
+  const firstLost = memberOf(memberOf(details, 'lost'), 'first');
+  const vanished = isList(firstLost) ? memberOf(firstLost[0], 'element') : undefined;
+  let witness: Act | undefined;
   let last: Act | undefined;
   const holders: Act[] = [];
   return {
@@ -39,6 +42,7 @@ export function setTopic(check: CheckResult): Topic {
       if (act.f === 'add') return act;
       if (act.outcome !== 'ok') return undefined;
       if (last === undefined || act.op > last.op) last = act;
+      if (vanished !== undefined && elementsOf(act).some((one) => isSame(one, vanished))) witness ??= act;
       const copies = suspect === undefined ? [] : elementsOf(act).filter((one) => isSame(one, suspect));
       if (copies.length > ((holders.at(-1)?.result as Json[] | undefined) ?? []).length)
         holders.push({ ...act, result: copies });
@@ -58,6 +62,14 @@ export function setTopic(check: CheckResult): Topic {
       if (lost.length > 0) {
         const closing = `The last read${key && ` of key ${shown(key)}`} lacks ${lost.length === 1 ? shown(lost[0]!.value) : 'all of them'}: ${answered(read)}.`;
         return lossAccount(lost, closing, read);
+      }
+      // The add was never acknowledged, so only a read proves that the element was there.
+      if (vanished !== undefined && witness && isBefore(witness, read) && !present.has(identity(vanished))) {
+        const sentences = [
+          `${shown(vanished)} was returned to ${answered(witness)}.`,
+          `The last read${key && ` of key ${shown(key)}`} lacks ${shown(vanished)}: ${answered(read)}.`,
+        ];
+        return { pattern: 'lost element', sentences, cited: [witness, read], isLoss: true };
       }
       if (suspect === undefined || holders.length === 0) return undefined;
       const most = holders.at(-1)!;

@@ -71,7 +71,9 @@ export const FAULT_CLAIMS: readonly Claim<FaultContext>[] = [
     ),
     ([node, how, from, until], context) => {
       const start = context.ops.find((op) => secondsOf(op) === from)!;
-      const end = context.ops.find((op) => op.index > start.index && op.f.endsWith('.stop') && op.type === 'ok');
+      const end = context.ops.find(
+        (op) => op.index > start.index && op.f.endsWith('.stop') && op.type === 'ok',
+      );
       const name = start.f.replace('.start', '');
       const crash = JSON.stringify(end?.value ?? null).includes('unsynced') ? 'lost power' : 'been killed';
       const expected = { crash, 'power-loss': 'lost power', shutdown: 'been shut down' }[name];

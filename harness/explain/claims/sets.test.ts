@@ -40,14 +40,17 @@ function randomSet(seed: number): readonly Op[] {
     if (type === 'ok' ? int(seed % 2 === 0 ? 3 : 30) > 0 : int(3) === 0) held.add(value);
     ops.push({ process, type, f: 'add', value });
   }
-  ops.push({ process: 99, type: 'invoke', f: 'read' }, { process: 99, type: 'ok', f: 'read', value: [...held] });
+  ops.push(
+    { process: 99, type: 'invoke', f: 'read' },
+    { process: 99, type: 'ok', f: 'read', value: [...held] },
+  );
   return ops.map((op, index) => ({ ...op, index, time: index }));
 }
 
 interface Context extends FaultContext {
   readonly records: readonly Record[];
   readonly lost: readonly Record[];
-  /** The read that the explanation cites. */
+  /** The first read that the explanation cites. */
   readonly read: Record | undefined;
 }
 
@@ -79,17 +82,27 @@ const CLAIMS: readonly Claim<Context>[] = [
   ],
   [
     /^The last read lacks (\d+|all of them): /,
-    ([what], { lost, read, records }) =>
-      read === records.at(-1) && what === (lost.length === 1 ? String(lost[0]!.value) : 'all of them'),
+    ([what], { lost, read, records }) => {
+      const last = records.at(-1)!;
+      if (lost.length === 0)
+        return read!.end < last.op && copies(read!, Number(what)) > 0 && copies(last, Number(what)) === 0;
+      return read === last && what === (lost.length === 1 ? String(lost[0]!.value) : 'all of them');
+    },
   ],
+  [/^The last read lacks .*\(op (\d+)\)/, ([op], { records }) => records.at(-1)!.op === Number(op)],
   [
     /\(op (\d+)\), answered by (n\d) at (\S+) s/,
-    ([op, node, time], { read }) =>
-      read?.op === Number(op) && read.type === 'ok' && read.node === node && read.completed === time,
+    ([op, node, time], { records }) =>
+      records.some(
+        (one) => one.op === Number(op) && one.type === 'ok' && one.node === node && one.completed === time,
+      ),
   ],
   [/^(\d+) was returned to /, ([element], { read }) => copies(read!, Number(element)) > 0],
   [/contains (\d+) twice, but a set/, ([element], { read }) => copies(read!, Number(element)) === 2],
-  [/^(\d+) was never added\.$/, ([element], context) => addsOf(element, context).every(({ type }) => type === 'fail')],
+  [
+    /^(\d+) was never added\.$/,
+    ([element], context) => addsOf(element, context).every(({ type }) => type === 'fail'),
+  ],
   [
     /^(\d+) was added only after that: .*, invoked at (\S+) s\.$/,
     ([element, time], context) => {
@@ -99,7 +112,10 @@ const CLAIMS: readonly Claim<Context>[] = [
   ],
   [
     /^The only attempt until then, .* add of (\d+) \(op \d+\), was reported as `fail`\.$/,
-    ([element], context) => addsOf(element, context).map(({ type }) => type).join() === 'fail',
+    ([element], context) =>
+      addsOf(element, context)
+        .map(({ type }) => type)
+        .join() === 'fail',
   ],
   [/^`fail` says that it certainly did not take effect/, () => true],
 ];
@@ -133,8 +149,11 @@ test.for(['set', 'set-full'] as const)(
         ({ f, type, value }) => f === 'add' && type === 'ok' && copies(records.at(-1)!, value) === 0,
       );
       // A failed add may end after the read that returned its element.
-      const failed = records.filter(({ op }) => sentences.some((one) => one.includes(`(op ${op}), was reported`)));
-      const revealed = Math.max(read?.end ?? 0, ...failed.map(({ end }) => end));
+      const failed = records.filter(({ op }) =>
+        sentences.some((one) => one.includes(`(op ${op}), was reported`)),
+      );
+      const shows = pattern === 'lost element' ? records.at(-1) : read;
+      const revealed = Math.max(shows?.end ?? 0, ...failed.map(({ end }) => end));
       const wrong = [
         ...unproven(sentences, CLAIMS, { ops, records, lost, read, revealed }),
         ...sentences.filter((sentence) => !citesCorrectly(sentence, records)),

@@ -91,9 +91,11 @@ const CLAIMS: readonly Claim<Context>[] = [
   [
     /^If every key had that value before the first transaction, pass --init '?\[?([\d,]+)/,
     ([values], { records }) =>
-      values!.split(',').every((value) =>
-        records.some((one) => stepsOf(one).some(([, key]) => saw(one, String(key), value))),
-      ),
+      values!
+        .split(',')
+        .every((value) =>
+          records.some((one) => stepsOf(one).some(([, key]) => saw(one, String(key), value))),
+        ),
   ],
   [/^No order of these|^If a transaction that timed out|^Suppose |^… and \d+ more steps/, () => true],
   [

@@ -142,7 +142,9 @@ export class LostExplainer {
     const read = this.#lastRead.get(node)?.ended ?? Infinity;
     const stop = this.#faults.faults.find((fault) => {
       const { from, targets } = fault;
-      return stopKindOf(fault) && from >= since && from <= read && Array.isArray(targets) && targets.includes(node);
+      return (
+        stopKindOf(fault) && from >= since && from <= read && Array.isArray(targets) && targets.includes(node)
+      );
     });
     if (stop === undefined) return `but the last read of ${node} does not contain it`;
     return `and ${node} forgot it when it ${STOPPED[stopKindOf(stop)!]} at ${seconds(startOf(stop))}`;
