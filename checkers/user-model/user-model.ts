@@ -20,6 +20,7 @@ const OPTIONAL = [
   'partition',
   'keyOf',
   'pure',
+  'subsumes',
   'effect',
   'lineage',
   'text',

@@ -117,7 +117,31 @@ class Search<S, I, O> {
       }
     }
     this.#open.delete(position);
+    this.#dropSubsumed(next);
     this.#configurations = next;
+  }
+
+  /** Drops each configuration for which another one allows the same future and needs no more other operations. */
+  #dropSubsumed(configurations: Map<string, Configuration<I, O>>): void {
+    if (this.#model.subsumes === undefined) return;
+    const groups = new Map<string, Configuration<I, O>[]>();
+    for (const one of configurations.values()) {
+      const ahead = one.ahead.join();
+      if (!groups.get(ahead)?.push(one)) groups.set(ahead, [one]);
+    }
+    for (const group of groups.values()) {
+      for (const one of group) {
+        this.#budget.tick();
+        const isSubsumed = group.some(
+          (other) =>
+            other !== one &&
+            other.others <= one.others &&
+            this.#model.subsumes!(this.#states.get(other.state), this.#states.get(one.state)) &&
+            configurations.has(keyOf(other)),
+        );
+        if (isSubsumed) configurations.delete(keyOf(one));
+      }
+    }
   }
 
   fewest(): readonly Operation<I, O>[] {

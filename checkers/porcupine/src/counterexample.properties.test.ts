@@ -53,6 +53,18 @@ describe('a violation at the end of a long history shows in two operations', () 
       [600, 601],
     ],
     [
+      'fenced-mutex',
+      sequence([
+        ...numbers.flatMap((token) => [['acquire', undefined, token], ['release']] as const),
+        ['acquire', undefined, 300],
+        ['acquire', undefined, 301],
+      ]).map((operation) => ({
+        ...operation,
+        input: { ...(operation.input as object), process: Math.ceil((operation.id - 1) / 2) % 3 },
+      })),
+      [600, 601],
+    ],
+    [
       'set',
       sequence([
         ...numbers.map((value) => ['add', value] as const),

@@ -34,6 +34,11 @@ export interface Model<S = unknown, I = unknown, O = unknown> {
   partition?(history: readonly Operation<I, O>[]): readonly Partition<I, O>[];
   /** The label of the partition that an operation belongs to, by its input alone. */
   keyOf?(input: I): string;
+  /**
+   * True only if every sequence of steps that is legal from state `b` is also legal from state `a`. Keeps counterexamples
+   * short for a model with very many states; verdicts do not depend on it.
+   */
+  subsumes?(a: S, b: S): boolean;
   /** True only where `step` never changes the state for this input and output, whatever the state. */
   pure?(input: I, output: O | undefined): boolean;
   /**

@@ -44,6 +44,7 @@ export function fencedMutex(options: FencedMutexOptions = {}): Model<FencedState
       }
     },
     equal: (a, b) => a.holder === b.holder && a.last === b.last,
+    subsumes: (a, b) => a.holder === b.holder && a.last <= b.last,
     hash: ({ holder, last }) => `${last} ${holder}`,
     partition: byKey,
     keyOf,
