@@ -55,6 +55,13 @@ real_programs() {
   mapfile -t plans < <(rotate redis redis-cluster kvd violations/{kvd-copies,etcd-serializable,redis-sentinel,postgres-async})
   bash .ci/real.sh etcd postgres "${plans[@]}"
 }
+# Cases that end at once run at every commit.
+guards() {
+  local slow
+  mapfile -t slow < <(rotate no-write postgres-failed-sync sync-all cas-in-body reset timed-wait chatter \
+    files-on-full-disk proxy-variable silent-redis)
+  bash "$shared/guards/try.sh" setup-fails header client-throws client-exits no-fuse see-again report-link long-run "${slow[@]}"
+}
 # The two tutorials have their own steps, which also compare the output.
 pages() {
   local page pages=()
@@ -88,6 +95,10 @@ if [ -d ../shared/release ]; then
   step waits release 'what worked in earlier releases still works' bash "$shared/release/try.sh"
   step waits maelstrom "a correct and a wrong node for each of Maelstrom's workloads" bash .ci/maelstrom.sh "$shared/maelstrom/nodes"
   step computes inputs 'histories as people bring them' bash "$shared/inputs/try.sh"
+  step waits learners 'correct Maelstrom nodes with unusual habits' bash "$shared/learners/try.sh"
+  step waits guards 'mistakes and misbehaving programs get the right verdict' guards
+  step computes readers "other tools' histories" bash "$shared/inputs/try.sh" "$shared/readers/inputs"
+  step computes research 'register transactions from research data sets' bash "$shared/inputs/try.sh" "$shared/readers/research"
   step computes verdicts 'histories with known verdicts' bash .ci/verdicts.sh "$shared/histories"
   step computes levels 'transactions with known isolation levels' node .ci/levels.mjs "$shared/transactions/corpus"
 fi

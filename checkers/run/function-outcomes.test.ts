@@ -54,12 +54,13 @@ describe('a function that never succeeded', () => {
     expect(check([failed('put', 'timeout'), ok('put')]).verdict).toBe('valid');
   });
 
-  test('includes a cas that always mismatches', () => {
-    const { verdict, summary } = check([ok('put'), failed('cas', 'mismatch')]);
-    expect([verdict, summary]).toEqual([
-      'unknown',
-      expect.stringContaining('no cas succeeded (0 of 1): 1 found another value'),
-    ]);
+  test('includes a cas that always mismatches, unless it was tried only a few times', () => {
+    const mismatches = (times: number) => check([ok('put'), ...Array<Call>(times).fill(failed('cas', 'mismatch'))]);
+    expect(mismatches(10)).toMatchObject({
+      verdict: 'unknown',
+      summary: expect.stringContaining('no cas succeeded (0 of 10): 10 found another value'),
+    });
+    expect(mismatches(9)).toMatchObject({ verdict: 'valid', warnings: [expect.stringContaining('no cas succeeded')] });
   });
 
   test('includes transactions with writes, if only read-only ones commit', () => {

@@ -20,6 +20,8 @@ import { neverOnText, withoutEffectText } from './too-little.ts';
 import { machineIn, neverSucceededText, trafficText, type Machine } from './traffic-text.ts';
 import { WorkloadPauses } from './workload-pauses.ts';
 
+/** From this many invocations on, a compare-and-set that always mismatches is not taken for chance. */
+const FEW_MISMATCHES = 10;
 const NOT_BEGUN = 'the run ended before; let it begin earlier (after), or the run last longer (time)';
 
 export interface Requirements {
@@ -113,7 +115,7 @@ export class NonVacuity implements Checker {
     const on = faults.filter((fault) => wasOn(fault) && !fault.idle);
     const observed = on.filter((fault) => fault.observed === true);
     const failed = this.#functions.neverSucceeded();
-    const untested = failed.filter((f) => !this.#isIntended(f, on));
+    const untested = failed.filter((f) => !this.#isHarmless(f, on));
     const lacks = [
       ...this.#traffic(untested),
       ...this.#idleLanes(on),
@@ -144,8 +146,9 @@ export class NonVacuity implements Checker {
     return { checker: 'non-vacuity', verdict, summary, ...(warnings.length > 0 && { warnings }), details };
   }
 
-  /** A listed operation may be meant to mismatch, or to fail once a fault has started. */
-  #isIntended({ error, firstFailure }: FailedFunction, faults: readonly Fault[]): boolean {
+  /** A few mismatches happen by chance. A listed operation may be meant to mismatch, or to fail after a fault. */
+  #isHarmless({ error, invoked, firstFailure }: FailedFunction, faults: readonly Fault[]): boolean {
+    if (error?.error === MISMATCH && invoked < FEW_MISMATCHES) return true;
     if (this.#require.workload?.isScripted !== true || error === undefined) return false;
     return firstFailure === undefined || faults.some(({ from }) => from <= firstFailure);
   }

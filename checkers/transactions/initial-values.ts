@@ -1,8 +1,6 @@
-/** The values that keys have before the first transaction (`--init`). */
-import { isList, isObject } from '../../history/json.ts';
+/** The values that keys hold before the first transaction. */
+import { isObject } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
-import { counted } from '../listed.ts';
-import type { Recording } from './recording.ts';
 
 /** `initial` is one value for all keys, or an object with a value per key. Keys that it omits are null. */
 export function initialValueOf(initial: Json, key: string): Json {
@@ -11,62 +9,6 @@ export function initialValueOf(initial: Json, key: string): Json {
 }
 
 /** EDN values such as keywords are objects with one tag, and are not maps of keys. */
-function isPerKey(initial: Json): initial is { readonly [key: string]: Json } {
+export function isPerKey(initial: Json): initial is { readonly [key: string]: Json } {
   return isObject(initial) && !Object.keys(initial).some((name) => name.startsWith('#'));
-}
-
-/** A longer option is described instead of quoted. */
-const MOST_CHARACTERS = 200;
-
-/** Returns advice if initial values would explain every read of a value that no transaction wrote. */
-export function initialValueHint(recording: Recording): string | undefined {
-  const found = recording.isOfRegisters ? unwrittenValues(recording) : unwrittenPrefixes(recording);
-  const needed = [...(found ?? [])].filter(([, value]) => value !== null);
-  if (found === undefined || needed.length === 0) return undefined;
-  const [, first] = needed[0]!;
-  const isUniform =
-    !isPerKey(first) && new Set([...found.values()].map((value) => JSON.stringify(value))).size === 1;
-  const text = JSON.stringify(
-    isUniform ? first : Object.fromEntries(needed.map(([key, value]) => [recording.keys[key]!.name, value])),
-  );
-  if (text.length > MOST_CHARACTERS)
-    return `If ${counted(needed.length, 'key')} had values before the first transaction, pass them as --init '{"KEY": VALUE, …}'.`;
-  const quoted = /^[\w.-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
-  return `If ${isUniform ? 'every key had that value' : 'these keys had values'} before the first transaction, pass --init ${quoted}.`;
-}
-
-/** By key: the one value that was read but never written. Undefined if a key has several. */
-function unwrittenValues(recording: Recording): ReadonlyMap<number, Json> | undefined {
-  const { stepKeys, stepValues, reads, writers, values, finished, firsts } = recording;
-  const elements = new Map<number, number>();
-  for (const one of finished.toArray()) {
-    for (let step = firsts.at(one); stepKeys.at(step) >= 0; step++) {
-      if (stepValues.at(step) >= 0) continue;
-      const element = reads.at(-1 - stepValues.at(step)) - 1;
-      if (element >= 0 && writers.at(element) >= 0) continue;
-      if ((elements.get(stepKeys.at(step)) ?? element) !== element) return undefined;
-      elements.set(stepKeys.at(step), element);
-    }
-  }
-  return new Map([...elements].map(([key, element]) => [key, values[element] ?? null]));
-}
-
-/** By key: the elements at the start of the list that nobody appended. Undefined if a read lacks some, or has others. */
-function unwrittenPrefixes(recording: Recording): ReadonlyMap<number, Json> | undefined {
-  const { stepKeys, stepValues, reads, writers, values, finished, firsts, keys } = recording;
-  const prefixes = new Map<number, Json>();
-  for (const one of finished.toArray()) {
-    for (let step = firsts.at(one); stepKeys.at(step) >= 0; step++) {
-      if (stepValues.at(step) >= 0) continue;
-      const key = stepKeys.at(step);
-      if (!prefixes.has(key)) {
-        const unwritten = keys[key]!.spine.filter((element) => writers.at(element) < 0);
-        if (unwritten.some((element, at) => keys[key]!.spine[at] !== element)) return undefined;
-        prefixes.set(key, unwritten.length === 0 ? null : unwritten.map((element) => values[element]!));
-      }
-      const prefix = prefixes.get(key)!;
-      if (isList(prefix) && reads.at(-1 - stepValues.at(step)) < prefix.length) return undefined;
-    }
-  }
-  return prefixes;
 }

@@ -121,7 +121,7 @@ export function judgeLists(recording: Recording): Judged {
 }
 
 /** `likely`: the first level to ask for, as the weaker ones need not be looked at where it holds. */
-export function judge(recording: Recording, dependencies: Dependencies, likely: Level): Judged {
+function judge(recording: Recording, dependencies: Dependencies, likely: Level): Judged {
   const { misreads, lines } = dependencies;
   let sessions: Dependencies | undefined;
   /** Most levels are told without the order of sessions, so it is added where one asks for it. */

@@ -1,7 +1,7 @@
 /** Chooses the check for a recording, and applies the time and memory limits to it. */
 import type { Json } from '../../history/op.ts';
 import { Budget, type Resource, WORK_PER_MS } from '../budget.ts';
-import { initialValueHint } from './initial-values.ts';
+import { initialValueHint } from './initial-value-hint.ts';
 import { type Judged, judgeLists, type Proof } from './judge.ts';
 import { type Level, LEVELS } from './levels.ts';
 import type { Recording } from './recording.ts';

@@ -21,12 +21,13 @@ import { prepare, type Wishes } from '../judge/history-question.ts';
 import { Judgement } from '../judge/judge.ts';
 import { judgePrepared } from '../judge/judged.ts';
 import { aboutOf } from '../judge/meaning-words.ts';
-import { meaningOf, type FailedCas, type Meaning, type NilReads } from '../judge/meaning.ts';
+import type { FailedCas, Meaning, NilReads } from '../judge/interpretation.ts';
+import { meaningOf } from '../judge/meaning.ts';
 import { otherChoice, PATIENCE_MS, type OtherChoice } from '../judge/other-choice.ts';
 import { Surveyor } from '../judge/survey.ts';
 import { Translator } from '../judge/translator.ts';
 import { Unclear } from '../judge/unclear.ts';
-import { checkLines } from '../report/terminal/verdict.ts';
+import { checkLines, warningLines } from '../report/terminal/verdict.ts';
 import { makeFolder } from '../store/make-folder.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 import { shellWord } from '../words/shell-words.ts';
@@ -212,6 +213,7 @@ function messageOf(found: Found, command: string | undefined): string {
         : 'unknown whether linearizable';
   const lines = [
     `${said}: ${operations} operations, ${about}`,
+    ...warningLines(checks),
     ...checkLines(verdict, told, explanation),
     ...(other === undefined ? [] : ['', `with ${other.option} it is ${other.verdict}: ${other.why}`]),
     ...(command === undefined ? [] : ['', `see it again:  ${command}`]),

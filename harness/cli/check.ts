@@ -15,7 +15,7 @@ import { exitOf } from './verdict-exit.ts';
 import { printableLine } from '../words/printable.ts';
 import { plural } from '../words/text.ts';
 import type { CheckResult } from '../../checkers/types.ts';
-import { checkLines } from '../report/terminal/verdict.ts';
+import { checkLines, warningLines } from '../report/terminal/verdict.ts';
 
 export interface CheckCliOptions extends Wishes {
   readonly json?: boolean;
@@ -124,6 +124,7 @@ function lines({ prepared, judged, explanation, otherChoice }: JudgedHistory): r
     sources,
     ...changes.map((change) => chalk.dim(`  ${printableLine(change)}`)),
     ...cut,
+    ...warningLines(checks as readonly CheckResult[]),
     ...checkLines(verdict, checks as readonly CheckResult[], explanation),
     ...other,
     '',

@@ -3,7 +3,7 @@ import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { historyIn } from '../../history/find.ts';
 import { HistoryFormatError } from '../../history/reader.ts';
-import type { Said } from '../judge/meaning.ts';
+import type { Said } from '../judge/interpretation.ts';
 import { openInspector } from '../tui/inspect/open.ts';
 import type { Pane, PaneHost } from '../tui/inspect/pane.ts';
 import { ComparePane } from '../tui/inspect/compare-pane.ts';

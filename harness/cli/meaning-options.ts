@@ -4,7 +4,7 @@ import type { Json } from '../../history/op.ts';
 import { parseValue } from '../../history/formats/parse-value.ts';
 import { formatValue } from '../../history/notation.ts';
 import type { FunctionNames } from '../judge/function-names.ts';
-import type { Said } from '../judge/meaning.ts';
+import type { Said } from '../judge/interpretation.ts';
 
 /** The choices for these options. Passed in because loading them would dominate the time of `--help`. */
 export interface MeaningNames {

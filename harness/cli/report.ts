@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { HistoryFormatError } from '../../history/reader.ts';
 import { progressOf } from '../judge/check-progress.ts';
-import type { Said } from '../judge/meaning.ts';
+import type { Said } from '../judge/interpretation.ts';
 import { CHECK_MEMORY, CHECK_TIMEOUT_MS } from '../judge/limits.ts';
 import { Unclear } from '../judge/unclear.ts';
 import { reportOfHistory } from '../report/history-report.ts';

@@ -10,7 +10,7 @@ import type { Plan } from '../plan/index.ts';
 import { asAddition, conversionFor } from './edn-words.ts';
 import type { Question } from './judge.ts';
 import { goalsOf, requirementsOf } from './plan-question.ts';
-import type { FailedCas, Meaning } from './meaning.ts';
+import type { FailedCas, Meaning } from './interpretation.ts';
 import { MODELS, unfit } from './models.ts';
 import type { Wording } from './translator.ts';
 import { Unclear } from './unclear.ts';

@@ -2,7 +2,7 @@
 import { isAbsolute, relative } from 'node:path';
 import { startsWithValue } from './models.ts';
 import { formatValue } from '../../history/notation.ts';
-import type { Decided, Keys, Meaning, Source } from './meaning.ts';
+import type { Decided, Keys, Meaning, Source } from './interpretation.ts';
 
 export function aboutOf(meaning: Meaning): string {
   const { model, checks, initial, nilReads, failedCas, functions, level, transactionsOn } = meaning;

@@ -7,76 +7,17 @@ import { refuseUnusedOptions } from './unused-options.ts';
 import { codesAdvice, fittingOptions } from './suggestions.ts';
 import { OUTCOME_ALIASES } from '../../history/formats/outcome-names.ts';
 import { isObject } from '../../history/json.ts';
-import type { Model } from 'porcupine-ts';
 import { checkersByName, type CheckerName } from '../../checkers/catalogue.ts';
-import type { Level } from '../../checkers/transactions/levels.ts';
 import { DEFAULT_LEVEL } from '../../checkers/transactions/transactions.ts';
-import type { Json } from '../../history/op.ts';
 import { KEY_MEMBER, type FormatName, type KeySource } from '../../history/reader.ts';
 import { workloads } from '../../workloads/index.ts';
 import type { Plan } from '../plan/index.ts';
 import { asksForArgument, needsArgument, namesFor, wordFor, type FunctionNames } from './function-names.ts';
+import type { Decided, Keys, Meaning, Said } from './interpretation.ts';
 import { MODELS, modelsFor } from './models.ts';
 import type { Shape } from './shapes.ts';
 import type { Survey } from './survey.ts';
 import { Unclear } from './unclear.ts';
-
-export type Source = 'history' | 'option' | 'plan' | 'default';
-
-export interface Decided<T> {
-  readonly value: T;
-  readonly from: Source;
-}
-
-/** What the user says of a history; whatever is not said is found by looking, or has a default. */
-export interface Said {
-  /** Undefined: what the plan beside the history asks for, or else `linearizable`. */
-  readonly checker?: CheckerName;
-  readonly model?: string;
-  readonly workload?: string;
-  /** `none`, `value`, or the name of a member. */
-  readonly key?: string;
-  readonly init?: Json;
-  readonly nilReads?: NilReads;
-  readonly failedCas?: FailedCas;
-  /** Of transactions. */
-  readonly level?: Level;
-  /** Names of functions in the history → ours. */
-  readonly map?: FunctionNames;
-  /** In place of one by name, which nothing is known of but what it does. */
-  readonly ownModel?: Model;
-}
-
-/** A read of nil saw that the object holds it, or says nothing. */
-export type NilReads = 'initial' | 'unknown';
-/** `mismatch`: only those with that error saw another value. */
-export type FailedCas = 'mismatch' | 'observed' | 'dropped';
-export type Keys = KeySource | { readonly from: 'steps' };
-
-export interface Meaning {
-  readonly checks: readonly CheckerName[];
-  /** Undefined where no check needs one. */
-  readonly model: Decided<string> | undefined;
-  readonly keys: Decided<Keys>;
-  /** Whether any op has a key. */
-  readonly hasKeys: boolean;
-  readonly initial: Decided<Json>;
-  readonly nilReads: Decided<NilReads>;
-  readonly failedCas: Decided<FailedCas>;
-  /** Those that the model, or the checker, calls otherwise. */
-  readonly functions: Decided<FunctionNames>;
-  /** The entries of `--map`, for the reader. */
-  readonly aliases: FunctionNames | undefined;
-  readonly hasLateArguments: boolean;
-  /** For a counter: `inc` or `dec` has an amount as its argument. */
-  readonly hasAmounts: boolean;
-  /** Of a register or a map of them: reads are invoked with what they answer. */
-  readonly readsHaveValues: boolean;
-  /** Undefined where no transactions are judged. */
-  readonly level: Decided<Level> | undefined;
-  /** What transactions work on. */
-  readonly transactionsOn: 'lists' | 'registers';
-}
 
 /** Throws `Unclear`. */
 export function meaningOf(survey: Survey, format: FormatName, plan: Plan | undefined, said: Said): Meaning {

@@ -8,7 +8,7 @@ import type { Verdict } from '../../checkers/types.ts';
 import type { Json } from '../../history/op.ts';
 import { shellWord } from '../words/shell-words.ts';
 import type { Judged } from './judge.ts';
-import type { Meaning, Said } from './meaning.ts';
+import type { Meaning, Said } from './interpretation.ts';
 
 export interface OtherChoice {
   /** As it is typed. */

@@ -4,7 +4,7 @@ import type { CheckerName } from '../../checkers/catalogue.ts';
 import { OUTCOME_ALIASES } from '../../history/formats/outcome-names.ts';
 import type { FormatName } from '../../history/reader.ts';
 import { workloads } from '../../workloads/index.ts';
-import type { Meaning, Said } from './meaning.ts';
+import type { Meaning, Said } from './interpretation.ts';
 import { startsWithValue } from './models.ts';
 import { WITHOUT_KEYS } from './suggestions.ts';
 import type { Survey } from './survey.ts';

@@ -1,0 +1,64 @@
+/** The options for reading a history, and the interpretation that `meaning.ts` derives from them. */
+import type { Model } from 'porcupine-ts';
+import type { CheckerName } from '../../checkers/catalogue.ts';
+import type { Level } from '../../checkers/transactions/levels.ts';
+import type { Json } from '../../history/op.ts';
+import type { KeySource } from '../../history/reader.ts';
+import type { FunctionNames } from './function-names.ts';
+
+export type Source = 'history' | 'option' | 'plan' | 'default';
+
+export interface Decided<T> {
+  readonly value: T;
+  readonly from: Source;
+}
+
+/** The user's options. An omitted option is inferred from the history or takes its default. */
+export interface Said {
+  /** Defaults to the checks of the run's plan, or else `linearizable`. */
+  readonly checker?: CheckerName;
+  readonly model?: string;
+  readonly workload?: string;
+  /** `none`, `value`, or the name of a member. */
+  readonly key?: string;
+  readonly init?: Json;
+  readonly nilReads?: NilReads;
+  readonly failedCas?: FailedCas;
+  /** The isolation level to check. */
+  readonly level?: Level;
+  /** Maps the history's function names to the model's. */
+  readonly map?: FunctionNames;
+  /** A user-supplied model, used instead of `model`. */
+  readonly ownModel?: Model;
+}
+
+/** Whether a read of nil observed the initial value or carries no information. */
+export type NilReads = 'initial' | 'unknown';
+/** With `mismatch`, only a cas that failed with that error counts as having observed another value. */
+export type FailedCas = 'mismatch' | 'observed' | 'dropped';
+export type Keys = KeySource | { readonly from: 'steps' };
+
+export interface Meaning {
+  readonly checks: readonly CheckerName[];
+  /** Undefined if no check needs a model. */
+  readonly model: Decided<string> | undefined;
+  readonly keys: Decided<Keys>;
+  /** Whether any op has a key. */
+  readonly hasKeys: boolean;
+  readonly initial: Decided<Json>;
+  readonly nilReads: Decided<NilReads>;
+  readonly failedCas: Decided<FailedCas>;
+  /** The functions that the model or checker knows under another name. */
+  readonly functions: Decided<FunctionNames>;
+  /** The entries of `--map`, for the reader. */
+  readonly aliases: FunctionNames | undefined;
+  readonly hasLateArguments: boolean;
+  /** For a counter: `inc` or `dec` has an amount as its argument. */
+  readonly hasAmounts: boolean;
+  /** For registers: the invocation of a read already holds its result. */
+  readonly readsHaveValues: boolean;
+  /** Undefined if no transactions are checked. */
+  readonly level: Decided<Level> | undefined;
+  /** The kind of object that transactions access. */
+  readonly transactionsOn: 'lists' | 'registers';
+}
