@@ -55,12 +55,16 @@ describe('a function that never succeeded', () => {
   });
 
   test('includes a cas that always mismatches, unless it was tried only a few times', () => {
-    const mismatches = (times: number) => check([ok('put'), ...Array<Call>(times).fill(failed('cas', 'mismatch'))]);
+    const mismatches = (times: number) =>
+      check([ok('put'), ...Array<Call>(times).fill(failed('cas', 'mismatch'))]);
     expect(mismatches(10)).toMatchObject({
       verdict: 'unknown',
       summary: expect.stringContaining('no cas succeeded (0 of 10): 10 found another value'),
     });
-    expect(mismatches(9)).toMatchObject({ verdict: 'valid', warnings: [expect.stringContaining('no cas succeeded')] });
+    expect(mismatches(9)).toMatchObject({
+      verdict: 'valid',
+      warnings: [expect.stringContaining('no cas succeeded')],
+    });
   });
 
   test('includes transactions with writes, if only read-only ones commit', () => {

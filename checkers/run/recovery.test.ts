@@ -33,7 +33,7 @@ const recovery: [name: string, lines: readonly Line[], verdict: string, summary:
     'answered at the second try',
     [mark, invoke(0, 'a'), fail(0, 'a'), invoke(0, 'a'), ok(0, 'a')],
     'valid',
-    /all 1/,
+    /the final read answered/,
   ],
   [
     'one never answered',

@@ -45,6 +45,6 @@ test('write skew is no more than snapshot isolation, and a failed matcher says w
   await expect(skew).toSatisfyLevel('snapshot-isolation');
   await expect(skew).not.toBeSerializable();
   await expect(expect(skew).toBeSerializable()).rejects.toThrow(
-    'T1 read x without what T2 appended, so T1 came before T2.',
+    'T1 read x without 1, which T2 appended, so T1 came before T2.',
   );
 });

@@ -150,6 +150,6 @@ test('transactions that break their level, with the proof in words', async () =>
   const { violation } = found as { violation: SeenViolation };
   expect(violation.description).toMatch(/: the transactions are not strict-serializable$/);
   expect(violation.explanation!.sentences[0]).toMatch(/T1/);
-  expect(violation.explanation!.sentences.at(-1)).toMatch(/^T\d+, process \d+: /);
+  expect(violation.explanation!.sentences.at(-1)).toMatch(/^T\d+, process \d+ \(op \d+ – \d+, .*\): /);
   expect(violation.explanation!.sentences.length).toBeGreaterThan(1);
 });
