@@ -45,7 +45,8 @@ export async function replay(path: string, options: ReplayCliOptions): Promise<E
     ...(lockstep ? ['network.lockstep=true'] : []),
   ];
   const overrides = { ...(host !== undefined && { host }), ...(set.length > 0 && { set }) };
-  const loaded = loadPlan(run.plan, overrides, await loadCatalogue([run.plan], overrides));
+  const catalogue = await loadCatalogue([run.plan], overrides);
+  const loaded = loadPlan(run.plan, overrides, { ...catalogue, isReplay: true });
   if ('problems' in loaded) {
     stderr.block(formatProblems(loaded.problems, chalkStderr));
     return EXIT.usage;

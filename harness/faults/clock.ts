@@ -8,7 +8,7 @@ import { MAX_OFFSET, NODE_ID, duration, fields, offset, share } from '../plan/fi
 import { own, quoted, type Mistake } from '../plan/mistake.ts';
 import { flat, formatDuration, formatShare, spanOf } from '../plan/units.ts';
 import { milliseconds } from '../words/text.ts';
-import { asDuration, asShare, checkDrawn } from './amounts.ts';
+import { asDuration, asShare, checkDrawn, isZero } from './amounts.ts';
 import { BY_HAND, forTargets } from './by-hand.ts';
 import { drawTarget, duration as drawnDuration, type DrawnFields } from './drawing.ts';
 import type { Around, FaultFace } from './face.ts';
@@ -102,6 +102,7 @@ export const clock: FaultFace<'clock', z.output<typeof written>, z.output<typeof
   ],
 
   scheduled,
+  scheduledMistakes: checkSkews,
   toEffect({ fault, skews, period }) {
     const wrong = Object.entries(skews).map(([node, skew]) => `${node} ${skewText(skew)}`);
     const about = `${period > 0 ? 'to and fro ' : ''}${wrong.join(' ')}`;
@@ -169,4 +170,15 @@ function foreignFields(entry: object, around: Around): readonly Mistake[] {
       ? []
       : belongsTo(entry, around, field, { what: `mode ${quoted(mode)}`, only: `mode ${modes.join(' or ')}` }),
   );
+}
+
+function checkSkews(entry: object, { path }: Around): readonly Mistake[] {
+  const skews = own(entry, 'skews');
+  if (typeof skews !== 'object' || skews === null || Array.isArray(skews)) return [];
+  const isNone = (skew: unknown): boolean =>
+    typeof skew === 'object' && isZero(own(skew, 'offset') ?? 0, asDuration) && (own(skew, 'rate') ?? 1) === 1;
+  if (!Object.values(skews).every(isNone)) return [];
+  const message = 'a clock fault that skews no clock has no effect';
+  const expected = 'a node with an offset other than 0 or a rate other than 1';
+  return [{ path: [...path, 'skews'], at: 'value', message, expected }];
 }

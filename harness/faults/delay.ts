@@ -5,13 +5,13 @@ import { linkSetText } from '../../nemesis/link-sets.ts';
 import { chance, magnitude } from '../explore/draw.ts';
 import { duration, fields } from '../plan/fields.ts';
 import { linksField, pairedLinks } from '../plan/links.ts';
-import { own } from '../plan/mistake.ts';
+import { own, type Mistake } from '../plan/mistake.ts';
 import { formatDuration, nanoseconds } from '../plan/units.ts';
 import { milliseconds, plural } from '../words/text.ts';
 import { asDuration, isZero } from './amounts.ts';
 import { BY_HAND, forLinks } from './by-hand.ts';
 import { drawLinks, duration as drawnDuration, longestDelay } from './drawing.ts';
-import type { FaultFace } from './face.ts';
+import type { Around, FaultFace } from './face.ts';
 import { faultField, timing, when } from './fields.ts';
 
 const { defaults } = faults.delay;
@@ -38,13 +38,10 @@ export const delay: FaultFace<'delay', z.output<typeof written>, z.output<typeof
   written,
   toEntry: ({ fault, links, delay, jitter }, timing) => ({ fault, links, delay, jitter, timing }),
   toWritten: ({ timing: _, ...entry }) => entry,
-  mistakes(entry, { path }) {
-    if (!isZero(own(entry, 'delay'), asDuration) || !isZero(own(entry, 'jitter'), asDuration)) return [];
-    const message = 'a delay of 0 without jitter has no effect';
-    return [{ path: [...path, 'delay'], at: 'value', message }];
-  },
+  mistakes: checkAmounts,
 
   scheduled,
+  scheduledMistakes: checkAmounts,
   toEffect({ fault, delay, jitter, ...written }) {
     const links = pairedLinks(written.links).flat();
     const most = jitter > 0 ? ` to ${formatDuration(nanoseconds(delay + jitter))}` : '';
@@ -79,3 +76,10 @@ export const delay: FaultFace<'delay', z.output<typeof written>, z.output<typeof
     },
   ],
 };
+
+function checkAmounts(entry: object, { path }: Around): Mistake[] {
+    const jitter = own(entry, 'jitter') ?? 0;
+    if (!isZero(own(entry, 'delay'), asDuration) || !isZero(jitter, asDuration)) return [];
+    const message = 'a delay of 0 without jitter has no effect';
+    return [{ path: [...path, 'delay'], at: 'value', message }];
+}

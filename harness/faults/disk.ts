@@ -6,12 +6,12 @@ import { TROUBLES } from '../../nemesis/entry.ts';
 import { faults } from '../../nemesis/faults.ts';
 import { magnitude, pick } from '../explore/draw.ts';
 import { duration, fields } from '../plan/fields.ts';
-import { own, quoted } from '../plan/mistake.ts';
+import { own, quoted, type Mistake } from '../plan/mistake.ts';
 import { formatDuration } from '../plan/units.ts';
 import { count, milliseconds } from '../words/text.ts';
 import { BY_HAND, forTargets } from './by-hand.ts';
 import { drawTarget, duration as drawnDuration } from './drawing.ts';
-import type { FaultFace } from './face.ts';
+import type { Around, FaultFace } from './face.ts';
 import { belongsTo, faultField, nodes, target, timing, when, WHO } from './fields.ts';
 import { targetWords } from './words.ts';
 
@@ -43,13 +43,10 @@ export const disk: FaultFace<'disk', z.output<typeof written>, z.output<typeof s
   toEntry: ({ fault, target, trouble, delay = SLOW_DISK }, timing) =>
     trouble === 'slow' ? { fault, target, trouble, delay, timing } : { fault, target, trouble, timing },
   toWritten: ({ timing: _, ...entry }) => entry,
-  mistakes(entry, around) {
-    const trouble = own(entry, 'trouble') ?? defaults.trouble;
-    if (trouble !== 'fail' && trouble !== 'full') return [];
-    return belongsTo(entry, around, 'delay', { what: `trouble ${quoted(trouble)}`, only: 'trouble slow' });
-  },
+  mistakes: checkDelay,
 
   scheduled,
+  scheduledMistakes: checkDelay,
   toEffect({ fault, nodes, trouble, delay = SLOW_DISK }) {
     const isSlow = trouble === 'slow';
     const about = `${trouble}${isSlow ? ` +${formatDuration(delay)}` : ''} ${nodes.join(' ')}`;
@@ -99,4 +96,10 @@ function total(disks: { readonly [node: string]: Json }, name: string): number {
     const value = memberOf(counters, name);
     return sum + (typeof value === 'number' ? value : 0);
   }, 0);
+}
+
+function checkDelay(entry: object, around: Around): Mistake[] {
+    const trouble = own(entry, 'trouble') ?? defaults.trouble;
+    if (trouble !== 'fail' && trouble !== 'full') return [];
+    return belongsTo(entry, around, 'delay', { what: `trouble ${quoted(trouble)}`, only: 'trouble slow' });
 }

@@ -1,8 +1,8 @@
 import type { z } from 'zod';
 import { faults } from '../../nemesis/faults.ts';
 import { fields, text } from '../plan/fields.ts';
-import { own, unknownWord } from '../plan/mistake.ts';
-import type { FaultFace } from './face.ts';
+import { own, unknownWord, type Mistake } from '../plan/mistake.ts';
+import type { Around, FaultFace } from './face.ts';
 import { faultField, nodes, target, timing, when, WHO } from './fields.ts';
 import { targetWords } from './words.ts';
 
@@ -27,15 +27,10 @@ export const doing: FaultFace<'do', z.output<typeof written>, z.output<typeof sc
   written,
   toEntry: ({ fault, run, target }, timing) => ({ fault, run, target, timing }),
   toWritten: ({ timing: _, ...entry }) => entry,
-  mistakes(entry, { path, actions }) {
-    const run = own(entry, 'run');
-    if (typeof run !== 'string' || actions.includes(run)) return [];
-    if (actions.length === 0)
-      return [{ path: [...path, 'run'], at: 'value', message: 'this system has no actions' }];
-    return [unknownWord([...path, 'run'], 'action', run, actions)];
-  },
+  mistakes: checkAction,
 
   scheduled,
+  scheduledMistakes: checkAction,
   toEffect: ({ fault, nodes, run }) => ({ fault, about: `${run} on ${nodes.join(' ')}`, nodes, run }),
   toScheduled: ({ fault, nodes, run }) => ({ fault, nodes: [...nodes], run }),
 
@@ -45,3 +40,11 @@ export const doing: FaultFace<'do', z.output<typeof written>, z.output<typeof sc
   exploration: { isNeverDrawn: true, draw: () => ({}) },
   byHand: () => [],
 };
+
+function checkAction(entry: object, { path, actions }: Around): Mistake[] {
+    const run = own(entry, 'run');
+    if (typeof run !== 'string' || actions.includes(run)) return [];
+    if (actions.length === 0)
+      return [{ path: [...path, 'run'], at: 'value', message: 'this system has no actions' }];
+    return [unknownWord([...path, 'run'], 'action', run, actions)];
+}

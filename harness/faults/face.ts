@@ -28,6 +28,8 @@ export interface FaultFace<N extends FaultName, Written, Scheduled> {
 
   /** In `schedule`, where nothing is drawn. */
   readonly scheduled: Fields<Scheduled>;
+  /** Like `mistakes`, for an entry of `schedule`. */
+  scheduledMistakes?(entry: object, around: Around): readonly Mistake[];
   toEffect(scheduled: Omit<Scheduled, 'at' | 'for'>): EffectOf<N>;
   toScheduled(effect: EffectOf<N>): Omit<Scheduled, 'at' | 'for'>;
 

@@ -6,7 +6,7 @@ import { probabilitiesText } from '../../nemesis/packet.ts';
 import { chance, magnitude, threeDigits } from '../explore/draw.ts';
 import { fields, share } from '../plan/fields.ts';
 import { linksField, pairedLinks } from '../plan/links.ts';
-import { own } from '../plan/mistake.ts';
+import { own, type Mistake, type Path } from '../plan/mistake.ts';
 import { formatShare } from '../plan/units.ts';
 import { count, plural } from '../words/text.ts';
 import { asShare, isZero } from './amounts.ts';
@@ -62,12 +62,12 @@ export const packet: FaultFace<'packet', z.output<typeof written>, z.output<type
   mistakes(entry, { path }) {
     const chances = CHANCES.filter((field) => own(entry, field) !== undefined);
     if (!chances.includes('loss') || !chances.every((field) => isZero(own(entry, field), asShare))) return [];
-    const message = 'a packet fault with all probabilities at 0 has no effect';
-    const expected = 'loss, duplicate or reorder above 0';
-    return [{ path: [...path, 'loss'], at: 'value', message, expected }];
+    return [noEffect([...path, 'loss'])];
   },
 
   scheduled,
+  scheduledMistakes: (entry, { path }) =>
+    CHANCES.every((field) => isZero(own(entry, field) ?? 0, asShare)) ? [noEffect([...path, 'fault'])] : [],
   toEffect({ fault, loss, duplicate, reorder, ...written }) {
     const links = pairedLinks(written.links).flat();
     const chances = { loss, duplicate, reorder };
@@ -106,3 +106,8 @@ export const packet: FaultFace<'packet', z.output<typeof written>, z.output<type
     },
   ],
 };
+
+function noEffect(path: Path): Mistake {
+  const message = 'a packet fault with all probabilities at 0 has no effect';
+  return { path, at: 'value', message, expected: 'loss, duplicate or reorder above 0' };
+}

@@ -17,6 +17,8 @@ export interface Catalogue {
    * whatever code the plan names.
    */
   readonly isToRead?: boolean;
+  /** True if the plan is that of a recorded run, which is being replayed. */
+  readonly isReplay?: boolean;
   readonly workloads: { readonly [name: string]: WorkloadEntry };
   readonly shapes: Readonly<Record<PartitionShape, ShapeEntry>>;
   readonly hosts: Readonly<Record<HostName, HostEntry>>;
@@ -57,6 +59,8 @@ export type HostEntry =
       readonly available: true;
       readonly faults: readonly FaultName[];
       readonly modes: readonly CutMode[];
+      /** Set if the host runs fewer nodes than a system may have. */
+      readonly maxNodes?: number;
       readonly why?: undefined;
     }
   | { readonly available: false; readonly why: string };

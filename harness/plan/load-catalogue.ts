@@ -6,6 +6,7 @@ import { isProgram, type AnySystem } from '../../systems/program.ts';
 import { systems } from '../../systems/index.ts';
 import { workloads } from '../../workloads/index.ts';
 import { Unprepared } from '../hosts/prepare.ts';
+import { MAX_PROXIED_NODES } from '../hosts/proxies/limits.ts';
 import { wrongSystem } from '../hosts/system-shape.ts';
 import { isSystemPath, shownSystem, systemNamed } from '../hosts/system.ts';
 import { faces } from '../faults/index.ts';
@@ -21,7 +22,7 @@ const hosts: Catalogue['hosts'] = {
   process: { available: true, faults: faultsOn('process'), modes: MODES },
   sim: { available: true, faults: faultsOn('sim'), modes: MODES },
   netns: { available: true, faults: faultsOn('netns'), modes: ['stall', 'reset'] },
-  proxies: { available: true, faults: faultsOn('proxies'), modes: ['stall', 'reset'] },
+  proxies: { available: true, faults: faultsOn('proxies'), modes: ['stall', 'reset'], maxNodes: MAX_PROXIED_NODES },
   stdio: { available: true, faults: faultsOn('stdio'), modes: ['stall', 'discard'] },
 };
 

@@ -100,7 +100,7 @@ export function checkHostCan(
   }
 }
 
-function aroundOf(path: Path, { nodes, actions = [], catalogue: { shapes } }: Setting): Around {
+export function aroundOf(path: Path, { nodes, actions = [], catalogue: { shapes } }: Setting): Around {
   return { path, nodes, shapes, actions };
 }
 

@@ -1,8 +1,9 @@
 /** Validates `schedule` against the duration of the run, the nodes and the host. */
+import { faces } from '../faults/index.ts';
 import { NODE_ID } from './fields.ts';
-import { checkHostCan, settingOf } from './meaning-nemesis.ts';
+import { aroundOf, checkHostCan, settingOf } from './meaning-nemesis.ts';
 import { isNode, nodeRange } from './node-names.ts';
-import { own, quoted, type Mistake, type Path } from './mistake.ts';
+import { lookup, own, quoted, type Mistake, type Path } from './mistake.ts';
 import { meantFault } from './shape.ts';
 import { checkInTime } from './meaning-timing.ts';
 import type { Catalogue, SystemEntry } from './catalogue.ts';
@@ -30,6 +31,9 @@ export function checkSchedule(
     const fault = meantFault(entry);
     if (typeof entry !== 'object' || entry === null) continue;
     if (fault !== undefined) mistakes.push(...checkHostCan(path, fault, entry, setting));
+    // A recorded run must open and replay even if one of its faults had no effect.
+    const face = catalogue.isToRead || catalogue.isReplay ? undefined : lookup(faces, fault);
+    mistakes.push(...(face?.scheduledMistakes?.(entry, aroundOf(path, setting)) ?? []));
     if (setting.nodes !== undefined) mistakes.push(...checkNodes(path, entry, setting.first, setting.nodes));
     mistakes.push(...checkInTime(path, entry, own(data, 'time')));
   }

@@ -55,6 +55,7 @@ export function checkMeaning(data: unknown, catalogue: Catalogue): Mistake[] {
       : []),
     ...checkLevels(data),
     ...checkHost(hostOf(data, knownSystem, catalogue.hosts), knownSystem, catalogue),
+    ...checkNodeLimit(own(system, 'nodes'), hostOf(data, knownSystem, catalogue.hosts), catalogue),
     ...checkNemesis(data, knownSystem, catalogue),
     ...checkExplore(data, knownSystem, knownWorkload, catalogue, checkOption),
     ...checkSchedule(data, knownSystem, catalogue),
@@ -241,6 +242,13 @@ function checkHost(name: unknown, system: SystemEntry | undefined, { hosts }: Ca
   if (host.available) return [];
   const message = `host ${quoted(String(name))} is not available: ${host.why}; available hosts: ${there.join(', ')}`;
   return [{ path: ['host'], at: 'value', message, expected: oneOf(there) }];
+}
+
+function checkNodeLimit(nodes: unknown, name: unknown, { hosts }: Catalogue): Mistake[] {
+  const host = lookup(hosts, name);
+  const max = host?.available ? host.maxNodes : undefined;
+  if (max === undefined || typeof nodes !== 'number' || nodes <= max) return [];
+  return [wrongValue(['system', 'nodes'], nodes, `at most ${max} nodes on host ${quoted(String(name))}`)];
 }
 
 function unknownName(path: Path, what: string, name: string, known: readonly string[]): Mistake {

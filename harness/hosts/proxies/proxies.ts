@@ -17,9 +17,8 @@ import { loopback } from '../process/loopback.ts';
 import { RUN_MARK } from '../process/run-mark.ts';
 import { newSecret } from '../process/secret.ts';
 import { Supervisor } from '../process/supervisor.ts';
+import { MAX_PROXIED_NODES } from './limits.ts';
 
-/** Each has two addresses, and the harness one. */
-const MAX_NODES = 120;
 /** A socket's path may have 107 characters, its name included. */
 const LONGEST_PATH = 80;
 const NODE_MARK = 'FAULTLINE_NODE';
@@ -46,8 +45,8 @@ export class Proxies implements Ground {
 
   async up(): Promise<void> {
     const { nodes, ports, seed, onStranger } = this.#options;
-    if (nodes.length > MAX_NODES)
-      throw new Error(`there are addresses for ${MAX_NODES} nodes behind proxies`);
+    if (nodes.length > MAX_PROXIED_NODES)
+      throw new Error(`there are addresses for ${MAX_PROXIED_NODES} nodes behind proxies`);
     process.env[RUN_MARK] = this.#run;
     this.#supervisor = new Supervisor();
     const hosts = nodes.map((node) => [node, { door: this.#door(node), behind: this.#listens(node) }]);
@@ -139,7 +138,7 @@ export class Proxies implements Ground {
 
   /** Where the others reach it. */
   #door(node: NodeId): string {
-    return loopback(MAX_NODES + this.#options.nodes.indexOf(node));
+    return loopback(MAX_PROXIED_NODES + this.#options.nodes.indexOf(node));
   }
 
   get #up(): Fabric {
@@ -149,4 +148,4 @@ export class Proxies implements Ground {
 }
 
 /** From here the harness asks nodes for their status. */
-const WATCH = loopback(2 * MAX_NODES);
+const WATCH = loopback(2 * MAX_PROXIED_NODES);

@@ -1,0 +1,50 @@
+/** Validation refuses settings that a run could not honor. */
+import { expect, test } from 'vitest';
+import type { Catalogue } from './catalogue.ts';
+import { loadCatalogue } from './load-catalogue.ts';
+import { resolvePlan } from './resolve.ts';
+
+const catalogue = await loadCatalogue();
+
+function problems(text: string, known: Catalogue = catalogue): string {
+  const resolved = resolvePlan(`workload: { name: kv }\n${text}`, 'p.yaml', {}, known);
+  return 'plan' in resolved ? '' : resolved.problems.map(({ message }) => message).join('\n');
+}
+
+const scheduled = (fields: string): string =>
+  `system: { name: raft-kv }\nschedule: [{ at: 1s, for: 1s, ${fields} }]`;
+
+test.each([
+  ['fault: disk, nodes: [n1], trouble: fail, delay: 1s', 'takes no delay'],
+  ['fault: do, nodes: [n1], run: dance', 'unknown action'],
+  ['fault: delay, links: [n1-n2], delay: 0s', 'has no effect'],
+  ['fault: packet, links: [n1-n2]', 'has no effect'],
+  ['fault: packet, links: [n1-n2], reorder: 0%', 'has no effect'],
+  ['fault: clock, skews: {}', 'has no effect'],
+  ['fault: clock, skews: { n1: { offset: 0s, rate: 1 } }', 'has no effect'],
+])('a schedule with { %s } is refused, but its recorded run opens', (fields, message) => {
+  expect(problems(scheduled(fields))).toContain(message);
+  expect(problems(scheduled(fields), { ...catalogue, isToRead: true })).toBe('');
+  expect(problems(scheduled(fields), { ...catalogue, isReplay: true })).toBe('');
+});
+
+test.each([
+  'fault: disk, nodes: [n1], trouble: slow, delay: 1s',
+  'fault: do, nodes: [n1], run: add-member',
+  'fault: delay, links: [n1-n2], delay: 0s, jitter: 1ms',
+  'fault: packet, links: [n1-n2], loss: 0%, reorder: 1%',
+  'fault: clock, skews: { n1: { rate: 1.1 } }',
+])('a schedule with { %s } is accepted', (fields) => expect(problems(scheduled(fields))).toBe(''));
+
+test('a generated delay of 0 is refused when jitter is omitted', () => {
+  expect(problems('system: { name: raft-kv }\nnemesis: [{ fault: delay, delay: 0s }]')).toContain('has no effect');
+});
+
+test('host proxies runs at most 120 nodes', () => {
+  const client = '{ module: ./client.js, operations: [get, put, cas] }';
+  const plan = (host: string, nodes: number): string =>
+    `host: ${host}\nsystem: { command: server, ports: [80], nodes: ${nodes}, client: ${client} }`;
+  expect(problems(plan('proxies', 120))).toBe('');
+  expect(problems(plan('proxies', 121))).toContain('at most 120 nodes');
+  expect(problems(plan('netns', 121))).toBe('');
+});
