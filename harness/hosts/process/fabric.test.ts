@@ -495,6 +495,17 @@ describe('shape', () => {
     await expect.poll(back, { timeout: 60_000 }).toBeLessThan(60);
   });
 
+  test('delivers a stream that is not framed while the delay is still on', async () => {
+    const near = await dial('a', 'b');
+    near.socket.write('GET / HTTP/1.1\r\n');
+    await expect.poll(() => accepted['b']![0]?.bytes).toBe(16);
+    await shape(ab, 60, 0);
+    const start = performance.now();
+    near.socket.write('\r\n');
+    await expect.poll(() => accepted['b']![0]?.bytes).toBe(18);
+    expect(performance.now() - start).toBeGreaterThanOrEqual(60);
+  });
+
   test('its end hurries on what is still under way', async () => {
     const { near, far } = await connected();
     await shape(ab, 3_600_000, 0);

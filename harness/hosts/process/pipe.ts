@@ -154,6 +154,7 @@ export class Pipe {
       }
     } else if (this.#assembler.malformed) {
       this.#push(this.#bytes(run), this.#link.due(now));
+      this.#release();
     } else {
       // By message, for each has a delay of its own, and any may be dropped by a later discard.
       for (let start = 0; start < run.length;) {
