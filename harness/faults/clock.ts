@@ -176,7 +176,9 @@ function checkSkews(entry: object, { path }: Around): readonly Mistake[] {
   const skews = own(entry, 'skews');
   if (typeof skews !== 'object' || skews === null || Array.isArray(skews)) return [];
   const isNone = (skew: unknown): boolean =>
-    typeof skew === 'object' && isZero(own(skew, 'offset') ?? 0, asDuration) && (own(skew, 'rate') ?? 1) === 1;
+    typeof skew === 'object' &&
+    isZero(own(skew, 'offset') ?? 0, asDuration) &&
+    (own(skew, 'rate') ?? 1) === 1;
   if (!Object.values(skews).every(isNone)) return [];
   const message = 'a clock fault that skews no clock has no effect';
   const expected = 'a node with an offset other than 0 or a rate other than 1';

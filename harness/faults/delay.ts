@@ -78,8 +78,8 @@ export const delay: FaultFace<'delay', z.output<typeof written>, z.output<typeof
 };
 
 function checkAmounts(entry: object, { path }: Around): Mistake[] {
-    const jitter = own(entry, 'jitter') ?? 0;
-    if (!isZero(own(entry, 'delay'), asDuration) || !isZero(jitter, asDuration)) return [];
-    const message = 'a delay of 0 without jitter has no effect';
-    return [{ path: [...path, 'delay'], at: 'value', message }];
+  const jitter = own(entry, 'jitter') ?? 0;
+  if (!isZero(own(entry, 'delay'), asDuration) || !isZero(jitter, asDuration)) return [];
+  const message = 'a delay of 0 without jitter has no effect';
+  return [{ path: [...path, 'delay'], at: 'value', message }];
 }

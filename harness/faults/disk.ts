@@ -99,7 +99,7 @@ function total(disks: { readonly [node: string]: Json }, name: string): number {
 }
 
 function checkDelay(entry: object, around: Around): Mistake[] {
-    const trouble = own(entry, 'trouble') ?? defaults.trouble;
-    if (trouble !== 'fail' && trouble !== 'full') return [];
-    return belongsTo(entry, around, 'delay', { what: `trouble ${quoted(trouble)}`, only: 'trouble slow' });
+  const trouble = own(entry, 'trouble') ?? defaults.trouble;
+  if (trouble !== 'fail' && trouble !== 'full') return [];
+  return belongsTo(entry, around, 'delay', { what: `trouble ${quoted(trouble)}`, only: 'trouble slow' });
 }

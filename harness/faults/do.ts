@@ -42,9 +42,9 @@ export const doing: FaultFace<'do', z.output<typeof written>, z.output<typeof sc
 };
 
 function checkAction(entry: object, { path, actions }: Around): Mistake[] {
-    const run = own(entry, 'run');
-    if (typeof run !== 'string' || actions.includes(run)) return [];
-    if (actions.length === 0)
-      return [{ path: [...path, 'run'], at: 'value', message: 'this system has no actions' }];
-    return [unknownWord([...path, 'run'], 'action', run, actions)];
+  const run = own(entry, 'run');
+  if (typeof run !== 'string' || actions.includes(run)) return [];
+  if (actions.length === 0)
+    return [{ path: [...path, 'run'], at: 'value', message: 'this system has no actions' }];
+  return [unknownWord([...path, 'run'], 'action', run, actions)];
 }

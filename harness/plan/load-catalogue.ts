@@ -22,7 +22,12 @@ const hosts: Catalogue['hosts'] = {
   process: { available: true, faults: faultsOn('process'), modes: MODES },
   sim: { available: true, faults: faultsOn('sim'), modes: MODES },
   netns: { available: true, faults: faultsOn('netns'), modes: ['stall', 'reset'] },
-  proxies: { available: true, faults: faultsOn('proxies'), modes: ['stall', 'reset'], maxNodes: MAX_PROXIED_NODES },
+  proxies: {
+    available: true,
+    faults: faultsOn('proxies'),
+    modes: ['stall', 'reset'],
+    maxNodes: MAX_PROXIED_NODES,
+  },
   stdio: { available: true, faults: faultsOn('stdio'), modes: ['stall', 'discard'] },
 };
 

@@ -37,7 +37,9 @@ test.each([
 ])('a schedule with { %s } is accepted', (fields) => expect(problems(scheduled(fields))).toBe(''));
 
 test('a generated delay of 0 is refused when jitter is omitted', () => {
-  expect(problems('system: { name: raft-kv }\nnemesis: [{ fault: delay, delay: 0s }]')).toContain('has no effect');
+  expect(problems('system: { name: raft-kv }\nnemesis: [{ fault: delay, delay: 0s }]')).toContain(
+    'has no effect',
+  );
 });
 
 test('host proxies runs at most 120 nodes', () => {

@@ -1,0 +1,120 @@
+/** Start-up, restarts and isolation of a user's program, through the CLI. */
+import { execa } from 'execa';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { tryStage } from '../hosts/netns/trial.ts';
+
+const CLI = fileURLToPath(new URL('../../dist/harness/cli/main.js', import.meta.url));
+const { works } = await tryStage();
+
+/** Stores nothing, and answers every read with 404. */
+const SERVE = 'exec python3 -m http.server --bind "$1" 8080';
+const CRASH = { fault: 'crash', target: 'n1', for: '100ms', every: '1h' };
+
+let folder: string;
+beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), 'faultline-lifecycle-'))));
+afterEach(() => rmSync(folder, { recursive: true }));
+
+/** Runs one node. The script gets the node's address, its data folder and the test's folder as arguments. */
+function run(script: string, system: object, rest: object = {}) {
+  const client = {
+    http: 8080,
+    get: { do: 'GET /{key}', ok: { 404: null } },
+    put: { do: 'PUT /{key}', body: '{value}', ok: 204 },
+    cas: { do: 'POST /{key}', body: '{new}', ok: 204, mismatch: 409 },
+  };
+  const plan = {
+    system: {
+      nodes: 1,
+      command: ['sh', 'node.sh', '{ip}', '{data}', folder],
+      ready: { port: 8080 },
+      client,
+      ...system,
+    },
+    workload: { name: 'kv', clients: 1, rate: '20/s', ops: { get: 1 } },
+    time: '1s',
+    ...rest,
+  };
+  writeFileSync(join(folder, 'node.sh'), script);
+  writeFileSync(join(folder, 'plan.yaml'), JSON.stringify(plan));
+  return execa(process.execPath, [CLI, 'run', 'plan.yaml'], {
+    cwd: folder,
+    reject: false,
+    all: true,
+    env: { NO_COLOR: '1' },
+  });
+}
+
+/** Returns the time of a history entry in ms. */
+function timeOf(f: string, type: string): number {
+  const lines = readFileSync(join(folder, 'results/latest/history.jsonl'), 'utf8').trimEnd().split('\n');
+  const ops = lines.map((line) => JSON.parse(line) as { f: string; type: string; time: number });
+  return ops.find((op) => op.f === f && op.type === type)!.time / 1e6;
+}
+
+// Where a test says "without waiting", the wait would exceed the test's timeout.
+describe.skipIf(!works)('a program', { tags: ['deep'] }, () => {
+  test.each(['netns', 'proxies'])(
+    'is stopped by SIGTERM during start-up without waiting, on %s',
+    async (host) => {
+      const harness = run(
+        'touch "$3/started"; exec sleep 3600',
+        { ready: { port: 8080, within: '1h' } },
+        { host },
+      );
+      await vi.waitFor(() => expect(existsSync(join(folder, 'started'))).toBe(true), { timeout: 120_000 });
+      harness.kill('SIGTERM');
+      const { all, exitCode } = await harness;
+      expect(exitCode, all).toBe(130);
+    },
+  );
+
+  test('that never serves is reported with the last readiness error', async () => {
+    const ready = { command: ['sh', '-c', 'echo still loading >&2; exit 3'], within: '3s' };
+    const { all } = await run('echo warming up; exec sleep 3600', { ready });
+    expect(all).toMatch(/did not serve after 3 s: .*still loading/);
+    expect(all).toContain('n1: warming up');
+  });
+
+  test.each([{ port: 8080 }, { log: 'recovered' }])(
+    'must be ready again after a restart: %o',
+    async (ready) => {
+      const script = `[ -e "$2/used" ] && sleep 2; touch "$2/used"; echo recovered; ${SERVE}`;
+      const { all } = await run(script, { ready }, { nemesis: [{ ...CRASH, after: '500ms' }] });
+      expect(timeOf('crash.stop', 'ok') - timeOf('crash.stop', 'invoke'), all).toBeGreaterThanOrEqual(2000);
+    },
+  );
+
+  test('that cannot restart on its own data is invalid, without waiting for `settle`', async () => {
+    const panic = 'echo "panic: log is corrupt"; for i in $(seq 40); do echo "  frame $i"; done; exit 2';
+    const script = `if [ -e "$2/used" ]; then ${panic}; fi; touch "$2/used"; ${SERVE}`;
+    const { all, exitCode } = await run(
+      script,
+      {},
+      { nemesis: [{ ...CRASH, after: '500ms' }], settle: '10m' },
+    );
+    expect(all).toContain('INVALID');
+    expect(all).toContain('panic: log is corrupt');
+    expect(exitCode).toBe(1);
+  });
+
+  test('has its own IPC namespace and /dev/shm', async () => {
+    const file = `/dev/shm/${basename(folder)}`;
+    const { all } = await run(`touch ${file} && readlink /proc/self/ns/ipc >"$3/ipc"; ${SERVE}`, {});
+    const { stdout: ours } = await execa('readlink', ['/proc/self/ns/ipc']);
+    expect(readFileSync(join(folder, 'ipc'), 'utf8'), all).toMatch(/^ipc:/);
+    expect(readFileSync(join(folder, 'ipc'), 'utf8').trim()).not.toBe(ours);
+    expect(existsSync(file)).toBe(false);
+  });
+
+  test('is hit `after` the mark in `on`', async () => {
+    const nemesis = [
+      { fault: 'pause', target: 'trigger', on: 'read', after: '1500ms', for: '100ms', every: '1h' },
+    ];
+    const { all } = await run(SERVE, { marks: { read: 'GET /k' } }, { nemesis, time: '5s' });
+    expect(timeOf('pause.start', 'invoke') - timeOf('get', 'invoke'), all).toBeGreaterThanOrEqual(1500);
+  });
+});
