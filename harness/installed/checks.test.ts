@@ -107,7 +107,11 @@ const CASES: readonly Case[] = [
   ['mapreduce-output', 'mapreduce-output', seeded('mapreduce/unstable-partitioner')],
   ['draws', 'draws', seeded('primary-backup/nondeterminism-not-logged', { time: '6s' })],
   ['transactions', 'transactions', seeded('txn-kv/dirty-reads', { time: '5s' })],
-  ['durability', 'durability', seeded('txn-kv/answer-before-commit', { settle: '2s' })],
+  [
+    'durability',
+    'durability',
+    seeded('txn-kv/answer-before-commit', { settle: '2s', onViolation: 'continue' }),
+  ],
   ['echo', 'echo', maelstrom('echo')],
   ['everywhere', 'everywhere', maelstrom('broadcast')],
   ['final-sum', 'final-sum', maelstrom('g-counter')],
