@@ -1,6 +1,6 @@
 /** Start-up, restarts and isolation of a user's program, through the CLI. */
 import { execa } from 'execa';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, readlinkSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -104,7 +104,7 @@ describe.skipIf(!works)('a program', { tags: ['deep'] }, () => {
   test('has its own IPC namespace and /dev/shm', async () => {
     const file = `/dev/shm/${basename(folder)}`;
     const { all } = await run(`touch ${file} && readlink /proc/self/ns/ipc >"$3/ipc"; ${SERVE}`, {});
-    const { stdout: ours } = await execa('readlink', ['/proc/self/ns/ipc']);
+    const ours = readlinkSync('/proc/self/ns/ipc');
     expect(readFileSync(join(folder, 'ipc'), 'utf8'), all).toMatch(/^ipc:/);
     expect(readFileSync(join(folder, 'ipc'), 'utf8').trim()).not.toBe(ours);
     expect(existsSync(file)).toBe(false);
