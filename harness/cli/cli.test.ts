@@ -81,7 +81,7 @@ describe('run', () => {
     // Whatever is cut off at the end, the rest can be judged.
     truncateSync(join(results, 'history.jsonl'), readFileSync(join(results, 'history.jsonl')).length - 300);
     const cut = await faultline('check', 'results/latest/history.jsonl');
-    expect(cut.stdout).toMatch(/line \d+ was cut off/);
+    expect(cut.stdout).toMatch(/line \d+ is truncated/);
     expect(cut.stdout).toMatch(/✓ linearizable/);
 
     const replay = await faultline('replay');
@@ -145,7 +145,7 @@ describe('run', () => {
     expect(run.stderr).toContain('did you mean `raft-kv`?');
     expect(run.stderr).toContain('did you mean `partition`?');
     expect(run.stderr).toContain('small.yaml:4:41');
-    expect(run.stderr).toContain('3 mistakes');
+    expect(run.stderr).toContain('3 errors');
     expect(existsSync(join(folder, 'results'))).toBe(false);
   });
 
@@ -340,7 +340,7 @@ describe('check', () => {
     const unclear = await faultline('check', write('x.edn', op(0, 'invoke', 'enqueue', '[]')));
     expect(unclear.exitCode).toBe(254);
     expect(unclear.stderr).toMatch(
-      /cannot tell which model .*enqueue.*--model fifo-queue\|unordered-queue\|priority-queue$/m,
+      /cannot tell which model .*enqueue.*--model fifo-queue\|unordered-queue\|priority-queue or --checker total-queue$/m,
     );
   });
 

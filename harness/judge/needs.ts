@@ -66,7 +66,7 @@ export function needsOf(plan: Plan, available: () => Available): Needs | undefin
   const lines = [
     `a long run: ${amount}, and a history of about ${size(operations * COMPRESSED_BYTES)} (compressed)`,
     bounded
-      ? 'the history is checked in segments, in less than 1 GB of memory'
+      ? 'the history is checked in segments, in bounded memory'
       : `the check ${holding.join(' and ')} of workload ${workload.name} holds the whole history, in about ${size(memory)} of memory`,
     ...warnings.map((warning) => `warning: ${warning}`),
   ];
