@@ -78,3 +78,10 @@ describe('log-pattern', () => {
     expect(first.at(-1)).toMatchObject({ line: 32, text: expect.stringMatching(/^panic 31 x{391}…$/) });
   });
 });
+
+test('an anchored pattern matches the event of a JSON line', () => {
+  const verdictOf = (event: string) =>
+    new LogPattern(/^panic: /, () => [log('n1', JSON.stringify({ time: 1, event }))]).finish().verdict;
+  expect(verdictOf('panic: write dropped')).toBe('invalid');
+  expect(verdictOf('no panic: all is well')).toBe('valid');
+});

@@ -62,6 +62,12 @@ export class LogPattern implements Checker {
     // The history says nothing of logs.
   }
 
+  /** A JavaScript node's `env.log()` writes JSON lines, so an anchored pattern is also tried on their strings. */
+  #matches(line: string): boolean {
+    if (this.#pattern.test(line)) return true;
+    return this.#pattern.source.includes('^') && stringsIn(line).some((text) => this.#pattern.test(text));
+  }
+
   finish(): CheckResult {
     const found = { count: 0, first: [] as LogMatch[] };
     const problems: LogPatternDetails['problems'][number][] = [];
@@ -73,7 +79,7 @@ export class LogPattern implements Checker {
         for (const one of text) {
           line++;
           lines++;
-          if (!this.#pattern.test(one)) continue;
+          if (!this.#matches(one)) continue;
           found.count++;
           if (found.first.length < SHOWN) found.first.push({ node, file, line, text: shown(one) });
         }
@@ -111,4 +117,14 @@ function shown(line: string): string {
     const code = character.codePointAt(0)!;
     return `\\u{${code.toString(16)}}`;
   });
+}
+
+/** Returns the top-level string values of a line that is a JSON object. */
+function stringsIn(line: string): readonly string[] {
+  if (!line.startsWith('{')) return [];
+  try {
+    return Object.values(JSON.parse(line) as object).filter((value) => typeof value === 'string');
+  } catch {
+    return [];
+  }
 }

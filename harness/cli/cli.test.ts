@@ -220,8 +220,13 @@ describe('run', () => {
   });
 
   test('two harnesses at once on one machine do not meet', { tags: ['deep'] }, async () => {
-    const runs = await Promise.all([start('run', plan()), start('run', plan())]);
-    for (const run of runs) expect(run.exitCode, run.stdout + run.stderr).toBe(0);
+    // On a busy machine so short a run may prove too little, which is not the subject here.
+    const args = ['run', plan(), '--set', 'onUnknown=pass', '--verbose'];
+    for (const run of await Promise.all([start(...args), start(...args)])) {
+      expect(run.exitCode, run.stdout + run.stderr).toBe(0);
+      expect(run.stdout).toContain('✓ linearizable');
+      expect(run.stdout).toContain('✓ nodes');
+    }
     expect(readdirSync(join(folder, 'results', 'small'))).toHaveLength(2);
   });
 

@@ -101,7 +101,7 @@ const CASES: readonly Case[] = [
   ['unique-ids', 'unique-ids', store('unique-ids')],
   ['bank', 'bank', store('bank')],
   ['ticks', 'ticks', store('tick')],
-  ['log-pattern', 'log-pattern', (isBuggy) => ({ ...store('set')(isBuggy), logPattern: 'panic: ' })],
+  ['log-pattern', 'log-pattern', store('set')],
   ['gfs-regions', 'gfs-regions', seeded('gfs/no-checksum', { time: '20s' })],
   ['record-append', 'record-append', store('gfs-append')],
   ['mapreduce-output', 'mapreduce-output', seeded('mapreduce/unstable-partitioner')],
