@@ -106,7 +106,7 @@ describe('run', () => {
     expect(unexpected.exitCode, unexpected.stdout).toBe(1);
     expect(unexpected.stdout).toMatch(/INVALID, expected valid/);
     expect(unexpected.stdout).toMatch(/operations of key "k\d" are enough to show it/);
-    expect(unexpected.stdout).toMatch(/see it again: {2}node \S+main\.js replay b\/small\//);
+    expect(unexpected.stdout).toMatch(/see it again: {2}(node \S+main\.js|faultline) replay b\/small\//);
   });
 
   test(

@@ -61,7 +61,7 @@ describe('an error in a stage of a run', () => {
     expect(run.stderr.split('\n')).toHaveLength(1);
     expect(run.stderr).toContain('please report this line: TypeError: thrown here');
     if (stage === 'records to') return;
-    const [, kept] = /what was recorded stays: node \S+ check (\S+)$/.exec(run.stderr) ?? [];
+    const [, kept] = /what was recorded stays: (?:node \S+|faultline) check (\S+)$/.exec(run.stderr) ?? [];
     const check = await faultline('', 'check', kept!, '--checker', 'linearizable');
     expect(check.stdout, check.stderr).toMatch(/[✓?] linearizable/);
   };
