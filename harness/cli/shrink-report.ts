@@ -27,11 +27,14 @@ export interface ShrunkRun {
   readonly folder: string;
 }
 
-/** Returns the minimal case and its verdict. `verbose` adds a table of the reduction steps. */
+/**
+ * Returns the minimal case and its verdict. `verbose` adds a table of the reduction steps.
+ * `expect` is that of the explored plan, because a shrunk plan always expects its violation.
+ */
 export function shrinkLines(
   { report, verdict, folder }: ShrunkRun,
   plan: Plan,
-  { verbose }: VerboseOptions,
+  { verbose, expect = 'invalid' }: VerboseOptions & { readonly expect?: Plan['expect'] },
 ): readonly string[] {
   const { violation, from, to, minimal, tried, elapsed } = report;
   const size = ({ nodes, ops, faults }: Size): string =>
@@ -45,7 +48,7 @@ export function shrinkLines(
     ...(verbose ? [effort, '', ...stepTable(report), ''] : []),
     ...planLines(plan),
     '',
-    ...verdictLines(verdict, folder, { verbose }),
+    ...verdictLines({ ...verdict, expect, met: verdict.met && expect === 'invalid' }, folder, { verbose }),
   ];
 }
 

@@ -216,3 +216,11 @@ test('functions to which the plan gives no weight are not drawn', () => {
   expect(functions(SMALL.replace('keys: 3', 'keys: 3, ops: { get: 2, put: 1 }'))).toEqual(['get', 'put']);
   expect(functions(SMALL)).toEqual(['append', 'cas', 'delete', 'get', 'put']);
 });
+
+test('a variation with a compare-and-set also has a function that writes', () => {
+  const space = spaceOf(planFrom(SMALL), catalogue);
+  const drawn = Array.from({ length: 200 }, (_, seed) => drawVariation(space, seed).ops);
+  const withCas = drawn.filter((ops) => 'cas' in ops);
+  expect(withCas.length).toBeGreaterThan(20);
+  expect(withCas.filter((ops) => !('put' in ops || 'append' in ops))).toEqual([]);
+});

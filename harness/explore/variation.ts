@@ -29,6 +29,8 @@ type Part = keyof Variation;
 
 /** Mutations of mutations have no more faults than this side by side. */
 const MAX_LANES = 10;
+/** Functions that give an empty key a value. */
+const WRITES = ['put', 'write', 'append'];
 
 /** What `seed` draws from `space`, and nothing else decides. */
 export function drawVariation(space: Space, seed: number): Variation {
@@ -42,7 +44,7 @@ export function drawVariation(space: Space, seed: number): Variation {
     opTimeout: number(space.opTimeout, seed, 'opTimeout'),
     time,
     options: drawOptions(space, seed),
-    ops: drawOps(space, seed),
+    ops: withWrites(space, drawOps(space, seed)),
     sim: drawSim(space, seed),
     nemesis: drawNemesis(space, seed, { nodes, time }),
   };
@@ -116,6 +118,13 @@ function drawOps({ ops }: Space, seed: number): Variation['ops'] {
   if (only.length > 1 || missing.length === 0) return Object.fromEntries(only);
   const [f] = pick(missing, stream(seed, 'explore', 'ops'));
   return Object.fromEntries([...only, [f, most(ops[f]!)]]);
+}
+
+/** A compare-and-set expects a written value, so without a function that writes it could never succeed. */
+function withWrites({ ops }: Space, drawn: Variation['ops']): Variation['ops'] {
+  if (!('cas' in drawn) || WRITES.some((f) => f in drawn)) return drawn;
+  const write = WRITES.find((f) => ops[f] !== undefined && most(ops[f]) > 0);
+  return write === undefined ? drawn : { ...drawn, [write]: most(ops[write]!) };
 }
 
 function drawSim({ sim }: Space, seed: number): SimSettings {
