@@ -178,7 +178,11 @@ export async function queueExecutor(plan: Plan, options: QueueExecutorOptions): 
       replay(path),
     ]);
     const report = JSON.parse(readFileSync(new RunFolder(at).shrink, 'utf8')) as ShrinkReport;
-    for (const line of shrinkLines({ report, verdict, folder: at }, smallest, { verbose, expect: failing!.expect })) write(line);
+    for (const line of shrinkLines({ report, verdict, folder: at }, smallest, {
+      verbose,
+      expect: failing!.expect,
+    }))
+      write(line);
     return true;
   };
   if (journal.size > 0)

@@ -92,7 +92,9 @@ export const shrinkFound: ShrinkFound = async (folder, { out, signal, write, ver
   if (shrunk === undefined) return false;
   const recorded = await recordShrunk(shrunk, { out, reproduce: commands, signal });
   if (recorded.verdict.interrupted) write(interruptedLine(recorded.folder));
-  else for (const line of shrinkLines(recorded, shrunk.smallest.plan, { verbose, expect: loaded.plan.expect })) write(line);
+  else
+    for (const line of shrinkLines(recorded, shrunk.smallest.plan, { verbose, expect: loaded.plan.expect }))
+      write(line);
   return true;
 };
 
