@@ -1,13 +1,13 @@
-/** Which of a system's seeded bugs are switched on. */
+/** Selection of a system's seeded bugs. */
 import type { SystemConfig } from '../contract.ts';
 
-/** Of `known`, those that `names` has. Throws for one that the system does not have. */
+/** Returns `names` as a set of bugs. Throws if a name is not in `known`. */
 export function chosenBugs<Bug extends string>(
   system: string,
   known: { readonly [bug in Bug]: string },
   names: SystemConfig['bugs'],
 ): ReadonlySet<Bug> {
-  const all = Object.keys(known) as Bug[]; // what it was declared with
+  const all = Object.keys(known) as Bug[]; // the keys of `known` are declared as `Bug`
   return new Set(
     names.map((name) => {
       const bug = all.find((one) => one === name);

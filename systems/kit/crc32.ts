@@ -1,11 +1,11 @@
 /**
- * CRC-32, the IEEE polynomial, as in zlib. Long runs are summed up sixteen bytes a step, read as four words
- * where the machine has its words in the order of the polynomial.
+ * CRC-32 with the IEEE polynomial, as in zlib. On little-endian machines, long inputs are processed 16 bytes at a time,
+ * read as four 32-bit words.
  */
 
-/** Sixteen tables of 256: `TABLES[k * 256 + b]` is the sum of byte `b` followed by `k` zero bytes. */
+/** Sixteen tables of 256 entries: `TABLES[k * 256 + b]` is the CRC of byte `b` followed by `k` zero bytes. */
 const TABLES = makeTables();
-/** Shorter runs are not worth a view of words. */
+/** Minimum length in bytes for which creating an `Int32Array` view pays off. */
 const LONG = 256;
 const isLittleEndian = new Uint8Array(new Uint16Array([1]).buffer)[0] === 1;
 
@@ -23,7 +23,7 @@ function makeTables(): Int32Array {
   return tables;
 }
 
-/** The sum of `bytes[from..to)`, or of what has the sum `before` with these bytes behind it. */
+/** Returns the CRC of `bytes[from..to)`. To continue a checksum, pass the CRC of the preceding data as `before`. */
 export function crc32(bytes: Uint8Array, from: number, to: number, before = 0): number {
   let sum = ~before;
   let at = from;
@@ -49,7 +49,7 @@ export function crc32(bytes: Uint8Array, from: number, to: number, before = 0): 
   return ~sum >>> 0;
 }
 
-/** Four words a step. */
+/** Updates the CRC with `words`, four words per iteration. */
 function afterWords(words: Int32Array, before: number): number {
   let sum = before;
   for (let at = 0; at < words.length; at += 4) {

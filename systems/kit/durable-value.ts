@@ -1,6 +1,6 @@
 /**
- * A small value that must not be forgotten over a crash, in a file that is only ever replaced as a whole.
- * Nothing may be promised on it before it is on disk: `whenSaved` says when.
+ * A small value that survives crashes, stored in a file that is always replaced atomically. Use `whenSaved` to delay
+ * any message that depends on the value until it is on disk.
  */
 import type { Disk, DiskToken, Json } from '../contract.ts';
 import { CorruptFile, decodeText, encodeJson, parseJson } from './json-records.ts';
@@ -11,7 +11,7 @@ export class DurableValue<Value extends Json> {
   readonly #file: string;
   readonly #isValue: (json: Json | undefined) => json is Value;
   #current: Value;
-  /** Counts changes. `saved` and `writing` are the changes that are on disk and on their way. */
+  /** Change counter. `#saved` is the version on disk, and `#writing` is the version being written. */
   #version = 0;
   #saved = 0;
   #writing: { readonly token: DiskToken; readonly version: number } | undefined;
@@ -28,12 +28,12 @@ export class DurableValue<Value extends Json> {
     return this.#current;
   }
 
-  /** Reads the file, on start; false when there is none. Throws `CorruptFile`. */
+  /** Reads the file at startup. Returns false if it does not exist. Throws `CorruptFile`. */
   recover(): boolean {
     const bytes = this.#disk.read(this.#file);
     if (bytes === undefined) return false;
     const { records, ending, end } = scanRecords(bytes);
-    // The file is only ever replaced as a whole, so nothing of it can be torn.
+    // The file is always replaced atomically, so it cannot have a torn write.
     if (ending !== 'clean' || records.length !== 1) throw new CorruptFile(this.#file, end, 'damaged record');
     const json = parseJson(decodeText(records[0]!.payload));
     if (!this.#isValue(json)) throw new CorruptFile(this.#file, 0, 'not what belongs here');
@@ -47,18 +47,18 @@ export class DurableValue<Value extends Json> {
     this.#write();
   }
 
-  /** All that was set so far is durable. */
+  /** Whether all changes so far are durable. */
   get isSaved(): boolean {
     return this.#saved === this.#version;
   }
 
-  /** Runs `then` once all that was set so far is durable: at once, or from a later `completed`. */
+  /** Calls `then` once all changes so far are durable: immediately, or from a later call to `completed`. */
   whenSaved(then: () => void): void {
     if (this.isSaved) then();
     else this.#waiting.push({ version: this.#version, then });
   }
 
-  /** True when the token was one of this file's. */
+  /** Handles a disk completion. Returns whether the token belongs to this file. */
   completed(token: DiskToken): boolean {
     if (this.#writing?.token !== token) return false;
     this.#saved = this.#writing.version;

@@ -1,7 +1,7 @@
 /**
- * A number that tells maps of texts apart, kept up with every change of one key: a sum over the keys, so
- * that neither the order nor the history of changes matters. Texts are hashed by FNV-1a, unit by unit, so
- * that what is appended to a long one costs only its own length.
+ * An incrementally updated hash of a map of strings. It is a sum over the keys, so it does not depend on the order or
+ * history of changes. Strings are hashed with FNV-1a, one code unit at a time, so appending to a long value costs only
+ * the length of the suffix.
  */
 const FNV_OFFSET = 0x811c9dc5;
 const FNV_PRIME = 0x01000193;
@@ -12,7 +12,7 @@ export function textHash(text: string, from = FNV_OFFSET): number {
   return hash;
 }
 
-/** Spreads two numbers over 32 bits. */
+/** Mixes two numbers into a 32-bit hash. */
 export function mix(a: number, b: number): number {
   let hash = Math.imul(a ^ 0x85ebca6b, 0xc2b2ae35) ^ Math.imul(b, 0x9e3779b1);
   hash = Math.imul(hash ^ (hash >>> 15), 0x2c1b3c6d);
@@ -27,14 +27,14 @@ export class Fingerprint {
     return this.#total;
   }
 
-  /** The key's text has this hash now. */
+  /** Sets the hash of the key's value. */
   put(key: string, hash: number): void {
     this.remove(key);
     this.#hashes.set(key, hash);
     this.#total = (this.#total + mix(textHash(key), hash)) | 0;
   }
 
-  /** As `put` of the key's text with `text` behind it. */
+  /** Updates the hash after `text` is appended to the key's value. */
   extend(key: string, text: string): void {
     this.put(key, textHash(text, this.#hashes.get(key)));
   }

@@ -1,9 +1,10 @@
 /**
- * What was said first of each position, epoch or the like, and by whom: all later words on it are held
- * against that. Bounded: of very many the oldest are forgotten, and what is said of those again is news.
+ * Records the first value reported for each key (such as a log position or an epoch) and the reporting node, for
+ * comparison with later reports. Memory is bounded: the oldest keys are evicted, and a later report for an evicted key
+ * counts as the first.
  */
 
-/** A run of an hour at a thousand positions a second passes fewer of those that are told. */
+/** More keys than are reported in a one-hour run at 1,000 log positions per second. */
 const MAX_REMEMBERED = 1_000_000;
 
 export interface Said<T> {
@@ -15,12 +16,12 @@ export class FirstSaid<Key, T> {
   readonly #first = new Map<Key, Said<T>>();
   #compared = 0;
 
-  /** How often one node's word was held against another's. */
+  /** Number of times that one node's report was compared with another node's. */
   get compared(): number {
     return this.#compared;
   }
 
-  /** What was said of `key` before, by whomever; undefined for the first, which is remembered. */
+  /** Returns the first report for `key` from any node. If there is none, records this one and returns undefined. */
   say(key: Key, node: string, value: T): Said<T> | undefined {
     const first = this.#first.get(key);
     if (first !== undefined) {

@@ -1,4 +1,4 @@
-/** JSON in checksummed records: what every file of a node is made of. */
+/** JSON in checksummed records, the format of all node files. */
 import type { Json } from '../contract.ts';
 import { encodeTextRecord, HEADER_BYTES, type FoundRecord } from './records.ts';
 import { plainJsonRecord } from './plain-json.ts';
@@ -13,7 +13,7 @@ export function encodeJson(json: Json): Uint8Array {
   return plainJsonRecord(json) ?? encodeTextRecord(JSON.stringify(json));
 }
 
-/** `undefined` when it is no text of JSON; with its checksum right, some other program wrote it. */
+/** Decodes UTF-8, or returns `undefined` if invalid. With a valid checksum, that means another program wrote it. */
 export function decodeText(payload: Uint8Array): string | undefined {
   try {
     return decoder.decode(payload);
@@ -32,8 +32,9 @@ export function parseJson(text: string | undefined): Json | undefined {
 }
 
 /**
- * The JSON in the records of a file, all at once, which is sooner done: with blanks and a comma in place of
- * each header the file is one list. `undefined` when one of them is no JSON: which it is, they tell one by one.
+ * Parses all records of a file with one `JSON.parse` call, which is faster: replacing each header with spaces and a
+ * comma turns the file into one array. Returns `undefined` if any record is invalid JSON; parse the records
+ * individually to find which.
  */
 export function parseAll(file: Uint8Array, records: readonly FoundRecord[]): readonly Json[] | undefined {
   if (records.length === 0) return [];
@@ -53,7 +54,7 @@ export function parseAll(file: Uint8Array, records: readonly FoundRecord[]): rea
   return Array.isArray(all) && all.length === records.length ? (all as readonly Json[]) : undefined;
 }
 
-/** A file that can't be read as what it should be. The node must not serve. */
+/** Error for a damaged or invalid file. The node must not serve requests. */
 export class CorruptFile extends Error {
   constructor(file: string, offset: number, what: string) {
     super(`${file}: ${what} at byte ${offset}`);

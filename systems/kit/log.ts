@@ -1,16 +1,16 @@
 /**
- * The log: entries in memory, and the same on disk as a write-ahead log.
+ * A log of entries, kept in memory and in a write-ahead log on disk.
  *
- * The file is a sequence of records: where the log starts (the position before its first entry), and
- * runs of entries `from` an index. A run that begins before the end of what is already there replaces
- * everything from there on, so a conflicting suffix is deleted by writing what follows it; the file is
- * only appended to, save when a snapshot makes its beginning unnecessary and it is rewritten.
+ * The file is a sequence of records: the start of the log (the position before its first entry), and runs of entries
+ * that begin at index `from`. A run that begins before the current end replaces everything from that index onwards, so
+ * a conflicting suffix is deleted by writing its replacement. The file is append-only, except that it is rewritten when
+ * a snapshot makes its beginning obsolete.
  *
- * Whatever is synced ends with a seal, an empty record. So what was promised to others never stands last
- * in the file: damage to it has a whole record behind it and is told from a torn write, and where the seal
- * itself is damaged and cut off, nothing is lost.
+ * Every sync ends with a seal, an empty record, so acknowledged entries are never last in the file. Damage to them is
+ * followed by an intact record, which distinguishes it from a torn write. If the seal itself is damaged and truncated,
+ * nothing is lost.
  *
- * One sync at a time: what is appended while it is under way waits for the next one (group commit).
+ * Only one sync runs at a time. Entries appended during a sync wait for the next one (group commit).
  */
 import type { Disk, DiskToken, Json } from '../contract.ts';
 import { isCount, isList, isObject } from '../../history/json.ts';
@@ -20,22 +20,22 @@ import { recordOf } from './run-record.ts';
 import { allocateBytes } from './slab.ts';
 
 const FILE = 'log';
-/** Entries in one record of a rewritten file; bounds the text in memory at once. */
+/** Entries per record when the file is rewritten. Limits the size of each JSON string in memory. */
 const REWRITE_RUN = 1024;
 
-/** A place in the log, and the term that tells it from the same place in another log. */
+/** A log index, with the term that distinguishes the entry from one at the same index in another log. */
 export interface Position {
   readonly index: number;
   readonly term: number;
 }
 
-/** Arrays, not objects: they cross networks and go to disks as JSON, and field names would be half of it. */
+/** Entries are arrays: they are sent and stored as JSON, and field names would double their size. */
 type LogEntry = readonly [term: number, ...rest: readonly Json[]];
 
-/** What the log has to know of a system's entries. */
+/** System-specific validation and sizing of log entries. */
 export interface EntryKind<Entry extends LogEntry> {
   readonly is: (json: Json) => json is Entry;
-  /** Characters that count against the size of a message. */
+  /** Returns the number of characters that count towards the message size limit. */
   readonly size: (entry: Entry) => number;
 }
 
@@ -46,12 +46,12 @@ export class Log<Entry extends LogEntry> {
   #entries: Entry[] = [];
   #startPosition: Position = { index: 0, term: 0 };
   #durableIndex = 0;
-  /** The sync or rewrite under way, and the last index that is durable when it is done. */
+  /** The sync or rewrite in progress, and the last index that is durable once it completes. */
   #flush: { readonly token: DiskToken; upTo: number } | undefined;
   #dirty = false;
   #mustRewrite = false;
 
-  /** Without `fsync`, what was handed to the disk passes for durable. */
+  /** If `fsync` is false, written entries count as durable without a sync. */
   constructor(disk: Disk, kind: EntryKind<Entry>, fsync = true) {
     this.#disk = disk;
     this.#kind = kind;
@@ -71,7 +71,7 @@ export class Log<Entry extends LogEntry> {
     return this.#entries.length > 0 ? this.#entries[this.#entries.length - 1]![0] : this.#startPosition.term;
   }
 
-  /** All entries up to here are on disk. */
+  /** The last index that is durable on disk. */
   get durable(): number {
     return this.#durableIndex;
   }
@@ -84,12 +84,12 @@ export class Log<Entry extends LogEntry> {
     return this.#entries[index - this.#startPosition.index - 1];
   }
 
-  /** `undefined` when the log doesn't hold the index, before its start or after its end. */
+  /** Returns the term at `index`, or `undefined` if the index is before the log's start or after its end. */
   termAt(index: number): number | undefined {
     return index === this.#startPosition.index ? this.#startPosition.term : this.at(index)?.[0];
   }
 
-  /** Entries from `index`, at most `count`, and about `characters` (one entry at least). */
+  /** Returns up to `count` entries from `index`, stopping after the entry that brings their size to `characters`. */
   slice(index: number, count: number, characters: number): Entry[] {
     const from = index - this.#startPosition.index - 1;
     let size = 0;
@@ -100,7 +100,7 @@ export class Log<Entry extends LogEntry> {
     return this.#entries.slice(from, to);
   }
 
-  /** The first index with a term of at least `term`; one past the end when there is none. */
+  /** Returns the first index with a term of at least `term`, or one past the end if there is none. */
   firstOfTerm(term: number): number {
     let low = 0;
     let high = this.#entries.length;
@@ -112,7 +112,7 @@ export class Log<Entry extends LogEntry> {
     return this.#startPosition.index + 1 + low;
   }
 
-  /** Makes `entries` the log from index `from` on, deleting what was there. Durable only once `durable` says so. */
+  /** Replaces the log from index `from` onwards with `entries`. They are not durable until `durable` covers them. */
   write(from: number, entries: readonly Entry[]): void {
     this.#cut(from - 1);
     for (const entry of entries) this.#entries.push(entry);
@@ -121,7 +121,7 @@ export class Log<Entry extends LogEntry> {
     this.sync();
   }
 
-  /** Syncs what isn't yet, unless a sync is under way. */
+  /** Syncs pending writes, unless a sync is already in progress. */
   sync(): void {
     if (!this.#fsync) {
       this.#dirty = false;
@@ -136,7 +136,10 @@ export class Log<Entry extends LogEntry> {
     this.#dirty = false;
   }
 
-  /** True when the token was one of this file's. Call `sync` after appending what should share the next one. */
+  /**
+   * Handles a disk completion and returns whether the token belongs to this file. Afterwards, append any entries that
+   * should share the next sync and call `sync`.
+   */
   completed(token: DiskToken): boolean {
     if (this.#flush?.token !== token) return false;
     this.#durableIndex = Math.max(this.#durableIndex, this.#flush.upTo);
@@ -144,7 +147,7 @@ export class Log<Entry extends LogEntry> {
     return true;
   }
 
-  /** Forgets the entries up to `index`; a durable snapshot holds what they did. */
+  /** Discards the entries up to `index`, which a durable snapshot must cover. */
   compact(index: number): void {
     const term = this.termAt(index);
     if (term === undefined || index === this.#startPosition.index) return;
@@ -152,33 +155,33 @@ export class Log<Entry extends LogEntry> {
     this.#restartAt({ index, term });
   }
 
-  /** Forgets everything; the log goes on after `position`, up to which a durable snapshot holds it. */
+  /** Discards all entries and continues the log after `position`, which a durable snapshot must cover. */
   reset(position: Position): void {
     this.#entries = [];
     this.#durableIndex = position.index;
-    // The rewrite must not wait for a sync under way, or a run appended meanwhile would stand in the old
-    // file with a gap before it. That sync's completion says nothing any more.
+    // The rewrite must not wait for a sync in progress, or a run appended in the meantime would follow a gap in the old
+    // file. The completion of that sync is ignored.
     this.#flush = undefined;
     this.#restartAt(position);
   }
 
   /**
-   * Reads the file, on start. Returns the bytes cut off a torn end, with their place.
-   * Throws `CorruptFile` where it is damaged anywhere else.
+   * Reads the file at startup. If a torn tail was truncated, returns its offset and length in bytes. Throws
+   * `CorruptFile` for any other damage.
    */
   recover(): { readonly offset: number; readonly bytes: number } | undefined {
     const bytes = this.#disk.read(FILE);
     if (bytes === undefined) return undefined;
     const { records, end, ending } = scanRecords(bytes);
     if (ending === 'corrupt') throw new CorruptFile(FILE, end, 'damaged record');
-    const written = records.filter(({ length }) => length > 0); // others are seals
+    const written = records.filter(({ length }) => length > 0); // empty records are seals
     const all = parseAll(bytes, written);
     for (const [at, record] of written.entries()) {
       const problem = this.#replay(all?.[at] ?? parseJson(decodeText(record.payload)));
       if (problem !== undefined) throw new CorruptFile(FILE, record.offset, problem);
     }
     if (ending === 'torn') this.#disk.truncate(FILE, end);
-    // What can be read is not therefore durable: a process may have died between its write and its sync.
+    // Readable data may not be durable: the process may have crashed between a write and its sync.
     this.#durableIndex = this.#startPosition.index;
     this.#dirty = true;
     this.sync();
@@ -206,7 +209,7 @@ export class Log<Entry extends LogEntry> {
     if (lastIndex >= this.lastIndex) return;
     this.#entries.length = Math.max(0, lastIndex - this.#startPosition.index);
     this.#durableIndex = Math.min(this.#durableIndex, lastIndex);
-    // What a sync under way makes durable beyond this is what was just deleted.
+    // Beyond this index, the sync in progress covers only the entries that were just deleted.
     if (this.#flush !== undefined) this.#flush.upTo = Math.min(this.#flush.upTo, lastIndex);
   }
 

@@ -1,12 +1,12 @@
 /**
- * Records of short and plain JSON, which most of a log are, written straight as bytes, without a text in between,
- * and many into one piece of memory. Anything else is left to `JSON`.
+ * Fast path for the short, simple JSON values that make up most of a log. Encodes records directly to bytes in a shared
+ * buffer, without an intermediate string. Callers fall back to `JSON.stringify` for other values.
  */
 import type { Json } from '../contract.ts';
 import { HEADER_BYTES, sealed } from './records.ts';
 
 const PIECE = 1 << 16;
-/** Longer ones are left to others. */
+/** Maximum record size in bytes for the fast path. */
 const LONGEST = 2048;
 const QUOTE = 34;
 const COMMA = 44;
@@ -21,9 +21,9 @@ let memory = new ArrayBuffer(PIECE);
 let piece = new Uint8Array(memory);
 let used = 0;
 
-/** Undefined where it is too long, or has what JSON writes in another way than it is. */
+/** Encodes a record. Returns undefined if it is too long or has a value that needs escaping or conversion. */
 export function plainJsonRecord(json: Json): Uint8Array | undefined {
-  // The marks that close lists and objects are as many as those that open them: so there is room for all.
+  // Closing brackets are written unchecked. There are no more of them than opening ones, so twice the limit suffices.
   if (used + 2 * LONGEST > PIECE) {
     memory = new ArrayBuffer(PIECE);
     piece = new Uint8Array(memory);
@@ -36,9 +36,9 @@ export function plainJsonRecord(json: Json): Uint8Array | undefined {
   return sealed(record);
 }
 
-/** Each of these writes at `at`, before `end`, and gives the place behind what it wrote, or this. */
+/** Returned by the `put` functions on failure. Each writes at `at`, before `end`, and returns the next offset. */
 const FAILED = -1;
-/** Room for the longest number, or for a word, and a mark behind it. */
+/** Bytes needed for the longest number or keyword, plus a delimiter. */
 const ROOM = 32;
 
 function put(json: Json | undefined, to: Uint8Array, at: number, end: number): number {

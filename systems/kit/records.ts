@@ -1,16 +1,14 @@
 /**
- * Checksummed records, back to back in a file: how the systems tell what they wrote from what a crash
- * or a bad disk left behind.
+ * Checksummed records, stored consecutively in a file, so that a system can detect damage from a crash or a bad disk.
  *
- * A record is a 12-byte header (payload length, CRC-32 of the payload, CRC-32 of those eight bytes; all
- * little-endian) and the payload. The header has a sum of its own because a damaged length would
- * otherwise pass for a record that runs over the end of the file, which is what a torn write looks like:
- * everything after it would be thrown away as unwritten.
+ * A record is a 12-byte header (payload length, CRC-32 of the payload, CRC-32 of those eight bytes; all little-endian)
+ * and the payload. The header has its own checksum because a damaged length could otherwise look like a record that
+ * extends past the end of the file. That would be mistaken for a torn write, and all later records would be discarded.
  *
- * A crash loses a suffix of what was not synced, so a torn record has nothing whole after it. A bad
- * record with a whole one behind it is therefore corruption, never a torn tail. A synced last record that
- * rotted later can't be told from a torn one (Alagappan et al., "Protocol-Aware Recovery for
- * Consensus-Based Storage", FAST 2018): a node that promises what is in it must sync another one behind it.
+ * A crash loses a suffix of the unsynced data, so no intact record follows a torn one. A bad record followed by an
+ * intact one is therefore corruption, never a torn tail. A synced last record that is corrupted later cannot be
+ * distinguished from a torn one (Alagappan et al., "Protocol-Aware Recovery for Consensus-Based Storage", FAST 2018),
+ * so a node must sync another record after any record whose contents it acknowledges.
  */
 import { crc32 } from './crc32.ts';
 import { allocateBytes } from './slab.ts';
@@ -21,9 +19,9 @@ const encoder = new TextEncoder();
 /** A record in a file's bytes. */
 export class FoundRecord {
   readonly #file: Uint8Array;
-  /** Byte offset of its header in the file. */
+  /** Byte offset of the record's header in the file. */
   readonly offset: number;
-  /** Of its payload. */
+  /** Payload length in bytes. */
   readonly length: number;
 
   constructor(file: Uint8Array, offset: number, length: number) {
@@ -41,9 +39,9 @@ export class FoundRecord {
 
 export interface Scan {
   readonly records: readonly FoundRecord[];
-  /** Where the last good record ends. */
+  /** Byte offset of the end of the last valid record. */
   readonly end: number;
-  /** What follows it: nothing, a torn write (to be cut off at `end`), or damage (at `end`). */
+  /** The content at `end`: nothing, a torn write (to be truncated), or corruption. */
   readonly ending: 'clean' | 'torn' | 'corrupt';
 }
 
@@ -53,7 +51,7 @@ export function encodeRecord(payload: Uint8Array): Uint8Array {
   return sealed(record);
 }
 
-/** The record of a text in UTF-8. One that is all ASCII, as most are, is encoded where it is to stand. */
+/** Encodes a string as a UTF-8 record. ASCII, the common case, is encoded in place without a copy. */
 export function encodeTextRecord(text: string): Uint8Array {
   const record = allocateBytes(HEADER_BYTES + text.length);
   if (text.length <= SHORT && putAscii(record, text)) return sealed(record);
@@ -61,7 +59,7 @@ export function encodeTextRecord(text: string): Uint8Array {
   return read === text.length ? sealed(record) : encodeRecord(encoder.encode(text));
 }
 
-/** Up to about here a loop is faster than a call of the encoder, and most records of a log are shorter. */
+/** Approximate length up to which a loop is faster than `TextEncoder`. Most log records are shorter. */
 const SHORT = 200;
 
 function putAscii(record: Uint8Array, text: string): boolean {
@@ -73,7 +71,7 @@ function putAscii(record: Uint8Array, text: string): boolean {
   return true;
 }
 
-/** Writes the header of the payload that stands behind it. */
+/** Fills in the header of a record whose payload is already in place. */
 export function sealed(record: Uint8Array): Uint8Array {
   putUint32(record, 0, record.length - HEADER_BYTES);
   putUint32(record, 4, crc32(record, HEADER_BYTES, record.length));
@@ -88,7 +86,7 @@ function putUint32(bytes: Uint8Array, at: number, value: number): void {
   bytes[at + 3] = value >>> 24;
 }
 
-/** All records of a file's content, and the state of its end. */
+/** Returns a file's records up to the first invalid one, and how the file ends. */
 export function scanRecords(bytes: Uint8Array): Scan {
   const records: FoundRecord[] = [];
   let end = 0;
@@ -103,14 +101,14 @@ export function scanRecords(bytes: Uint8Array): Scan {
   return { records, end, ending: 'clean' };
 }
 
-/** The payload of the record that begins at `offset`, a view into `bytes`; undefined when none does. */
+/** Returns the payload of the record at `offset` as a view into `bytes`, or undefined if there is no valid record. */
 export function recordAt(bytes: Uint8Array, offset: number): Uint8Array | undefined {
   const length = lengthAt(bytes, offset);
   const from = offset + HEADER_BYTES;
   return length === undefined ? undefined : bytes.subarray(from, from + length);
 }
 
-/** Of the payload of the record that begins there. */
+/** Returns the payload length of the record at `offset`, or undefined if there is no valid record. */
 function lengthAt(bytes: Uint8Array, offset: number): number | undefined {
   if (bytes.length - offset < HEADER_BYTES) return undefined;
   if (uint32At(bytes, offset + 8) !== crc32(bytes, offset, offset + 8)) return undefined;

@@ -1,12 +1,12 @@
 /**
- * The record of a run of log entries. In a simulation replicas write the same ones, one after the other: what one has
- * made the others take.
+ * Encodes a run of log entries as a record, with a cache. In a simulation the replicas write the same runs one after
+ * another, so they can share one encoding.
  */
 import type { Json } from '../contract.ts';
 import { isList } from '../../history/json.ts';
 import { encodeJson } from './json-records.ts';
 
-/** So many runs are remembered, by where they begin. */
+/** Number of cached runs. The cache is indexed by a run's first index. */
 const RECENT = 8;
 const recent: { readonly from: number; readonly entries: readonly Json[]; readonly record: Uint8Array }[] =
   [];
@@ -19,7 +19,7 @@ export function recordOf(from: number, entries: readonly Json[]): Uint8Array {
   return record;
 }
 
-/** Of lists; what else has members counts as different. */
+/** Deep equality for arrays. Other objects are compared by identity. */
 function areSame(a: readonly Json[], b: readonly Json[]): boolean {
   if (a.length !== b.length) return false;
   for (let at = 0; at < a.length; at++) {

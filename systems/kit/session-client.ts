@@ -1,19 +1,20 @@
 /**
- * A client of a service with sessions: one session (thesis §6.3), one operation at a time, one request at a time.
- * It goes to the node it believes to be the leader, follows hints, and asks another node with the same
- * session and sequence number when no answer comes, until the operation's time is over.
+ * Client for a service with sessions (thesis §6.3). It has one session and runs one operation and one request at a
+ * time. It sends to the presumed leader and follows redirects. If no reply arrives, it retries on another node with the
+ * same session and sequence number until the operation times out.
  *
- * `doubt` is the heart of it: whether an attempt of this operation may have had an effect, or may yet.
+ * `doubt` decides between `fail` and `info`: it records whether any attempt of the operation may have taken effect, or
+ * still may.
  */
 import type { Answer, Client, ClientEnv, Completion, Invocation, Json, NodeId } from '../contract.ts';
 import { parseResponse, type Response } from './session-protocol.ts';
 import type { SessionId } from './sessions.ts';
 
-/** The `error` of a cas that found another value; as in the history. */
+/** The `error` recorded in the history for a cas that found a different value. */
 const MISMATCH = 'mismatch';
-/** Wait before asking again when no leader is known, ms: between one and two of these. */
+/** Retry delay in ms if no leader is known. The actual delay is one to two times this value. */
 const BACKOFF = 10;
-/** Hints followed at once, one after the other; two nodes may each take the other for the leader. */
+/** Maximum consecutive redirects without a backoff. Two nodes may each name the other as leader. */
 const MAX_HOPS = 2;
 
 interface Operation {
@@ -23,19 +24,19 @@ interface Operation {
   readonly done: (completion: Completion) => void;
   doubt: boolean;
   hops: number;
-  /** Of the last refusal: what to say when time is over and nothing was in doubt. */
+  /** Reason for the last failed attempt. Reported on timeout if no attempt can have taken effect. */
   trouble: string;
 }
 
-/** What a system's clients differ in. */
+/** System-specific client configuration. */
 export interface Service {
-  /** Who may be asked, sorted. */
+  /** The nodes that accept requests, sorted. */
   readonly nodes: readonly NodeId[];
-  /** Whether it changes nothing, so needs no session. */
+  /** Returns whether an operation is read-only and therefore needs no session. */
   readonly isRead: (invocation: Invocation) => boolean;
-  /** Functions whose answer is the completion's value. */
+  /** Operations whose response becomes the completion's value. */
   readonly answering: readonly string[];
-  /** How long one node is waited for before another is asked, ms. */
+  /** Timeout in ms for one node, after which the client tries another. */
   readonly attemptTimeout: number;
 }
 
@@ -47,7 +48,7 @@ export class SessionClient implements Client {
   #seq = 0;
   #operation: Operation | undefined;
   #cancelBackoff: (() => void) | undefined;
-  /** It waits to ask again. */
+  /** The operation that is waiting to be retried. */
   #paused: Operation | undefined;
 
   constructor(env: ClientEnv, service: Service) {
@@ -95,9 +96,9 @@ export class SessionClient implements Client {
     });
   }
 
-  /** No answer, or one that makes no sense, which says as little. */
+  /** Handles a missing or malformed reply. */
   #unanswered(operation: Operation, registers: boolean, answer: Answer): void {
-    // A registration in doubt leaves at worst an unused session.
+    // A registration with an unknown outcome at worst leaves an unused session.
     if (answer.kind !== 'not-sent' && !registers) operation.doubt = true;
     operation.trouble = answer.kind === 'not-sent' ? 'unreachable' : 'timeout';
     this.#tryNext(operation);
@@ -137,8 +138,8 @@ export class SessionClient implements Client {
         return;
       }
       case 'session-expired':
-        // An earlier attempt may have taken effect before the session went. If there was none in doubt
-        // the operation was never executed, and a new session may ask for it.
+        // An earlier attempt may have taken effect before the session expired. If no attempt is in doubt, the operation
+        // was never executed and can be retried in a new session.
         this.#session = undefined;
         if (operation.doubt) this.#finish(operation, { type: 'info', error: refused, node });
         else this.#attempt(operation);
@@ -147,7 +148,7 @@ export class SessionClient implements Client {
         operation.trouble = refused;
         this.#pause(operation);
         return;
-      // The state machine's own answer, recorded: what the first attempt was told too.
+      // The state machine records these results in the session, so the first attempt had the same result.
       case 'value-too-large':
       case 'conflict':
         this.#finish(operation, { type: 'fail', error: refused, node });

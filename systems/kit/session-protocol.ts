@@ -1,26 +1,24 @@
-/**
- * What a service with sessions says to its clients, on the wire: the one place that nodes and clients share.
- */
+/** Wire format of the responses of a service with sessions, shared by nodes and clients. */
 import type { Json, Message, NodeId } from '../contract.ts';
 import { isObject } from '../../history/json.ts';
 
-/** What the state machine says to a command. Recorded with the session, so the same is said again. */
+/** The state machine's result for a command. Stored in the session, so that a retry gets the same result. */
 export type Outcome =
   | { readonly ok: Json }
-  /** A cas found another value. */
+  /** A cas found a different value. */
   | { readonly mismatch: true }
   | { readonly refused: 'session-expired' | 'stale-request' | 'value-too-large' | 'conflict' };
 
 export type Response =
   | Outcome
-  /** It certainly had no effect, and never will. */
+  /** The request had no effect and never will. */
   | { readonly refused: 'not-leader'; readonly leader: NodeId | null }
   | { readonly refused: 'overloaded' }
   | { readonly refused: 'bad-request'; readonly why: string }
-  /** It may have had an effect, or may yet. */
+  /** The request may have taken effect, or still may. */
   | { readonly unknown: 'lost-leadership' };
 
-/** A node's answer; `undefined` when it is none. */
+/** Parses a node's response. Returns `undefined` if it is invalid. */
 export function parseResponse(body: Message): Response | undefined {
   if (!isObject(body)) return undefined;
   if (body.ok !== undefined) return { ok: body.ok };

@@ -1,23 +1,23 @@
 /**
- * Client sessions (Ongaro's thesis §6.3): what makes every command take effect at most once. They are part
- * of the replicated state, so a node that takes over, restarts or goes on from a snapshot knows them too; and
- * they change only as commands are applied, so every replica expires the same ones.
+ * Client sessions (Ongaro's thesis §6.3), which make each command take effect at most once. Sessions are part of the
+ * replicated state, so they survive failover, restarts and snapshots. They change only when commands are applied, so
+ * every replica expires the same sessions.
  */
 import { mix } from './fingerprint.ts';
 
-/** The position in the log of the command that registered it. */
+/** The log index of the command that registered the session. */
 export type SessionId = number;
 
 export interface Session<Outcome> {
-  /** Of the last command applied; each client has one command at a time, so one is enough. */
+  /** Sequence number of the last command applied. One is enough, because a client runs one command at a time. */
   readonly seq: number;
   readonly outcome: Outcome;
 }
 
-/** As a snapshot holds them, in order of last use. */
+/** Sessions in snapshot format, least recently used first. */
 export type SessionRows<Outcome> = readonly (readonly [SessionId, number, Outcome])[];
 
-/** In the order of last use each knows its neighbours: to put a used one at the end costs no search. */
+/** A session in a doubly linked LRU list, so that moving it to the end takes constant time. */
 interface Listed<Outcome> extends Session<Outcome> {
   readonly id: SessionId;
   seq: number;
@@ -28,7 +28,7 @@ interface Listed<Outcome> extends Session<Outcome> {
 
 export class Sessions<Outcome> {
   readonly #byId = new Map<SessionId, Listed<Outcome>>();
-  /** By last use, as the log has it. */
+  /** Ends of the LRU list. Recency follows log order. */
   #oldest: Listed<Outcome> | undefined;
   #newest: Listed<Outcome> | undefined;
   readonly #max: number;
@@ -38,7 +38,7 @@ export class Sessions<Outcome> {
     this.#max = max;
   }
 
-  /** Of which commands the sessions had applied: the same on replicas alike. */
+  /** Hash of each session's ID and last sequence number. Equal on replicas with the same state. */
   get digest(): number {
     return this.#sum;
   }
@@ -47,7 +47,7 @@ export class Sessions<Outcome> {
     return this.#byId.get(id);
   }
 
-  /** A new session, of which `outcome` is told for sequence number 0. True when one had to make room for it. */
+  /** Opens a session with `outcome` as the result of sequence number 0. Returns whether a session was evicted. */
   open(id: SessionId, outcome: Outcome): boolean {
     const full = this.#byId.size >= this.#max;
     if (full && this.#oldest !== undefined) {
@@ -60,7 +60,7 @@ export class Sessions<Outcome> {
     return full;
   }
 
-  /** Its command `seq` has been applied. */
+  /** Records the outcome of the session's command `seq`. */
   applied(id: SessionId, seq: number, outcome: Outcome): void {
     const known = this.#byId.get(id);
     if (known === undefined) {
@@ -94,7 +94,7 @@ export class Sessions<Outcome> {
     for (const [id, seq, outcome] of rows) this.applied(id, seq, outcome);
   }
 
-  /** As the one used last. */
+  /** Links the session as the most recently used. */
   #list(session: Listed<Outcome>): void {
     session.before = this.#newest;
     session.after = undefined;

@@ -1,6 +1,6 @@
 /**
- * Small byte arrays, cut from shared slabs. An array with a buffer of its own costs an allocation outside the heap and a
- * visit by the garbage collector, and a simulated run makes hundreds of them.
+ * Allocates small byte arrays from shared slabs. An array with its own buffer costs an off-heap allocation and garbage
+ * collector work, and a simulated run creates hundreds of arrays.
  */
 const SLAB = 1 << 16;
 const LARGEST = SLAB / 8;
@@ -8,7 +8,7 @@ const LARGEST = SLAB / 8;
 let slab = new ArrayBuffer(SLAB);
 let used = 0;
 
-/** Zeroed, and never handed out twice. Its `buffer` may hold other arrays: don't transfer it. */
+/** Returns zeroed bytes that are never reused. The `buffer` may be shared with other arrays: do not transfer it. */
 export function allocateBytes(length: number): Uint8Array {
   if (length > LARGEST) return new Uint8Array(length);
   if (used + length > SLAB) {

@@ -1,6 +1,6 @@
 /**
- * Snapshots (paper §7): the state up to a position of the log, on disk as one atomically replaced file,
- * and in memory as the text that is sent in chunks to followers that the log no longer reaches.
+ * Snapshots (paper §7): the state up to a log position. A snapshot is stored in one atomically replaced file, and kept
+ * in memory as a string that is sent in chunks to followers that need compacted entries.
  */
 import type { Disk, DiskToken, Json, NodeId } from '../contract.ts';
 import { isCount, isObject } from '../../history/json.ts';
@@ -16,7 +16,7 @@ export interface Snapshot {
   readonly text: string;
 }
 
-/** A part of a snapshot on its way: characters from `offset` of the `size` that the one up to `index` has. */
+/** A chunk at `offset` of the snapshot that ends at `index` and is `size` characters long. */
 interface Chunk {
   readonly term: number;
   readonly index: number;
@@ -37,7 +37,7 @@ export class Snapshots<State extends Json> {
     this.#isState = isState;
   }
 
-  /** The newest that is durable. */
+  /** The newest durable snapshot. */
   get latest(): Snapshot | undefined {
     return this.#newest;
   }
@@ -46,12 +46,12 @@ export class Snapshots<State extends Json> {
     return this.#writing !== undefined;
   }
 
-  /** Reads the file, on start. Throws `CorruptFile`. */
+  /** Reads the file at startup. Throws `CorruptFile`. */
   recover(): { readonly position: Position; readonly state: State } | undefined {
     const bytes = this.#disk.read(FILE);
     if (bytes === undefined) return undefined;
     const { records, end, ending } = scanRecords(bytes);
-    // The file is only ever replaced as a whole, so nothing of it can be torn.
+    // The file is always replaced atomically, so it cannot have a torn write.
     if (ending !== 'clean' || records.length !== 1) throw new CorruptFile(FILE, end, 'damaged record');
     const text = decodeText(records[0]!.payload) ?? '';
     const content = decodeSnapshot(text, this.#isState);
@@ -60,12 +60,12 @@ export class Snapshots<State extends Json> {
     return content;
   }
 
-  /** Starts writing; not while busy. */
+  /** Starts writing a snapshot. Must not be called while `busy`. */
   write(written: Written<State>): void {
     this.#writing = { ...written, token: this.#disk.replace(FILE, encodeTextRecord(written.snapshot.text)) };
   }
 
-  /** What has become durable, when the token was this file's. */
+  /** Handles a disk completion. Returns the snapshot that became durable if the token belongs to this file. */
   completed(token: DiskToken): Written<State> | undefined {
     const written = this.#writing;
     if (written?.token !== token) return undefined;
@@ -75,8 +75,9 @@ export class Snapshots<State extends Json> {
   }
 
   /**
-   * Takes a chunk that a leader sent. Chunks come in order, one after the other is acknowledged; what
-   * does not continue the text so far starts it anew or is passed over. Returns how much is there.
+   * Buffers a chunk from a leader, which sends each chunk after the previous one is acknowledged. A chunk of a
+   * different snapshot restarts the buffer, and a chunk at the wrong offset is ignored. Returns the number of
+   * characters buffered.
    */
   receive(from: NodeId, chunk: Chunk): number {
     if (this.#inbox === undefined || !continues(this.#inbox, from, chunk)) {
@@ -88,7 +89,7 @@ export class Snapshots<State extends Json> {
     return this.#inbox.text.length;
   }
 
-  /** Starts writing what was received, once it is whole. A whole text that is no snapshot is thrown away. */
+  /** Starts writing the received snapshot if it is complete. Discards it if it is invalid. */
   writeReceived(): void {
     if (this.busy || this.#inbox === undefined || this.#inbox.text.length < this.#inbox.size) return;
     const { text, index } = this.#inbox;
@@ -98,19 +99,19 @@ export class Snapshots<State extends Json> {
     } else this.#inbox = undefined;
   }
 
-  /** What was received is no longer needed. */
+  /** Discards the received chunks. */
   clearInbox(): void {
     this.#inbox = undefined;
   }
 }
 
-/** A snapshot on its way to the disk; with `install`, the state to go on from once it is there. */
+/** A snapshot being written. `install`, if set, is the state to load once the write completes. */
 interface Written<State> {
   readonly snapshot: Snapshot;
   readonly install?: State;
 }
 
-/** What has come in of a leader's snapshot. Never more than one at a time. */
+/** The part of a leader's snapshot received so far. Only one snapshot is received at a time. */
 interface Inbox {
   readonly from: NodeId;
   readonly term: number;
@@ -119,7 +120,7 @@ interface Inbox {
   text: string;
 }
 
-/** Two leaders' snapshots up to the same index need not be the same text. */
+/** Whether `chunk` belongs to the buffered snapshot. Two leaders' snapshots of the same index can differ. */
 function continues(inbox: Inbox, from: NodeId, chunk: Chunk): boolean {
   return (
     inbox.from === from &&

@@ -1,7 +1,7 @@
 /**
- * The arbiter: a durable record, and the test-and-set on it (test-and-set.ts), one plea at a time. A plea
- * is not looked at while the answer to another one is still on its way to the disk, so each is held against
- * what the one before has made of the record, and no node is told of what a crash could take back.
+ * The arbiter: a durable record with a test-and-set operation (test-and-set.ts). Requests are processed one at a time,
+ * each after the previous one's write is durable. So each request is tested against the result of the previous one, and
+ * no reply reveals state that a crash could undo.
  */
 import type { DiskCompletion, Json, Node, NodeId, NodeStatus, RequestId } from '../contract.ts';
 import { DurableValue } from '../kit/durable-value.ts';
@@ -17,7 +17,7 @@ export class Arbiter implements Node {
   readonly #durable: DurableValue<TurnRecord>;
   #record: TurnRecord = FIRST_RECORD;
   #writing = false;
-  /** What was not yet looked at: of each node the newest, as it has one question at a time. */
+  /** Unprocessed requests. Only each node's newest is kept, because a node has one request outstanding at a time. */
   readonly #waiting = new Map<NodeId, PleaMessage>();
 
   constructor(env: MarkingEnv, bugs: Bugs) {
@@ -49,7 +49,7 @@ export class Arbiter implements Node {
   }
 
   onTimer(): void {
-    // It waits for nothing.
+    // The arbiter sets no timers.
   }
 
   onRequest(request: RequestId): void {

@@ -1,11 +1,11 @@
 /**
- * What does not follow from the state: where a random token and the time come from. The primary asks here
- * once, when it numbers the input, and what it was told goes into the log.
+ * The source of nondeterministic values: random tokens and the time. The primary generates the value once, when it
+ * assigns the input a log position, and stores the value in the log.
  */
 import type { Env } from '../contract.ts';
 import type { Chance, Input } from './input.ts';
 
-/** Of 64 bits: two alike are not to be expected. */
+/** Returns the nondeterministic value for an input. Tokens have 64 bits, so collisions are unlikely. */
 export function meet(input: Input, env: Env): Chance {
   switch (input[0]) {
     case 'draw':

@@ -1,7 +1,6 @@
 /**
- * What a replica's state was at some positions of the log, as a number: the last few, for an outside
- * observer to compare with what others had at the same ones. The epoch of the entry tells a position from
- * the same one in the log of another primary.
+ * Hashes of a replica's state at a few recent log positions, for comparison with other replicas. The entry's epoch
+ * distinguishes a position from the same position in another primary's log.
  */
 export type Digest = readonly [epoch: number, position: number, digest: number];
 

@@ -1,16 +1,16 @@
-/** What a replica tells of itself for the invariants: `NodeStatus.facts`. */
+/** The state a replica reports in `NodeStatus.facts` for checking invariants. */
 import { listAt } from '../../history/json.ts';
 import type { Json } from '../contract.ts';
 import type { Digest } from './digests.ts';
 
 export type Facts = {
-  /** The epochs in which it served. */
+  /** Epochs in which the replica served as primary. */
   readonly served: readonly number[];
-  /** What its state was at some positions of the log. */
+  /** Hashes of the replica's state at some log positions. */
   readonly digests: readonly Digest[];
 };
 
-/** As recorded, perhaps by another version: what is missing or has another form says nothing. */
+/** Parses recorded facts, possibly from another version. Missing or malformed fields are ignored. */
 export function factsIn(json: Json | undefined): Facts {
   return {
     served: listAt(json, 'served').filter((epoch) => typeof epoch === 'number'),

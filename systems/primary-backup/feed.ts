@@ -1,7 +1,7 @@
 /**
- * The primary's end of the logging channel to one follower: first the state as of one position of the log,
- * in chunks, while the primary goes on; then the log from that position, entries sent ahead of their
- * acknowledgements. What does not come in is sent again at a heartbeat.
+ * The primary's end of the logging channel to one follower. First sends the state as of one log position, in chunks,
+ * while the primary keeps serving. Then streams the log from that position without waiting for acknowledgements. Lost
+ * messages are resent at a heartbeat.
  */
 import type { NodeId } from '../contract.ts';
 import type { Bugs } from './bugs.ts';
@@ -11,36 +11,36 @@ import type { Guard } from './output.ts';
 import type { Settings } from './settings.ts';
 import type { Store } from './store.ts';
 
-/** Messages' worth of entries that may be under way. */
+/** Maximum number of unacknowledged entries, in multiples of `maxBatch`. */
 const WINDOW = 32;
-/** Characters of keys and values in one message, about. */
+/** Approximate limit on the characters of keys and values in one message. */
 const MAX_BATCH_SIZE = 524_288;
-/** While the state is sent, the follower may be so many times further behind. */
+/** Multiplier for `lagBound` during a state transfer. */
 const TRANSFER_SLACK = 8;
 
 export class Feed implements Guard {
   readonly to: NodeId;
-  /** `syncing`; then the arbiter was asked to arm the flag for it; then it did. */
+  /** `syncing` at first, `asked` once the arbiter is asked to arm the flag for this follower, then `armed`. */
   stage: 'syncing' | 'asked' | 'armed' = 'syncing';
   readonly #env: MarkingEnv;
   readonly #store: Store;
   readonly #settings: Settings;
   readonly #bugs: Bugs;
   readonly #epoch: number;
-  /** What is left to send of the state; undefined once the log follows. */
+  /** The state transfer in progress. Undefined once the log is streaming. */
   #state: { readonly transfer: number; readonly text: string; offset: number } | undefined;
-  /** The position up to which the state was made. */
+  /** The log position of the transferred state. */
   #at: number;
-  /** Once the log follows: where it ended then, the next to send, and what has come in. */
+  /** Log positions: the end of the log when streaming began, the next to send, and the last received. */
   #target = 0;
   #next = 0;
   #received = 0;
   #durable = 0;
-  /** Since the last heartbeat something came in that was not there before. */
+  /** Whether the follower has received new data since the last heartbeat. */
   #progress = false;
   #quietTicks = 0;
 
-  /** `transfer`: a number that no other one of this epoch has. */
+  /** `transfer` must be unique within the epoch. */
   constructor(
     to: NodeId,
     epoch: number,
@@ -60,39 +60,39 @@ export class Feed implements Guard {
     this.#sendState();
   }
 
-  /** Position up to which it has the log on its disk. */
+  /** The last log position that is durable on the follower. */
   get acknowledged(): number {
     return this.#durable;
   }
 
-  /** It has the state, and the log follows. */
+  /** Whether the follower has the state and is receiving the log. */
   get streaming(): boolean {
     return this.#state === undefined;
   }
 
-  /** It has all that was there when it had the state, and what came since is on its way. */
+  /** Whether the follower has synced all entries that existed when streaming began. */
   get caughtUp(): boolean {
     return this.streaming && this.#durable >= this.#target;
   }
 
-  /** The first position that it may still need. */
+  /** The first log position that the follower may still need. */
   get needed(): number {
     return (this.streaming ? this.#durable : this.#at) + 1;
   }
 
-  /** Flow control: it is so far behind that the primary has to wait for it. */
+  /** Flow control: whether the follower is so far behind that the primary must wait. */
   get lags(): boolean {
     const { lagBound } = this.#settings;
     const behind = this.#store.log.lastIndex + 1 - this.needed;
     return behind >= (this.streaming ? lagBound : lagBound * TRANSFER_SLACK);
   }
 
-  /** How long nothing has come from it, ms, by heartbeats. */
+  /** Time in ms since the follower's last message, measured in heartbeats. */
   get quiet(): number {
     return this.#quietTicks * this.#settings.heartbeat;
   }
 
-  /** Sends what was added to the log, as far as the window reaches. */
+  /** Sends new log entries, up to the window limit. */
   push(): void {
     const { log } = this.#store;
     if (!this.streaming) return;
@@ -126,7 +126,7 @@ export class Feed implements Guard {
     if (!this.streaming) return;
     if (received > this.#received) this.#progress = true;
     this.#durable = Math.max(this.#durable, durable);
-    // Less than before: it was restarted, and what it had not synced is gone. Or this comes late.
+    // `received` can decrease if the follower restarted and lost unsynced entries, or if this ack was delayed.
     this.#received = Math.max(received, this.#durable);
     this.push();
   }
@@ -143,7 +143,7 @@ export class Feed implements Guard {
     } else state.offset = received;
   }
 
-  /** The state is there: the log follows, from the position up to which the state was made. */
+  /** Starts streaming the log from the position of the installed state. */
   #follow(): void {
     this.#state = undefined;
     this.#target = this.#store.log.lastIndex;

@@ -1,6 +1,6 @@
 /**
- * A backup at work, or one that is about to be: it takes in a primary's state, and replays its log in order.
- * It acknowledges what is on its disk. Outputs are discarded.
+ * The replication side of a backup or prospective backup. Receives the primary's state, replays the primary's log in
+ * order and acknowledges entries once they are on disk. Outputs are discarded.
  */
 import type { NodeId } from '../contract.ts';
 import type { Bugs } from './bugs.ts';
@@ -11,10 +11,10 @@ import type { LogBatch, StateChunk } from './messages.ts';
 import { isState } from './state-machine.ts';
 import type { Store } from './store.ts';
 
-/** Batches that came before those that they follow; of more, the newest are let go, and will be repeated. */
+/** Maximum number of buffered out-of-order batches. Further batches are dropped, and the primary resends them. */
 const MAX_EARLY = 256;
 
-/** A state on its way here; never more than one. */
+/** A state transfer in progress. There is at most one. */
 interface Incoming {
   readonly from: NodeId;
   readonly epoch: number;
@@ -31,7 +31,7 @@ export class Follower {
   readonly #bugs: Bugs;
   #primary: NodeId | undefined;
   #incoming: Incoming | undefined;
-  /** By first position; all of the store's epoch. */
+  /** Out-of-order batches by first position. All belong to the store's epoch. */
   #early = new Map<number, readonly Entry[]>();
 
   constructor(env: MarkingEnv, store: Store, bugs: Bugs) {
@@ -40,7 +40,7 @@ export class Follower {
     this.#bugs = bugs;
   }
 
-  /** Entries of the epoch that this replica's copy is of. */
+  /** Handles a batch of entries, which must belong to this replica's epoch. */
   onBatch(from: NodeId, { from: first, entries }: LogBatch): void {
     this.#primary = from;
     if (first > this.#store.log.lastIndex + 1) this.#hold(first, entries);
@@ -48,7 +48,7 @@ export class Follower {
     this.#acknowledge();
   }
 
-  /** More of the log is on disk. */
+  /** Called when more of the log has become durable. */
   onDurable(): void {
     this.#acknowledge();
   }
@@ -56,7 +56,7 @@ export class Follower {
   onState(from: NodeId, chunk: StateChunk): void {
     const { epoch, transfer, at, size, offset, data } = chunk;
     if (epoch === this.#store.epoch && at <= this.#store.log.lastIndex) {
-      // It had joined this primary before, and has gone on from there.
+      // This replica synced with this primary earlier and already has the log up to that state.
       this.#env.reached('already-there');
       this.#env.send(from, { type: 'state-ack', epoch, transfer, received: size, installed: true });
       return;
@@ -78,7 +78,7 @@ export class Follower {
     this.installIncoming();
   }
 
-  /** Begins to write a state that has come in as a whole. */
+  /** Starts writing the incoming state to disk if it is complete. */
   installIncoming(): void {
     const incoming = this.#incoming;
     const store = this.#store;
@@ -94,7 +94,7 @@ export class Follower {
     store.install(incoming.epoch, incoming.at, state);
   }
 
-  /** The state is on disk, and is what this replica has now. */
+  /** Called when the received state is durable and loaded. */
   installed(): void {
     this.#early.clear();
     const incoming = this.#incoming;
@@ -104,7 +104,7 @@ export class Follower {
     this.#env.send(from, { type: 'state-ack', epoch, transfer, received: size, installed: true });
   }
 
-  /** What came early was of a log that this replica does not follow any more. */
+  /** Stops following the primary and discards its buffered batches. */
   leave(): void {
     this.#early.clear();
     this.#primary = undefined;

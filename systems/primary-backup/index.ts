@@ -1,4 +1,4 @@
-/** Primary/backup: a deterministic service on a primary and its backup, after VM-FT. */
+/** Primary/backup: a deterministic service on a primary and its backup, modelled on VM-FT. */
 import type { System } from '../contract.ts';
 import { SessionClient } from '../kit/session-client.ts';
 import { Arbiter } from './arbiter.ts';

@@ -1,7 +1,7 @@
 /**
- * The inputs of the service, and the entries of the log: an input, the epoch whose primary numbered it, and
- * whatever the primary met while executing it that does not follow from the state, so that a backup which
- * replays the entry does not meet something else (VM-FT, §2.1: non-deterministic events are logged).
+ * Service inputs and log entries. An entry holds an input, the epoch of the primary that logged it, and any
+ * nondeterministic value that the primary used, so that a backup replays the entry with the same result (VM-FT, §2.1:
+ * non-deterministic events are logged).
  */
 import type { Json } from '../contract.ts';
 import { isCount, isList, isText } from '../../history/json.ts';
@@ -16,12 +16,12 @@ export type Input =
   | readonly [f: 'cas', session: SessionId, seq: number, key: string, expected: string, value: string]
   | readonly [f: 'delete' | 'draw', session: SessionId, seq: number, key: string];
 
-/** A drawn token; a time in µs; null where the input says it all. */
+/** A random token, a time in µs, or null for a deterministic input. */
 export type Chance = string | number | null;
 
 export type Entry = readonly [epoch: number, input: Input, chance: Chance];
 
-/** Longer keys, and values written at once, are refused; appends may add up to more. */
+/** Length limits for a key and for a value in one input. Appends can grow a value beyond the limit. */
 const MAX_KEY = 1024;
 const MAX_VALUE = 262_144;
 const MAX_TOKEN = 64;
@@ -61,5 +61,5 @@ function sizeOf([, input]: Entry): number {
   return size;
 }
 
-/** What the log needs to know of them. */
+/** Entry validation and sizing, for `Log`. */
 export const entries: EntryKind<Entry> = { is: isEntry, size: sizeOf };

@@ -1,12 +1,12 @@
 /**
- * What primary and backup promise each other, as far as what nodes say of themselves can show it broken.
- * Each replica tells in its `facts` the epochs in which it has served (`served`), and as `digests` what its
- * state was at some positions of the log: `[epoch, position, digest]`, with the epoch whose primary numbered
- * the entry there. All of these stay true once they are.
+ * Checks the primary/backup invariants against the status that nodes report. A replica's `facts` list the epochs in
+ * which it served (`served`) and hashes of its state at some log positions (`digests`) as `[epoch, position, digest]`,
+ * where the epoch is that of the entry at the position. These facts never become false.
  *
- *  - No epoch is served by two nodes: the test-and-set lets one go live.
- *  - An epoch's primary numbers each position once, and a node that has its entry there has executed the same
- *    ones before, with the same results: so their states are the same.
+ * No two nodes serve in the same epoch, because the test-and-set lets only one go live.
+ *
+ * Nodes with an entry of the same epoch at the same position have the same state there. An epoch's primary assigns each
+ * position once, so those nodes executed the same earlier entries with the same results.
  */
 import type { Broken, Invariant, NodeSample } from '../contract.ts';
 import { FirstSaid } from '../kit/first-said.ts';

@@ -1,31 +1,31 @@
 /**
- * What nodes say to each other. Whatever comes in is parsed here, strictly: what does not fit is
- * `undefined`, and no other code of a node sees it.
+ * Messages between nodes. All incoming messages are validated strictly here: an invalid one parses to `undefined` and
+ * never reaches the rest of the node.
  */
 import type { Json, Message as Carried, NodeId } from '../contract.ts';
 import { isCount, isList, isObject } from '../../history/json.ts';
 import { entries, type Entry } from './input.ts';
 import { isTurnRecord, type Plea, type TurnRecord } from './test-and-set.ts';
 
-/** To the arbiter. The answer repeats `ask`, which no other question of this node has. */
+/** A request to the arbiter. `ask` is a request ID, unique for the sender, that the reply echoes. */
 export type PleaMessage = Plea & { readonly ask: number };
 
 export type Verdict = {
   readonly type: 'verdict';
   readonly ask: number;
   readonly granted: boolean;
-  /** As it is now. */
+  /** The arbiter's current record. */
   readonly record: TurnRecord;
 };
 
-/** From a primary to all: it serves. With `wanted` it has no backup, and takes any node that is willing. */
+/** Broadcast by a serving primary. `wanted` means that it has no backup and accepts any willing node. */
 export type Presence = { readonly type: 'presence'; readonly epoch: number; readonly wanted: boolean };
 
 export type Willing = { readonly type: 'willing'; readonly epoch: number };
 
 /**
- * The logging channel: entries from position `from` on; a heartbeat where there are none. With `armed`, the
- * receiver is in sync, as far as the primary knows.
+ * The logging channel: entries starting at position `from`, or a heartbeat if there are none. `armed` means that the
+ * primary considers the receiver in sync.
  */
 export type LogBatch = {
   readonly type: 'log';
@@ -35,7 +35,7 @@ export type LogBatch = {
   readonly armed: boolean;
 };
 
-/** How far the sender has the log, without gaps: in memory, and on disk. */
+/** The last contiguous log position that the sender has in memory (`received`) and on disk (`durable`). */
 export type Ack = {
   readonly type: 'ack';
   readonly epoch: number;
@@ -44,8 +44,8 @@ export type Ack = {
 };
 
 /**
- * State transfer: characters from `offset` of the `size` that the text of the state has. `at` is the
- * position of the log up to which entries made it; `transfer` tells one transfer from another.
+ * State transfer: a chunk at `offset` of a serialized state that is `size` characters long. `at` is the log position of
+ * the state, and `transfer` identifies the transfer.
  */
 export type StateChunk = {
   readonly type: 'state';
@@ -61,15 +61,15 @@ export type StateAck = {
   readonly type: 'state-ack';
   readonly epoch: number;
   readonly transfer: number;
-  /** Characters that have come in, without gaps. */
+  /** Number of contiguous characters received. */
   readonly received: number;
-  /** The state is on disk, or was there before. */
+  /** Whether the state is on disk, from this transfer or earlier. */
   readonly installed: boolean;
 };
 
 export type Message = PleaMessage | Verdict | Presence | Willing | LogBatch | Ack | StateChunk | StateAck;
 
-/** More than a correct primary ever sends at once. */
+/** Size limits, above anything that a correct primary sends. */
 const MAX_ENTRIES = 65_536;
 const MAX_CHUNK = 1_048_576;
 const MAX_STATE = 268_435_456;

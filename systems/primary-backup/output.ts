@@ -1,14 +1,13 @@
 /**
- * The output rule (VM-FT, §2.2): no output leaves the primary before the backup has acknowledged the log up
- * to the operation that produced it. So whatever a client was told is on the backup's disk, and a backup
- * that goes live is never behind what the world has seen. `cleared` is the rule, and there is no other place
- * that lets an output go.
+ * The output rule (VM-FT, §2.2): the primary sends no output until the backup has acknowledged the log up to the
+ * operation that produced it. Every result that a client has seen is therefore on the backup's disk and survives a
+ * failover. `cleared` implements the rule, and no other code releases outputs.
  *
- * The primary's own disk counts too: it may be the only one left after both have gone down. Alone, without
- * a backup that could take over, it is all that counts.
+ * The entry must also be on the primary's disk, because the primary may be the only node to recover after both crash.
+ * If no backup can take over, only the primary's disk is required.
  *
- * Reads are no exception. They are inputs with a position in the log, and a backup that acknowledges one was
- * still a backup then: a primary that has been superseded without knowing can't answer them.
+ * The rule also covers reads, which have log positions like other inputs. A node that acknowledges a read was still a
+ * backup at that time, so a primary that was superseded without knowing cannot serve reads.
  */
 import type { RequestId } from '../contract.ts';
 import type { Outcome } from '../kit/session-protocol.ts';
@@ -16,7 +15,7 @@ import type { Bugs } from './bugs.ts';
 import type { MarkingEnv } from './marks.ts';
 import type { Store } from './store.ts';
 
-/** The node that may take over, and how far it has acknowledged the log. */
+/** The backup that can take over, with the last log position that it acknowledged. */
 export interface Guard {
   readonly acknowledged: number;
 }
@@ -28,12 +27,12 @@ interface Held {
 }
 
 export class Output {
-  /** While a node may take over, or is about to be allowed to. */
+  /** Set while a backup is allowed, or about to be allowed, to take over. */
   guard: Guard | undefined;
   readonly #env: MarkingEnv;
   readonly #store: Store;
   readonly #bugs: Bugs;
-  /** By position. Those before `first` have been let go. */
+  /** Held outputs in log order. Those before `#first` have been released. */
   #held: Held[] = [];
   #first = 0;
   #lastReleased = 0;
@@ -44,7 +43,7 @@ export class Output {
     this.#bugs = bugs;
   }
 
-  /** Outputs of entries up to this position may leave. */
+  /** The last log position whose output may be released. */
   get cleared(): number {
     const onOwnDisk = this.#store.log.durable;
     if (this.guard === undefined || this.#bugs.has('no-output-rule')) return onOwnDisk;
@@ -64,7 +63,7 @@ export class Output {
     this.#held.push({ position, request, outcome });
   }
 
-  /** Lets go what may leave. */
+  /** Sends the outputs that the output rule allows. */
   release(): void {
     const { cleared } = this;
     this.#lastReleased = Math.max(this.#lastReleased, cleared);
@@ -81,7 +80,7 @@ export class Output {
     }
   }
 
-  /** Another one may serve by now: whether what is held has happened is not known here. */
+  /** Replies `unknown` to all held requests: another node may be primary by now, with or without their entries. */
   abandon(): void {
     if (this.waiting > 0) this.#env.reached('fate-unknown');
     for (const { request } of this.#held.slice(this.#first)) {

@@ -1,11 +1,11 @@
-/** What the fault `do` can have a cluster do: change who is a member, by asking the leader. */
+/** Actions for the `do` fault: add or remove a cluster member by sending a request to the leader. */
 import type { ClientEnv, NodeAction, NodeId } from '../contract.ts';
 import { isObject } from '../../history/json.ts';
 
-/** How long one answer may take, and how long the leader is looked for; ms. */
+/** Timeouts in ms: for a single request, and for the whole search for the leader. */
 const ANSWER = 500;
 const PATIENCE = 2000;
-/** Before it is asked for again: an election or another change is under way; ms. */
+/** Delay in ms before a retry, while an election or another membership change is in progress. */
 const PAUSE = 20;
 
 export const actions: { readonly [name: string]: NodeAction } = {

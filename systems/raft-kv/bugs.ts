@@ -1,6 +1,6 @@
 /**
- * The seeded bugs: real ways in which implementations of Raft have failed, each a few lines in the code
- * that does the work, off unless a plan names it. Grep for a name to see what it changes.
+ * Seeded bugs, modelled on real failures of Raft implementations. Each is a few lines in the normal code path and is
+ * disabled unless a plan names it. Grep for a name to see what it changes.
  */
 import { chosenBugs } from '../kit/chosen-bugs.ts';
 

@@ -1,11 +1,11 @@
 /**
- * What a node says of the entries it has committed, small enough to be asked for often: a chain hash over
- * all of them, each entry's hash made from the one before it, so that two nodes with the same hash at a
- * position have (but for chance, one in four thousand million) the same entries up to there.
+ * A summary of a node's committed entries, small enough to sample often. Each entry is hashed together with the
+ * previous hash, so two nodes with the same hash at an index have the same entries up to that index (except for a
+ * collision, one chance in four billion).
  *
- * Nodes are asked at different times and have committed differently far. So the last few positions at fixed
- * strides are remembered, narrow ones for neighbours and wide ones for nodes far behind, with the term of
- * the entry there: some of them another node has passed as well.
+ * Nodes are sampled at different times and have different commit indexes. To give them indexes in common, the last few
+ * positions at fixed strides are kept, each with its entry's term: a short stride for nodes that are close together and
+ * a long one for nodes that lag.
  */
 import type { Json } from '../contract.ts';
 import { mix, textHash } from '../kit/fingerprint.ts';
@@ -13,12 +13,12 @@ import { isList } from '../../history/json.ts';
 import type { Position } from '../kit/log.ts';
 import type { Entry } from './replicated.ts';
 
-/** Each divides the next. */
+/** Each stride must divide the next. */
 const STRIDES = [16, 256] as const;
-/** Positions remembered of each stride. */
+/** Number of positions kept per stride. */
 const KEPT = 8;
 
-/** All that was committed up to a position, as it is told: index, term of the entry there, hash. */
+/** Summary of a committed log prefix: its last index, the term of that entry, and the chain hash. */
 export type Claim = readonly [index: number, term: number, hash: number];
 
 export class CommitChain {
@@ -32,12 +32,12 @@ export class CommitChain {
     return this.#hash;
   }
 
-  /** What the newest snapshot says that it holds. */
+  /** The position and hash recorded in the newest snapshot. */
   get snapshot(): Claim | undefined {
     return this.#newestSnapshot;
   }
 
-  /** The entry at `index`, which follows the last one, is committed. */
+  /** Adds the next committed entry, at `index`, to the chain. */
   extend(index: number, entry: Entry): void {
     this.#index = index;
     this.#term = entry[0];
@@ -51,7 +51,7 @@ export class CommitChain {
     });
   }
 
-  /** Goes on from a snapshot; what was said of earlier positions stays said. */
+  /** Resumes the chain from a snapshot. Claims about earlier positions are kept. */
   resume({ index, term }: Position, hash: number): void {
     this.#index = index;
     this.#term = term;
@@ -59,13 +59,13 @@ export class CommitChain {
     this.#newestSnapshot = this.#claim;
   }
 
-  /** A snapshot is begun that is said to reach `position`; gives the hash to keep in it. */
+  /** Records the start of a snapshot labelled with `position`. Returns the hash to store in the snapshot. */
   snapshotAt({ index, term }: Position): number {
     this.#newestSnapshot = [index, term, this.hash];
     return this.hash;
   }
 
-  /** Where it was, and where it is now, if anything is committed. */
+  /** The remembered positions, followed by the current one if any entry is committed. */
   get claims(): readonly Claim[] {
     const passed = this.#passed.flat();
     return this.#index > 0 ? [...passed, this.#claim] : passed;
@@ -76,7 +76,10 @@ export class CommitChain {
   }
 }
 
-/** 32 bits of an entry and of the hash before it. Made part by part: its JSON would cost more than all else here. */
+/**
+ * Returns a 32-bit hash of an entry and the previous hash. Hashes field by field, because serializing the entry to JSON
+ * would dominate the cost.
+ */
 function hashOf(entry: Entry, from: number): number {
   const command = entry[1];
   let hash = mix(from, entry[0]);

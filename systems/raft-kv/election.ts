@@ -1,21 +1,21 @@
 /**
- * Elections (paper §5.2, §5.4.1), with pre-vote (thesis §9.6) and leader stickiness (thesis §4.2.3): a
- * node that heard from a leader within the least election timeout neither votes nor adopts a
- * candidate's term, so one that comes back from a partition does not depose a leader that is well.
+ * Elections (paper §5.2, §5.4.1), with pre-vote (thesis §9.6) and leader stickiness (thesis §4.2.3). A node that heard
+ * from a leader within the minimum election timeout neither votes nor adopts a candidate's term, so a node returning
+ * from a partition does not depose a healthy leader.
  *
- * With leases (lease.ts) the leader counts on that: then it is a promise, which outlasts the leader's term
- * and this node's own restart.
+ * With leases (lease.ts) the leader relies on stickiness, which then has to outlast both the leader's term and a
+ * restart of this node.
  *
- * No clock is read. After word from a leader the node sticks to it for an election timeout, and then waits
- * for a random time before it stands itself, two election timeouts after that word at the latest. The
- * first is measured in slices, so that no timer has to be set anew for every message of a leader: word
- * that comes within a slice counts from that slice's end.
+ * No clock is read. After a message from the leader, the node is sticky for one election timeout, then waits a random
+ * time and starts an election, at most two election timeouts after the message. The sticky period is measured in slices
+ * so that the timer need not be reset for every message: a message that arrives during a slice counts from the end of
+ * that slice.
  */
 import type { NodeId, TimerId } from '../contract.ts';
 import type { Member } from './member.ts';
 import type { AskVote, Vote } from './messages.ts';
 
-/** To an election timeout; so one may last up to one slice longer. */
+/** Slices per election timeout. The sticky period can be up to one slice longer than the timeout. */
 const SLICES = 4;
 
 export interface ElectionEvents {
@@ -28,11 +28,11 @@ export class Election {
   readonly #events: ElectionEvents;
   #timer: TimerId | undefined;
   #stickToLeader = false;
-  /** How many times the timer has to run out before the node no longer sticks to its leader. */
+  /** Number of timer expirations left before leader stickiness ends. */
   #slicesLeft = 0;
   #campaign: 'none' | 'pre' | 'real' = 'none';
   readonly #votes = new Set<NodeId>();
-  /** Another node has voted in this term, but not for this one. */
+  /** Whether another node has refused its vote in this campaign. */
   #refused = false;
 
   constructor(member: Member, events: ElectionEvents) {
@@ -40,21 +40,21 @@ export class Election {
     this.#events = events;
   }
 
-  /** Candidates are not listened to now. */
+  /** Whether vote requests are currently ignored. */
   get sticky(): boolean {
     return this.#stickToLeader || this.#member.role === 'leader';
   }
 
-  /** The node has just started. Before it went down it may have promised a leader not to vote. */
+  /** Called at startup. With leases the node starts sticky: it may have promised not to vote before it crashed. */
   start(): void {
     if (this.#member.settings.leaseReads) this.#stick();
     else this.wait();
   }
 
-  /** The node is a follower that knows of no leader: it waits a while before it stands. */
+  /** Starts the election timer of a follower with no known leader. */
   wait(): void {
     this.#campaign = 'none';
-    // That there is a later term does not mean that it has a leader: the lease of the last one may go on.
+    // A later term does not imply a new leader: the previous leader's lease may still be valid.
     if (this.#stickToLeader && this.#member.settings.leaseReads) {
       this.#member.env.reached('promise-kept');
       return;
@@ -63,13 +63,13 @@ export class Election {
     this.#arm(this.#member.settings.electionTimeout * (1 + this.#member.env.random('election timeout')));
   }
 
-  /** The leader of the current term was heard of. */
+  /** Called for each message from the leader of the current term. */
   heardLeader(): void {
     this.#campaign = 'none';
     this.#stick();
   }
 
-  /** This node leads: no timer runs. */
+  /** Cancels the election timer when this node becomes leader. */
   stop(): void {
     this.#campaign = 'none';
     this.#stickToLeader = false;
@@ -77,7 +77,7 @@ export class Election {
     this.#timer = undefined;
   }
 
-  /** True when the timer was the election's. */
+  /** Handles a timer. Returns whether it was the election timer. */
   onTimer(timer: TimerId): boolean {
     if (timer !== this.#timer) return false;
     if (!this.#stickToLeader) this.#stand();
@@ -90,12 +90,12 @@ export class Election {
     return true;
   }
 
-  /** A message of the current term or an earlier one, or a pre-vote. */
+  /** Handles a pre-vote request, or a vote request of the current or an earlier term. */
   onAskVote(from: NodeId, ask: AskVote): void {
     const member = this.#member;
     if (ask.pre) {
       const granted = ask.term > member.term && this.#upToDate(ask);
-      // A granted one repeats the term asked for, so that the candidate need not take it for news.
+      // A granted pre-vote echoes the requested term, which the candidate does not treat as a new term.
       const term = granted ? ask.term : member.term;
       member.hard.whenSaved(() => member.send(from, { type: 'vote', pre: true, term, granted }));
       return;
@@ -117,7 +117,7 @@ export class Election {
     });
   }
 
-  /** The term of a granted pre-vote is the one stood for; of any other vote, the current one or older. */
+  /** Handles a vote. A granted pre-vote carries the proposed term; other votes, the current or an older term. */
   onVote(from: NodeId, vote: Vote): void {
     const counts = this.#campaign === (vote.pre ? 'pre' : 'real');
     const term = this.#member.term + (vote.pre ? 1 : 0);
@@ -127,7 +127,7 @@ export class Election {
   }
 
   #stick(): void {
-    // Of the slice that runs, nothing is counted.
+    // The slice in progress does not count.
     this.#slicesLeft = this.#stickToLeader ? SLICES + 1 : SLICES;
     if (this.#stickToLeader) return;
     this.#stickToLeader = true;
@@ -183,7 +183,10 @@ export class Election {
     else this.#events.won();
   }
 
-  /** Paper §5.4.1: the later last term, or the same and at least as long. */
+  /**
+   * Whether the candidate's log is up to date (paper §5.4.1): a later last term, or the same term and at least the same
+   * length.
+   */
   #upToDate({ lastIndex, lastTerm }: AskVote): boolean {
     const { log, bugs } = this.#member;
     if (bugs.has('vote-ignores-log')) return true;

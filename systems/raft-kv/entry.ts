@@ -1,6 +1,6 @@
 /**
- * The commands in the log's entries. They are arrays, not objects: each crosses the network to
- * every follower and goes to every disk as JSON, and field names would be half of it.
+ * Commands stored in log entries. They are arrays rather than objects because each is sent to every follower and
+ * written to every disk as JSON, and field names would double the size.
  */
 import type { Json } from '../contract.ts';
 import { isCount, isList, isText } from '../../history/json.ts';
@@ -15,17 +15,17 @@ export type Command =
   | readonly [f: 'cas', session: SessionId, seq: number, key: string, expected: string, value: string]
   | readonly [f: 'delete', session: SessionId, seq: number, key: string];
 
-/** Longer keys, and values written in one command, are refused; appends may add up to more. */
+/** Length limits for a key and for a value in one command. Appends can grow a value beyond the limit. */
 export const MAX_KEY = 1024;
 const MAX_VALUE = 262_144;
-/** Where they begin in a command. */
+/** Index of the first value in a command. */
 const VALUES = 4;
 
-/** Characters that count against the size of a message; its punctuation doesn't. */
+/** Returns the characters in an entry's key and values, which count towards the message size limit. */
 function entrySize(entry: Entry): number {
   const any = entry[1];
   if (any?.[0] === MEMBERS) return 0;
-  const command = any as Command | null; // it passed `isEntry`
+  const command = any as Command | null; // validated by `isEntry`
   if (command === null || command[0] === 'register') return 0;
   let size = command[3].length;
   if (command[0] !== 'delete') size += command[4].length;
@@ -62,5 +62,5 @@ export function isCommand(json: Json | undefined): json is Command {
   }
 }
 
-/** What the log needs to know of them. */
+/** Entry validation and sizing, for `Log`. */
 export const raftEntries: EntryKind<Entry> = { is: isEntry, size: entrySize };

@@ -1,21 +1,21 @@
-/** What a node tells of itself for the invariants of Raft: `NodeStatus.facts`. */
+/** The state a node reports in `NodeStatus.facts` for checking Raft's invariants. */
 import { listAt, memberOf } from '../../history/json.ts';
 import type { Json } from '../contract.ts';
 import type { Claim } from './commit-chain.ts';
 
 export type Facts = {
-  /** The terms that it led. */
+  /** Terms in which the node was leader. */
   readonly led: readonly number[];
-  /** Some positions that it has committed. */
+  /** A sample of the node's committed positions. */
   readonly committed: readonly Claim[];
-  /** The last position in its snapshot. */
+  /** The last position in the node's snapshot. */
   readonly snapshot: Claim | null;
 };
 
-/** Of the last status: each invariant looks at it, one after the other. */
+/** Cache of the last parsed status, which each invariant reads in turn. */
 let last = { json: undefined as Json | undefined, facts: read(undefined) };
 
-/** As recorded, perhaps by another version: what is missing or has another form says nothing. */
+/** Parses recorded facts, possibly from another version. Missing or malformed fields are ignored. */
 export function factsIn(json: Json | undefined): Facts {
   if (json !== last.json) last = { json, facts: read(json) };
   return last.facts;

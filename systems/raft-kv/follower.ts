@@ -1,9 +1,9 @@
 /**
- * The follower's side of replication (paper §5.3, §7): what to do with a leader's entries and
- * snapshots. By the time one of these is called, the sender is the leader of the current term.
+ * The follower's side of replication (paper §5.3, §7): handles entries and snapshots from the leader. The caller has
+ * already checked that the sender is the leader of the current term.
  *
- * Nothing is acknowledged that is not on disk. Acknowledgements are cumulative, so all appends that one
- * sync covers share one.
+ * Only entries on disk are acknowledged. Acknowledgements are cumulative, so all appends covered by one sync share one
+ * acknowledgement.
  */
 import type { NodeId } from '../contract.ts';
 import type { Member } from './member.ts';
@@ -12,11 +12,11 @@ import type { Entry } from './replicated.ts';
 
 export class Follower {
   readonly #member: Member;
-  /** Of the term last heard of: up to where the log is known to be the leader's, and its newest round. */
+  /** The latest leader's term, the last index known to match that leader's log, and its newest round. */
   #term = 0;
   #verified = 0;
   #round = 0;
-  /** An acknowledgement waits for the log's sync. */
+  /** Whether an acknowledgement is waiting for a log sync. */
   #ackOwed = false;
 
   constructor(member: Member) {
@@ -27,13 +27,13 @@ export class Follower {
     const { log } = this.#member;
     this.#enter(append.term);
     this.#round = Math.max(this.#round, append.round);
-    // Up to the log's start all is committed, so the leader has the same.
+    // Entries up to the start of the log are committed, so they match the leader's.
     const known = Math.max(0, Math.min(log.start.index - append.prevIndex, append.entries.length));
     const prevIndex = append.prevIndex + known;
     const covered = prevIndex < log.start.index;
     const agrees = covered || (known > 0 ? log.start.term : append.prevTerm) === log.termAt(prevIndex);
     const { bugs } = this.#member;
-    // Having "verified" an entry of its own once, it would otherwise find out at the next append.
+    // Seeded bug: without this, the next append would detect the conflicting entry that was "verified".
     const kept = bugs.has('keep-conflicting-suffix') && prevIndex <= this.#verified;
     if (!agrees && !kept && !bugs.has('no-prev-check')) {
       this.#refuse(leader, append.prevIndex);
@@ -43,7 +43,7 @@ export class Follower {
     if (!covered && !this.#merge(prevIndex, append.prevTerm, entries)) return;
     this.#verified = Math.max(this.#verified, prevIndex + entries.length);
     this.#member.commitTo(Math.min(append.commit, this.#verified));
-    // A heartbeat confirms the leader, which needs no sync; entries wait for theirs.
+    // A heartbeat only confirms leadership and needs no sync; entries are acknowledged after their sync.
     if (append.entries.length === 0 || log.durable >= this.#verified) this.#acknowledge();
     else this.#ackOwed = true;
   }
@@ -66,14 +66,14 @@ export class Follower {
     });
   }
 
-  /** The leader's snapshot is on disk and in place. */
+  /** Called when the leader's snapshot is durable and installed. */
   installed(index: number): void {
     if (this.#term !== this.#member.term) return;
     this.#verified = Math.max(this.#verified, index);
     this.#acknowledge();
   }
 
-  /** A sync of the log has ended. */
+  /** Called when a log sync completes. */
   flushed(): void {
     if (this.#ackOwed && this.#term === this.#member.term) this.#acknowledge();
   }
@@ -86,10 +86,10 @@ export class Follower {
     this.#ackOwed = false;
   }
 
-  /** Writes what of `entries` the log doesn't hold yet. False when that would undo what is committed. */
+  /** Writes the `entries` that the log lacks. Halts and returns false if that would overwrite a committed entry. */
   #merge(prevIndex: number, prevTerm: number, entries: readonly Entry[]): boolean {
     const { log, commit, bugs, env } = this.#member;
-    // A log kept by index, in which an index that was never written reads as nothing.
+    // Seeded bug: imitates a log stored by index, in which an unwritten index reads as a no-op.
     while (bugs.has('no-prev-check') && log.lastIndex < prevIndex)
       this.#member.write(log.lastIndex + 1, [[prevTerm, null]]);
     let held = 0;
@@ -98,8 +98,8 @@ export class Follower {
     if (held >= entries.length) return true;
     const from = prevIndex + 1 + held;
     if (from <= log.lastIndex) {
-      // With a seeded bug this can come to pass; the system under test then goes on, as one without
-      // such a check would, so that it is the clients who find out.
+      // A seeded bug can cause a conflict with a committed entry. The node then continues, like an implementation
+      // without this check, so that the clients observe the failure.
       if (from <= commit && bugs.size === 0) {
         env.halt(
           `a leader's entries conflict with a committed one, at index ${from}, commit index ${commit}`,
@@ -124,7 +124,7 @@ export class Follower {
     else this.#acknowledgeLater(leader, ack);
   }
 
-  /** Apart: most have nothing to wait for, and a function that waits takes memory. */
+  /** A separate method, so that the common case (nothing to wait for) does not allocate a closure. */
   #acknowledgeLater(leader: NodeId, ack: Ack): void {
     const member = this.#member;
     member.hard.whenSaved(() => {

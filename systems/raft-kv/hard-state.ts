@@ -1,6 +1,6 @@
 /**
- * Term and vote: what a node must not forget over a crash, and must not promise anything on before it
- * is on disk (paper, figure 2, "Persistent state"; thesis §3.8).
+ * The current term and vote. They must survive a crash and must be on disk before the node sends anything that depends
+ * on them (paper, figure 2, "Persistent state"; thesis §3.8).
  */
 import type { Disk, DiskToken, Json, NodeId } from '../contract.ts';
 import { DurableValue } from '../kit/durable-value.ts';
@@ -26,7 +26,7 @@ export class HardState {
     return this.#current.vote;
   }
 
-  /** Throws `CorruptFile`. `lastLogTerm` is the least that the term can be. */
+  /** Loads term and vote from disk. `lastLogTerm` is a lower bound for the term. Throws `CorruptFile`. */
   recover(lastLogTerm: number): void {
     this.#current = { term: lastLogTerm, vote: null };
     if (!this.#persistent || !this.#durable.recover()) return;
@@ -43,12 +43,12 @@ export class HardState {
     return this.#durable.isSaved;
   }
 
-  /** Runs `then` once all that was set so far is durable: at once, or from a later `completed`. */
+  /** Calls `then` once all changes so far are durable: immediately, or from a later call to `completed`. */
   whenSaved(then: () => void): void {
     this.#durable.whenSaved(then);
   }
 
-  /** True when the token was one of this file's. */
+  /** Handles a disk completion. Returns whether the token belongs to this file. */
   completed(token: DiskToken): boolean {
     return this.#durable.completed(token);
   }

@@ -1,15 +1,16 @@
 /**
- * Raft's properties (Ongaro & Ousterhout, figure 3), as far as what nodes say of themselves can show them
- * broken. Each node tells in its `facts` the terms it led (`led`), and as `committed` and `snapshot` some
- * positions that it has committed, each with the term of the entry there and a hash over all entries up to
- * it: `[index, term, hash]`. All of these stay true once they are, so what nodes said at different times can
- * be compared.
+ * Checks Raft's safety properties (Ongaro & Ousterhout, figure 3) against the status that nodes report. A node's
+ * `facts` list the terms it led (`led`) and some committed positions (`committed`, `snapshot`) as `[index, term,
+ * hash]`, where the hash covers all entries up to the index. These facts never become false, so reports from different
+ * times can be compared.
  *
- *  - Election safety: no term is led by two nodes.
- *  - Log matching: where two logs have an entry of the same index and term, they are the same up to there.
- *  - What is committed stays: at a position that a node has committed, every other node that commits it has
- *    the same entry, and the same before it. (State machine safety and leader completeness, seen from
- *    outside: a leader that lacked a committed entry would commit another one there.)
+ * Election safety: no term has two leaders.
+ *
+ * Log matching: if two logs have an entry with the same index and term, they are identical up to that entry.
+ *
+ * Committed entries survive: all nodes that commit an index have the same entries up to that index. This is state
+ * machine safety and leader completeness as seen from outside: a leader that lacked a committed entry would commit a
+ * different one at its index.
  */
 import type { Broken, Invariant, Json, NodeSample } from '../contract.ts';
 import { FirstSaid } from '../kit/first-said.ts';
@@ -93,12 +94,12 @@ function nodesOf(first: string, second: string): readonly string[] {
   return first === second ? [first] : [first, second];
 }
 
-/** A node may also contradict what an earlier life of its said. */
+/** Names the conflicting nodes. A node can also contradict its own report from before a restart. */
 function whose(first: string, second: string): string {
   return first === second ? `the logs of ${first}, earlier and now,` : `${first} and ${second}`;
 }
 
-/** A snapshot holds what was committed. */
+/** Returns the committed positions, including the snapshot's: a snapshot contains only committed entries. */
 function claimsIn(json: Json | undefined): readonly Claim[] {
   const { committed, snapshot } = factsIn(json);
   return snapshot === null ? committed : [...committed, snapshot];

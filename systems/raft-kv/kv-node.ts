@@ -1,4 +1,4 @@
-/** A node of the key-value store: what clients ask of its state, on Raft. */
+/** A node of the key-value store: serves client requests on top of Raft. */
 import type { Json, RequestId } from '../contract.ts';
 import type { Bugs } from './bugs.ts';
 import { raftEntries } from './entry.ts';

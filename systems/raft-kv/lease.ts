@@ -1,48 +1,47 @@
 /**
- * The leader's lease (thesis §6.4.1): for a while after a majority has answered one of its rounds it may
- * answer reads without another one, since those that answered do not vote meanwhile.
+ * The leader lease (thesis §6.4.1). For a limited time after a majority acknowledges a round, the leader can serve
+ * reads without another round, because those followers do not vote during that time.
  *
- * A follower that hears of its leader keeps from voting for one election timeout (election.ts), a restart
- * included. It heard no earlier than the round was sent; so the lease counts from the sending, not from
- * the answers, which may have been under way for long. No leader of a later term can be elected without
- * one of the majority that answered, so none exists before an election timeout has passed since the
- * sending, and until then all that is committed is in this leader's state.
+ * A follower that hears from its leader does not vote for one election timeout (election.ts), even across a restart.
+ * The follower received the round no earlier than it was sent, so the lease starts at the send time, not at the
+ * replies, which may have been delayed. Electing a leader of a later term needs a vote from that majority, so none
+ * exists until an election timeout after the send time. Until then this leader's state contains every committed entry.
  *
- * Followers wait by their timers, the leader looks at its clock; what lies between the two is
- * `clockBound`. The lease is right as long as this node's clock loses at most that against the others'
- * timers in any span of two election timeouts, whether it runs slow, jumps back, or both. (What has lost
- * no more over two of them shows, at any time after one has passed, that at least one less the bound
- * has.) A clock that gains only ends leases early. One that is set back by more, or forward and then
- * right again by more, lets a leader answer when another one leads already: no code here can tell.
+ * Followers use timers and the leader reads its clock; `clockBound` allows for the difference. The lease is safe if
+ * this node's clock loses at most `clockBound` against the other nodes' timers in any span of two election timeouts, by
+ * running slow, jumping back, or both. (Once an election timeout has passed, such a clock always shows at least the
+ * timeout minus the bound as elapsed.) A fast clock only ends leases early. A clock that is set back by more than the
+ * bound, or set forward by more and then corrected, lets a deposed leader serve reads, and this code cannot detect
+ * that.
  */
 import type { Member } from './member.ts';
 
-/** Rounds begun and not yet answered by a majority whose times are kept; of more, the later ones are not. */
+/** Maximum number of unconfirmed rounds whose start times are kept. Further rounds are not recorded. */
 const MAX_ROUNDS = 256;
 
 export class Lease {
   readonly #member: Member;
-  /** When rounds were begun, by this node's clock; oldest first. */
+  /** Start times of rounds by this node's clock, oldest first. */
   readonly #begun: { readonly round: number; readonly at: number }[] = [];
-  /** The beginning of the newest round that a majority has answered. */
+  /** Start time of the newest round that a majority has acknowledged. */
   #since: number | undefined;
 
   constructor(member: Member) {
     this.#member = member;
   }
 
-  /** A new term of leadership begins; what was promised to an earlier one says nothing. */
+  /** Clears the lease for a new term as leader. Acknowledgements from earlier terms do not count. */
   reset(): void {
     this.#begun.length = 0;
     this.#since = undefined;
   }
 
-  /** To be called before anything of the round is sent. */
+  /** Records the start of a round. Must be called before any message of the round is sent. */
   begin(round: number): void {
     if (this.#begun.length < MAX_ROUNDS) this.#begun.push({ round, at: this.#member.env.now() });
   }
 
-  /** A majority has answered `round`, and with it all before. */
+  /** Records that a majority has acknowledged `round`, and therefore all earlier rounds. */
   answered(round: number): void {
     while (this.#begun.length > 0 && this.#begun[0]!.round <= round) this.#since = this.#begun.shift()!.at;
   }
@@ -50,7 +49,7 @@ export class Lease {
   get holds(): boolean {
     const { env, bugs, settings } = this.#member;
     if (this.#since === undefined) return false;
-    // checkQuorum would then end the lease, which asks every election timeout: too late by up to one.
+    // Seeded bug: only checkQuorum ends the lease. It runs once per election timeout, so up to one timeout late.
     if (bugs.has('lease-without-clock-bound')) return true;
     return env.now() - this.#since < settings.electionTimeout - settings.clockBound;
   }

@@ -1,6 +1,6 @@
 /**
- * The interesting states that a node marks when it reaches one (`Env.reached`): what a run can be asked to
- * have shown, and what faults can wait for. Nothing else can be marked.
+ * All marks that a node can emit with `Env.reached`. A plan can require a run to reach a mark, and a fault can wait for
+ * one.
  */
 import type { Env } from '../contract.ts';
 
@@ -44,7 +44,7 @@ export const marks = {
 
 export type Mark = keyof typeof marks;
 
-/** What a node of this system runs in: it marks nothing that isn't in the table. */
+/** The node environment, with `reached` restricted to the names in `marks`. */
 export interface MarkingEnv extends Env {
   reached(mark: Mark): void;
 }

@@ -1,6 +1,6 @@
 /**
- * What one member of the cluster knows and all its parts share: role, term, log, commit index, state.
- * Applying what is committed, and snapshotting what is applied, is the same for every role; it is here.
+ * State shared by all components of a Raft node: role, term, log, commit index and state machine. Also applies
+ * committed entries and takes snapshots, which works the same in every role.
  */
 import type { NodeId } from '../contract.ts';
 import type { Bugs } from './bugs.ts';
@@ -17,7 +17,7 @@ import { encodeSnapshot, Snapshots, type Snapshot } from '../kit/snapshots.ts';
 import { areNodes, Membership, MEMBERS } from './membership.ts';
 import type { Command, Entry, Machine, Replicated, State } from './replicated.ts';
 
-/** What a snapshot keeps: the state, the hash of all entries that made it, and the members where they can change. */
+/** Snapshot contents: the state, the chain hash of the entries applied, and the members if they can change. */
 type Kept = State & { readonly chain: number; readonly members?: readonly NodeId[] };
 
 export type Role = 'follower' | 'candidate' | 'leader';
@@ -30,7 +30,7 @@ export class Member<M extends Machine = Machine> {
   readonly log: Log<Entry>;
   readonly snapshots: Snapshots<Kept>;
   readonly machine: M;
-  /** A hash over what is committed, to compare nodes by; nothing here depends on it. */
+  /** Hash of the committed entries, for comparing nodes. The protocol does not depend on it. */
   readonly chain = new CommitChain();
   readonly membership: Membership;
 
@@ -38,7 +38,7 @@ export class Member<M extends Machine = Machine> {
   leader: NodeId | null = null;
   #commitIndex = 0;
   #appliedIndex = 0;
-  /** Where the newest snapshot ends, one that is being written included. */
+  /** Last index of the newest snapshot, including one that is still being written. */
   #snapshotIndex = 0;
   readonly #onApplied: (index: number, outcome: Outcome) => void;
 
@@ -67,12 +67,15 @@ export class Member<M extends Machine = Machine> {
     this.membership = new Membership([env.id, ...env.peers].sort(), settings.members);
   }
 
-  /** How many members are a majority. */
+  /** Number of members that form a majority. */
   get quorum(): number {
     return Math.floor(this.membership.members.length / 2) + (this.bugs.has('minority-quorum') ? 0 : 1);
   }
 
-  /** It is a member, or was one by all that is committed: then it may be needed until its removal is, too (thesis §4.2.2). */
+  /**
+   * Whether this node is a member in the latest or the committed configuration. A removed node may be needed as leader
+   * until its removal is committed (thesis §4.2.2).
+   */
   get mayLead(): boolean {
     const { membership, env } = this;
     return membership.has(env.id) || membership.at(this.#commitIndex).includes(env.id);
@@ -98,7 +101,7 @@ export class Member<M extends Machine = Machine> {
     for (const peer of this.env.peers) this.env.send(peer, message);
   }
 
-  /** Makes `entries` the log from index `from` on. */
+  /** Replaces the log from index `from` onwards with `entries`. */
   write(from: number, entries: readonly Entry[]): void {
     this.log.write(from, entries);
     this.membership.wrote(from, entries);
@@ -124,7 +127,7 @@ export class Member<M extends Machine = Machine> {
     if (this.term > 0) this.env.reached('recovered');
   }
 
-  /** Everything up to `index` is committed: applies what is not yet applied. */
+  /** Advances the commit index to `index` and applies the newly committed entries. */
   commitTo(index: number): void {
     const commit = Math.min(index, this.log.lastIndex);
     if (commit <= this.#commitIndex) return;
@@ -138,13 +141,13 @@ export class Member<M extends Machine = Machine> {
     }
   }
 
-  /** A snapshot of this node's own has become durable: the log before it can go. */
+  /** Compacts the log after this node's own snapshot has become durable. */
   snapshotTaken({ position }: Snapshot): void {
     this.log.compact(position.index - Math.floor(this.settings.snapshotEvery / 2));
     this.env.reached('snapshot-taken');
   }
 
-  /** A leader's snapshot has become durable. True when it brought anything new. */
+  /** Installs a leader's snapshot once it is durable. Returns whether it advanced the commit index. */
   install({ position: { index, term } }: Snapshot, state: Kept): boolean {
     this.#snapshotIndex = Math.max(this.#snapshotIndex, index);
     this.snapshots.clearInbox();
@@ -153,7 +156,7 @@ export class Member<M extends Machine = Machine> {
     this.chain.resume({ index, term }, state.chain);
     this.#commitIndex = index;
     this.#appliedIndex = index;
-    // Entries behind the snapshot are kept if the log agrees with it (paper, figure 13, step 6).
+    // Keep the entries after the snapshot if the log matches it (paper, figure 13, step 6).
     const isLogKept = this.log.termAt(index) === term;
     if (isLogKept) this.log.compact(index);
     else this.log.reset({ index, term });
@@ -179,7 +182,7 @@ export class Member<M extends Machine = Machine> {
     this.snapshots.write({ snapshot: encodeSnapshot(position, state) });
   }
 
-  /** Of who is a member the state machine knows nothing. */
+  /** Applies a command. Membership changes bypass the state machine. */
   #apply(index: number, command: Command, replay?: boolean): Outcome {
     return command[0] === MEMBERS ? { ok: null } : this.machine.apply(index, command, replay);
   }
@@ -191,8 +194,8 @@ export class Member<M extends Machine = Machine> {
     this.#appliedIndex = index;
     this.#snapshotIndex = index;
     this.membership.restore(index, state.members);
-    // A log that ends before the snapshot, or disagrees with it, was superseded by it (the crash came
-    // between the two writes of an installation, or what the snapshot holds was never synced here).
+    // The snapshot supersedes a log that ends before it or conflicts with it. Either the node crashed between the two
+    // writes of an installation, or the entries in the snapshot were never synced to this log.
     if (this.log.termAt(index) !== term) this.log.reset({ index, term });
     if (this.bugs.has('apply-twice-on-restart')) {
       for (let at = this.log.start.index + 1; at <= index; at++) {

@@ -1,54 +1,54 @@
 /**
- * Who is a member of the cluster, where that can change: by one server at a time (thesis §4.1), so that any majority of
- * the old members has a server in common with any of the new ones.
+ * Cluster membership. It changes one server at a time (thesis §4.1), so any majority of the old members overlaps any
+ * majority of the new members.
  *
- * A change is an entry of the log. It holds as soon as the entry is there, committed or not, and no longer when a later
- * leader overwrites it. Nodes that are no members get the log all the same, so that one that is added has it already; they
- * count for nothing.
+ * A change is a log entry. It takes effect as soon as it is in the log, committed or not, and is reverted if a later
+ * leader overwrites it. Non-members also receive the log, so a new member is already caught up, but they do not count
+ * towards a majority.
  */
 import type { Json, NodeId } from '../contract.ts';
 import { isList } from '../../history/json.ts';
 import type { Entry } from './replicated.ts';
 
-/** The command of such an entry; the names of all members follow. */
+/** Command name of a membership entry. The names of all members follow it. */
 export const MEMBERS = 'members';
 
 interface Configuration {
-  /** Of its entry in the log. */
+  /** Log index of the entry that set this configuration. */
   readonly index: number;
   readonly members: readonly NodeId[];
 }
 
 export class Membership {
-  /** All nodes are members for good. */
+  /** Whether all nodes are permanent members. */
   readonly isFixed: boolean;
   readonly #first: readonly NodeId[];
-  /** The one that the snapshot holds, or the first, and those of the log since then. */
+  /** The snapshot's (or initial) configuration, followed by the later ones in the log. */
   #configurations: Configuration[];
 
-  /** `count`: how many of the nodes are members at first; 0: all, for good. */
+  /** `count` is the number of initial members; 0 makes all nodes permanent members. */
   constructor(nodes: readonly NodeId[], count: number) {
     this.isFixed = count === 0;
     this.#first = this.isFixed ? nodes : nodes.slice(0, count);
     this.#configurations = [{ index: 0, members: this.#first }];
   }
 
-  /** Now, by the last entry that says so. */
+  /** The members in the latest configuration, committed or not. */
   get members(): readonly NodeId[] {
     return this.#latest.members;
   }
 
-  /** Where that entry is. */
+  /** Log index of the latest configuration. */
   get changedAt(): number {
     return this.#latest.index;
   }
 
-  /** A cluster is never made smaller than it was at first. */
+  /** Minimum number of members: the initial cluster size. */
   get least(): number {
     return this.#first.length;
   }
 
-  /** How many of these nodes are members. */
+  /** Returns how many of `nodes` are members. */
   count(nodes: ReadonlySet<NodeId>): number {
     return this.isFixed ? nodes.size : this.members.filter((member) => nodes.has(member)).length;
   }
@@ -57,12 +57,12 @@ export class Membership {
     return this.isFixed || this.members.includes(node);
   }
 
-  /** Who were members by the entries up to `index`. */
+  /** Returns the members as of log index `index`. */
   at(index: number): readonly NodeId[] {
     return (this.#configurations.findLast((one) => one.index <= index) ?? this.#configurations[0]!).members;
   }
 
-  /** The log is now `entries` from `from` on. */
+  /** Updates the configurations after the log was replaced with `entries` from index `from` onwards. */
   wrote(from: number, entries: readonly Entry[]): void {
     if (this.isFixed) return;
     const [base, ...changes] = this.#configurations as [Configuration, ...Configuration[]];
@@ -73,7 +73,7 @@ export class Membership {
     }
   }
 
-  /** A snapshot up to `index` stands for all before it. `isLogKept`: the log goes on behind it as it did. */
+  /** Replaces the configurations up to `index` with a snapshot's. Later ones are kept if `isLogKept` is true. */
   restore(index: number, members: readonly NodeId[] = this.#first, isLogKept = false): void {
     const later = isLogKept ? this.#configurations.filter((one) => one.index > index) : [];
     this.#configurations = [{ index, members }, ...later];
@@ -88,7 +88,7 @@ export function areNodes(json: Json | undefined): json is readonly NodeId[] {
   return isList(json) && json.length > 0 && json.every((node) => typeof node === 'string');
 }
 
-/** What a client may ask for: that a node be a member, or none. */
+/** A client request to add or remove a member. */
 export interface MemberChange {
   readonly node: NodeId;
   readonly isMember: boolean;

@@ -1,12 +1,12 @@
 /**
- * What nodes say to each other. Whatever comes in is parsed here, strictly: what does not fit is
- * `undefined`, and no other code of a node sees it.
+ * Messages between nodes. All incoming messages are validated strictly here: an invalid one parses to `undefined` and
+ * never reaches the rest of the node.
  */
 import type { Json, Message as Carried } from '../contract.ts';
 import { isCount, isList, isObject } from '../../history/json.ts';
 import type { Entry } from './replicated.ts';
 
-/** RequestVote; with `pre`, only asks whether it would be granted, and `term` is the one it would be in. */
+/** RequestVote. With `pre`, only asks whether the vote would be granted, and `term` is the proposed term. */
 export type AskVote = {
   readonly type: 'ask-vote';
   readonly pre: boolean;
@@ -15,7 +15,7 @@ export type AskVote = {
   readonly lastTerm: number;
 };
 
-/** The answer. `term` is the voter's own, save for a granted pre-vote, which repeats the one asked for. */
+/** Reply to RequestVote. `term` is the voter's, except that a granted pre-vote echoes the proposed term. */
 export type Vote = {
   readonly type: 'vote';
   readonly pre: boolean;
@@ -24,8 +24,8 @@ export type Vote = {
 };
 
 /**
- * AppendEntries; a heartbeat when it has no entries. `round` is the leader's newest round of
- * leadership confirmation (see reads.ts); every answer repeats the newest that its sender has seen.
+ * AppendEntries; a heartbeat if it has no entries. `round` is the leader's newest round of leadership confirmation (see
+ * reads.ts). Every reply echoes the newest round that its sender has seen.
  */
 export type Append = {
   readonly type: 'append';
@@ -37,7 +37,7 @@ export type Append = {
   readonly entries: readonly Entry[];
 };
 
-/** The sender's log agrees with the leader's up to `match`, durably. */
+/** The sender's durable log matches the leader's up to index `match`. */
 export type Ack = {
   readonly type: 'ack';
   readonly term: number;
@@ -46,9 +46,10 @@ export type Ack = {
 };
 
 /**
- * The sender's log does not hold the entry at `prevIndex`. It ends before (`conflictTerm` null, and
- * `conflictIndex` follows its end), or holds one of `conflictTerm` there, the first of which is at
- * `conflictIndex`: enough to step back a whole term at once (extended paper, end of §5.3).
+ * Rejects an append because the sender's log lacks the entry at `prevIndex`. If the log is too short, `conflictTerm` is
+ * null and `conflictIndex` is one past its end. Otherwise `conflictTerm` is the term found at `prevIndex`, and
+ * `conflictIndex` is the first index of that term. This lets the leader back up a whole term at once (extended paper,
+ * end of §5.3).
  */
 export type Nack = {
   readonly type: 'nack';
@@ -59,7 +60,7 @@ export type Nack = {
   readonly round: number;
 };
 
-/** InstallSnapshot: characters from `offset` of the `size` that the snapshot up to `index` has. */
+/** InstallSnapshot: a chunk at `offset` of the snapshot that ends at `index` and is `size` characters long. */
 export type SnapshotChunk = {
   readonly type: 'snapshot';
   readonly term: number;
@@ -74,14 +75,14 @@ export type SnapshotAck = {
   readonly type: 'snapshot-ack';
   readonly term: number;
   readonly index: number;
-  /** Characters that have come in, without gaps. */
+  /** Number of contiguous characters received. */
   readonly received: number;
   readonly round: number;
 };
 
 export type Message = AskVote | Vote | Append | Ack | Nack | SnapshotChunk | SnapshotAck;
 
-/** More than a correct leader ever sends at once. */
+/** Size limits, above anything that a correct leader sends. */
 const MAX_ENTRIES = 65_536;
 const MAX_CHUNK = 1_048_576;
 const MAX_SNAPSHOT = 268_435_456;

@@ -1,7 +1,6 @@
 /**
- * One member of a Raft cluster (Ongaro & Ousterhout, "In Search of an Understandable Consensus
- * Algorithm (Extended Version)"; Ongaro's thesis): what comes in goes from here to the part that knows
- * what to do, and here the node changes its role.
+ * A Raft node (Ongaro & Ousterhout, "In Search of an Understandable Consensus Algorithm (Extended Version)"; Ongaro's
+ * thesis). Dispatches incoming events to its components and handles role changes.
  */
 import type { DiskCompletion, Json, Node, NodeId, NodeStatus, RequestId, TimerId } from '../contract.ts';
 import type { Bugs } from './bugs.ts';
@@ -19,11 +18,11 @@ import { Replication } from './replication.ts';
 import type { Machine, Replicated } from './replicated.ts';
 import type { Settings } from './settings.ts';
 
-/** Of the terms it led a node tells the last so many. */
+/** Number of recent terms as leader that a node reports. */
 const TERMS_LED = 16;
 
 export abstract class RaftNode<M extends Machine = Machine> implements Node {
-  /** What the node knows; open to look at, for tests of the protocol's invariants. */
+  /** The node's state. Public so that tests can check the protocol's invariants. */
   readonly member: Member<M>;
   protected readonly env: MarkingEnv;
   readonly #entries: Replicated<M>['entries'];
@@ -32,12 +31,12 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
   readonly #replication: Replication;
   protected readonly proposals: Proposals;
   protected readonly reads: Reads;
-  /** While this node leads. */
+  /** Timers that run only while this node is leader. */
   #heartbeat: TimerId | undefined;
   #quorumCheck: TimerId | undefined;
-  /** A change of members was asked for, and is not committed. */
+  /** Whether a requested membership change is still uncommitted. */
   #isChanging = false;
-  /** The last terms it led since it started. */
+  /** The most recent terms in which this node was leader, since it started. */
   readonly #led: number[] = [];
 
   constructor(env: MarkingEnv, settings: Settings, bugs: Bugs, replicated: Replicated<M>) {
@@ -53,7 +52,7 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
     this.reads = new Reads(this.member, this.#replication);
   }
 
-  /** It does not vote now, since it leads or has heard of a leader. */
+  /** Whether the node ignores vote requests, because it is leader or recently heard from one. */
   get sticky(): boolean {
     return this.#election.sticky;
   }
@@ -90,7 +89,7 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
     if (timer === this.#heartbeat) {
       this.#heartbeat = this.env.setTimer(this.member.settings.heartbeat);
       if (this.member.mayLead) this.#replication.heartbeat();
-      else this.#follow(this.member.term, null); // it was removed
+      else this.#follow(this.member.term, null); // this node was removed from the cluster
     } else if (timer === this.#quorumCheck) {
       this.#quorumCheck = this.env.setTimer(this.member.settings.electionTimeout);
       if (this.#replication.quorumActive() || !this.member.settings.checkQuorum) return;
@@ -102,7 +101,7 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
 
   abstract onRequest(id: RequestId, body: Json): void;
 
-  /** Adds a server or removes one; only the leader is asked. `later` is no refusal for good. */
+  /** Adds or removes a server. Called only on the leader. A `later` refusal can be retried. */
   protected changeMember({ node, isMember }: MemberChange, answer: (response: Json) => void): void {
     const { membership, bugs, commit, log, term } = this.member;
     const { members, least } = membership;
@@ -114,8 +113,8 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
     if (members.includes(node) === isMember)
       return refuse(`${node} is ${isMember ? 'a' : 'no'} member already`);
     if (!isMember && members.length <= least) return refuse(`there are never fewer than ${least} members`);
-    // Two changes that are both under way could each have a majority of its own; so could one of this term and one of
-    // an earlier leader's, until something of this term is committed.
+    // Two concurrent changes could have disjoint majorities. The same applies to a change in this term and one from an
+    // earlier leader, until an entry of this term is committed.
     const isSettled = !this.#isChanging && membership.changedAt <= commit && log.termAt(commit) === term;
     if (!isSettled && !bugs.has('changes-overlap')) return answer({ refused: 'later' });
     const next = isMember ? [...members, node] : members.filter((member) => member !== node);
@@ -183,14 +182,14 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
     }
   }
 
-  /** Lets a leader of an earlier term know that there is a later one. */
+  /** Sends the current term to a stale leader. */
   #rebuff(from: NodeId): void {
     const { member } = this;
     this.env.reached('old-leader-rebuffed');
     member.hard.whenSaved(() => member.send(from, { type: 'ack', term: member.term, match: 0, round: 0 }));
   }
 
-  /** Becomes, or stays, a follower in `term`: of `leader`, or of none yet. */
+  /** Becomes or remains a follower in `term`. `leader` is null if no leader is known yet. */
   #follow(term: number, leader: NodeId | null): void {
     const { member } = this;
     const led = member.role === 'leader';
@@ -225,7 +224,7 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
     if (this.#led.length > TERMS_LED) this.#led.shift();
     this.#election.stop();
     this.#replication.start();
-    // Commits what earlier terms left (paper §5.4.2, §8), and tells everyone who leads.
+    // The no-op commits the entries of earlier terms (paper §5.4.2, §8) and announces the new leader.
     member.write(log.lastIndex + 1, [[term, null]]);
     this.#replication.push();
     this.#heartbeat = env.setTimer(settings.heartbeat);
@@ -234,7 +233,7 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
 
   #logFlushed(): void {
     const { member } = this;
-    // What was gathered meanwhile first, so that the next sync begins at once and covers it.
+    // Append the queued proposals first, so that the next sync starts immediately and includes them.
     if (member.role === 'leader') this.proposals.flush();
     member.log.sync();
     if (member.role === 'leader') {
@@ -244,7 +243,7 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
   }
 }
 
-/** Its term is one that a node may stand for, and has not begun. */
+/** Whether the message carries a proposed term that has not started: a pre-vote request or a granted pre-vote. */
 function isHypothetical(message: Message): boolean {
   return (message.type === 'ask-vote' || (message.type === 'vote' && message.granted)) && message.pre;
 }

@@ -1,21 +1,21 @@
 /**
- * Clients' commands on their way through the leader's log. What comes in while a sync is under way is
- * gathered, and goes into the log as one record, to each follower as one append, under one sync.
+ * Tracks client commands through the leader's log. Commands that arrive during a sync are batched into one log record,
+ * one append per follower and one sync.
  */
 import type { Outcome, Response } from '../kit/session-protocol.ts';
 import type { Member } from './member.ts';
 import type { Command, Entry } from './replicated.ts';
 import type { Replication } from './replication.ts';
 
-/** Told once how it ended. */
+/** Callback, called once with the command's result. */
 type Answer = (response: Response) => void;
 
 export class Proposals {
   readonly #member: Member;
   readonly #replication: Replication;
-  /** Not yet in the log. */
+  /** Queued commands that are not in the log yet. */
   #gathered: { readonly command: Command; readonly answer: Answer }[] = [];
-  /** In the log of this leader's term, by index; not yet committed. */
+  /** Callbacks of this term's uncommitted entries, by log index. */
   readonly #pending = new Map<number, Answer>();
 
   constructor(member: Member, replication: Replication) {
@@ -34,7 +34,7 @@ export class Proposals {
     if (!log.flushing) this.flush();
   }
 
-  /** Puts what was gathered into the log, and on its way. */
+  /** Appends the queued commands to the log and starts replicating them. */
   flush(): void {
     if (this.#gathered.length === 0) return;
     const { env, term, log, bugs, membership } = this.#member;
@@ -53,14 +53,17 @@ export class Proposals {
   }
 
   applied(index: number, outcome: Outcome): void {
-    if (this.#pending.size === 0) return; // as on every follower
+    if (this.#pending.size === 0) return; // always the case on a follower
     const answer = this.#pending.get(index);
     if (answer === undefined) return;
     this.#pending.delete(index);
     answer(outcome);
   }
 
-  /** Leadership is lost. What is in the log may yet be committed by another leader, or be lost: the outcome is unknown. */
+  /**
+   * Ends all proposals after losing leadership. A command already in the log has an unknown outcome: another leader may
+   * still commit it.
+   */
   abandon(): void {
     const [pending, gathered] = [[...this.#pending.values()], this.#gathered];
     if (pending.length > 0) this.#member.env.reached('fate-unknown');

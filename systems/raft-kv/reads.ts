@@ -1,20 +1,20 @@
 /**
- * Linearizable reads by ReadIndex (thesis §6.4). A read may be answered from the leader's state once a
- * majority has confirmed, after the read came in, that this node still leads: no later leader can then
- * have committed anything before the read came in that is not in this state. All reads that come in
- * while one round of confirmation is under way share the next.
+ * Linearizable reads with ReadIndex (thesis §6.4). The leader can serve a read from its state once a majority has
+ * confirmed its leadership after the read arrived. The state then contains everything committed before the read
+ * arrived, because no later leader existed yet. All reads that arrive during one confirmation round share the next
+ * round.
  *
- * A new leader's commit index may lag behind what its predecessor committed, so no round starts before
- * an entry of the current term is committed (the no-op at its start). The state is never behind the
- * commit index between two handler calls, so there is no index to wait for.
+ * A new leader's commit index may lag behind its predecessor's, so no round starts until an entry of the current term
+ * (the initial no-op) is committed. Between handler calls the state never lags behind the commit index, so there is no
+ * read index to wait for.
  *
- * With leases (lease.ts) a round that has been confirmed already will do, while it is young enough.
+ * With leases (lease.ts), an already confirmed round is sufficient if it is recent enough.
  */
 import type { Response } from '../kit/session-protocol.ts';
 import type { Member } from './member.ts';
 import type { Replication } from './replication.ts';
 
-/** Told once: nothing when the state may be read, or else why it may not. */
+/** Callback, called once: without an argument if the state may be read, otherwise with the refusal. */
 type Read = (refusal?: Response) => void;
 
 export class Reads {
@@ -44,7 +44,7 @@ export class Reads {
     this.advance();
   }
 
-  /** A follower has answered, or something was committed: answers and starts what can be. */
+  /** Serves confirmed reads and starts the next round if possible. Called after a follower's reply or a commit. */
   advance(): void {
     for (;;) {
       if (this.#underWay !== undefined) {
@@ -60,13 +60,13 @@ export class Reads {
     }
   }
 
-  /** Something of the current term is committed, and so all that is committed is known here. */
+  /** Whether an entry of the current term is committed, which means that the commit index is up to date. */
   get #commitsItsOwn(): boolean {
     const { log, commit, term } = this.#member;
     return log.termAt(commit) === term;
   }
 
-  /** Leadership is lost. Reads have no effect, so this is a definite answer. */
+  /** Refuses all reads after losing leadership. Reads have no effect, so the failure is definite. */
   abandon(): void {
     const reads = [...(this.#underWay?.reads ?? []), ...this.#waiting];
     this.#waiting = [];

@@ -1,6 +1,6 @@
 /**
- * What a cluster replicates: the commands in its log, and the state that they make. Raft knows no more of them than this, so
- * other systems stand on the same log.
+ * The interface between Raft and the state machine it replicates: log commands and the state they produce. Raft depends
+ * on nothing else, so other systems can reuse the same log.
  */
 import type { Json } from '../contract.ts';
 import type { EntryKind } from '../kit/log.ts';
@@ -8,17 +8,17 @@ import type { Outcome } from '../kit/session-protocol.ts';
 
 export type Command = readonly [f: string, ...parts: readonly Json[]];
 
-/** Without a command it is the no-op with which a leader starts its term. */
+/** A log entry. A null command is the no-op with which a leader starts its term. */
 export type Entry = readonly [term: number, command: Command | null];
 
 export type State = { readonly [part: string]: Json };
 
-/** A pure function of the log: every node that applied the same entries holds the same state. */
+/** A deterministic state machine: all nodes that applied the same entries have the same state. */
 export interface Machine {
-  /** Applies the command at `index` of the log; `replay` when an earlier run of this node already did. */
+  /** Applies the command at log index `index`. `replay` is true if the node applied it before a restart. */
   apply(index: number, command: Command, replay?: boolean): Outcome;
   dump(): State;
-  /** Of a state that passed `isState`. */
+  /** Restores a state that passed `isState`. */
   restore(state: State): void;
 }
 

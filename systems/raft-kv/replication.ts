@@ -1,14 +1,16 @@
 /**
- * The leader's side of replication (paper §5.3, §5.4.2; thesis §10.2): one `Progress` a follower, and
- * the commit index that follows of them.
+ * The leader's side of replication (paper §5.3, §5.4.2; thesis §10.2). Keeps one `Progress` per follower and derives
+ * the commit index from them. A follower is in one of three modes.
  *
- *  - `probe`: where the follower's log agrees is not known; one append at a time until it says.
- *  - `replicate`: appends are sent ahead of their acknowledgements, `maxInFlight` of them at most, so a
- *    follower that is slow or cut off holds up a bounded part of the log, and nothing but itself.
- *  - `snapshot`: the log no longer reaches back to it; it gets the snapshot, a chunk at a time.
+ * `probe`: the last matching index is unknown. One append is sent at a time until it is found.
  *
- * The leader sends entries while its own disk still syncs them, and counts itself among those that hold
- * them only when it is done (thesis §10.2.1).
+ * `replicate`: up to `maxInFlight` appends are pipelined, so a slow or partitioned follower ties up a bounded part of
+ * the log and delays no other node.
+ *
+ * `snapshot`: the entries that the follower needs were compacted. The snapshot is sent one chunk at a time.
+ *
+ * The leader sends entries while it is still syncing them, and counts its own copy only after the sync (thesis
+ * §10.2.1).
  */
 import type { NodeId } from '../contract.ts';
 import { Lease } from './lease.ts';
@@ -16,26 +18,26 @@ import type { Member } from './member.ts';
 import type { Ack, Nack, SnapshotAck } from './messages.ts';
 import type { Snapshot } from '../kit/snapshots.ts';
 
-/** Characters of keys and values in one append, about. */
+/** Approximate limit on the characters of keys and values in one append. */
 const MAX_APPEND_SIZE = 524_288;
 
 interface Progress {
   readonly peer: NodeId;
   mode: 'probe' | 'replicate' | 'snapshot';
-  /** The next entry to send, and up to where the follower is known to hold the log durably. */
+  /** The next index to send, and the last index known to be durable on the follower. */
   next: number;
   match: number;
-  /** In `probe`: entries are on their way. In `snapshot`: it got further since the last heartbeat. */
+  /** In `probe` mode: an append is in flight. In `snapshot` mode: progress was made since the last heartbeat. */
   busy: boolean;
-  /** Last index of each append sent and not yet acknowledged; in `replicate`. */
+  /** Last index of each unacknowledged append, in `replicate` mode. */
   readonly inFlight: number[];
-  /** The snapshot being sent and how much has arrived; in `snapshot`. */
+  /** The snapshot being sent and the number of characters received, in `snapshot` mode. */
   sending: { readonly snapshot: Snapshot; offset: number } | undefined;
-  /** Its newest round of leadership confirmation. */
+  /** The newest leadership confirmation round that the follower acknowledged. */
   round: number;
-  /** It was heard of since leadership was last checked. */
+  /** Whether the follower has replied since the last quorum check. */
   active: boolean;
-  /** It is a member. */
+  /** Whether the follower counts towards a majority (is a member). */
   counts: boolean;
 }
 
@@ -43,11 +45,11 @@ export class Replication {
   readonly lease: Lease;
   readonly #member: Member;
   readonly #progress = new Map<NodeId, Progress>();
-  /** The same, to go through: with every answer it is counted who holds what. */
+  /** The values of `#progress` as an array, because every reply iterates over them. */
   #all: readonly Progress[] = [];
   #round = 0;
   #figure8 = false;
-  /** What this node counts for itself: 0 once it is to be removed. */
+  /** This node's own contribution to a majority: 1, or 0 once its removal is in the log. */
   #own = 1;
 
   constructor(member: Member) {
@@ -55,7 +57,7 @@ export class Replication {
     this.lease = new Lease(member);
   }
 
-  /** A new term of leadership begins. */
+  /** Resets the replication state for a new term as leader. */
   start(): void {
     this.#round = 0;
     this.lease.reset();
@@ -78,7 +80,7 @@ export class Replication {
     this.membersChanged();
   }
 
-  /** From now on others are a majority. */
+  /** Recomputes which nodes count towards a majority. */
   membersChanged(): void {
     const { membership, bugs, env } = this.#member;
     this.#own = membership.has(env.id) ? 1 : 0;
@@ -86,12 +88,12 @@ export class Replication {
       progress.counts = membership.has(progress.peer) || bugs.has('outsiders-count');
   }
 
-  /** Sends each follower what it may be sent of what it lacks. */
+  /** Sends each follower its missing entries, as far as flow control allows. */
   push(): void {
     for (const progress of this.#all) this.#pushTo(progress);
   }
 
-  /** Tells every follower that this node leads. What answers to it says what was lost, and is sent again. */
+  /** Sends a heartbeat to every follower. The replies reveal lost messages, which are then resent. */
   heartbeat(): void {
     if (this.#member.settings.leaseReads) this.#beginRound();
     for (const progress of this.#all) {
@@ -101,14 +103,14 @@ export class Replication {
     }
   }
 
-  /** Starts a round of leadership confirmation; its number. */
+  /** Starts a round of leadership confirmation and returns its number. */
   startRound(): number {
     this.#beginRound();
     for (const progress of this.#all) this.#sendBeat(progress, 0);
     return this.#round;
   }
 
-  /** A majority has answered since that round began. */
+  /** Returns whether a majority has acknowledged `round` or a later round. */
   confirmed(round: number): boolean {
     let count = this.#own;
     for (const progress of this.#all) if (progress.counts && progress.round >= round) count++;
@@ -121,7 +123,7 @@ export class Replication {
     return newest;
   }
 
-  /** A majority was heard of since this was last asked (thesis §6.2). */
+  /** Returns whether a majority has replied since the previous call (thesis §6.2). */
   quorumActive(): boolean {
     let count = this.#own;
     for (const progress of this.#all) {
@@ -153,7 +155,7 @@ export class Replication {
   onNack(from: NodeId, nack: Nack): void {
     const progress = this.#heardFrom(from, nack.round);
     if (progress === undefined || progress.mode === 'snapshot') return;
-    // Of several appends in flight only the first refusal says anything new.
+    // If several appends are in flight, only the first rejection carries new information.
     if (progress.mode === 'probe' ? nack.prevIndex !== progress.next - 1 : nack.prevIndex >= progress.next)
       return;
     progress.mode = 'probe';
@@ -172,20 +174,20 @@ export class Replication {
     const advanced = ack.received > sending.offset;
     if (ack.received > sending.snapshot.text.length || ack.received === sending.offset) return;
     sending.offset = ack.received;
-    // Going backwards, it has lost what it had: the next heartbeat repeats from there.
+    // A lower offset means that the follower lost data. The next heartbeat resends from that offset.
     progress.busy = advanced;
     if (advanced && sending.offset < sending.snapshot.text.length) {
       this.#sendChunk(progress, this.#member.settings.snapshotChunk);
     }
   }
 
-  /** Takes into account what has become durable here or elsewhere. */
+  /** Advances the commit index after entries have become durable on this node or a follower. */
   advanceCommit(): void {
     const member = this.#member;
     const onMajority = this.#heldByMajority();
     if (onMajority <= member.commit) return;
-    // Paper §5.4.2 and its Figure 8: copies on a majority commit an entry of this term, and with it all
-    // before; an entry of an earlier term they do not, a later leader may still overwrite it.
+    // Paper §5.4.2 and Figure 8: replication on a majority commits an entry of the current term, and all entries before
+    // it. It does not commit an entry of an earlier term, which a later leader can still overwrite.
     if (member.log.termAt(onMajority) !== member.term) {
       if (!this.#figure8) member.env.reached('figure-8');
       this.#figure8 = true;
@@ -197,7 +199,7 @@ export class Replication {
     member.commitTo(onMajority);
   }
 
-  /** The last index that a majority holds durably: the greatest that enough of them have reached. */
+  /** Returns the highest index that is durable on a majority. */
   #heldByMajority(): number {
     let greatest = 0;
     for (const { match } of this.#all)
@@ -221,7 +223,7 @@ export class Replication {
     const progress = this.#progress.get(from);
     if (progress === undefined) return undefined;
     progress.active = true;
-    // Rounds that were never begun are nothing a correct follower can have seen.
+    // Ignore rounds that have not started: a correct follower cannot have seen them.
     if (round > progress.round && round <= this.#round) {
       progress.round = round;
       if (this.#member.settings.leaseReads) this.lease.answered(this.#newestConfirmed());
@@ -255,12 +257,12 @@ export class Replication {
     else this.#sendAppend(progress.peer, progress.next, 0);
   }
 
-  /** The log starts only after what this follower would need next. */
+  /** Whether the entries that this follower needs next have been compacted. */
   #outOfReach({ mode, next }: Progress): boolean {
     return mode !== 'snapshot' && this.#member.log.termAt(next - 1) === undefined;
   }
 
-  /** Returns how many entries went with it. */
+  /** Sends one append and returns the number of entries in it. */
   #sendAppend(peer: NodeId, next: number, maxEntries: number): number {
     const { term, commit, log } = this.#member;
     const prevIndex = next - 1;
@@ -298,7 +300,10 @@ export class Replication {
     });
   }
 
-  /** Where to try next: past this log's last entry of the conflicting term, or at the follower's first. */
+  /**
+   * Returns the next index to probe: the one after this log's last entry of the conflicting term, or else the
+   * follower's `conflictIndex`.
+   */
   #backUp({ conflictTerm, conflictIndex }: Nack): number {
     if (conflictTerm === null) return conflictIndex;
     const { log } = this.#member;

@@ -1,4 +1,4 @@
-/** What clients ask, on the wire. What they are told is in `session-protocol.ts`. */
+/** Wire format of client requests. Responses are defined in `session-protocol.ts`. */
 import type { Json } from '../contract.ts';
 import { isList, isObject, isText } from '../../history/json.ts';
 import { isCommand, MAX_KEY, type Command } from './entry.ts';
@@ -9,7 +9,7 @@ export type Request =
   | { readonly f: 'propose'; readonly command: Command }
   | { readonly f: 'members'; readonly change: MemberChange };
 
-/** The request in `body`, or what is wrong with it. */
+/** Returns the request in `body`, or an error message if it is invalid. */
 export function parseRequest(body: Json): Request | string {
   if (!isObject(body)) return 'a request is an object';
   const { f, session, seq, key, value } = body;
@@ -33,7 +33,7 @@ function commandOf(f: Part, session: Part, seq: Part, key: Part, value: Part): C
   const parts: Part[] = f === 'register' ? [f] : [f, session, seq, key];
   if (f === 'cas' && isList(value)) parts.push(...value);
   else if (f !== 'register' && f !== 'delete') parts.push(value);
-  // Whatever is missing is none of what belongs there.
+  // The cast is safe: `isCommand` rejects missing (undefined) parts.
   const command = parts as readonly Json[];
   return isCommand(command) ? command : undefined;
 }

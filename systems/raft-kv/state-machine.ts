@@ -1,7 +1,7 @@
 /**
- * The replicated state: values by key, and the table of client sessions that makes every command take
- * effect at most once (Ongaro's thesis §6.3). A pure function of the log: every node that applied the
- * same entries holds the same state, and expires the same sessions.
+ * The replicated state: values by key, and the client session table that makes each command take effect at most once
+ * (Ongaro's thesis §6.3). It is deterministic: all nodes that applied the same entries have the same state and expire
+ * the same sessions.
  */
 import type { Json } from '../contract.ts';
 import type { Bugs } from './bugs.ts';
@@ -11,10 +11,10 @@ import { Sessions, type SessionRows } from '../kit/sessions.ts';
 import type { Command } from './entry.ts';
 import type { Mark } from './marks.ts';
 
-/** Values don't grow longer than this by appending. */
+/** Maximum length that a value can reach through appends. */
 const MAX_GROWN_VALUE = 1_048_576;
 
-/** As a snapshot holds it: `[key, value]`, and `[session, seq, outcome]` in order of last use. */
+/** Snapshot format: `[key, value]` pairs, and `[session, seq, outcome]` rows, least recently used first. */
 export type State = {
   readonly values: readonly (readonly [string, string])[];
   readonly sessions: SessionRows<Outcome>;
@@ -36,7 +36,7 @@ export class StateMachine {
     return this.#values.get(key) ?? null;
   }
 
-  /** Applies the command at `index` of the log; `replay` when an earlier run of this node already did. */
+  /** Applies the command at log index `index`. `replay` is true if the node applied it before a restart. */
   apply(index: number, command: Command, replay = false): Outcome {
     if (command[0] === 'register') return this.#register(index);
     const [, id, seq] = command;

@@ -1,4 +1,4 @@
-/** A random run of Raft (`systems/testing/fuzz.ts`): what goes wrong with it, and what is drawn for it. */
+/** Fuzzer for Raft, based on `systems/testing/fuzz.ts`: defines the faults and the randomized settings. */
 import type { NodeId, OptionValues } from '../../contract.ts';
 import { Cluster } from '../../testing/cluster.ts';
 import { Draws, Fuzz, type FuzzResult } from '../../testing/fuzz.ts';
@@ -6,7 +6,7 @@ import { actions } from '../actions.ts';
 import { system } from '../index.ts';
 import { Invariants } from './invariants.ts';
 
-/** What goes wrong, each with a weight. */
+/** Relative weight of each fault. */
 export interface Troubles {
   readonly isolateLeader: number;
   readonly split: number;
@@ -15,29 +15,29 @@ export interface Troubles {
   readonly crashLeader: number;
   readonly crashOne: number;
   readonly crashAll: number;
-  /** The next node that votes, just after its vote is on its way; it comes back at once. */
+  /** Crashes the next node that votes, just after it sends the vote, and restarts it immediately. */
   readonly crashVoter: number;
   readonly pause: number;
   readonly heal: number;
-  /** One is added, or removed; needs the option `members`. */
+  /** Adds or removes a member. Requires the `members` option. */
   readonly changeMembers: number;
 }
 
 export interface FuzzOptions {
   readonly seed: string;
   readonly bugs?: readonly string[];
-  /** Fixed, where they would be drawn. */
+  /** Fixed values that override the random choices. */
   readonly nodes?: number;
   readonly options?: OptionValues;
   readonly troubles?: Partial<Troubles>;
-  /** Operations, each with a weight. */
+  /** Relative weight of each operation. */
   readonly mix?: { readonly [f: string]: number };
   readonly clients?: number;
-  /** Each new leader is cut off within so many ms, and its predecessor comes back (the paper's Figure 8). */
+  /** Isolates each new leader within this many ms and reconnects its predecessor (the paper's Figure 8). */
   readonly hunt?: number;
-  /** Each node's clock wanders within so many ms, so it loses at most that; it doesn't unless told. */
+  /** Range in ms within which each node's clock offset varies, and so the most it can lose. Off by default. */
   readonly clockError?: number;
-  /** Between one trouble and the next, ms: from a tenth of it to all of it. */
+  /** Maximum time between faults in ms. The minimum is a tenth of this. */
   readonly pace?: number;
 }
 
@@ -123,7 +123,7 @@ class RaftFuzz extends Fuzz {
       (cluster) => new Invariants(cluster),
     );
     this.#options = options;
-    // Latencies are mostly near their least, but requests for votes cross only where all take long.
+    // Add jitter: most latencies are near the minimum, but vote requests only cross if all messages are slow.
     const { network } = this.cluster;
     network.shape(network.links, { delay: 0, jitter: this.draws.one([0, 2, 20]) });
   }
@@ -133,7 +133,7 @@ class RaftFuzz extends Fuzz {
     if (clockError !== undefined) for (const id of this.cluster.nodes) this.#wander(id, clockError);
   }
 
-  /** The node's clock jumps back and forth, and stays where it is for a while, within `error` ms. */
+  /** Makes the node's clock jump at random intervals to a random offset of up to `error` ms. */
   #wander(id: NodeId, error: number): void {
     const draws = new Draws(`${this.#options.seed}/clock of ${id}`);
     const jump = (): void => {
@@ -186,7 +186,7 @@ class RaftFuzz extends Fuzz {
     super.healEverything();
   }
 
-  /** What only one node's state shows must show too. */
+  /** Runs the final operations under changing leaders, to expose errors that are in only one node's state. */
   protected finalRounds(): boolean {
     let live = true;
     for (let round = 0; round < this.cluster.nodes.length; round++) {

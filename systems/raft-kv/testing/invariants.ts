@@ -1,6 +1,6 @@
 /**
- * Raft's properties (paper, figure 3), watched over a whole cluster from outside while it runs: what no
- * client can see directly, and every client's guarantee rests on.
+ * Checks Raft's safety properties (paper, figure 3) by inspecting all nodes of a running cluster. Clients cannot
+ * observe these properties directly, but their guarantees depend on them.
  */
 import type { NodeId } from '../../contract.ts';
 import type { Cluster } from '../../testing/cluster.ts';
@@ -11,7 +11,7 @@ import type { Entry } from '../replicated.ts';
 export class Invariants {
   readonly violations: string[] = [];
   readonly #cluster: Cluster;
-  /** Entries that some node applied, by index, as text. */
+  /** Entries that any node has applied, serialized, by index. */
   readonly #committed = new Map<number, { readonly term: number; readonly text: string }>();
   readonly #leaders = new Map<number, NodeId>();
   readonly #seen = new Map<
@@ -23,7 +23,7 @@ export class Invariants {
     this.#cluster = cluster;
   }
 
-  /** To be called after every event: looks at what has changed since the last. */
+  /** Checks the changes since the previous call. Call after every event. */
   check(): void {
     for (const id of this.#cluster.nodes) {
       const member = this.#member(id);
@@ -44,7 +44,7 @@ export class Invariants {
     }
   }
 
-  /** To be called at times, and once all is quiet: compares whole logs and states. */
+  /** Compares complete logs and states. Call periodically, and once the cluster is idle. */
   compare(): void {
     const members = this.#cluster.nodes.flatMap((id) => this.#member(id) ?? []);
     for (const a of members) {
@@ -88,7 +88,7 @@ export class Invariants {
     }
   }
 
-  /** Two logs with the same term at an index are the same up to there. */
+  /** Checks that two logs with the same term at an index are identical up to that index. */
   #logMatching(a: Member, b: Member): void {
     let agrees = false;
     const first = Math.max(a.log.start.index, b.log.start.index) + 1;

@@ -1,18 +1,18 @@
 /**
- * Transcripts of Raft (after etcd's raft, `rafttest` and its `testdata`). No time passes by itself: timers
- * fire when a command says so, and messages arrive at once unless they are held. Besides the commands of every
- * system:
+ * Transcript player for Raft, modelled on etcd's `rafttest` and its `testdata`. Timers fire only on command, and
+ * messages are delivered immediately unless they are held. Commands, in addition to those common to all
+ * systems:
  *
- *     elect n1 [cut-off]          n1's election timers run out and it stands; if it wins, nothing more leaves it
- *     lapse n1                    only those after which it would vote for another
- *     heartbeat n1                n1's heartbeat timer runs out
+ *     elect n1 [cut-off]          n1 starts an election; with `cut-off`, n1 is isolated as soon as it wins
+ *     lapse n1                    fires n1's timers until its leader stickiness ends
+ *     heartbeat n1                fires n1's heartbeat timer
  *     register n1                 a client's request to n1; the reply is the session
  *     put n1 2/1 x a              in session 2, with sequence number 1: also append, delete, and cas (x a b)
  *     get n1 x
  *     add-member n1 n4            n1 is asked to make n4 a member; also remove-member
- *     hold, held, pass n1>n2      messages wait; which do; the first one of a link goes on; `release` lets all go on
- *     stall-disks                 no sync that begins from now on ends
- *     log [n1], state n1          what the nodes hold
+ *     hold, held, pass n1>n2      holds messages; lists them; delivers a link's first (`release` delivers all)
+ *     stall-disks                 syncs started from now on never complete
+ *     log [n1], state n1          prints the logs, or the key-value state
  */
 import type { Json, Message as Carried, NodeId } from '../../contract.ts';
 import { describe, TranscriptPlayer } from '../../testing/transcript-player.ts';
@@ -27,7 +27,7 @@ import type { StateMachine } from '../state-machine.ts';
 const REQUESTS = ['register', 'get', 'put', 'append', 'cas', 'delete', 'add-member', 'remove-member'];
 
 export class Transcript extends TranscriptPlayer {
-  /** Stands for election, and is to be cut off as soon as it wins. */
+  /** The candidate to isolate as soon as it wins. */
   #cutOff: NodeId | undefined;
 
   constructor() {
@@ -106,7 +106,7 @@ export class Transcript extends TranscriptPlayer {
     if (node === this.#cutOff && mark === 'leader') this.cluster.part([node], this.cluster.nodes);
   }
 
-  /** A follower forgets its leader. */
+  /** Fires a follower's timers until its leader stickiness ends. */
   #lapse(id: NodeId): void {
     for (let fired = 0; fired < 10 && this.#node(id)?.sticky === true; fired++)
       this.cluster.at(id).fireTimer();
@@ -131,7 +131,7 @@ export class Transcript extends TranscriptPlayer {
     this.#settle();
   }
 
-  /** All that was set going comes to its end, save what waits for a timer. */
+  /** Runs all pending events to completion, except timers. */
   #settle(): void {
     while (this.cluster.queue.step(Number.MAX_VALUE));
   }
