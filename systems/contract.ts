@@ -287,7 +287,7 @@ export interface RunShape {
   readonly nodes: number;
   /** The client operations that the workload invokes. */
   readonly operations: readonly string[];
-  /** ms */
+  /** Operation timeout in ms. */
   readonly opTimeout: number;
 }
 

@@ -1,7 +1,7 @@
 /** The target systems, by name; each is loaded only when it is used. */
 import type { AnySystem } from './program.ts';
 
-// A thenable type of its own is not needed: loading is the host's business, never a node's.
+// Loading is asynchronous, which is allowed here because only the host loads systems, never a node.
 export const systems: { readonly [name: string]: () => PromiseLike<{ readonly system: AnySystem }> } = {
   mapreduce: () => import('./mapreduce/index.ts'),
   'raft-kv': () => import('./raft-kv/index.ts'),

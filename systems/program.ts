@@ -1,9 +1,9 @@
 /**
- * A system that is an existing program, started as it is: etcd, Redis, a server of one's own. What it takes to
- * start it, to know when it serves, and to ask it who leads. Its clients are ours and speak its protocol.
+ * Describes a system that is an existing, unmodified program, such as etcd, Redis or your own server: how to start it,
+ * detect that it is ready, and find its leader. Faultline's clients speak the program's protocol.
  *
- * Unlike a node of `contract.ts` none of this is deterministic, and a description and its clients may use
- * `node:*`: they run in the harness, in real time.
+ * Unlike the nodes of `contract.ts`, programs are not deterministic. A description and its clients run in the harness
+ * in real time and may use `node:*` modules.
  */
 import type {
   Client,
@@ -18,46 +18,46 @@ import type {
 } from './contract.ts';
 
 export interface Command {
-  /** The program, and what it is given; no shell reads this. */
+  /** The executable and its arguments. They are not interpreted by a shell. */
   readonly argv: readonly string[];
-  /** Besides the harness's own environment. */
+  /** Environment variables added to those of the harness. */
   readonly env?: { readonly [name: string]: string };
 }
 
 /** An executable that a program needs. */
 export interface Executable {
   readonly name: string;
-  /** Folders to look in before PATH, which may only have a wrapper of it. */
+  /** Directories to search before PATH, which may contain only a wrapper script. */
   readonly first?: readonly string[];
-  /** Folders to look in after PATH. */
+  /** Directories to search after PATH. */
   readonly paths?: readonly string[];
   /** The Debian package that provides the executable, if known; named when the executable is missing. */
   readonly package?: string;
 }
 
-/** One node as its description sees it. */
+/** The information about one node that is passed to a program's description. */
 export interface ProgramNode {
   readonly id: NodeId;
-  /** All, itself included; n1 first. */
+  /** All nodes including this one, starting with n1. */
   readonly nodes: readonly NodeId[];
-  /** `host:port` by which this node reaches that one. Use it for all that the program announces. */
+  /** Returns the `host:port` at which this node reaches `node`. Use it for every address that the program announces. */
   at(node: NodeId, port: number): string;
-  /** Where it listens, an IPv4 address. */
+  /** The IPv4 address on which this node listens. */
   readonly address: string;
-  /** The address by which it reaches another node, for programs that want no names. */
+  /** Returns the address at which this node reaches `node`, for programs that do not accept host names. */
   addressOf(node: NodeId): string;
-  /** The path of an executable of `needs`, for a command that starts it by way of another. */
+  /** Returns the path of an executable in `needs`, for a command that starts it indirectly. */
   pathOf(executable: string): string;
-  /** A folder of its own, kept over restarts. */
+  /** The node's data directory, which persists across restarts. */
   readonly data: string;
   readonly options: OptionValues;
-  /** It was started before, in this run. */
+  /** Whether the node has been started before in this run. */
   readonly restarted: boolean;
 }
 
 /**
- * Where a node is reached: spread it into the options of `net.connect` or `http.request`. The harness asks for a
- * node's status from an address of its own, so that a cut between node and clients does not blind it.
+ * A node's network address. Spread it into the options of `net.connect` or `http.request`. Status requests use a
+ * separate local address, so that a partition between the node and its clients does not block them.
  */
 export interface Address {
   readonly host: string;
@@ -65,55 +65,58 @@ export interface Address {
   readonly localAddress?: string;
 }
 
-/** `ClientEnv` where nodes are programs: `reach` is there, `request` is not answered. */
+/** The `ClientEnv` for programs: `reach` is available, and `request` is not supported. */
 export interface ProgramEnv extends ClientEnv {
   reach(node: NodeId, port: number): Address;
 }
 
-/** Runs a command to its end in a node's network, as its user, in its folder; rejects when it fails. Gives its output. */
+/**
+ * Runs a command in a node's network and directory, as the node's user. Resolves with the output, or rejects if the
+ * command fails.
+ */
 export type RunOn = (node: NodeId, command: Command) => Promise<string>;
 
-/** A step that a plan may take by name, with the fault `do`: promote a standby, add a member. */
+/** A named action that a plan can run with the `do` fault, such as promoting a standby or adding a member. */
 export interface Action {
   readonly about: string;
-  /** The answer is recorded. Rejects when it could not be done. */
+  /** Resolves with a result, which is recorded. Rejects if the action fails. */
   run(env: ProgramEnv, node: NodeId, runOn: RunOn): Promise<Json>;
 }
 
 export interface Program {
   readonly needs: readonly Executable[];
-  /** `argv[0]` is a name of `needs`, or a path. */
+  /** Returns the command that starts a node. `argv[0]` is a name in `needs`, or a path. */
   command(node: ProgramNode): Command;
-  /** Written before each start; paths are taken from the node's folder. */
+  /** Returns files to write before each start. Paths are relative to the node's directory. */
   files?(node: ProgramNode): { readonly [path: string]: string };
-  /** Once a node, before its first start. */
+  /** Called once per node, before its first start. */
   setup?(node: ProgramNode, run: (command: Command) => Promise<string>): Promise<void>;
-  /** A node is set up and started only when those before it are ready: a standby copies its primary. */
+  /** If true, each node is set up and started only after the previous ones are ready, so a standby can copy them. */
   readonly inTurn?: boolean;
-  /** Once, when all nodes run and before any need be ready: makes a cluster of them. */
+  /** Forms the cluster. Called once, when all nodes are running but not necessarily ready. */
   settle?(env: ProgramEnv, runOn: RunOn, options: OptionValues): Promise<void>;
-  /** Asked until it is true, at the start of all nodes. A rejection counts as false. */
+  /** Polled at cluster startup until it returns true. A rejection counts as false. */
   ready(env: ProgramEnv, nodes: readonly NodeId[], runOn: RunOn): Promise<boolean>;
   /** Whether a restarted node must pass `ready` on its own, in addition to answering `status`. */
   readonly isReadyAfterRestart?: boolean;
-  /** What a line of its output says, besides, once it serves; a regular expression. */
+  /** A regular expression that a line of the program's output must also match before the node counts as ready. */
   readonly says?: string;
-  /** How long that may take at the start, ms; two minutes unless told. */
+  /** Startup timeout in ms. Defaults to two minutes. */
   readonly within?: number;
   /**
-   * What a node says of itself; undefined, or a rejection, when it does not answer. One that was restarted is up
-   * when it answers this; without it, when `ready` is true of it alone.
+   * Returns a node's status. Returns undefined or rejects if the node does not respond. A restarted node counts as up
+   * once it responds or, if `status` is not defined, once `ready` is true for that node alone.
    */
   status?(env: ProgramEnv, node: NodeId, runOn: RunOn): Promise<ProgramStatus | undefined>;
-  /** Mark → what a line of the program's output says when it is reached, a regular expression. */
+  /** Mark name → regular expression. The mark is reached when a line of the program's output matches. */
   readonly shows?: { readonly [mark: string]: string };
-  /** What asks it to end in good order; SIGTERM unless told. */
+  /** The signal for a graceful shutdown. Defaults to SIGTERM. */
   readonly stop?: 'SIGTERM' | 'SIGINT' | 'SIGQUIT';
-  /** It refuses to run as root: the user that it is run as then. */
+  /** The user to run as if the harness runs as root, for programs that refuse to run as root. */
   readonly user?: string;
   /**
-   * At which it takes connections, of a program that tells others only what `at` and `addressOf` gave it: then it
-   * also works behind proxies, on machines that refuse it a network of its own.
+   * The ports on which the program listens. Set this only if the program announces no addresses other than those from
+   * `at` and `addressOf`. It can then run behind proxies on machines that do not allow a separate network.
    */
   readonly ports?: readonly number[];
   readonly actions?: { readonly [name: string]: Action };
@@ -122,7 +125,7 @@ export interface Program {
 /** A system whose nodes are processes of a program. */
 export interface ProgramSystem extends SystemTraits {
   readonly program: Program;
-  /** `env` is a `ProgramEnv`; an implementation may ask for one. */
+  /** `env` is always a `ProgramEnv`, so an implementation may declare that type. */
   createClient(env: ClientEnv, config: SystemConfig): Client;
 }
 

@@ -1,11 +1,11 @@
 /**
- * The primary at work: it numbers every input, executes it, ships it, and holds its output (output.ts) until
- * it may leave. Where it has no backup it takes in any node that is willing, and arms the arbiter's flag once that
- * one is in sync.
+ * The primary's logic: logs each input, executes it, sends it to the backup, and holds its output until the output rule
+ * (output.ts) allows it. Without a backup, the primary accepts any willing node and arms the arbiter's flag once that
+ * node is in sync.
  *
- * When it is: outputs wait for the new backup's acknowledgements from some moment on, and all that was let
- * go before that moment has been acknowledged too. Then whatever the world has seen, or may see while the
- * arbiter is being asked, is on the new backup's disk; only then the arbiter may hear of it.
+ * A new backup is in sync once outputs wait for its acknowledgements and it has also acknowledged all outputs released
+ * earlier. Every result that clients have seen, or may see while the arbiter request is pending, is then on the
+ * backup's disk. Only then may the primary ask the arbiter to arm the flag.
  */
 import type { NodeId, RequestId, TimerId } from '../contract.ts';
 import type { Bugs } from './bugs.ts';
@@ -20,27 +20,27 @@ import type { Settings } from './settings.ts';
 import type { Store } from './store.ts';
 import type { TurnRecord } from './test-and-set.ts';
 
-/** What every part of a replica works with. */
+/** Dependencies shared by the components of a replica. */
 export interface Parts {
   readonly env: MarkingEnv;
   readonly settings: Settings;
   readonly bugs: Bugs;
   readonly store: Store;
   readonly question: Question;
-  /** All but this one and the arbiter. */
+  /** All nodes except this one and the arbiter. */
   readonly replicas: readonly NodeId[];
 }
 
 export class Primary {
   readonly output: Output;
   readonly #parts: Parts;
-  /** The backup is not heard of any more, and may be about to take over. */
+  /** Called when the backup stops responding and may be about to take over. */
   readonly #lostBackup: () => void;
   #epoch = 0;
   #feed: Feed | undefined;
   #transfers = 0;
   #timer: TimerId | undefined;
-  /** Not yet numbered: the backup is too far behind. */
+  /** Requests waiting to be logged because the backup is too far behind. */
   #queue: { readonly request: RequestId; readonly input: Input }[] = [];
 
   constructor(parts: Parts, lostBackup: () => void) {
@@ -49,7 +49,7 @@ export class Primary {
     this.output = new Output(parts.env, parts.store, parts.bugs);
   }
 
-  /** It is alone in `epoch`: no other node may take over, so outputs wait for its own disk only. */
+  /** Starts serving `epoch` without a backup. No node can take over, so outputs wait only for the local disk. */
   serve(epoch: number): void {
     this.#epoch = epoch;
     this.#feed = undefined;
@@ -58,7 +58,7 @@ export class Primary {
     this.#tick();
   }
 
-  /** It does not know any more whether it may serve: what is numbered waits, all else is refused. */
+  /** Stops serving until the arbiter decides. Logged requests stay pending, and queued requests are refused. */
   suspend(): void {
     const { env } = this.#parts;
     if (this.#timer !== undefined) env.cancelTimer(this.#timer);
@@ -67,7 +67,7 @@ export class Primary {
     this.#queue = [];
   }
 
-  /** It has lost, and is no primary any more. */
+  /** Stops serving after losing the primary role, and abandons the held outputs. */
   end(): void {
     this.suspend();
     this.output.abandon();
@@ -105,7 +105,7 @@ export class Primary {
     this.#advance();
   }
 
-  /** The arbiter's answer to the plea to arm the flag. */
+  /** Handles the arbiter's reply to the request to arm the flag. */
   onArmed(granted: boolean, record: TurnRecord): void {
     if (this.#feed?.stage !== 'asked') return;
     if (granted) {
@@ -115,12 +115,12 @@ export class Primary {
     } else this.#drop();
   }
 
-  /** More of the log is on this node's own disk. */
+  /** Called when more of the local log has become durable. */
   onDurable(): void {
     this.#advance();
   }
 
-  /** True when the timer was this one's. */
+  /** Handles a timer. Returns whether it was the heartbeat timer. */
   onTimer(timer: TimerId): boolean {
     if (timer !== this.#timer) return false;
     this.#tick();
@@ -139,7 +139,7 @@ export class Primary {
     this.output.add(store.log.lastIndex, request, outcome);
   }
 
-  /** Something was acknowledged, or got to disk: lets go, arms, and takes in what can be. */
+  /** Releases outputs, arms the flag and logs queued requests if possible. Called after an ack or a sync. */
   #advance(): void {
     const { output } = this;
     const feed = this.#feed;
@@ -177,7 +177,7 @@ export class Primary {
     for (const id of replicas) env.send(id, { type: 'presence', epoch: this.#epoch, wanted });
   }
 
-  /** It is alone after all: the arbiter was not asked yet to let this follower take over, or refused. */
+  /** Drops the follower. Safe only if the arbiter has not been asked to arm the flag for it, or has refused. */
   #drop(): void {
     this.#parts.env.reached('follower-dropped');
     this.#feed = undefined;

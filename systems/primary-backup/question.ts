@@ -1,6 +1,6 @@
 /**
- * A question to the arbiter: asked again and again until it is answered, or no longer matters. One at a
- * time. Each has a number of its own, so an answer that comes late answers nothing else.
+ * A request to the arbiter, retried until it is answered or cancelled. Only one is outstanding at a time. Each has a
+ * unique ID, so a late reply cannot be mistaken for the reply to another request.
  */
 import type { Env, NodeId, TimerId } from '../contract.ts';
 import type { Verdict } from './messages.ts';
@@ -19,13 +19,13 @@ export class Question {
     this.#interval = interval;
   }
 
-  /** What is asked. */
+  /** The outstanding request, if any. */
   get plea(): Plea | undefined {
     return this.#open?.plea;
   }
 
   ask(plea: Plea): void {
-    // From a wide range, so that no earlier run of this node had the same.
+    // A random ID from a wide range avoids collisions with requests from before a restart.
     this.#open = { plea, ask: Math.floor(this.#env.random('question') * 2 ** 48) };
     this.#send();
   }
@@ -36,14 +36,14 @@ export class Question {
     this.#timer = undefined;
   }
 
-  /** The plea that this answers, which is closed with it; undefined when it answers nothing. */
+  /** Closes and returns the request that the verdict answers. Returns undefined for a stale verdict. */
   answered({ ask }: Verdict): Plea | undefined {
     const plea = this.#open?.ask === ask ? this.#open.plea : undefined;
     if (plea !== undefined) this.close();
     return plea;
   }
 
-  /** True when the timer was this one's. */
+  /** Handles a timer. Returns whether it was the retry timer. */
   onTimer(timer: TimerId): boolean {
     if (timer !== this.#timer) return false;
     this.#timer = undefined;

@@ -1,15 +1,17 @@
 /**
- * One replica: what comes in goes from here to the part that knows what to do, and here the node changes
- * its role.
+ * A replica. Dispatches incoming events to its components and handles changes between these roles:
  *
- *  - `primary`  it serves, and is the only one of its epoch;
- *  - `backup`   it follows a primary, and may take over;
- *  - `spare`    it knows of a primary, or waits to hear of one; it may be on its way to become a backup;
- *  - `waiting`  it has heard of no primary and asked the arbiter whether it may go on alone. Till it is answered,
- *               or hears of a later epoch, it neither serves nor follows.
+ * `primary`: serves clients, and is the only primary of its epoch.
  *
- * Who may serve, in one sentence: the node that the arbiter's test-and-set (test-and-set.ts) let go live, until it
- * asks again. A replica that starts, whatever it was before, knows only its copy and what that is a copy of.
+ * `backup`: follows a primary and can take over.
+ *
+ * `spare`: knows of a primary or is waiting to hear from one, and may be syncing to become a backup.
+ *
+ * `waiting`: has lost contact with its peer and asked the arbiter to go live. Neither serves nor follows until the
+ * arbiter replies or a later epoch is seen.
+ *
+ * A node may serve from the moment the arbiter's test-and-set (test-and-set.ts) lets it go live until it asks again. A
+ * restarted replica, whatever its previous role, knows only its stored data and that data's lineage.
  */
 import type { DiskCompletion, Json, Node, NodeId, NodeStatus, RequestId, TimerId } from '../contract.ts';
 import { CorruptFile } from '../kit/json-records.ts';
@@ -25,13 +27,13 @@ import type { Settings } from './settings.ts';
 import { Silence } from './silence.ts';
 import { Store } from './store.ts';
 
-/** Epochs that this process has served in, of which it tells. */
+/** Number of recent epochs as primary that a replica reports. */
 const SERVED_KEPT = 32;
-/** So much longer than a backup waits for its primary, one that was the primary itself waits for the backup. */
+/** Multiplier for the failure timeout of a restarted primary, so that its backup times out first. */
 const FORMER_PRIMARY_PATIENCE = 2;
 
 export class Replica implements Node {
-  /** What the node has; open to look at, for tests of the protocol's invariants. */
+  /** The replica's state. Public so that tests can check the protocol's invariants. */
   readonly store: Store;
   readonly #parts: Parts;
   readonly #env: MarkingEnv;
@@ -41,9 +43,9 @@ export class Replica implements Node {
   readonly #follower: Follower;
   #role: 'primary' | 'backup' | 'spare' | 'waiting' = 'spare';
   #leader: NodeId | null = null;
-  /** The latest epoch that was heard of. */
+  /** The latest epoch seen. */
   #latest = 0;
-  /** It waits, but was the primary of its epoch, and its outputs wait with it. */
+  /** Whether this node is a primary in the `waiting` role, with its outputs still held. */
   #suspended = false;
   readonly #served: number[] = [];
 
@@ -166,12 +168,12 @@ export class Replica implements Node {
 
   #onPresence(from: NodeId, epoch: number, wanted: boolean): void {
     if (!this.#hears(from, epoch)) return;
-    // Its primary goes on without it.
+    // The primary is continuing without this backup.
     if (wanted && this.#role === 'backup') this.#role = 'spare';
     if (wanted) this.#env.send(from, { type: 'willing', epoch });
   }
 
-  /** Word of the primary of `epoch`. True when this replica follows it now, or would. */
+  /** Handles a message from the primary of `epoch`. Returns whether this replica accepts that primary. */
   #hears(from: NodeId, epoch: number): boolean {
     if (epoch < this.#latest) return false;
     const isLater = epoch > this.#latest;
@@ -186,7 +188,7 @@ export class Replica implements Node {
     return true;
   }
 
-  /** A backup that it can't hear may be about to take over, or have: only the arbiter knows. */
+  /** Suspends the primary and asks the arbiter, because the silent backup may be taking over or already have. */
   #suspend(): void {
     this.#primary.suspend();
     this.#suspended = true;
@@ -218,12 +220,12 @@ export class Replica implements Node {
       if (this.#role === 'primary') this.#primary.onArmed(granted, record);
     } else if (granted) this.#goLive(record.epoch, this.store.epoch > 0 && !this.store.led);
     else if (record.primary === this.#env.id && record.epoch > plea.epoch) {
-      // It was let go live before, and never heard of it. No other node has been since.
+      // An earlier request was granted but its reply was lost. No other node has gone live since.
       this.#askToGoLive(record.epoch);
     } else this.#lose(record.primary, record.epoch);
   }
 
-  /** It is another node's turn. A primary that hears this terminates: its copy is worth nothing any more. */
+  /** Handles a lost test-and-set. A primary that loses steps down, because its copy is now obsolete. */
   #lose(winner: NodeId | null, epoch: number): void {
     this.#env.log('may not go on alone', { epoch, primary: winner });
     if (this.#suspended && this.#parts.bugs.has('loser-keeps-serving')) {
@@ -236,7 +238,7 @@ export class Replica implements Node {
     this.#leader = winner === this.#env.id ? null : winner;
   }
 
-  /** From whatever it was, it becomes a spare, in this same process. */
+  /** Becomes a spare, from any role, without restarting the process. */
   #stepAside(): void {
     if (this.#role === 'primary' || this.#suspended) this.#primary.end();
     this.#suspended = false;

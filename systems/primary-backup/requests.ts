@@ -1,9 +1,9 @@
-/** What clients ask, on the wire. What they are told is in `session-protocol.ts`. */
+/** Wire format of client requests. Responses are defined in `session-protocol.ts`. */
 import type { Json } from '../contract.ts';
 import { isList, isObject } from '../../history/json.ts';
 import { isInput, type Input } from './input.ts';
 
-/** The input in `body`; undefined when there is none. */
+/** Returns the input in `body`, or undefined if it is invalid. */
 export function parseRequest(body: Json): Input | undefined {
   if (!isObject(body)) return undefined;
   const { f, session, seq, key, value } = body;
@@ -11,7 +11,7 @@ export function parseRequest(body: Json): Input | undefined {
   return isInput(input) ? input : undefined;
 }
 
-/** An argument that is missing is missing in the input too, which is then none. */
+/** Selects the fields that an operation needs. A missing field stays undefined and makes the input invalid. */
 function partsOf([f, session, seq, key, value]: readonly (Json | undefined)[]): readonly (
   | Json
   | undefined

@@ -1,4 +1,4 @@
-/** What a plan may set, and the same in the shape that the code reads. */
+/** The options that a plan can set, and their conversion to typed `Settings`. */
 import type { OptionSpec, OptionValues } from '../contract.ts';
 import { sessionOptions } from '../kit/session-options.ts';
 

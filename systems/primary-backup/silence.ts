@@ -1,7 +1,7 @@
 /**
- * The failure detector: calls `broken` when nothing was heard for a while. It reads no clock. The while is
- * measured in slices, so that no timer has to be set anew for every word; what comes within a slice counts
- * from that slice's end. A node that was paused finds one slice over, not all of them.
+ * Failure detector: calls `broken` if no message arrives within a timeout. It reads no clock. The timeout is measured
+ * in slices so that the timer need not be reset for every message: a message that arrives during a slice counts from
+ * the end of that slice. A pause of the node uses up only one slice.
  */
 import type { Env, TimerId } from '../contract.ts';
 
@@ -19,7 +19,7 @@ export class Silence {
     this.#broken = broken;
   }
 
-  /** Listens from now on, and is patient for `patience` ms. */
+  /** Starts or restarts the detector with a timeout of `patience` ms. */
   listen(patience: number): void {
     this.stop();
     this.#slice = patience / SLICES;
@@ -27,7 +27,6 @@ export class Silence {
     this.#timer = this.#env.setTimer(this.#slice);
   }
 
-  /** Listens no more. */
   stop(): void {
     if (this.#timer !== undefined) this.#env.cancelTimer(this.#timer);
     this.#timer = undefined;
@@ -37,7 +36,7 @@ export class Silence {
     this.#slicesLeft = SLICES + 1;
   }
 
-  /** True when the timer was this one's. */
+  /** Handles a timer. Returns whether it was the detector's timer. */
   onTimer(timer: TimerId): boolean {
     if (timer !== this.#timer) return false;
     this.#timer = undefined;

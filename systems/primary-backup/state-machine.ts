@@ -1,7 +1,6 @@
 /**
- * The replicated service: values by key, a clock that never runs backwards, and the sessions that make every
- * command take effect at most once. A pure function of the log: replicas that executed the same entries
- * hold the same state.
+ * The replicated service: values by key, a monotonic clock, and the sessions that make each command take effect at most
+ * once. It is deterministic: replicas that executed the same entries have the same state.
  */
 import type { Json } from '../contract.ts';
 import { isCount, isList, isObject } from '../../history/json.ts';
@@ -11,10 +10,10 @@ import { Fingerprint, textHash } from '../kit/fingerprint.ts';
 import type { Chance, Input } from './input.ts';
 import type { Mark } from './marks.ts';
 
-/** Values don't grow longer than this by appending. */
+/** Maximum length that a value can reach through appends. */
 const MAX_GROWN_VALUE = 1_048_576;
 
-/** As a snapshot holds it, and a state transfer sends it. */
+/** The format used in snapshots and state transfers. */
 export type State = {
   readonly values: readonly (readonly [string, string])[];
   readonly clock: number;
@@ -50,7 +49,7 @@ export class StateMachine {
     }
   }
 
-  /** Of everything but the outcomes that sessions were told: replicas alike have the same, others hardly. */
+  /** Hash of the whole state except the sessions' stored outcomes. Different states are unlikely to collide. */
   get digest(): number {
     return (this.#fingerprint.sum + Math.imul(this.#clock, 0x9e3779b1) + this.#sessions.digest) | 0;
   }
@@ -67,7 +66,7 @@ export class StateMachine {
     this.#sessions.restore(sessions);
   }
 
-  /** Seeded bug `no-dedup-after-failover`: what the sessions have done was the old primary's to know. */
+  /** Seeded bug `no-dedup-after-failover`: forgets which commands each session has executed. */
   forgetOutcomes(): void {
     this.#sessions.restore(this.#sessions.rows().map(([id]) => [id, 0, NOTHING_DONE]));
   }

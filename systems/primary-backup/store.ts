@@ -1,11 +1,10 @@
 /**
- * A replica's copy of the service: the log and the newest snapshot on disk, the state that they make in
- * memory, and the lineage, which says what all that is a copy of: it holds everything that the primary of
- * `epoch` may have answered to clients, if this node was that primary or in sync with it.
+ * A replica's copy of the service: the log and the newest snapshot on disk, the resulting state in memory, and the
+ * lineage, which records the epoch of the copy. If this node was the primary of that epoch or in sync with it, the copy
+ * contains every operation that the primary may have answered.
  *
- * Every entry is executed as it comes into the log: a primary makes its outputs that way, a backup's own
- * are discarded. So the state never lags behind the log in memory, and a backup goes live on all that it
- * has acknowledged.
+ * Each entry is executed when it is appended to the log. A primary sends the outputs, and a backup discards them. The
+ * state therefore never lags behind the in-memory log, and a backup goes live with everything it has acknowledged.
  */
 import type { DiskToken, Json } from '../contract.ts';
 import { DurableValue } from '../kit/durable-value.ts';
@@ -22,7 +21,7 @@ import type { MarkingEnv } from './marks.ts';
 import type { Settings } from './settings.ts';
 import { isState, StateMachine, type State } from './state-machine.ts';
 
-/** `led`: this node is, or was, the primary of the epoch. */
+/** `led` is true if this node is or was the primary of the epoch. */
 type Lineage = { readonly epoch: number; readonly led: boolean };
 
 export class Store {
@@ -36,9 +35,9 @@ export class Store {
   readonly #lineage: DurableValue<Lineage>;
   #currentEpoch = 0;
   #executed = 0;
-  /** Where the newest snapshot ends, one that is being written included. */
+  /** Last position of the newest snapshot, including one that is still being written. */
   #snapshotAt = 0;
-  /** Entries executed before their turn: seeded bug `replay-out-of-order`. */
+  /** Positions executed out of order, for the seeded bug `replay-out-of-order`. */
   readonly #ahead = new Set<number>();
 
   constructor(env: MarkingEnv, settings: Settings, bugs: Bugs) {
@@ -55,7 +54,7 @@ export class Store {
     return this.#currentEpoch;
   }
 
-  /** It was this node that served in its epoch. */
+  /** Whether this node was the primary of the store's epoch. */
   get led(): boolean {
     const { epoch, led } = this.#lineage.value;
     return led && epoch === this.#currentEpoch;
@@ -65,7 +64,7 @@ export class Store {
     return this.#executed;
   }
 
-  /** Reads everything, on start. Throws `CorruptFile`. */
+  /** Reads snapshot, log and lineage at startup. Throws `CorruptFile`. */
   recover(): void {
     const snapshot = this.#snapshots.recover();
     const torn = this.log.recover();
@@ -79,28 +78,28 @@ export class Store {
       throw new CorruptFile('log', 0, `no snapshot reaches the log's start, ${this.log.start.index},`);
     }
     if (snapshot !== undefined) this.#restore(index, snapshot.state);
-    // A log that ends before the snapshot, or disagrees with it, was superseded by it: the crash came between
-    // the two writes of a state transfer, or what the snapshot holds was never synced here.
+    // The snapshot supersedes a log that ends before it or conflicts with it. Either the node crashed between the two
+    // writes of a state transfer, or the entries in the snapshot were never synced to this log.
     if (this.log.termAt(index) !== term) this.log.reset({ index, term });
     this.#executeTo(this.log.lastIndex);
     this.#currentEpoch = Math.max(this.#lineage.value.epoch, this.log.lastTerm);
     if (this.#currentEpoch > 0) this.#env.reached('recovered');
   }
 
-  /** A primary's next input, executed. */
+  /** Appends and executes the primary's next entry, and returns its outcome. */
   number(entry: Entry): Outcome {
     const position = this.log.lastIndex + 1;
     this.log.write(position, [entry]);
     return this.#execute(position);
   }
 
-  /** What a primary has numbered, from the end of this log on. */
+  /** Appends and executes entries received from the primary. */
   replay(entries: readonly Entry[]): void {
     this.log.write(this.log.lastIndex + 1, entries);
     this.#executeTo(this.log.lastIndex);
   }
 
-  /** Seeded bug `replay-out-of-order`: executed when it comes, whatever is to come before it. */
+  /** Seeded bug `replay-out-of-order`: executes entries on arrival, even if earlier ones are missing. */
   executeEarly(from: number, entries: readonly Entry[]): void {
     entries.forEach(([, input, chance], at) => {
       if (from + at <= this.#executed || this.#ahead.has(from + at)) return;
@@ -109,25 +108,28 @@ export class Store {
     });
   }
 
-  /** This node goes live as the primary of `epoch`; `then` once it can't forget that it did. */
+  /** Records this node as the primary of `epoch`. Calls `then` once the record is durable. */
   lead(epoch: number, then: () => void): void {
     this.#currentEpoch = epoch;
     this.#lineage.set({ epoch, led: true });
     this.#lineage.whenSaved(then);
   }
 
-  /** True when the state can be written now: one at a time. */
+  /** Whether a state can be installed now. Only one snapshot is written at a time. */
   get canInstall(): boolean {
     return !this.#snapshots.busy;
   }
 
-  /** Goes on from a primary's state, up to `index` of its log in `epoch`, once that is on disk. */
+  /** Writes a primary's state as of position `index` in `epoch`. The state is loaded once it is durable. */
   install(epoch: number, index: number, state: State): void {
     const snapshot = encodeSnapshot({ index, term: epoch }, state);
     this.#snapshots.write({ snapshot, install: state });
   }
 
-  /** What has become durable: something of this node's own, or a state to go on from; undefined: not ours. */
+  /**
+   * Handles a disk completion. Returns what became durable: the log, a primary's state (`installed`), or the lineage or
+   * a local snapshot (`other`). Returns undefined for an unknown token.
+   */
   completed(token: DiskToken): 'log' | 'other' | 'installed' | undefined {
     if (this.log.completed(token)) return 'log';
     if (this.#lineage.completed(token)) return 'other';
@@ -145,7 +147,7 @@ export class Store {
     return 'installed';
   }
 
-  /** Forgets the beginning of the log, up to the newest snapshot, but nothing from `needed` on. */
+  /** Discards log entries up to the newest snapshot, but keeps those from position `needed` onwards. */
   compact(needed: number): void {
     const upTo = Math.min(this.#snapshots.latest?.position.index ?? 0, needed - 1);
     if (upTo > this.log.start.index) this.log.compact(upTo);
@@ -181,7 +183,7 @@ export class Store {
   }
 }
 
-/** A backup's outputs are discarded. */
+/** Placeholder outcome that no client sees, because a backup's outputs are discarded. */
 const NEVER_TOLD: Outcome = { refused: 'stale-request' };
 
 function isLineage(json: Json | undefined): json is Lineage {

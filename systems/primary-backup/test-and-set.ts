@@ -1,14 +1,13 @@
 /**
- * The test-and-set (VM-FT, §2.3): the one rule by which a replica may go live, on the one record that the
- * arbiter keeps.
+ * The test-and-set (VM-FT, §2.3) on the arbiter's record. It is the only way for a replica to go live.
  *
- * The record says whose turn it is: `epoch`, its `primary`, and the `backup` that is in sync with it, if
- * there is one; then the flag is armed, and either of the two may go on alone. The one that asks first ends the
- * epoch, and is the primary of the next one, without a backup; one that asks for an epoch that has ended has
- * lost. So an epoch has one primary for ever, and no node can overtake one that serves alone: the record
- * names no other. The primary arms the flag again once a new backup is in sync.
+ * The record holds the `epoch`, its `primary`, and the in-sync `backup`, if any. With a backup the flag is armed, and
+ * either node may ask to continue alone. The first to ask ends the epoch and becomes the primary of the next, without a
+ * backup. A request for an epoch that has ended is refused. So each epoch has exactly one primary, and a primary
+ * without a backup cannot be replaced, because the record names no other node. The primary arms the flag again once a
+ * new backup is in sync.
  *
- * Before there is any primary there is no state to lose, and the first one who asks begins.
+ * Initially there is no state to lose, so the first node to ask becomes primary.
  */
 import type { Json, NodeId } from '../contract.ts';
 import { isCount, isObject } from '../../history/json.ts';
@@ -16,19 +15,19 @@ import { isCount, isObject } from '../../history/json.ts';
 export type TurnRecord = {
   readonly epoch: number;
   readonly primary: NodeId | null;
-  /** In sync, so that it may take over; null: the flag is not armed. */
+  /** The in-sync node that may take over, or null if the flag is not armed. */
   readonly backup: NodeId | null;
 };
 
 export const FIRST_RECORD: TurnRecord = { epoch: 0, primary: null, backup: null };
 
 export type Plea =
-  /** Test and set: end `epoch`, and go on alone as the primary of the next. */
+  /** Test-and-set: end `epoch` and make the sender the primary of the next, without a backup. */
   | { readonly type: 'go-live'; readonly epoch: number }
   /** Arm the flag: from now on `backup` may take over from the primary of `epoch`. */
   | { readonly type: 'arm'; readonly epoch: number; readonly backup: NodeId };
 
-/** The record as it is once the plea is granted; undefined when it is not. */
+/** Returns the updated record if the request is granted, or undefined if it is refused. */
 export function granted(record: TurnRecord, from: NodeId, plea: Plea): TurnRecord | undefined {
   if (plea.epoch !== record.epoch) return undefined;
   switch (plea.type) {

@@ -1,6 +1,6 @@
 /**
- * The seeded bugs: ways in which databases have broken the isolation that they promised, each a few lines in the code that does
- * the work, off unless a plan names it. Grep for a name to see what it changes.
+ * Seeded bugs, modelled on real isolation failures in databases. Each is a few lines in the normal code path and is
+ * disabled unless a plan names it. Grep for a name to see what it changes.
  */
 import { chosenBugs } from '../kit/chosen-bugs.ts';
 

@@ -1,6 +1,6 @@
 /**
- * The commands in the log. A transaction is there as it was answered, with what its commit depends on: every node decides alike
- * whether it took effect, and tells the same to a client that asks again.
+ * Commands stored in the log. A transaction is logged with its results and its commit conditions, so every node makes
+ * the same commit decision and returns the same response to a retry.
  */
 import type { Json } from '../contract.ts';
 import { isCount, isList, isText } from '../../history/json.ts';
@@ -9,7 +9,7 @@ import type { SessionId } from '../kit/sessions.ts';
 import type { Entry } from '../raft-kv/replicated.ts';
 import { areSteps, type Step } from './steps.ts';
 
-/** The key must still be as the transaction at this position of the log left it; 0: it was never written. */
+/** A commit condition: the key was last written at this log position, or never written if the position is 0. */
 export type Guard = readonly [key: string, position: number];
 
 export type Command =
@@ -18,7 +18,7 @@ export type Command =
       f: 'txn',
       session: SessionId,
       seq: number,
-      /** 0 where the leader will try again after a conflict. */
+      /** 0 if the leader will retry after a conflict. */
       isLast: 0 | 1,
       guards: readonly Guard[],
       steps: readonly Step[],
@@ -40,14 +40,14 @@ function isCommand(json: Json | undefined): json is Command {
   );
 }
 
-/** Characters of a step's value, about. */
+/** Estimated size of a step in characters. */
 const STEP_SIZE = 16;
 
 export const txnEntries: EntryKind<Entry> = {
   is: (json): json is Entry =>
     isList(json) && json.length === 2 && isCount(json[0]) && (json[1] === null || isCommand(json[1])),
   size: ([, any]) => {
-    const command = any as Command | null; // it passed `is`
+    const command = any as Command | null; // validated by `is`
     return command?.[0] === 'txn' ? STEP_SIZE * command[5].length : 0;
   },
 };

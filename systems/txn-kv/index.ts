@@ -1,4 +1,4 @@
-/** Transactional KV: transactions of several keys on a Raft log, at a level of isolation that a plan chooses. */
+/** Transactional KV: multi-key transactions on a Raft log, with a configurable isolation level. */
 import type { System } from '../contract.ts';
 import { SessionClient } from '../kit/session-client.ts';
 import { invariants } from '../raft-kv/invariants.ts';

@@ -1,4 +1,4 @@
-/** The interesting states that a node marks when it reaches one: those of Raft, and those of transactions. */
+/** All marks that a node can emit: Raft's, and those for transactions. */
 import type { Env } from '../contract.ts';
 import { marks as raftMarks } from '../raft-kv/marks.ts';
 

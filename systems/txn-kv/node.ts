@@ -1,6 +1,7 @@
 /**
- * A node of the transactional store. The leader carries out transactions step by step, and puts each that writes into the log, where
- * its commit is decided (`state-machine.ts`). One that only reads is answered from the state in which it began.
+ * A node of the transactional store. The leader executes transactions step by step. A transaction that writes is
+ * appended to the log, and the state machine decides whether it commits (`state-machine.ts`). A read-only transaction
+ * is answered without a log entry.
  */
 import type { Json, RequestId, TimerId } from '../contract.ts';
 import { isCount, isObject } from '../../history/json.ts';
@@ -20,9 +21,9 @@ interface Running {
   readonly id: RequestId;
   readonly request: TransactionRequest;
   readonly transaction: Transaction;
-  /** Of the leader that began it. */
+  /** The term in which the transaction began. */
   readonly term: number;
-  /** This one included. */
+  /** Remaining attempts, including this one. */
   readonly triesLeft: number;
   readonly before: readonly Step[] | undefined;
 }
@@ -31,7 +32,7 @@ export class TxnNode extends RaftNode<TxnMachine> {
   readonly #marks: MarkingEnv;
   readonly #settings: Settings & TxnSettings;
   readonly #bugs: Bugs;
-  /** Those that wait for their next step. */
+  /** Transactions waiting for their next step, by timer. */
   readonly #running = new Map<TimerId, Running>();
 
   constructor(env: MarkingEnv, settings: Settings & TxnSettings, bugs: Bugs) {
@@ -68,7 +69,7 @@ export class TxnNode extends RaftNode<TxnMachine> {
     return this.#bugs.has('follower-snapshots') && readsOnly(steps);
   }
 
-  /** Once it is sure that this node leads, and knows all that was committed before. */
+  /** Begins a transaction after confirming that this node is leader and has applied all earlier commits. */
   #begin(id: RequestId, request: TransactionRequest, triesLeft: number, before: Running['before']): void {
     const start = (refusal?: Response): void => {
       if (refusal !== undefined) {
@@ -96,7 +97,7 @@ export class TxnNode extends RaftNode<TxnMachine> {
       }
     }
     if (transaction.isTooOld) {
-      // It had no effect: the client asks again.
+      // The transaction had no effect, and `overloaded` makes the client retry.
       this.env.reply(id, { refused: 'overloaded' });
       return;
     }
@@ -140,7 +141,7 @@ export class TxnNode extends RaftNode<TxnMachine> {
   }
 }
 
-/** The request, or what is wrong with it. */
+/** Returns the request in `body`, or an error message if it is invalid. */
 function parseRequest(body: Json): TransactionRequest | string {
   if (!isObject(body) || body.f !== 'txn') return 'a request is a transaction: txn';
   const { session = 0, seq = 0, value: steps } = body;

@@ -1,11 +1,11 @@
-/** What a plan may set: what Raft has, and what transactions are promised. */
+/** The options that a plan can set: Raft's, and those for transactions. */
 import type { OptionSpec, OptionValues } from '../contract.ts';
 import { options as raftOptions } from '../raft-kv/settings.ts';
 
 const ISOLATIONS = ['serializable', 'snapshot-isolation', 'read-committed'] as const;
 export type Isolation = (typeof ISOLATIONS)[number];
 
-/** Who is a member is fixed here. */
+/** Omits the `members` option, because this system has fixed membership. */
 const { members: _, ...ofRaft } = raftOptions;
 
 export const options = {

@@ -1,6 +1,6 @@
 /**
- * The replicated state: values with their versions, and the sessions that make each transaction take effect at most once. A
- * transaction commits if all that it relies on is as it was, and then all its writes are there at once.
+ * The replicated state: versioned values, and the sessions that make each transaction take effect at most once. A
+ * transaction commits if none of its guarded keys has changed, and its writes are then applied atomically.
  */
 import type { Json } from '../contract.ts';
 import { isCount, isList, isObject } from '../../history/json.ts';
@@ -13,7 +13,7 @@ import type { MarkingEnv } from './marks.ts';
 import { written, type Step } from './steps.ts';
 import { Store, type Row } from './store.ts';
 
-/** As a snapshot holds it. */
+/** Snapshot format. */
 type State = {
   readonly position: number;
   readonly values: readonly Row[];
@@ -54,7 +54,7 @@ export class TxnMachine implements Machine {
     const commits = changed === undefined;
     if (commits || this.#bugs.has('abort-leaves-writes')) this.#write(index, steps, changed?.[0]);
     const outcome: Outcome = commits ? { ok: steps } : { refused: 'conflict' };
-    // What is tried again has not ended: the next try commits under the same number.
+    // Do not record a conflict that will be retried: the retry uses the same sequence number.
     if (commits || isLast === 1) this.#sessions.applied(id, seq, outcome);
     return outcome;
   }
@@ -74,7 +74,7 @@ export class TxnMachine implements Machine {
     this.#sessions.restore(sessions);
   }
 
-  /** With `until`, only what comes before the first step on that key. */
+  /** Applies the writes. If `until` is set, stops at the first step on that key. */
   #write(index: number, steps: readonly Step[], until: string | undefined): void {
     for (const step of steps) {
       const [f, key] = step;
@@ -83,7 +83,7 @@ export class TxnMachine implements Machine {
     }
   }
 
-  /** Of the newest transaction only the first key it wrote is kept, the others as they were before. */
+  /** Seeded bug: keeps only one of the keys written by the newest transaction and reverts the others. */
   #withoutLastWrites(rows: readonly Row[]): readonly Row[] {
     const last = Math.max(...rows.map(([, position]) => position));
     const [first] = rows.find(([, position]) => position === last) ?? [];

@@ -1,8 +1,8 @@
-/** The steps of a transaction, as clients send them and the log holds them. */
+/** The steps of a transaction, in the format of both client requests and the log. */
 import type { Json } from '../contract.ts';
 import { isList, isText } from '../../history/json.ts';
 
-/** `r` reads a key, and is answered with its value; `append` adds to the list there; `w` puts a value in its place. */
+/** `r` reads a key, `append` appends to the key's list, and `w` replaces the key's value. */
 export type Step = readonly [f: 'r' | 'append' | 'w', key: string, value: Json];
 
 const MAX_KEY = 1024;
@@ -21,7 +21,7 @@ export function readsOnly(steps: readonly Step[]): boolean {
   return steps.every(([f]) => f === 'r');
 }
 
-/** What a key holds after a write; an append to a single value makes a list of both. */
+/** Returns a key's value after a write step. Appending to a non-list value produces a list of both. */
 export function written([f, , value]: Step, held: Json): Json {
   if (f === 'w') return value;
   if (held === null) return [value];

@@ -1,29 +1,29 @@
 /**
- * Values by key, with the last versions of each, so that a transaction goes on reading the state in which it began. A version is
- * named by the position in the log of the transaction that wrote it.
+ * Multi-version key-value store. Keeps recent versions of each key so that a transaction can read from its snapshot. A
+ * version is identified by the log position of the transaction that wrote it.
  */
 import type { Json } from '../contract.ts';
 
 export interface Version {
-  /** 0: the key was never written. */
+  /** 0 if the key was never written. */
   readonly position: number;
   readonly value: Json;
 }
 
-/** As a snapshot holds them: the newest of each key. */
+/** Snapshot format: the newest version of a key. */
 export type Row = readonly [key: string, position: number, value: Json];
 
-/** So many positions back a state can still be read. */
+/** Number of log positions for which old versions stay readable. */
 const KEPT = 1000;
 const NOTHING: Version = { position: 0, value: null };
 
 export class Store {
-  /** Oldest first. */
+  /** Versions by key, oldest first. */
   readonly #versions = new Map<string, Version[]>();
   #restored = 0;
   #newest = 0;
 
-  /** The oldest state that can be read. */
+  /** The oldest log position at which the state can be read. */
   get oldest(): number {
     return Math.max(this.#restored, this.#newest - KEPT);
   }
@@ -53,7 +53,7 @@ export class Store {
     });
   }
 
-  /** The state up to `position`. */
+  /** Replaces the contents with a snapshot taken at `position`. */
   restore(rows: readonly Row[], position: number): void {
     this.#versions.clear();
     for (const [key, at, value] of rows) this.#versions.set(key, [{ position: at, value }]);

@@ -1,10 +1,12 @@
 /**
- * A transaction under way on the leader, step by step. It reads the state in which it began, and what it has written itself since;
- * what others must not have changed when it commits, it notes as guards:
+ * A transaction that the leader executes step by step. It reads from the snapshot at its start, plus its own writes. It
+ * records a guard for each key that must be unchanged at commit.
  *
- *  - serializable: all that it read or wrote, so it could as well have happened at once at its commit;
- *  - snapshot isolation: what it wrote, so no update is lost;
- *  - read committed: the same, from the write on, as if it had locked the key then; each step reads the newest state.
+ * Serializable: guards every key read or written, so the transaction appears to run atomically at its commit.
+ *
+ * Snapshot isolation: guards the keys written, which prevents lost updates.
+ *
+ * Read committed: guards each written key from the write onwards, as a lock would. Each step reads the newest state.
  */
 import type { Json } from '../contract.ts';
 import type { SessionId } from '../kit/sessions.ts';
@@ -15,13 +17,13 @@ import { written, type Step } from './steps.ts';
 import type { Store, Version } from './store.ts';
 
 export interface TransactionRequest {
-  /** 0, both, of one that only reads: it may be repeated. */
+  /** `session` and `seq` are 0 for a read-only transaction, which is safe to repeat. */
   readonly session: SessionId;
   readonly seq: number;
   readonly steps: readonly Step[];
 }
 
-/** What others have written and not committed, newest first; not read but with a seeded bug. */
+/** Returns another transaction's uncommitted write to a key. Used only by the seeded bug `dirty-reads`. */
 export type Uncommitted = (key: string) => Json | undefined;
 
 export class Transaction {
@@ -31,7 +33,7 @@ export class Transaction {
   readonly #bugs: Bugs;
   readonly #answered: Step[] = [];
   readonly #guards = new Map<string, number>();
-  /** By key, as this transaction sees it since it wrote there. */
+  /** This transaction's own writes, by key. */
   readonly #own = new Map<string, Json>();
   #snapshot: number;
 
@@ -56,22 +58,25 @@ export class Transaction {
     return this.#answered;
   }
 
-  /** Too much has happened since it began: the state that it reads is no longer kept. */
+  /** Whether the versions in this transaction's snapshot are no longer retained. */
   get isTooOld(): boolean {
     return this.#isolation !== 'read-committed' && this.#snapshot < this.#store.oldest;
   }
 
-  /** What it has written so far, and not yet committed. */
+  /** Returns this transaction's uncommitted value for `key`, if any. */
   writtenTo(key: string): Json | undefined {
     return this.#own.get(key);
   }
 
-  /** Goes on from another state than the one in which it began; only with a seeded bug. */
+  /** Switches to a different snapshot. Used only by a seeded bug. */
   moveTo(snapshot: number): void {
     this.#snapshot = snapshot;
   }
 
-  /** Takes the next step. `before`: what an earlier try was answered, with a seeded bug. True when a read saw an own write. */
+  /**
+   * Executes the next step and returns whether it read one of this transaction's own writes. `before` holds the results
+   * of an earlier attempt, and is set only by a seeded bug.
+   */
   step(uncommitted: Uncommitted, before: readonly Step[] | undefined): boolean {
     const step = this.#request.steps[this.#answered.length]!;
     const [f, key] = step;
@@ -89,7 +94,7 @@ export class Transaction {
     return false;
   }
 
-  /** What goes into the log; `isLast` unless it is begun anew after a conflict. */
+  /** Returns the log command for the commit. `isLast` is false if a conflict will be retried. */
   commit(isLast: boolean): Command {
     const { session, seq } = this.#request;
     const guards = [...this.#guards].filter(
@@ -103,7 +108,7 @@ export class Transaction {
     return moves ? this.#store.newest(key) : this.#store.asOf(key, this.#snapshot);
   }
 
-  /** The first one counts: under read committed, later ones may be newer. */
+  /** Keeps only the first guard for a key: under read committed, later steps may see newer versions. */
   #guard(key: string, { position }: Version): void {
     if (!this.#guards.has(key)) this.#guards.set(key, position);
   }

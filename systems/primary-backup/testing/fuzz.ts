@@ -1,11 +1,11 @@
-/** A random run of primary/backup (`systems/testing/fuzz.ts`): what goes wrong with it, and what is drawn for it. */
+/** Fuzzer for primary/backup, based on `systems/testing/fuzz.ts`: defines the faults and randomized settings. */
 import type { NodeId, OptionValues } from '../../contract.ts';
 import { Cluster } from '../../testing/cluster.ts';
 import { Fuzz, type FuzzResult } from '../../testing/fuzz.ts';
 import { system } from '../index.ts';
 import { Promises } from './promises.ts';
 
-/** What goes wrong, each with a weight. */
+/** Relative weight of each fault. */
 export interface Troubles {
   readonly partPair: number;
   readonly isolatePrimary: number;
@@ -26,10 +26,10 @@ export interface FuzzOptions {
   readonly nodes?: number;
   readonly options?: OptionValues;
   readonly troubles?: Partial<Troubles>;
-  /** Operations, each with a weight. */
+  /** Relative weight of each operation. */
   readonly mix?: { readonly [f: string]: number };
   readonly clients?: number;
-  /** How long the arbiter's disk takes to sync, ms; like the others' unless told. */
+  /** Delay of the arbiter's disk syncs in ms. By default its disk is as fast as the others. */
   readonly arbiterSync?: number;
 }
 
@@ -121,7 +121,7 @@ class PrimaryBackupFuzz extends Fuzz {
     }
   }
 
-  /** What only one replica's state shows must show too. */
+  /** Runs the final operations across failovers, to expose errors that are in only one replica's state. */
   protected finalRounds(): boolean {
     let live = this.finalRound();
     for (let round = 0; round < 2; round++) {

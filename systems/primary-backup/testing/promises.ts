@@ -1,6 +1,6 @@
 /**
- * What replicas promise each other, watched over a whole cluster from outside after every event: no epoch is
- * served by two nodes, and replicas with the same entry at a position have the same state there.
+ * Checks invariants by inspecting all nodes of a cluster after every event: no two nodes serve in the same epoch, and
+ * replicas with the same entry at a position have the same state there.
  */
 import type { NodeId } from '../../contract.ts';
 import type { Cluster } from '../../testing/cluster.ts';
@@ -11,7 +11,7 @@ export class Promises {
   readonly #cluster: Cluster;
   readonly #primaries = new Map<number, NodeId>();
   readonly #digests = new Map<string, { readonly node: NodeId; readonly digest: number }>();
-  /** Per replica, which of its positions was looked at last. */
+  /** The last position checked for each replica. */
   readonly #seen = new Map<NodeId, { readonly replica: Replica; applied: number }>();
 
   constructor(cluster: Cluster) {

@@ -1,10 +1,10 @@
 /**
- * Transcripts of primary and backup; n1 is the arbiter. Time passes only as a command says, and heartbeats with
- * nothing in them are never shown. Besides the commands of every system:
+ * Transcript player for primary/backup; n1 is the arbiter. Time advances only on command, and empty heartbeats are
+ * never shown. Commands, in addition to those common to all systems:
  *
- *     put n2 5/1 x a              session 5, its request 1; also get, append, cas, delete, draw, tick, register
+ *     put n2 5/1 x a              session 5, request 1; also get, append, cas, delete, draw, tick, register
  *     pause n2, resume n2
- *     state n2                    what a replica holds
+ *     state n2                    prints a replica's key-value state
  */
 import type { Json, Message as Carried, NodeId } from '../../contract.ts';
 import { describe, TranscriptPlayer } from '../../testing/transcript-player.ts';
@@ -68,7 +68,7 @@ function bodyOf(f: string, words: readonly string[]): Json {
   return { f, session, seq, key, value };
 }
 
-/** Undefined for what only says that a node is there. */
+/** Formats a message. Returns undefined for heartbeats and routine acknowledgements. */
 function describeMessage(message: Message): string | undefined {
   switch (message.type) {
     case 'go-live':

@@ -43,7 +43,7 @@ const HEADERS = { 'content-type': 'application/json' };
 const REJECTED = ['etcdserver: too many requests', 'etcdserver: request is too large'];
 
 export interface EtcdOptions {
-  /** Reads are answered from the local state of the node that is asked. */
+  /** If true, the contacted node serves reads from its local state. */
   readonly serializable: boolean;
 }
 

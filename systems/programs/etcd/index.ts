@@ -1,4 +1,4 @@
-/** etcd as it is: every node a member of one cluster, asked by its JSON gateway. */
+/** An unmodified etcd cluster in which every node is a member. Clients use the JSON gateway. */
 import type { Json, NodeId, ProgramStatus } from '../../contract.ts';
 import type { ProgramEnv, ProgramSystem } from '../../program.ts';
 import { clientOf } from '../kit/client.ts';

@@ -1,4 +1,4 @@
-/** Requests of etcd's JSON gateway, whose keys and values are base64. */
+/** Requests to etcd's JSON gateway, which encodes keys and values as base64. */
 import type { Json } from '../../contract.ts';
 
 export interface Request {
@@ -9,25 +9,25 @@ export interface Request {
 export interface KeyValue {
   readonly key: string;
   readonly value: string;
-  /** Of the whole store, when it was last written; 0 where it is not there. */
+  /** The store revision at which the key was last written. 0 stands for a missing key. */
   readonly revision: string;
 }
 
 /** A condition of a transaction. */
 export type Compare = Json;
-/** What a transaction does. */
+/** An operation in a transaction. */
 export type Step = Json;
 
 const encoded = (text: string): string => Buffer.from(text).toString('base64');
 const decoded = (text: unknown): string =>
   typeof text === 'string' ? Buffer.from(text, 'base64').toString() : '';
 
-/** `serializable`: the node that is asked answers from what it has. */
+/** Reads one key. If `serializable` is true, the contacted node answers from its local state. */
 export function get(key: string, serializable: boolean): Request {
   return { path: '/v3/kv/range', body: { key: encoded(key), ...(serializable && { serializable }) } };
 }
 
-/** All keys that begin with `prefix`, the oldest first. */
+/** Reads the keys that begin with `prefix`, oldest first. */
 export function list(prefix: string, serializable: boolean, limit = 0): Request {
   const end = prefix.slice(0, -1) + String.fromCharCode(prefix.charCodeAt(prefix.length - 1) + 1);
   const order = { sort_order: 'ASCEND', sort_target: 'CREATE', limit };
@@ -43,7 +43,7 @@ export function remove(key: string): Request {
   return { path: '/v3/kv/deleterange', body: { key: encoded(key) } };
 }
 
-/** All of `success` where all of `compare` hold, else nothing. */
+/** A transaction that runs all of `success` if every condition in `compare` holds, and otherwise does nothing. */
 export function transaction(compare: readonly Compare[], success: readonly Step[]): Request {
   return { path: '/v3/kv/txn', body: { compare, success } };
 }
@@ -75,17 +75,17 @@ export function found(answer: Json): readonly KeyValue[] {
   }));
 }
 
-/** The gateway leaves out what is false. */
+/** Returns whether a transaction's conditions held. The gateway omits fields that are false. */
 export function succeeded(answer: Json): boolean {
   return fieldOf(answer, 'succeeded') === true;
 }
 
-/** Of the store after the request; every write has its own, each greater than all before. */
+/** Returns the store revision after the request. Each write gets a unique, increasing revision. */
 export function revisionOf(answer: Json): Json {
   return fieldOf(fieldOf(answer, 'header'), 'revision');
 }
 
-/** Null where it is not there. */
+/** Returns a field of a JSON object, or null if it is missing. */
 export function fieldOf(value: Json | undefined, name: string): Json {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return null;
   return (value as { readonly [name: string]: Json })[name] ?? null;

@@ -14,7 +14,7 @@ import type { MysqlConnection } from './driver.ts';
 import { TEXTS, TRANSACTION_TEXTS, withPlaces } from './statements.ts';
 
 export interface GaleraOptions {
-  /** A node applies everything that the others have committed before it answers. */
+  /** If true, a node applies everything that the other nodes have committed before it answers. */
   readonly syncWait: boolean;
   /** The isolation level, as SQL spells it. */
   readonly isolation: string;
@@ -22,7 +22,7 @@ export interface GaleraOptions {
 
 /** The `wsrep_sync_wait` bits for reads, updates and inserts. */
 const ALL_STATEMENTS = 7;
-/** ms */
+/** Connection timeout in ms. */
 const CONNECT_TIMEOUT = 3000;
 
 const DIALECT: Dialect = {

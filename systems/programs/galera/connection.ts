@@ -1,4 +1,4 @@
-/** Connections to one server, and what its errors mean. */
+/** Connections to a MariaDB server, and classification of its errors. */
 import { connect } from 'node:net';
 import type { NodeId } from '../../contract.ts';
 import type { ProgramEnv } from '../../program.ts';
@@ -7,19 +7,19 @@ import { mysql, type MysqlAnswer, type MysqlConnection } from './driver.ts';
 
 export const GALERA_PORT = 3306;
 
-/** Rejects where there is none within `timeout` ms. */
+/** Connects to a node. Rejects if there is no connection after `timeout` ms. */
 export async function connected(env: ProgramEnv, node: NodeId, timeout: number): Promise<MysqlConnection> {
   const connection = await mysql().createConnection({
     stream: () => connect({ ...env.reach(node, GALERA_PORT), noDelay: true }),
     user: 'root',
-    database: 'test', // there from the beginning
+    database: 'test', // created by the installation
     connectTimeout: Math.max(1, timeout),
   });
-  connection.on('error', () => undefined); // a statement under way rejects; without one the next does
+  connection.on('error', () => undefined); // the current or the next statement rejects
   return connection;
 }
 
-/** One statement on a connection of its own. */
+/** Runs one statement on a new connection. */
 export async function once(
   env: ProgramEnv,
   node: NodeId,

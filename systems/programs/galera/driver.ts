@@ -1,17 +1,17 @@
-/** `mysql2`, a driver of MySQL's protocol: no part of this package, so it is taken from the user's project. */
+/** Loads the MySQL driver `mysql2` from the user's project. It is not bundled with this package. */
 import type { Socket } from 'node:net';
 import type { Row } from '../sql/operations.ts';
 import { fromProject } from '../wire/project-module.ts';
 
-/** What we use of it. */
+/** The subset of the driver's connection API that the client uses. */
 export interface MysqlConnection {
-  /** Sends one statement, once. The answer's second part says what its columns are. */
+  /** Sends one statement without retries. The second element of the result describes the columns. */
   query(text: string, values?: readonly unknown[]): Promise<readonly [MysqlAnswer, unknown]>;
-  /** Ends it at once; what is under way is not answered any more. */
+  /** Closes the connection immediately. Pending statements get no response. */
   destroy(): void;
   on(event: 'error', listen: () => void): void;
 }
-/** Rows, or how many there were that a statement was for. */
+/** The rows returned, or the number of rows affected. */
 export type MysqlAnswer = readonly Row[] | { readonly affectedRows: number };
 
 interface Mysql {
@@ -23,7 +23,7 @@ interface Mysql {
   }): Promise<MysqlConnection>;
 }
 
-/** Throws with what to do where it is not there. */
+/** Returns the driver. Throws an error with installation instructions if it is missing. */
 export function mysql(): Mysql {
   return fromProject('mysql2', 'Galera', (require) => require('mysql2/promise')) as Mysql;
 }

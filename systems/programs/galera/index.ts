@@ -1,6 +1,6 @@
 /**
- * MariaDB with Galera: every node takes reads and writes, and a commit is passed on to all of them before it is
- * acknowledged. They have it then, but may not have applied it yet.
+ * MariaDB with Galera. Every node accepts reads and writes, and a commit is replicated to all nodes before it is
+ * acknowledged. The other nodes have then received the commit, but may not have applied it yet.
  */
 import type { NodeId, ProgramStatus } from '../../contract.ts';
 import type { ProgramEnv, ProgramNode, ProgramSystem } from '../../program.ts';
@@ -12,18 +12,18 @@ import { GALERA_PORT, once } from './connection.ts';
 import { mysql } from './driver.ts';
 import { TABLES } from './statements.ts';
 
-/** ms; a busy machine is no dead one. */
+/** Probe timeout in ms, generous for slow machines. */
 const PATIENCE = 3000;
 const PROVIDER = '/usr/lib/galera/libgalera_smm.so';
 
 /**
- * How far a node had come that did not end in good order stands in its tables, where only a server reads it. One that
- * does not know copies all data from another.
+ * Restart script that first recovers the replication position. After an unclean shutdown the position is stored only in
+ * the tables, which only the server can read. A node without a position copies all data from another node.
  */
 const RECOVERED = `position=$("$@" --wsrep-recover 2>&1 | sed -n 's/.*WSREP: Recovered position: *//p')
 exec "$@" \${position:+"--wsrep-start-position=$position"}`;
 
-/** What `wsrep_local_state_comment` says → the role. */
+/** Maps `wsrep_local_state_comment` to a role. */
 const ROLES: { readonly [state: string]: string } = {
   Synced: 'synced',
   'Donor/Desynced': 'donor',
@@ -76,7 +76,7 @@ export const system: ProgramSystem = {
     async setup({ id, nodes, data }, run) {
       const folder = `${data}/mysql`;
       if (id !== nodes[0]) {
-        await run({ argv: ['mkdir', folder] }); // the others copy the first one
+        await run({ argv: ['mkdir', folder] }); // the other nodes copy the first node's data
         return;
       }
       const words = ['--no-defaults', `--datadir=${folder}`, '--auth-root-authentication-method=normal'];
@@ -108,7 +108,7 @@ export const system: ProgramSystem = {
 
 function settingsOf({ id, nodes, address, addressOf, data, options }: ProgramNode): string[] {
   const provider = [
-    // A node that is silent is left out after 5 s otherwise.
+    // By default, a silent node is evicted only after 5 s.
     ...['evs.keepalive_period=PT0.5S', 'evs.inactive_check_period=PT0.5S'],
     ...['evs.suspect_timeout=PT2S', 'evs.inactive_timeout=PT4S', 'gcache.size=32M'],
   ];
@@ -120,7 +120,7 @@ function settingsOf({ id, nodes, address, addressOf, data, options }: ProgramNod
     '--skip-grant-tables',
     '--skip-name-resolve',
     ...['--character-set-server=utf8mb4', '--collation-server=utf8mb4_bin'],
-    ...['--binlog-format=ROW', '--innodb-autoinc-lock-mode=2'], // Galera needs them
+    ...['--binlog-format=ROW', '--innodb-autoinc-lock-mode=2'], // required by Galera
     `--innodb-flush-log-at-trx-commit=${String(options['flush'])}`,
     ...['--innodb-buffer-pool-size=64M', '--innodb-log-file-size=32M', '--max-connections=500'],
     ...['--wsrep-on=ON', `--wsrep-provider=${PROVIDER}`, `--wsrep-provider-options=${provider.join(';')}`],

@@ -1,8 +1,8 @@
-/** What MariaDB is told. */
+/** SQL statements for MariaDB. */
 import type { Texts } from '../sql/operations.ts';
 import type { TransactionTexts } from '../sql/transaction.ts';
 
-/** Made once; all nodes get them. */
+/** Tables, created once and replicated to all nodes. */
 export const TABLES = [
   'kv(k varchar(64) primary key, v longtext)',
   'elements(k varchar(64), v varchar(64), primary key (k, v))',
@@ -44,7 +44,7 @@ export const TRANSACTION_TEXTS: TransactionTexts = {
   readRegister: 'select v from registers where k = $1',
 };
 
-/** The driver has a `?` for each value, in their order. */
+/** Converts `$n` placeholders to the driver's positional `?`, and orders the values to match. */
 export function withPlaces<Value>(
   text: string,
   values: readonly Value[],

@@ -1,4 +1,4 @@
-/** Connections to one server, and what its errors mean. */
+/** Connections to a PostgreSQL server, and classification of its errors. */
 import { Socket } from 'node:net';
 import type { NodeId } from '../../contract.ts';
 import type { Address, ProgramEnv } from '../../program.ts';
@@ -43,7 +43,7 @@ function socketTo(address: Address): Socket {
   return Object.assign(socket, { connect: () => connect(address) });
 }
 
-/** Rejects, and ends the connection, where there is no answer within `timeout` ms. */
+/** Returns whether the server is a standby. Rejects and closes the connection after `timeout` ms without a reply. */
 export async function isStandby(client: PgClient, timeout: number): Promise<boolean> {
   const late = setTimeout(() => client.connection.stream.destroy(), timeout);
   try {
@@ -54,7 +54,7 @@ export async function isStandby(client: PgClient, timeout: number): Promise<bool
   }
 }
 
-/** One query on a connection of its own. */
+/** Runs one query on a new connection. */
 export async function once(
   env: ProgramEnv,
   node: NodeId,

@@ -1,8 +1,8 @@
-/** `pg`, the driver of PostgreSQL: no part of this package, so it is taken from the user's project. */
+/** Loads the PostgreSQL driver `pg` from the user's project. It is not bundled with this package. */
 import type { Row } from '../sql/operations.ts';
 import { fromProject } from '../wire/project-module.ts';
 
-/** What we use of it. */
+/** The subset of the driver's client API that the adapter uses. */
 export interface PgClient {
   connect(): Promise<void>;
   query(
@@ -22,7 +22,7 @@ interface Pg {
   readonly Client: new (options: { readonly [option: string]: unknown }) => PgClient;
 }
 
-/** Throws with what to do where it is not there. */
+/** Returns the driver. Throws an error with installation instructions if it is missing. */
 export function pg(): Pg {
   return fromProject('pg', 'PostgreSQL', (require) => require('pg')) as Pg;
 }

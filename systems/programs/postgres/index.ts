@@ -1,6 +1,6 @@
 /**
- * PostgreSQL: n1 the primary, the others standbys that stream from it. None takes over by itself: the action
- * `promote` makes a standby a primary, whatever became of the first one.
+ * PostgreSQL with n1 as the primary and the other nodes as streaming standbys. There is no automatic failover: the
+ * `promote` action makes a standby a primary, regardless of the state of the original primary.
  */
 import type { NodeId, ProgramStatus } from '../../contract.ts';
 import type { ProgramEnv, ProgramNode, ProgramSystem } from '../../program.ts';
@@ -12,9 +12,9 @@ import { once, POSTGRES_PORT, USER } from './connection.ts';
 import { pg } from './driver.ts';
 import { TABLES } from './statements.ts';
 
-/** ms; a busy machine is no dead one. */
+/** Probe timeout in ms, generous for slow machines. */
 const PATIENCE = 3000;
-/** Folders of all versions that Debian has; the newest is taken where several are there. */
+/** Debian's binary directories for each version, newest first so that the newest installed version is used. */
 const FOLDERS = [18, 17, 16, 15, 14, 13].map((version) => `/usr/lib/postgresql/${version}/bin`);
 
 export const system: ProgramSystem = {
@@ -83,7 +83,7 @@ export const system: ProgramSystem = {
     ports: [POSTGRES_PORT],
     inTurn: true,
     user: 'postgres',
-    stop: 'SIGINT', // at SIGTERM it waits for its clients
+    stop: 'SIGINT', // on SIGTERM the server waits for its clients
     async setup({ id, nodes, at, data }, run) {
       if (id === nodes[0]) {
         const words = ['-U', USER, '-A', 'trust', '-E', 'UTF8', '--locale=C'];
@@ -128,7 +128,7 @@ export const system: ProgramSystem = {
   },
 };
 
-/** On the command line, so that a standby does not take over those that the first primary has for itself. */
+/** Returns the server settings. They go on the command line so that standbys do not copy the primary's settings. */
 function settingsOf({ id, nodes, at, address, data, options }: ProgramNode): string[] {
   const [first = id, ...standbys] = nodes;
   const [host, port] = at(first, POSTGRES_PORT).split(':');
@@ -139,9 +139,9 @@ function settingsOf({ id, nodes, at, address, data, options }: ProgramNode): str
     `unix_socket_directories=${data}`,
     `hba_file=${data}/hba.conf`,
     `synchronous_commit=${String(options['commit'])}`,
-    // A cut is noticed after a minute otherwise.
+    // By default, a partition is detected only after a minute.
     ...['wal_receiver_timeout=2s', 'wal_sender_timeout=2s', 'wal_retrieve_retry_interval=200ms'],
-    // A client that gave up leaves a server process that still waits for its standby.
+    // Allow many connections: a client that times out leaves a backend process waiting for the standby.
     ...['max_connections=500', 'shared_buffers=32MB', 'wal_keep_size=256MB'],
     ...(id === first
       ? [`synchronous_standby_names=${isSync ? `FIRST 1 (${standbys.join(', ')})` : ''}`]

@@ -1,4 +1,4 @@
-/** Finds the primary or a standby by asking every node what it is. */
+/** Finds the primary or a standby by querying every node's role. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeId } from '../../contract.ts';
 import type { ProgramEnv } from '../../program.ts';

@@ -1,8 +1,8 @@
-/** What PostgreSQL is told. */
+/** SQL statements for PostgreSQL. */
 import type { Texts } from '../sql/operations.ts';
 import type { TransactionTexts } from '../sql/transaction.ts';
 
-/** Made once, on the first primary; the others copy them. */
+/** Tables, created once on the first primary and replicated to the standbys. */
 export const TABLES = `
 create table if not exists kv(k text primary key, v text);
 create table if not exists elements(k text, v text, primary key (k, v));

@@ -4,12 +4,12 @@ import type { ProgramEnv } from '../../program.ts';
 import { amqp, type AmqpConnection } from './driver.ts';
 
 export const AMQP_PORT = 5672;
-/** Seconds; a broker takes a connection for dead that was silent twice as long. */
+/** Heartbeat interval in seconds. The broker drops a connection that is silent for two intervals. */
 const HEARTBEAT = 2;
-/** How long a broker may be silent until it has greeted a client, ms. */
+/** Socket timeout during the connection handshake, in ms. */
 const PATIENCE = 3000;
 
-/** Rejects where there is none. */
+/** Connects to a node. Rejects if the connection fails. */
 export async function connected(env: ProgramEnv, node: NodeId): Promise<AmqpConnection> {
   const { host, port, ...from } = env.reach(node, AMQP_PORT);
   const where = { hostname: host, port, heartbeat: HEARTBEAT };
@@ -18,7 +18,7 @@ export async function connected(env: ProgramEnv, node: NodeId): Promise<AmqpConn
   return connection;
 }
 
-/** At once: the broker gives back what it had not acknowledged. */
+/** Closes the connection immediately. The broker requeues the unacknowledged messages. */
 export function end(connection: AmqpConnection): void {
   connection.connection.stream.destroy(new Error('ended'));
 }

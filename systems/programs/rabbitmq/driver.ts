@@ -1,8 +1,8 @@
-/** `amqplib`, a driver of AMQP: no part of this package, so it is taken from the user's project. */
+/** Loads the AMQP driver `amqplib` from the user's project. It is not bundled with this package. */
 import type { Address } from '../../program.ts';
 import { fromProject } from '../wire/project-module.ts';
 
-/** What we use of it; a connection is never opened again by itself. */
+/** The subset of the driver's connection API that the client uses. The driver never reconnects automatically. */
 export interface AmqpConnection {
   createConfirmChannel(): Promise<AmqpChannel>;
   on(event: 'error' | 'close', listen: () => void): void;
@@ -11,12 +11,12 @@ export interface AmqpConnection {
 
 export interface AmqpChannel {
   assertQueue(queue: string, options: Settings): Promise<unknown>;
-  /** `answered` is given null when the broker has confirmed the message, else why it has not. */
+  /** Calls `answered` with null once the broker confirms the message, or with an error otherwise. */
   sendToQueue(queue: string, content: Buffer, options: Settings, answered: (error: unknown) => void): void;
-  /** False where the queue is empty. */
+  /** Resolves with false if the queue is empty. */
   get(queue: string, options: Settings): Promise<AmqpMessage | false>;
   ack(message: AmqpMessage): void;
-  /** `return`: no queue has got the message. It is confirmed all the same, afterwards. */
+  /** `return` is emitted if no queue received a message. The broker still confirms the message afterwards. */
   on(event: 'error' | 'close' | 'return', listen: () => void): void;
 }
 export interface AmqpMessage {
@@ -31,7 +31,7 @@ interface Amqp {
   ): Promise<AmqpConnection>;
 }
 
-/** Throws with what to do where it is not there. */
+/** Returns the driver. Throws an error with installation instructions if it is missing. */
 export function amqp(): Amqp {
   return fromProject('amqplib', 'RabbitMQ', (require) => require('amqplib')) as Amqp;
 }

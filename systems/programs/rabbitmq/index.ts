@@ -1,6 +1,6 @@
 /**
- * RabbitMQ: a cluster of brokers whose queues have a copy on each, by Raft or by the older mirrors. What was confirmed
- * comes out, at least once.
+ * A RabbitMQ cluster with queues replicated to every broker, as quorum queues (Raft) or the older mirrored queues.
+ * Every confirmed message should be delivered at least once.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Json, NodeId, OptionValues } from '../../contract.ts';
@@ -10,13 +10,13 @@ import { RabbitAdapter } from './client.ts';
 import { AMQP_PORT, connected, end } from './connection.ts';
 import { amqp } from './driver.ts';
 
-/** The programs themselves: those in PATH are scripts that change to another user and folder. */
+/** Directory of the real executables. Those in PATH are wrappers that switch user and directory. */
 const FOLDER = ['/usr/lib/rabbitmq/bin'];
-/** By which brokers know each other, and those who may ask them. */
+/** The Erlang cookie, which authenticates brokers and command-line tools. */
 const COOKIE = 'FAULTLINE';
-/** How long they may take until they are one cluster, ms: each needs half a minute of a busy processor. */
+/** Timeout for forming the cluster, in ms. Each broker needs about 30 s of CPU time to start. */
 const START_LIMIT = 180_000;
-/** As brokers name the queue of the first key. */
+/** The brokers' internal name for the queue of the first key. */
 const FIRST_QUEUE = '%2F_k1';
 
 export const system: ProgramSystem = {
@@ -54,7 +54,7 @@ export const system: ProgramSystem = {
     within: START_LIMIT,
     user: 'rabbitmq',
     async setup(_, run) {
-      // Erlang reads it only where nobody else can.
+      // Erlang rejects a cookie file that other users can read.
       await run({ argv: ['sh', '-c', 'umask 077; printf %s "$0" > .erlang.cookie', COOKIE] });
     },
     files: (node) => ({ 'rabbitmq.conf': settingsOf(node) }),
@@ -68,7 +68,7 @@ export const system: ProgramSystem = {
         RABBITMQ_CONFIG_FILE: `${data}/rabbitmq.conf`,
         RABBITMQ_CONF_ENV_FILE: `${data}/none`,
         RABBITMQ_ENABLED_PLUGINS_FILE: `${data}/plugins`,
-        // Nodes share the processors: none may keep one busy while it waits.
+        // Disable busy waiting, because the nodes share the CPUs.
         RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: '+S 1:1 +sbwt none',
       },
     }),
@@ -79,7 +79,7 @@ export const system: ProgramSystem = {
       const first = env.nodes[0]!;
       const policy = JSON.stringify({ 'ha-mode': 'all', 'ha-sync-mode': 'automatic' });
       const words = ['-n', nameOf(first), 'set_policy', 'mirrored', '.*', policy, '--apply-to', 'queues'];
-      await runOn(first, { argv: ['rabbitmqctl', ...words], env: { HOME: '.' } }); // where the cookie is
+      await runOn(first, { argv: ['rabbitmqctl', ...words], env: { HOME: '.' } }); // HOME holds the cookie
     },
     async ready(env, nodes, runOn) {
       if (!(await isCluster(nodes, runOn))) return false;
@@ -112,7 +112,7 @@ function settingsOf({ nodes, address, options }: ProgramNode): string {
     'cluster_formation.randomized_startup_delay_range.max = 1',
     'cluster_formation.discovery_retry_interval = 500',
     `cluster_partition_handling = ${String(options['partitions'])}`,
-    'net_ticktime = 5', // a silent node is missed after a minute otherwise
+    'net_ticktime = 5', // by default, a silent node is detected only after a minute
     ...['log.console = true', 'log.file = false', 'log.connection.level = error'],
     '',
   ].join('\n');
@@ -122,7 +122,7 @@ function nameOf(node: NodeId): string {
   return `rabbit@${node}`;
 }
 
-/** Whether each has all the others with it. */
+/** Returns whether every node sees all the others as running. */
 async function isCluster(nodes: readonly NodeId[], runOn: RunOn): Promise<boolean> {
   const all = await Promise.all(
     nodes.map((node) => ask(node, runOn, 'rabbit_nodes all_running []').catch(() => '')),
@@ -130,7 +130,7 @@ async function isCluster(nodes: readonly NodeId[], runOn: RunOn): Promise<boolea
   return all.every((running) => nodes.every((node) => running.includes(nameOf(node))));
 }
 
-/** Has a broker call a function of its own; Erlang's terms as they are printed. */
+/** Calls an Erlang function on a broker and returns the printed result. */
 function ask(node: NodeId, runOn: RunOn, call: string): Promise<string> {
   return runOn(node, { argv: ['erl_call', '-sname', nameOf(node), '-c', COOKIE, '-a', call] });
 }

@@ -1,6 +1,6 @@
 /**
- * Redis Cluster: keys are divided among masters, each with a replica that takes its place when it is gone. Writes are
- * acknowledged before a replica has them, so a failover may lose some: this is what Redis promises, and no more.
+ * Redis Cluster: keys are sharded across masters, each with a replica for failover. Writes are acknowledged before they
+ * are replicated, so a failover may lose some. Redis makes no stronger guarantee.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeId } from '../../contract.ts';
@@ -12,9 +12,9 @@ import { OPERATIONS } from '../redis/commands.ts';
 import { answersPing, ask, statusOf } from '../redis/probes.ts';
 import { ClusterRoute } from './route.ts';
 
-/** Where its nodes talk to each other: so much above the port for clients. */
+/** The cluster bus port, at a fixed offset from the client port. */
 const BUS_PORT = REDIS_PORT + 10_000;
-/** How long the servers may take to answer before they are made a cluster, ms. */
+/** How long to wait for the servers to respond before creating the cluster, in ms. */
 const START_LIMIT = 60_000;
 
 export const system: ProgramSystem = {
@@ -82,7 +82,7 @@ async function isServing(env: ProgramEnv, node: NodeId): Promise<boolean> {
   return String(await ask(env, node, ['cluster', 'info'])).includes('cluster_state:ok');
 }
 
-/** Those that have all that their master had: one that is killed before is never replaced. */
+/** Counts the replicas that have finished their initial sync. A master killed before that is never replaced. */
 async function replicasOf(env: ProgramEnv, nodes: readonly NodeId[]): Promise<number> {
   const roles = await Promise.all(nodes.map((node) => ask(env, node, ['role'])));
   return roles.filter((role) => Array.isArray(role) && role[0] === 'slave' && role[3] === 'connected').length;

@@ -1,14 +1,14 @@
-/** Which master has a key: a client learns it from the servers, which name the right one when they refuse. */
+/** Routes each key to its master, which the client learns from the servers' MOVED replies. */
 import type { NodeId } from '../../contract.ts';
 import type { ProgramEnv } from '../../program.ts';
 import { REDIS_PORT, type Route } from '../redis/client.ts';
 
-/** `MOVED 3999 10.9.0.2:6379`: the slot, and who has it. */
+/** Matches `MOVED 3999 10.9.0.2:6379`: the slot and its owner's address. */
 const MOVED = /^MOVED \d+ (\S+):\d+$/;
 
 export class ClusterRoute implements Route {
   readonly #env: ProgramEnv;
-  /** By key. */
+  /** The presumed master of each key. */
   readonly #masters = new Map<string, NodeId>();
 
   constructor(env: ProgramEnv) {

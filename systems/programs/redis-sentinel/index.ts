@@ -1,6 +1,6 @@
 /**
- * Redis with replicas, and a Sentinel on each node that makes a replica the master when the master is gone. Writes
- * are acknowledged before a replica has them, so a failover may lose some: this is what Redis promises, and no more.
+ * Redis with replicas and a Sentinel on each node, which promotes a replica if the master fails. Writes are
+ * acknowledged before they are replicated, so a failover may lose some. Redis makes no stronger guarantee.
  */
 import type { NodeId } from '../../contract.ts';
 import type { ProgramEnv, ProgramNode, ProgramSystem } from '../../program.ts';
@@ -12,7 +12,7 @@ import { answersPing, ask, statusOf } from '../redis/probes.ts';
 import type { RespValue } from '../wire/resp.ts';
 
 const SENTINEL_PORT = 26379;
-/** What the Sentinels call the master and its replicas. */
+/** The name under which the Sentinels monitor the master and its replicas. */
 const GROUP = 'faultline';
 
 export const system: ProgramSystem = {
@@ -37,12 +37,12 @@ export const system: ProgramSystem = {
   program: {
     needs: [{ name: 'redis-server', package: 'redis-server' }],
     ports: [REDIS_PORT, SENTINEL_PORT],
-    // Both belong to the node: what pauses or kills it does so to both.
-    // A `redis-server` is a Sentinel with `--sentinel`, so both are always of one release. `system.args` go to the server.
+    // The server and the Sentinel both belong to the node, so a pause or kill affects both. The Sentinel is
+    // `redis-server --sentinel`, so both are always the same release. `system.args` go to the server.
     command: ({ pathOf }) => ({
       argv: ['sh', '-c', '"$0" sentinel.conf --sentinel & exec "$0" redis.conf "$@"', pathOf('redis-server')],
     }),
-    // Sentinels keep in these files who leads; written again they would forget it.
+    // Sentinels store the current master in these files, so a restart must not overwrite them.
     files(node): { readonly [path: string]: string } {
       if (node.restarted) return {};
       return { 'redis.conf': redisConf(node), 'sentinel.conf': sentinelConf(node) };
@@ -91,14 +91,14 @@ function sentinelConf({ id, nodes, address, addressOf }: ProgramNode): string {
   ].join('\n');
 }
 
-/** What a Sentinel says of the master: names and values in turn. */
+/** Returns a Sentinel's information about the master, converted from a flat list of names and values. */
 async function knownTo(env: ProgramEnv, node: NodeId): Promise<ReadonlyMap<RespValue, RespValue>> {
   const answer = await ask(env, node, ['sentinel', 'master', GROUP], SENTINEL_PORT);
   const list: readonly RespValue[] = Array.isArray(answer) ? answer : [];
   return new Map(list.flatMap((name, index) => (index % 2 === 0 ? [[name, list[index + 1]!] as const] : [])));
 }
 
-/** Asks a Sentinel who leads, and stays there until the connection breaks or the node refuses, as clients do. */
+/** Asks a Sentinel for the master and, like real clients, uses that node until it disconnects or refuses. */
 class SentinelRoute implements Route {
   readonly #env: ProgramEnv;
   /** The search continues after an operation times out, and the next operation gets the result. */
@@ -116,7 +116,7 @@ class SentinelRoute implements Route {
     this.#master = undefined;
   }
 
-  /** The first Sentinel that answers is believed. */
+  /** Returns the master named by the first Sentinel that responds. */
   async #find(): Promise<NodeId> {
     const { nodes } = this.#env;
     const first = Math.floor(this.#env.random('sentinel') * nodes.length);

@@ -12,7 +12,7 @@ import { outcomeOfError } from './errors.ts';
 
 export const REDIS_PORT = 6379;
 const MAX_REDIRECTS = 4;
-/** ms */
+/** Connection timeout in ms. */
 const CONNECT_TIMEOUT = 1000;
 
 /** Finds the master of a key. */

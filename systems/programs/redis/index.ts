@@ -1,4 +1,4 @@
-/** One Redis server. Synced at every write it must keep all that it acknowledged; else it promises less. */
+/** A single Redis server. It must keep all acknowledged writes only if it syncs after every write. */
 import type { ProgramEnv, ProgramSystem } from '../../program.ts';
 import { clientOf } from '../kit/client.ts';
 import { STORE_OBJECTS } from '../kit/store.ts';

@@ -1,4 +1,4 @@
-/** Questions to a Redis server that are no operation of a client's. */
+/** Status and readiness requests to a Redis server, separate from client operations. */
 import type { NodeId, ProgramStatus } from '../../contract.ts';
 import type { ProgramEnv } from '../../program.ts';
 import { Resp, type RespValue } from '../wire/resp.ts';
@@ -31,7 +31,7 @@ export async function answersPing(env: ProgramEnv, nodes: readonly NodeId[]): Pr
   return answers.every((answer) => answer === 'PONG');
 }
 
-/** `ROLE` answers `master`, its position, its replicas; or `slave`, the master's address, port, state, position. */
+/** `ROLE` returns `master`, offset and replicas; or `slave`, the master's address and port, state and offset. */
 export async function statusOf(env: ProgramEnv, node: NodeId): Promise<ProgramStatus | undefined> {
   const answer = await ask(env, node, ['role']);
   if (!Array.isArray(answer)) return undefined;

@@ -19,17 +19,17 @@ export interface Texts {
   readonly delete: string;
   /** set, element */
   readonly add: string;
-  /** set; a row an element */
+  /** set; returns one row per element */
   readonly read: string;
   /** queue, element */
   readonly enqueue: string;
-  /** queue; answers the element that it took */
+  /** queue; returns the removed element */
   readonly dequeue: string;
-  /** lock, holder; may answer a fencing token */
+  /** lock, holder; may return a fencing token */
   readonly acquire: string;
   /** lock, holder */
   readonly release: string;
-  /** answers the id */
+  /** no parameters; returns the ID */
   readonly generate: string;
   /** key, number */
   readonly count: string;
@@ -37,7 +37,7 @@ export interface Texts {
   readonly sum: string;
   /** account, number, account, number */
   readonly transfer: string;
-  /** the account is in the column `k` */
+  /** no parameters; returns the account in column `k` */
   readonly accounts: string;
 }
 

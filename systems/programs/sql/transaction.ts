@@ -12,7 +12,7 @@ export interface TransactionTexts {
   readonly readRegister: string;
 }
 
-/** Sends one statement, once. */
+/** Sends one statement without retries. */
 export type Query = (text: string, values?: readonly Json[]) => Promise<Result>;
 
 interface TransactionDialect {

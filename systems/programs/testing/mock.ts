@@ -1,4 +1,4 @@
-/** Servers on loopback that lose answers, refuse and break off, for the tests of clients; and an env that reaches them. */
+/** Test helpers for clients: mock loopback servers that drop replies, refuse or disconnect, and an env for them. */
 import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { onTestFinished } from 'vitest';
 import type { Client, Completion, Invocation, OptionValues, SystemTraits } from '../../contract.ts';
@@ -6,13 +6,16 @@ import type { ProgramEnv } from '../../program.ts';
 
 export interface Mock {
   readonly port: number;
-  /** What clients have sent, a piece for each time that some came. */
+  /** The data received from clients, one string per chunk. */
   readonly received: readonly string[];
-  /** How many connections there were. */
+  /** Returns the number of connections accepted so far. */
   readonly connections: () => number;
 }
 
-/** `answer` is given what came, also as bytes, and how many pieces came before it. `greeting`: what a server says first. */
+/**
+ * Starts a mock server. Calls `answer` for each chunk received, with its text, the socket, the number of earlier chunks
+ * and its bytes. `greeting` is sent to each new connection.
+ */
 export async function mockServer(
   answer: (text: string, socket: Socket, before: number, piece: Buffer) => void,
   greeting?: Buffer,
@@ -38,7 +41,7 @@ export async function mockServer(
   return { port: (server.address() as AddressInfo).port, received, connections: () => connections };
 }
 
-/** A port without a listener. */
+/** Returns a port without a listener. */
 export async function closedPort(): Promise<number> {
   const server = createServer();
   await listening(server);
@@ -51,7 +54,7 @@ function listening(server: Server): Promise<void> {
   return new Promise((resolve) => server.listen(0, '127.0.0.1', resolve));
 }
 
-/** Node n1 is at the first port, n2 at the second. */
+/** Returns an env in which n1 is at the first port, n2 at the second, and so on. */
 export function envOf(...ports: readonly number[]): ProgramEnv {
   const nodes = ports.map((_, index) => `n${index + 1}`);
   return {

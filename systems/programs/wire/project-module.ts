@@ -1,8 +1,11 @@
-/** Drivers that are no part of this package: those who need one install it in their own project. */
+/** Loads optional drivers, which users install in their own project. */
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 
-/** Loads the package `name` of the user's project; throws with what to do where it is not there. `whose`: whom it talks to. */
+/**
+ * Loads the package `name` from the user's project. Throws an error with installation instructions if loading fails.
+ * `whose` names the system in that error.
+ */
 export function fromProject(
   name: string,
   whose: string,
