@@ -1,18 +1,18 @@
 /**
- * Transcripts of Raft (after etcd's raft, `rafttest` and its `testdata`). No time passes by itself: timers
- * fire when a command says so, and messages arrive at once unless they are held. Besides the commands of every
- * system:
+ * Transcript player for Raft, modelled on etcd's `rafttest` and its `testdata`. Timers fire only on command, and
+ * messages are delivered immediately unless they are held. Commands, in addition to those common to all
+ * systems:
  *
- *     elect n1 [cut-off]          n1's election timers run out and it stands; if it wins, nothing more leaves it
- *     lapse n1                    only those after which it would vote for another
- *     heartbeat n1                n1's heartbeat timer runs out
+ *     elect n1 [cut-off]          n1 starts an election; with `cut-off`, n1 is isolated as soon as it wins
+ *     lapse n1                    fires n1's timers until its leader stickiness ends
+ *     heartbeat n1                fires n1's heartbeat timer
  *     register n1                 a client's request to n1; the reply is the session
  *     put n1 2/1 x a              in session 2, with sequence number 1: also append, delete, and cas (x a b)
  *     get n1 x
  *     add-member n1 n4            n1 is asked to make n4 a member; also remove-member
- *     hold, held, pass n1>n2      messages wait; which do; the first one of a link goes on; `release` lets all go on
- *     stall-disks                 no sync that begins from now on ends
- *     log [n1], state n1          what the nodes hold
+ *     hold, held, pass n1>n2      holds messages; lists them; delivers a link's first (`release` delivers all)
+ *     stall-disks                 syncs started from now on never complete
+ *     log [n1], state n1          prints the logs, or the key-value state
  */
 import type { Json, Message as Carried, NodeId } from '../../contract.ts';
 import { describe, TranscriptPlayer } from '../../testing/transcript-player.ts';
