@@ -1,7 +1,7 @@
 /**
- * When to dial again. The first dial after a connection that lasted is immediate; each one that soon
- * fails doubles the pause. Behind a link fabric a dial always seems to succeed at first, so success is
- * a connection that held for `LASTED` ms.
+ * Reconnect backoff, in ms. After a connection that lasted, the first retry is immediate; each quick failure doubles
+ * the delay. Behind the link proxy a connect always appears to succeed, so only a connection that stays open for
+ * `LASTED` ms counts as a success.
  */
 const FIRST = 5;
 const LONGEST = 100;
@@ -13,7 +13,7 @@ export class Backoff {
   #notBefore = 0;
   #waiting: NodeJS.Timeout | undefined;
 
-  /** Calls `dial` now or when the pause is over; one attempt at a time. */
+  /** Calls `dial` now or after the backoff delay. Does nothing if an attempt is already scheduled. */
   attempt(dial: () => void): void {
     if (this.#waiting !== undefined) return;
     const left = this.#notBefore - performance.now();
@@ -31,7 +31,7 @@ export class Backoff {
     this.#connectedAt = performance.now();
   }
 
-  /** The connection, or the attempt, is over. */
+  /** Records that the connection closed or the attempt failed. */
   lost(): void {
     const now = performance.now();
     const lasted = this.#connectedAt !== undefined && now - this.#connectedAt >= LASTED;

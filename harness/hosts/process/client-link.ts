@@ -1,9 +1,8 @@
 /**
- * The harness's one connection to a node, shared by all its logical clients; each request has a number.
+ * The harness's single connection to a node, shared by all logical clients. Each request has a numeric id.
  *
- * How a request ends must never claim more than is known. It is `not-sent` only if its bytes were never
- * given to a socket, which is why none are before the node's welcome. Once given, whatever happens is
- * doubt: `no-answer`.
+ * An outcome must never claim more than is known. A request is `not-sent` only if its bytes never reached a socket, so
+ * nothing is written before the node's welcome. Once written, any failure is indeterminate: `no-answer`.
  */
 import { connect } from 'node:net';
 import type { Socket } from 'node:net';
@@ -16,7 +15,7 @@ import { FrameWriter, MAX_FRAME, fitsFrame, writeAll, type Payload } from './fra
 import { setTimer } from './timer.ts';
 import * as wire from './wire.ts';
 
-/** Bytes that wait for a node that doesn't read; beyond it requests are not sent. */
+/** Maximum bytes queued for a node that is not reading. Further requests end as `not-sent`. */
 const MAX_QUEUE = 2 * MAX_FRAME;
 
 interface Pending {
@@ -31,9 +30,9 @@ export class ClientLink {
   readonly #turn: EndOfTurn;
   readonly #backoff = new Backoff();
   readonly #writer = new FrameWriter();
-  /** Asked for; nothing of it was written. */
+  /** Requests not yet written. */
   readonly #waiting = new Map<number, Pending>();
-  /** Written, at least in part. */
+  /** Requests written at least in part. */
   readonly #sent = new Map<number, Pending>();
   readonly #flush = () => this.#write();
   #socket: Socket | undefined;
@@ -47,7 +46,7 @@ export class ClientLink {
     this.#turn = turn;
   }
 
-  /** `process`: the number of the logical client that asks, as in the history. */
+  /** `process` is the logical client's process number in the history. */
   request(process: number, body: Message, timeout: number, done: (answer: Answer) => void): void {
     const id = wire.requestId(++this.#requests, process);
     const payload = wire.request(id, body);
@@ -114,7 +113,7 @@ export class ClientLink {
       this.#write();
     } else if (frame.kind === 'reply') {
       const pending = this.#sent.get(frame.id);
-      if (pending === undefined) return; // after its timeout
+      if (pending === undefined) return; // the request already timed out
       this.#sent.delete(frame.id);
       end(pending, { kind: 'reply', body: frame.body });
     } else throw new wire.WireError(`a ${frame.kind} from a node`);

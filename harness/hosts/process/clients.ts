@@ -1,4 +1,4 @@
-/** The clients' half of the host: a link to each node, and an env for each logical client. */
+/** Client side of the process host: one connection per node and one `ClientEnv` per logical client. */
 import type { ClientEnv, NodeId } from '../../../systems/contract.ts';
 import { ClientLink } from './client-link.ts';
 import type { Address } from './control.ts';
@@ -10,7 +10,7 @@ export class Clients {
   readonly #nodes: readonly NodeId[];
   readonly #links: ReadonlyMap<NodeId, ClientLink>;
 
-  /** `addresses`: where to dial each node. */
+  /** `addresses` maps each node to the address that clients connect to. */
   constructor(addresses: { readonly [node: NodeId]: Address }, secret: string) {
     const turn = new EndOfTurn();
     this.#nodes = Object.keys(addresses).sort();
@@ -19,7 +19,7 @@ export class Clients {
     );
   }
 
-  /** `process`: of the history, by which what it says is known. */
+  /** `process` is the client's process number in the history, which identifies its recorded messages. */
   env(seed: number, process: number): ClientEnv {
     const draw = uniform(seed);
     return {

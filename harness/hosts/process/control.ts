@@ -1,4 +1,4 @@
-/** What the host and a node's process tell each other over their IPC channel. */
+/** IPC messages between the host and a node's process. */
 import type { DiskCounters, DiskTrouble, Skew } from '../../../nemesis/host.ts';
 import type { NodeId, NodeStatus, OptionValues } from '../../../systems/contract.ts';
 
@@ -7,7 +7,7 @@ export interface Address {
   readonly port: number;
 }
 
-/** What a node's process is started with: one JSON argument. */
+/** Configuration passed to a node's process as one JSON argument. */
 export interface NodeConfig {
   readonly id: NodeId;
   readonly nodes: readonly NodeId[];
@@ -16,7 +16,7 @@ export interface NodeConfig {
   readonly bugs: readonly string[];
   readonly options: OptionValues;
   readonly seed: number;
-  /** How many times this node was started before; its random streams differ each time. */
+  /** Number of earlier starts of this node. Each incarnation gets a different random stream. */
   readonly incarnation: number;
   /** `<directory>/<id>` of the host's options. */
   readonly directory: string;
@@ -24,15 +24,15 @@ export interface NodeConfig {
   readonly host: string;
 }
 
-/** A wait for a mark; one notification, then the watch is over. */
+/** One-shot subscription to a mark. */
 export interface Watch {
   readonly id: number;
   readonly mark: string;
 }
 
-/** What is wrong with a node's clock and disk; null where nothing is. */
+/** Active clock and disk faults of a node; null means no fault. */
 export interface NodeConditions {
-  /** `since`: when (`machine-clock.ts`) the clock was off by `offset`. */
+  /** `since` is the machine time (`machine-clock.ts`) at which the clock error equalled `offset`. */
   readonly skew: (Skew & { readonly since: number }) | null;
   readonly trouble: DiskTrouble | null;
 }
@@ -62,12 +62,12 @@ export type FromNode =
       readonly clockError: number;
       readonly disk: DiskCounters;
     }
-  /** The conditions are what they were asked to be, and every failure before that was told to the node. */
+  /** Acknowledges new conditions. All failures caused by the previous ones have been delivered to the node. */
   | { readonly kind: 'conditioned'; readonly id: number }
-  /** As soon as the disk has slowed or failed something: a node may not live to be asked. */
+  /** Sent as soon as a disk operation is delayed or fails, because the node may die before it is polled. */
   | { readonly kind: 'disk'; readonly disk: DiskCounters }
   | { readonly kind: 'reached'; readonly watches: readonly number[] }
-  /** A connection that does not know the run's secret was closed. */
+  /** A connection without the run's secret was closed. */
   | { readonly kind: 'stranger' }
   | { readonly kind: 'halted'; readonly reason: string }
   | { readonly kind: 'failed'; readonly reason: string };

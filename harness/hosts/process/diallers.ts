@@ -1,6 +1,6 @@
 /**
- * Who dialled a door: programs know no secret that they could show, so it is looked up whose process holds the other
- * end of the connection. What is of no node and not of the harness has no part in the run.
+ * Identifies the source of a connection to a proxy address. External programs cannot present the run's secret, so this
+ * looks up the process that owns the other end. Connections from outside the nodes and the harness are foreign.
  */
 import { readdirSync, readlinkSync } from 'node:fs';
 import type { Socket } from 'node:net';
@@ -9,13 +9,13 @@ import type { NodeId } from '../../../systems/contract.ts';
 import { Family } from './family.ts';
 import { SocketTable } from './socket-table.ts';
 
-/** No name of a node. */
+/** Identifies a foreign connection. Not a valid node name. */
 export const STRANGER = '?';
 
 interface Party {
   readonly family: Family;
   readonly mains: Set<number>;
-  /** As it was last looked up. */
+  /** PIDs found by the last lookup. */
   processes: readonly number[];
 }
 
@@ -23,19 +23,19 @@ export class Diallers {
   readonly #parties = new Map<Endpoint, Party>();
   readonly #sockets = new SocketTable();
 
-  /** `marks`: what each node's processes have in their environment. */
+  /** `marks` maps each node to the environment entry that identifies its processes. */
   constructor(marks: { readonly [node: NodeId]: string }) {
     for (const [node, mark] of Object.entries(marks)) {
       this.#parties.set(node, { family: new Family(mark), mains: new Set(), processes: [] });
     }
   }
 
-  /** The main process of a node. */
+  /** Registers the main process of a node. */
   began(node: NodeId, pid: number): void {
     this.#parties.get(node)?.mains.add(pid);
   }
 
-  /** `stranger` where no process of this run did; undefined where the other end is closed. */
+  /** Returns the connecting endpoint, `STRANGER` if it is not part of this run, or undefined if it has closed. */
   whoDialled(socket: Socket): Endpoint | typeof STRANGER | undefined {
     const recent = this.#sockets.recentPeer(socket);
     const known = recent === undefined ? undefined : this.#knownHolder(recent);
@@ -51,20 +51,20 @@ export class Diallers {
     return holds(process.pid, name) ? CLIENTS : this.#among(name);
   }
 
-  /** The node whose process holds it, or clients where the harness started the process. */
+  /** Returns the node that owns the socket `name`, or `CLIENTS` if one of the PIDs in `others` owns it. */
   #among(name: string, others: readonly number[] = []): Endpoint | undefined {
     for (const [node, { processes }] of this.#parties)
       if (processes.some((pid) => holds(pid, name))) return node;
     return others.some((pid) => holds(pid, name)) ? CLIENTS : undefined;
   }
 
-  /** Looks again for the processes of every node; the result are the clients'. */
+  /** Refreshes every node's process list, and returns the PIDs of the harness and its descendants. */
   #look(): readonly number[] {
     for (const party of this.#parties.values()) party.processes = party.family.list([...party.mains]);
     return this.#clients.list([process.pid]);
   }
 
-  /** What the harness started and no node has: nodes are looked through first. */
+  /** The harness and its descendants. Nodes are searched first, so any remaining match is a client. */
   readonly #clients = new Family();
 }
 

@@ -1,29 +1,29 @@
-/** One directed link of the fabric: how it is broken or shaped now, what it carried, and what is on it. */
+/** One directed link of the proxy: its cut mode, traffic shape, counters and connections. */
 import { CLIENTS, type CutMode, type Endpoint, type Shape } from '../../../nemesis/host.ts';
 import type { Fate } from '../host.ts';
 import type { KeptMessages } from './kept-messages.ts';
 
-/** What lies on a link and follows its changes: one direction of a connection. */
+/** One direction of a connection, notified when its link changes. */
 interface Follower {
   modeChanged(): void;
-  /** Nothing that waits is due after `latest`. */
+  /** Caps the delivery time of all queued data at `latest`. */
   hasten(latest: number): void;
 }
 
 /** How long a message is held back so that later ones overtake it, ms. */
 const HELD_BACK = { min: 10, max: 100 } as const;
 
-/** What chance makes of one message: its copies, none when it is lost, each with the time when it is due. */
+/** One scheduled delivery of a message. A lost message has no copies; a duplicated one has two. */
 export interface Copy {
   readonly due: number;
-  /** Later messages may go before it. */
+  /** Whether later messages may overtake this copy. */
   readonly heldBack: boolean;
 }
 
 export class DirectedLink {
   readonly from: Endpoint;
   readonly to: Endpoint;
-  /** One for each connection between the two ends, whichever side dialled it. */
+  /** One pipe per connection between the two endpoints, regardless of which side connected. */
   readonly pipes = new Set<Follower>();
   mode: 'open' | CutMode = 'open';
   shape: Shape | null = null;
@@ -32,12 +32,12 @@ export class DirectedLink {
   /** Messages that were lost, duplicated or held back. */
   mangled = 0;
   readonly #random: () => number;
-  /** When the last message given to this link is due; later ones are not due before it. */
+  /** Delivery time of the last message. Later messages are never due earlier. */
   #lastDue = 0;
   readonly #kept: KeptMessages | undefined;
   readonly #number: number;
 
-  /** `kept`: where what it carries is kept. */
+  /** `kept` records the messages that the link carries. */
   constructor(from: Endpoint, to: Endpoint, random: () => number, kept?: KeptMessages) {
     this.from = from;
     this.to = to;
@@ -46,12 +46,12 @@ export class DirectedLink {
     this.#number = kept?.add(this) ?? 0;
   }
 
-  /** What became of whole frames that were given to it at `sent`. */
+  /** Records the fate of complete frames that entered the link at `sent`. */
   tell(fate: Fate, sent: number, at: number, frames: readonly Buffer[]): void {
     this.#kept?.keep(this.#number, fate, sent, at, frames);
   }
 
-  /** When a message that is given to the link now is due at its far end. */
+  /** Returns the delivery time of a message sent now. */
   due(now: number): number {
     if (this.shape !== null) {
       this.#lastDue = Math.max(this.#lastDue, now + this.shape.delay + this.#random() * this.shape.jitter);
@@ -59,12 +59,12 @@ export class DirectedLink {
     return Math.max(this.#lastDue, now);
   }
 
-  /** When a whole message that is given to the link now is due; empty when it is lost. */
+  /** Returns the deliveries of a complete message sent now; empty if the message is lost. */
   copies(now: number): readonly Copy[] {
     const { loss = 0, duplicate = 0, reorder = 0 } = this.shape ?? {};
     const [lost, twice, late] = [
       this.#happens(loss),
-      // A request of a client arrives once at most.
+      // Client requests are delivered at most once.
       this.from !== CLIENTS && this.#happens(duplicate),
       this.#happens(reorder),
     ];
@@ -87,7 +87,7 @@ export class DirectedLink {
     for (const pipe of [...this.pipes]) pipe.modeChanged();
   }
 
-  /** What already waits is due no later than a message would be that is sent now at the new shape's slowest. */
+  /** Sets the traffic shape, and caps the remaining delay of queued data at the new shape's maximum delay. */
   setShape(shape: Shape | null): void {
     this.shape = shape;
     const latest = performance.now() + (shape === null ? 0 : shape.delay + shape.jitter);

@@ -1,20 +1,19 @@
 /**
- * What is wrong with a node's disk, as the nemesis asks: every batch of a file's steps passes here before
- * it is done, and is counted, kept waiting, or refused.
+ * Disk fault injection. Every batch of file operations passes through here first, and is counted, delayed or refused.
  *
- * A batch that is refused is refused in the same turn. So once a change of the trouble was heard of in a
- * turn of its own, every failure by the one before has been told.
+ * A batch is refused within the same event loop turn. So by the time a fault change is handled in a later turn, all
+ * failures caused by the previous fault have been reported.
  */
 import type { DiskCounters, DiskTrouble } from '../../../nemesis/host.ts';
 
 export interface Batch {
-  /** Syncs and replaces in it. */
+  /** Number of syncs and replaces in the batch. */
   readonly syncs: number;
-  /** It adds bytes: appends, or a replace. */
+  /** Whether the batch adds bytes, by an append or a replace. */
   readonly grows: boolean;
 }
 
-/** The nemesis's failure, not the real disk's: nothing was done, and it can be done later. */
+/** An injected failure rather than a real disk error. Nothing was written, so the batch can be retried. */
 export class Refused extends Error {
   override readonly name = 'Refused';
 }
@@ -23,7 +22,7 @@ export class DiskHealth {
   readonly #onHit: (counters: DiskCounters) => void;
   #trouble: DiskTrouble | null = null;
   #counters: DiskCounters = { syncs: 0, slowed: 0, failed: 0 };
-  /** Who waits because the disk is slow. */
+  /** Callbacks that wake the batches delayed by a slow disk. */
   readonly #waiting = new Set<() => void>();
 
   /** `onHit` is called whenever something was slowed or refused. */
@@ -31,12 +30,12 @@ export class DiskHealth {
     this.#onHit = onHit;
   }
 
-  /** Since this process started. */
+  /** Counters since this process started. */
   get counters(): DiskCounters {
     return this.#counters;
   }
 
-  /** Syncs that wait for a slow disk go on once it is slow no longer. */
+  /** Sets the disk fault. Delayed syncs continue at once if the disk is no longer slow. */
   set(trouble: DiskTrouble | null): void {
     this.#trouble = trouble;
     if (trouble?.kind === 'slow') return;
@@ -53,7 +52,7 @@ export class DiskHealth {
     if (trouble?.kind === 'slow' && slowed > 0) await this.#wait(trouble.delay);
   }
 
-  /** So many syncs and replaces failed with a batch that was refused: they were to come after it. */
+  /** Counts syncs and replaces that failed because they were queued behind a refused batch. */
   refused(syncs: number): void {
     this.#count(syncs, 0, syncs);
   }
@@ -81,7 +80,7 @@ export class DiskHealth {
   }
 }
 
-/** In the words of the operating system. */
+/** Returns the error for a refused batch, worded like the operating system's, or undefined. */
 function refusalOf(trouble: DiskTrouble | null, { syncs, grows }: Batch): string | undefined {
   if (trouble?.kind === 'fail' && (syncs > 0 || grows)) return 'EIO: i/o error, fsync';
   if (trouble?.kind === 'full' && grows) return 'ENOSPC: no space left on device, write';

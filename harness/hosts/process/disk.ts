@@ -16,7 +16,7 @@ export class FileDisk implements Disk {
   readonly #files = new Map<string, StoredFile>();
   #lastToken: DiskToken = 0;
 
-  /** Opens what an earlier process left; what it had not put in its place yet is thrown away. */
+  /** Opens the files left by an earlier process and deletes its unfinished temporary files. */
   constructor(
     directory: string,
     turn: EndOfTurn,

@@ -1,7 +1,4 @@
-/**
- * Work that is put off to the end of the event loop's turn, so that everything one turn produced is
- * written to a socket or a file in one piece.
- */
+/** Defers work to the end of the event loop turn, so that a turn's output goes to a socket or file in one write. */
 export class EndOfTurn {
   #tasks = new Set<() => void>();
 

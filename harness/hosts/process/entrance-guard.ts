@@ -1,15 +1,18 @@
 /**
- * Lets a connection into the link fabric only once it has said a hello that knows the run's secret. Until then it
- * is on no link: nothing of it is counted there, held there or carried on.
+ * Admits a connection to the link proxy only after a hello with the run's secret. Until then the connection belongs to
+ * no link, and its bytes are not counted, queued or forwarded.
  */
 import type { Socket } from 'node:net';
 import { HEADER } from './frames.ts';
 import { isSame } from './secret.ts';
 import { FrameReader, WireError, type Frame } from './wire.ts';
 
-/** No hello of ours is longer. */
+/** Maximum length of a valid hello, in bytes. */
 const MAX_HELLO = 1024;
-/** Connections that have said nothing yet; beyond it the oldest is closed. Ours wait no longer than a node is paused. */
+/**
+ * Maximum connections awaiting a hello; beyond this the oldest is closed. The run's own connections stay silent only
+ * while a node is paused.
+ */
 const MAX_SILENT = 64;
 
 export class EntranceGuard {
@@ -22,7 +25,7 @@ export class EntranceGuard {
     this.#onStranger = onStranger;
   }
 
-  /** Calls `enter` with the socket as it was before anything was read of it. */
+  /** Calls `enter` after a valid hello, with the bytes read so far pushed back onto the socket. */
   admit(socket: Socket, enter: () => void): void {
     let read = Buffer.alloc(0);
     const done = (): void => {
@@ -51,7 +54,7 @@ export class EntranceGuard {
     if (this.#silent.size > MAX_SILENT) oldest?.destroy();
   }
 
-  /** Undefined until the first frame is whole. */
+  /** Returns whether the first frame is a hello with the secret, or undefined if that frame is incomplete. */
   #knows(bytes: Buffer): boolean | undefined {
     if (bytes.length < HEADER) return undefined;
     const length = bytes.readUInt32BE(0);

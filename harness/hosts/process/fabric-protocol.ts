@@ -1,4 +1,4 @@
-/** What the host's thread asks of the fabric's thread, and what comes back. */
+/** Messages between the host thread and the link proxy's worker thread. */
 import type { CutMode, Endpoint, Link, LinkCounters, Shape } from '../../../nemesis/host.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Address } from './control.ts';
@@ -6,25 +6,25 @@ import type { KeptBytes } from './kept-messages.ts';
 
 export interface FabricOptions {
   readonly nodes: readonly NodeId[];
-  /** Jitter is drawn from a stream of this. */
+  /** Seed of the links' random streams, used for jitter and other shaping. */
   readonly seed: number;
-  /** What dials has to know it; absent where what dials can't, and anything is let in. */
+  /** Secret that connecting peers must present. Omitted if they cannot, which disables the check. */
   readonly secret?: string;
-  /** In the place of entrances, where the ends are programs with protocols of their own. */
+  /** Per-node proxy addresses, used instead of per-link entrances for programs with their own protocols. */
   readonly doors?: Doors;
 }
 
 /**
- * Programs tell each other where they are, so a node has one address for all. Bytes are passed
- * on as they come: no message is told from another.
+ * Proxy addresses for external programs. Programs advertise their addresses to each other, so each node has one address
+ * for all peers. Bytes are forwarded as they arrive, without message framing.
  */
 export interface Doors {
   readonly ports: readonly number[];
-  /** What others dial, and where the node itself listens. */
+  /** `door` is the proxy address that others connect to; `behind` is the address the node listens on. */
   readonly hosts: { readonly [node: NodeId]: { readonly door: string; readonly behind: string } };
-  /** Connections from here are cut where those of clients are. */
+  /** Source address of the harness's own probes. Connections from this address bypass all cuts. */
   readonly watch: string;
-  /** In the environment of a node's processes, as `NAME=value`. */
+  /** Environment entry (`NAME=value`) that identifies each node's processes. */
   readonly marks: { readonly [node: NodeId]: string };
 }
 
@@ -33,9 +33,9 @@ export type FabricCommand =
   | { readonly kind: 'heal'; readonly links: readonly Link[] }
   | { readonly kind: 'shape'; readonly links: readonly Link[]; readonly shape: Shape | null }
   | { readonly kind: 'counters'; readonly links: readonly Link[] }
-  /** Where a node listens now; null while it is down. */
+  /** Sets a node's listening address; null while the node is down. */
   | { readonly kind: 'address'; readonly node: NodeId; readonly address: Address | null }
-  /** The main process of a node that is a program. */
+  /** Registers the main process of a node that runs an external program. */
   | { readonly kind: 'began'; readonly node: NodeId; readonly pid: number };
 
 export interface FabricRequest {
@@ -43,7 +43,7 @@ export interface FabricRequest {
   readonly command: FabricCommand | { readonly kind: 'messages' };
 }
 
-/** A link's near end: where `from` dials to reach `to`. */
+/** The proxy address that `from` connects to in order to reach `to`. */
 export interface Entrance {
   readonly from: Endpoint;
   readonly to: NodeId;
@@ -52,7 +52,7 @@ export interface Entrance {
 
 export type FabricMessage =
   | { readonly kind: 'ready'; readonly entrances: readonly Entrance[] }
-  /** A connection to `node` that does not know the secret was closed. */
+  /** A connection to `node` from outside the run was closed. */
   | { readonly kind: 'stranger'; readonly node: NodeId }
   | { readonly kind: 'done'; readonly id: number; readonly counters: readonly LinkCounters[] }
   | { readonly kind: 'messages'; readonly id: number; readonly kept: KeptBytes }

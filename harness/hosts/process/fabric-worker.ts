@@ -1,4 +1,4 @@
-/** The fabric's thread: obeys the host's thread, one command at a time. */
+/** Worker thread of the link proxy. Executes the host thread's commands one at a time. */
 import { parentPort, workerData } from 'node:worker_threads';
 import type { FabricMessage, FabricOptions, FabricRequest } from './fabric-protocol.ts';
 import { Switchboard } from './switchboard.ts';

@@ -1,6 +1,6 @@
 /**
- * The link fabric, seen from the host: all traffic between nodes, and between clients and nodes, goes
- * through it, in a thread of its own. Every change is acknowledged once it has taken effect.
+ * Host-side handle of the link proxy ("fabric"), a worker thread that carries all traffic between nodes and between
+ * clients and nodes. Every change is acknowledged once it has taken effect.
  */
 import { Worker } from 'node:worker_threads';
 import type { Endpoint, LinkCounters } from '../../../nemesis/host.ts';
@@ -47,20 +47,20 @@ export class Fabric {
       });
       this.#worker.on('error', (error) => {
         reject(error);
-        // Without its fabric a run means nothing: not to be survived, once it runs.
+        // A run is meaningless without the proxy, so an error after startup is fatal.
         if (this.#entrances.length > 0) throw error;
       });
       this.#worker.on('exit', () => this.#end(new Error('the link fabric has ended')));
     });
-    this.#ready.catch(() => undefined); // who waits for `ready` is told
+    this.#ready.catch(() => undefined); // callers of `ready` still get the rejection
   }
 
-  /** Resolves when the fabric takes connections. */
+  /** Resolves when the proxy accepts connections. */
   ready(): Promise<void> {
     return this.#ready;
   }
 
-  /** Where `from` dials to reach each other node. */
+  /** Returns the addresses that `from` connects to in order to reach each other node. */
   entrances(from: Endpoint): { readonly [node: NodeId]: Address } {
     const own = this.#entrances.filter((entrance) => entrance.from === from);
     return Object.fromEntries(own.map(({ to, address }) => [to, address]));
@@ -71,7 +71,7 @@ export class Fabric {
     return answer.kind === 'done' ? answer.counters : [];
   }
 
-  /** What was said since it was last asked, the latest of it. */
+  /** Returns the most recent messages recorded since the previous call. */
   async messages(): Promise<Iterable<SaidMessage>> {
     const answer = await this.#ask({ kind: 'messages' });
     return answer.kind === 'messages' ? messagesIn(answer.kept) : [];

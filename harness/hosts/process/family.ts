@@ -1,22 +1,22 @@
 /**
- * Processes that belong together where no namespace holds them: those that are known, all that these have started,
- * and all that carry a mark in their environment. A daemon leaves its parent and keeps the mark; a program that
- * writes over its environment, to show a title, keeps its parent.
+ * Tracks a process tree without a PID namespace: known processes, their descendants, and any process with a marker in
+ * its environment. Both are needed: a daemon loses its parent but keeps the marker, and a program that overwrites its
+ * environment to set a title keeps its parent.
  */
 import { readFileSync } from 'node:fs';
 import { processTable } from './process-table.ts';
 
 export class Family {
   readonly #mark: string | undefined;
-  /** Process → when it was started: its number may be another's later. */
+  /** Maps each PID to its start time, to detect PID reuse. */
   readonly #members = new Map<number, string>();
 
-  /** `mark`: as it stands in the environment, `NAME=value`; none where parents are enough. */
+  /** `mark` is an environment entry, `NAME=value`. Omit it if parent links are sufficient. */
   constructor(mark?: string) {
     this.#mark = mark;
   }
 
-  /** The processes there are now, those included that have ended and were not waited for. */
+  /** Returns the PIDs of the current members, including zombies. */
   list(known: readonly number[] = []): readonly number[] {
     const table = processTable();
     for (const [pid, started] of this.#members) {

@@ -1,20 +1,20 @@
-/** Flips a bit of what a node that is down has stored, as a disk that rots would. */
+/** Simulates bit rot by flipping one bit in the files of a node that is down. */
 import { closeSync, existsSync, openSync, readSync, readdirSync, statSync, writeSync } from 'node:fs';
 
 export interface Flipped {
   readonly file: string;
-  /** Of the byte. */
+  /** Byte offset in the file. */
   readonly offset: number;
 }
 
 /**
- * `where`, in [0, 1), is a place in all files one after the other, in the order of their names. Undefined
- * when they hold nothing.
+ * Flips the bit at fraction `where`, in [0, 1), of all files concatenated in name order. Returns undefined if there is
+ * no data.
  */
 export function flipBit(directory: string, where: number): Flipped | undefined {
   const names = existsSync(directory) ? readdirSync(directory) : [];
   const files = names
-    .filter((name) => !name.startsWith('.')) // a file that was never put in its place is none of the node's
+    .filter((name) => !name.startsWith('.')) // skip temporary files of unfinished replaces
     .sort()
     .map((file) => ({ file, size: statSync(`${directory}/${file}`).size }));
   const total = files.reduce((sum, { size }) => sum + size, 0);

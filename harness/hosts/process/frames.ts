@@ -1,25 +1,25 @@
 /**
- * Framing: four bytes of length, big-endian, then that many bytes. The ends read what is in a frame
- * (`wire.ts`); the link fabric between them only needs to know where one ends.
+ * Framing: a four-byte big-endian length, then that many bytes. Endpoints parse the content (`wire.ts`); the link proxy
+ * between them only needs frame boundaries.
  */
 import type { Writable } from 'node:stream';
 
 export const HEADER = 4;
 
-/** No frame is longer; a length beyond it is taken for garbage. */
+/** Maximum frame length in bytes. A larger length is treated as garbage. */
 export const MAX_FRAME = 8 * 1024 * 1024;
 
 const SLAB = 64 * 1024;
-/** Bytes of a message from here on are written from where they are; shorter ones are copied behind their text. */
+/** Binary payloads of at least this size are written without copying; shorter ones are copied after the text. */
 const BY_REFERENCE = 16 * 1024;
-/** Bytes read from a frame are a copy, unless what arrived with them is no more than so many times as long. */
+/** A received binary payload is copied, unless its underlying buffer is at most this many times its size. */
 const WASTE = 2;
 const NOTHING = Buffer.alloc(0);
 
-/** What is in a frame: text; or text with bytes, behind a byte that no text of ours begins with. */
+/** Frame content: text, or text plus binary data. The latter starts with a byte that no text frame starts with. */
 export type Payload = string | { readonly text: string; readonly bytes: Uint8Array };
 
-/** Begins a frame with bytes: this, the length of the text in four bytes, the text, the bytes. */
+/** First byte of a frame with binary data. The text length (four bytes), the text and the data follow. */
 const WITH_BYTES = 0;
 const PREAMBLE = 5;
 
@@ -28,7 +28,7 @@ export function fitsFrame(payload: Payload): boolean {
   return atMost(payload) <= MAX_FRAME || exactly(payload) <= MAX_FRAME;
 }
 
-/** The size of a frame's content: no less than this, no more than this, just this. */
+/** Lower bound on the content size in bytes. `atMost` gives an upper bound and `exactly` the exact size. */
 export function atLeast(payload: Payload): number {
   if (typeof payload === 'string') return payload.length;
   return PREAMBLE + payload.text.length + payload.bytes.length;
@@ -44,7 +44,7 @@ function exactly(payload: Payload): number {
   return PREAMBLE + Buffer.byteLength(payload.text) + payload.bytes.length;
 }
 
-/** The two parts of a frame's content; undefined where the lengths are wrong. */
+/** Splits frame content into text and binary data. Returns undefined if the lengths are inconsistent. */
 export function partsOf(content: Buffer): { readonly text: string; readonly bytes?: Uint8Array } | undefined {
   if (content[0] !== WITH_BYTES) return { text: content.toString('utf8') };
   if (content.length < PREAMBLE) return undefined;
@@ -53,7 +53,7 @@ export function partsOf(content: Buffer): { readonly text: string; readonly byte
   return { text: content.toString('utf8', PREAMBLE, end), bytes: keepable(content.subarray(end)) };
 }
 
-/** A copy: to keep a few bytes must not keep the whole chunk that they arrived in. */
+/** Copies a small slice, so that retaining a few bytes does not retain the whole received chunk. */
 function keepable(bytes: Buffer): Uint8Array {
   const isMost = bytes.length * WASTE >= bytes.buffer.byteLength;
   return isMost ? new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length) : new Uint8Array(bytes);
@@ -61,21 +61,21 @@ function keepable(bytes: Buffer): Uint8Array {
 
 /** Collects frames until they are written to a socket together. */
 export class FrameWriter {
-  /** What goes before that which stands in the slab. */
+  /** Finished pieces, which precede the pending bytes in the slab. */
   #pieces: Uint8Array[] = [];
   #pieceBytes = 0;
   #slab = NOTHING;
   #start = 0;
   #end = 0;
 
-  /** Bytes that wait for `take`. */
+  /** Number of bytes waiting for `take`. */
   get size(): number {
     return this.#pieceBytes + this.#end - this.#start;
   }
 
   /**
-   * Adds one frame; false, and nothing is added, when it would be longer than `MAX_FRAME`. Bytes in it must
-   * not change any more.
+   * Adds one frame. Returns false and adds nothing if the frame would exceed `MAX_FRAME`. The payload's bytes must not
+   * be modified afterwards.
    */
   push(payload: Payload): boolean {
     if (!fitsFrame(payload)) return false;
@@ -96,7 +96,7 @@ export class FrameWriter {
     return true;
   }
 
-  /** Everything pushed since the last `take`, in order. The bytes are the caller's: they are not written again. */
+  /** Returns everything pushed since the last `take`, in order. The writer never overwrites the returned bytes. */
   take(): readonly Uint8Array[] {
     this.#endPiece();
     const taken = this.#pieces;
@@ -105,7 +105,7 @@ export class FrameWriter {
     return taken;
   }
 
-  /** What stands behind the end of the slab, so long, is a frame's content, with `rest` behind it. */
+  /** Completes a frame whose first `length` content bytes are already in the slab, followed by `rest`. */
   #frame(length: number, rest?: Uint8Array): void {
     this.#slab.writeUInt32BE(length + (rest?.length ?? 0), this.#end);
     this.#end += HEADER + length;
@@ -132,34 +132,34 @@ export class FrameWriter {
   }
 }
 
-/** Cuts a byte stream into runs of whole frames, whatever pieces it arrives in. */
+/** Reassembles complete frames from a byte stream, however the stream is chunked. */
 export class FrameAssembler {
   #parts: Buffer[] = [];
   #held = 0;
   #needed = HEADER;
   #malformed: boolean;
 
-  /** `isRaw`: the stream is known to have no frames. */
+  /** Set `isRaw` if the stream is known to be unframed. */
   constructor(isRaw = false) {
     this.#malformed = isRaw;
   }
 
-  /** A length beyond `MAX_FRAME` was met. From there on `push` returns nothing; `rest` has the bytes. */
+  /** True if the stream is raw or a length exceeded `MAX_FRAME`. `push` then returns nothing; use `rest`. */
   get malformed(): boolean {
     return this.#malformed;
   }
 
-  /** Bytes of a frame that is not whole yet. */
+  /** Number of buffered bytes of an incomplete frame. */
   get held(): number {
     return this.#held;
   }
 
-  /** The whole frames, headers included, that end in `chunk`; empty when none does. */
+  /** Returns the frames that `chunk` completes, headers included; empty if there are none. */
   push(chunk: Buffer): Buffer {
     return runOf(this.pieces(chunk));
   }
 
-  /** The same in the pieces in which it arrived. */
+  /** Like `push`, but returns the pieces without concatenating them. */
   pieces(chunk: Buffer): readonly Buffer[] {
     if (this.#held + chunk.length < this.#needed || this.#malformed) {
       this.#hold(chunk);
@@ -188,7 +188,7 @@ export class FrameAssembler {
     return end === 0 ? [] : [...before, bytes.subarray(0, end)];
   }
 
-  /** Takes out what is held: the beginning of a frame, or what follows a malformed length. */
+  /** Removes and returns the buffered bytes: a partial frame, or the data from a malformed length onwards. */
   rest(): Buffer {
     const rest = Buffer.concat(this.#parts);
     this.#parts = [];
@@ -203,13 +203,13 @@ export class FrameAssembler {
   }
 }
 
-/** Pieces in one. */
+/** Concatenates pieces, without copying if there is only one. */
 export function runOf(pieces: readonly Buffer[]): Buffer {
   const [only] = pieces;
   return pieces.length > 1 ? Buffer.concat(pieces) : (only ?? NOTHING);
 }
 
-/** Gives the pieces to the socket at once; false when they are to be the last until it drains. */
+/** Writes the pieces in one batch. Returns false if the caller should wait for 'drain'. */
 export function writeAll(socket: Writable, pieces: readonly Uint8Array[]): boolean {
   let goesOn = true;
   socket.cork();
@@ -218,23 +218,23 @@ export function writeAll(socket: Writable, pieces: readonly Uint8Array[]): boole
   return goesOn;
 }
 
-/** Where the first frame of a run of whole frames ends. */
+/** Returns the end offset of the frame that begins at `start`. */
 export function frameEnd(run: Buffer, start: number): number {
   return start + HEADER + run.readUInt32BE(start);
 }
 
-/** Where the text of a frame ends, which is what comes before its bytes. */
+/** Returns the end offset of a frame's text, which precedes any binary data. */
 function textEnd(run: Buffer, start: number, end: number): number {
   const content = start + HEADER;
   if (end - content < PREAMBLE || run[content] !== WITH_BYTES) return end;
   return Math.min(end, content + PREAMBLE + run.readUInt32BE(content + 1));
 }
 
-/** Whole frames, in whatever pieces, of which each ends where its bytes begin: `frameWithoutBytes` reads them. */
+/** Strips the binary data from complete frames given in pieces. Read the result with `frameWithoutBytes`. */
 export function withoutBytes(pieces: readonly Buffer[]): readonly Buffer[] {
   const [first = NOTHING] = pieces;
   if (pieces.length <= 1) return textsIn(first, 0);
-  // Only the first frame is in several pieces, and what has many bytes is not to be copied for a little text.
+  // Only the first frame spans several pieces. Avoid copying a large payload just to get its short text.
   const end = frameEnd(first, 0);
   const text = first.length < HEADER + PREAMBLE ? end : textEnd(first, 0, end);
   if (text === end || text > first.length) return textsIn(Buffer.concat(pieces), 0);
@@ -259,7 +259,7 @@ function textsIn(run: Buffer, from: number): Buffer[] {
   return texts;
 }
 
-/** A frame that `withoutBytes` left: its text, how many bytes it had, and where the next one is. */
+/** Parses a frame stripped by `withoutBytes`: its text, its original binary length and the next frame's offset. */
 export function frameWithoutBytes(
   run: Buffer,
   start: number,

@@ -1,7 +1,6 @@
 /**
- * The process host: each node an operating-system process of its own with real files, every message
- * over TCP through the link fabric, faults by signals and by the fabric. Nothing of it outlives the
- * harness (`supervisor-main.ts`).
+ * The process host. Each node is an operating system process with real files, all messages go over TCP through the link
+ * proxy, and faults are injected with signals and by the proxy. No process outlives the harness (`supervisor-main.ts`).
  */
 import { resolve } from 'node:path';
 import { CLIENTS } from '../../../nemesis/host.ts';
@@ -29,14 +28,14 @@ import { MarkWatch } from './mark-watch.ts';
 import { newSecret } from './secret.ts';
 import { Supervisor } from './supervisor.ts';
 
-/** How long a node may take to tell of its clock or disk, ms. */
+/** Timeout for a node's clock or disk report, in ms. */
 const ANSWER = 2000;
-/** No operation of a history is of it. */
+/** Process number for requests that are not part of the history. */
 const NO_PROCESS = 99_999;
-/** Node names are also directories. */
+/** Node names are also used as directory names. */
 const NODE_NAME = /^[A-Za-z0-9][A-Za-z0-9_-]{0,31}$/;
 
-/** Starts every node of a system; resolves when all take connections. Leaves nothing when it rejects. */
+/** Starts every node of a system and resolves when all accept connections. Stops everything before rejecting. */
 export async function startProcessHost(options: HostOptions): Promise<Host> {
   for (const node of options.nodes) {
     if (!NODE_NAME.test(node) || node === CLIENTS)
@@ -66,7 +65,7 @@ class ProcessHost implements Host {
   readonly #ended = new AbortController();
   #clients: Clients | undefined;
   #stopping: Promise<void> | undefined;
-  /** The last thing a harness that ends in order does; any other end is the supervisor's. */
+  /** Kills the nodes on a normal exit of the harness. The supervisor handles every other kind of exit. */
   readonly #onExit = () => {
     for (const node of this.#nodes.values()) node.kill();
   };
@@ -103,7 +102,7 @@ class ProcessHost implements Host {
       });
       this.#nodes.set(id, node);
     }
-    // Before any node starts, so that none reaches one unseen.
+    // Watch marks before any node starts, so that none is missed.
     for (const mark of options.marks ?? []) {
       void this.#marks.next(mark, this.#ended.signal).then((node) => {
         if (node !== undefined) options.onMark?.(mark, node);
@@ -210,7 +209,7 @@ class ProcessHost implements Host {
     this.#ended.abort();
     this.#marks.close();
     this.#clients?.close();
-    // The nodes first: the supervisor kills whatever is registered, and then nothing is.
+    // Stop the nodes first, so that the supervisor has no registered groups left to kill.
     await Promise.allSettled([...this.#nodes.values()].map((node) => node.stop()));
     await Promise.allSettled([this.#fabric.stop(), this.#supervisor.stop()]);
     process.off('exit', this.#onExit);

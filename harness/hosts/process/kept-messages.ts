@@ -1,30 +1,30 @@
 /**
- * What nodes and clients said to each other over the fabric, the latest of it. While the run goes on its frames are only
- * copied, so that this costs next to nothing; they are read when it is over.
+ * Records the most recent messages that nodes and clients sent through the link proxy. To keep the overhead low, frames
+ * are only copied during the run and are parsed afterwards.
  */
 import { CLIENTS, type Link } from '../../../nemesis/host.ts';
 import type { Fate, SaidMessage } from '../host.ts';
 import { frameWithoutBytes, withoutBytes } from './frames.ts';
 import { saidIn } from './wire.ts';
 
-/** Bytes of each half: when one is full, the other, older one makes room. */
+/** Size of each of the two buffers, in bytes. When the newer one fills up, the older one is reused. */
 const HALF = 8 * 1024 * 1024;
-/** Before the frames of a record: their length, the link, their fate, when they were sent, and when that was. */
+/** Record header size: frame length, link number, fate, send time, and time of delivery or loss. */
 const HEAD = 4 + 2 + 2 + 8 + 8;
 const FATES: readonly Fate[] = ['ok', 'cut', 'lost', 'down'];
 
-/** As it goes from the fabric's thread to the host's. */
+/** Recorded messages as transferred from the proxy thread to the host thread. */
 export interface KeptBytes {
-  /** The older first. */
+  /** The older buffer comes first. */
   readonly halves: readonly Uint8Array<ArrayBuffer>[];
   readonly links: readonly Link[];
-  /** `beginning()` in the fabric's thread. */
+  /** Result of `beginning()` in the proxy thread. */
   readonly beginning: number;
 }
 
-/** When this thread's `performance.now()` was 0, by a clock that all threads share; ms. */
+/** Returns this thread's `performance.now()` origin on a clock shared by all threads, in ms. */
 function beginning(): number {
-  // Between the two looks the thread may have to wait: the greatest is the nearest.
+  // The thread may be preempted between the two clock reads, so the largest sample is the most accurate.
   return Math.max(
     ...Array.from({ length: 10 }, () => Number(process.hrtime.bigint()) / 1e6 - performance.now()),
   );
@@ -40,12 +40,12 @@ export class KeptMessages {
   #older: Half = { bytes: Buffer.alloc(0), end: 0 };
   #newer: Half = { bytes: Buffer.alloc(0), end: 0 };
 
-  /** A number for a link. */
+  /** Registers a link and returns its number. */
   add({ from, to }: Link): number {
     return this.#links.push({ from, to }) - 1;
   }
 
-  /** What became at `at` of whole frames that were given to a link at `sent`, both by `performance.now()`. */
+  /** Records complete frames that were sent at `sent` and met `fate` at `at`, both `performance.now()` times. */
   keep(link: number, fate: Fate, sent: number, at: number, frames: readonly Buffer[]): void {
     const pieces = withoutBytes(frames);
     let length = 0;
@@ -66,7 +66,7 @@ export class KeptMessages {
     this.#newer.end = end;
   }
 
-  /** All of it, for another thread, which it moves to; nothing is left here. */
+  /** Returns all records for transfer to another thread, and resets the buffers. */
   take(): KeptBytes {
     const halves = [this.#older, this.#newer].map(({ bytes, end }) => bytes.subarray(0, end));
     this.#older = { bytes: Buffer.alloc(0), end: 0 };
@@ -81,7 +81,7 @@ export class KeptMessages {
   }
 }
 
-/** Each message, in the order in which they arrived or were lost. */
+/** Yields the recorded messages in order of delivery or loss. */
 export function* messagesIn({ halves, links, beginning: theirs }: KeptBytes): Generator<SaidMessage> {
   const shift = theirs - beginning();
   for (const { buffer, byteOffset, length } of halves) {
@@ -110,7 +110,7 @@ export function* messagesIn({ halves, links, beginning: theirs }: KeptBytes): Ge
   }
 }
 
-/** Of contents of files it is enough to know how long they are. */
+/** Replaces binary data, such as file contents, with its length. */
 function withLength(body: string, bytes: number): string {
   return JSON.stringify({ ...(JSON.parse(body) as object), bytes });
 }

@@ -1,6 +1,6 @@
-/** Addresses of this machine alone. */
+/** Loopback addresses. */
 
-/** On Linux all of 127.0.0.0/8 is here, so each node of each harness gets an address of its own. */
+/** On Linux all of 127.0.0.0/8 is local, so each node of each harness gets its own address. */
 export function loopback(index: number): string {
   if (process.platform !== 'linux') return '127.0.0.1';
   return `127.${1 + (process.pid % 250)}.${Math.floor(process.pid / 250) % 250}.${1 + (index % 250)}`;

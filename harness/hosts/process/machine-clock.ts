@@ -1,7 +1,7 @@
 /**
- * Milliseconds on the machine's monotonic clock: the same in every process, and it goes on over restarts.
- * Read from the clock itself each time: an offset to `performance.now()`, taken once, would be off by
- * whatever came between its two readings, in each process otherwise.
+ * Returns the machine's monotonic time in ms, which is the same in all processes and continues across restarts. Reads
+ * the clock on every call: a cached offset to `performance.now()` would be wrong by the time between its two readings,
+ * by a different amount in each process.
  */
 export function machineTime(): number {
   const [seconds, nanoseconds] = process.hrtime();

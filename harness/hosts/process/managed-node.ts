@@ -1,7 +1,4 @@
-/**
- * One node over all its incarnations: what state it is in, and the changes of it that can be asked
- * for. Changes of one node are made one after the other.
- */
+/** Manages one node across restarts: its state and the operations that change it. Changes to a node are serialised. */
 import type { DiskCounters, DiskTrouble, NodeState, Skew } from '../../../nemesis/host.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Address, NodeConditions, FromNode, NodeConfig, Watch } from './control.ts';
@@ -15,10 +12,10 @@ export interface ManagedNodeOptions {
   readonly config: Omit<NodeConfig, 'incarnation'>;
   readonly secret: string;
   readonly supervisor: Supervisor;
-  /** Where this node dials its peers. */
+  /** Returns the addresses that this node uses to reach its peers. */
   readonly peers: () => { readonly [id: NodeId]: Address };
   readonly watches: () => readonly Watch[];
-  /** Tells the fabric where the node is now (null: nowhere); settles when that is in effect. */
+  /** Sends the node's address to the proxy (null if down). Settles once the change is in effect. */
   readonly publish: (address: Address | null) => Promise<unknown>;
   readonly onReached: (watch: number) => void;
   readonly onStranger: () => void;
@@ -33,21 +30,21 @@ export class ManagedNode {
   readonly id: NodeId;
   readonly #options: ManagedNodeOptions;
   #process: NodeProcess | undefined;
-  /** While there is a process: whether it is paused. Else how it came to have none. */
+  /** 'up' or 'paused' while a process exists; otherwise how the last process ended. */
   #state: NodeState = 'down';
   #incarnation = 0;
   #changes: Promise<unknown> = Promise.resolve();
   #stopped = false;
   #lastQuestion = 0;
-  /** Who waits for the answer to the last question; a silent node is not asked again. */
+  /** Callbacks waiting for the pending status request. Only one request is sent while any are waiting. */
   readonly #asking = new Set<(reported: Reported | undefined) => void>();
   #conditions: NodeConditions = { skew: null, trouble: null };
   #lastConditions = 0;
-  /** The conditions were changed while the process was paused, and it has not gone on since. */
+  /** True if the conditions changed while the process was paused and it has not resumed since. */
   #conditionsPending = false;
-  /** Who waits for the last change of the conditions to be in effect. */
+  /** Callbacks waiting for the latest conditions to take effect. */
   readonly #waitingForConditions = new Set<() => void>();
-  /** What this process last told of its disk, and what those before it told in the end. */
+  /** Latest disk counters of the current process; `#diskBefore` sums those of earlier processes. */
   #disk: DiskCounters = NONE;
   #diskBefore: DiskCounters = NONE;
 
@@ -64,7 +61,7 @@ export class ManagedNode {
       case 'stopped':
         return 'paused';
       case 'ended':
-        return 'exited'; // and why, we hear in a moment
+        return 'exited'; // the exit event will give the reason shortly
       case undefined:
         return this.#state;
     }
@@ -86,12 +83,12 @@ export class ManagedNode {
     return await launched.listening;
   }
 
-  /** Starts the node in a launched process; resolves when it takes connections. */
+  /** Starts the node in a launched process. Resolves when the node accepts connections. */
   async begin(address: Address): Promise<void> {
     const { peers, watches, publish } = this.#options;
     this.#process?.tell({ kind: 'start', peers: peers(), watches: watches(), conditions: this.#conditions });
     await this.#process?.started;
-    // A question that came before it was started it could not answer.
+    // Repeat a pending status request, which the node could not answer before it started.
     if (this.#asking.size > 0) this.#ask();
     await publish(address);
   }
@@ -125,7 +122,7 @@ export class ManagedNode {
     });
   }
 
-  /** Since the start of the run; of a node that does not answer, as far as it has told. */
+  /** Returns disk counters since the start of the run, using the last reported values if the node is silent. */
   async diskCounters(timeout: number): Promise<DiskCounters> {
     await this.report(timeout);
     return sum(this.#diskBefore, this.#disk);
@@ -138,7 +135,7 @@ export class ManagedNode {
     });
   }
 
-  /** Also of a node that has ended already: it is gone. */
+  /** Kills the process and waits for its exit. Does nothing if the node has already ended. */
   crash(): Promise<void> {
     return this.#change(async () => {
       const victim = this.#process;
@@ -157,7 +154,7 @@ export class ManagedNode {
     });
   }
 
-  /** Undefined when it doesn't answer in `timeout` ms. */
+  /** Requests the node's status. Returns undefined if there is no answer within `timeout` ms. */
   report(timeout: number): Promise<Reported | undefined> {
     return new Promise((resolve) => {
       if (this.#process === undefined || this.#state === 'paused') {
@@ -183,12 +180,12 @@ export class ManagedNode {
     this.#process?.tell({ kind, watch });
   }
 
-  /** Kills without waiting; for the end of the harness itself. */
+  /** Kills the process without waiting. Used when the harness exits. */
   kill(): void {
     this.#process?.kill();
   }
 
-  /** For good; resolves when nothing is left. */
+  /** Stops the node permanently. Resolves when its process is gone. */
   async stop(): Promise<void> {
     this.#stopped = true;
     this.#process?.kill();
@@ -201,8 +198,8 @@ export class ManagedNode {
   }
 
   /**
-   * Tells the process its conditions, and waits until they are in effect, or it has ended. One that is paused
-   * does nothing till it hears of them; one that is down is told when it is started.
+   * Sends the conditions to the process and waits until they are in effect or the process ends. A paused process
+   * receives them on resume, and a node that is down receives them at its next start.
    */
   async #applyConditions(): Promise<void> {
     const running = this.#process;
@@ -249,7 +246,7 @@ export class ManagedNode {
     for (const answer of [...this.#asking]) answer(undefined);
     for (const inEffect of [...this.#waitingForConditions]) inEffect();
     if (this.#stopped) return;
-    this.#options.publish(null).catch(() => undefined); // the fabric's own end is told elsewhere
+    this.#options.publish(null).catch(() => undefined); // a proxy failure is reported elsewhere
     if (end !== undefined) this.#options.onEnd(end);
   }
 }

@@ -1,4 +1,4 @@
-/** The host's side of marks: who waits for one, and the watches that the nodes are to be told. */
+/** Host side of marks: tracks the callers waiting for a mark and the watches to send to nodes. */
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Watch } from './control.ts';
 
@@ -12,17 +12,17 @@ export class MarkWatch {
   readonly #announce: (kind: 'watch' | 'unwatch', watch: Watch) => void;
   #lastId = 0;
 
-  /** `announce` tells every node that is up. */
+  /** `announce` sends a watch change to every running node. */
   constructor(announce: (kind: 'watch' | 'unwatch', watch: Watch) => void) {
     this.#announce = announce;
   }
 
-  /** What a node that starts now has to watch. */
+  /** Active watches, for a node that is starting. */
   get watches(): readonly Watch[] {
     return [...this.#waiters.values()].map(({ watch }) => watch);
   }
 
-  /** The node that next reaches `mark`; undefined when `signal` fires first. */
+  /** Resolves with the next node to reach `mark`, or with undefined if `signal` aborts first. */
   next(mark: string, signal: AbortSignal): Promise<NodeId | undefined> {
     return new Promise((resolve) => {
       if (signal.aborted) {
@@ -43,7 +43,7 @@ export class MarkWatch {
     });
   }
 
-  /** A node reports, or (undefined) the wait is over. Later reports of a watch are ignored. */
+  /** Resolves a watch with `node`, or with undefined to cancel it. Later reports for the watch are ignored. */
   reached(id: number, node: NodeId | undefined): void {
     const waiter = this.#waiters.get(id);
     if (waiter === undefined) return;

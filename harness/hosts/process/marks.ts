@@ -1,4 +1,4 @@
-/** The marks a node reached: how often each, and who waits for one. A watch fires once. */
+/** Counts the marks that a node reaches and fires their watches. Each watch fires once. */
 import type { Watch } from './control.ts';
 
 export class Marks {

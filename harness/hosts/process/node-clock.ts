@@ -1,8 +1,8 @@
-/** A node's clock: the machine's, or off from it as the nemesis asks. */
+/** A node's clock: machine time plus any skew injected by the nemesis. */
 import type { NodeConditions } from './control.ts';
 import { machineTime } from './machine-clock.ts';
 
-/** Of so many readings the one that took least counts: whatever comes between makes one blurred. */
+/** Number of samples per measurement. The fastest is used, because an interruption makes a sample less precise. */
 const READINGS = 10;
 
 export class NodeClock {
@@ -15,7 +15,7 @@ export class NodeClock {
     return time + offset + (rate - 1) * (time - since);
   }
 
-  /** How far what the node reads is ahead of the machine's clock, ms; to half of what the reading took. */
+  /** Returns how far the node's clock is ahead of the machine's, in ms, accurate to half a sample's duration. */
   error(): number {
     let [error, least] = [0, Infinity];
     for (let reading = 0; reading < READINGS; reading++) {

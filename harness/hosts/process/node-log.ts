@@ -1,7 +1,7 @@
 /**
- * A node's log: one JSON object a line. What a turn logged is written at its end, in one synchronous
- * write, so it survives a kill of the process; `flush` writes it at once. Bounded: beyond `MAX_LOG`
- * bytes only a last line that says so.
+ * A node's log, one JSON object per line. Lines are written in one synchronous write at the end of each event loop
+ * turn, so they survive a kill; `flush` writes them at once. After `MAX_LOG` bytes, only a final `log-full` line is
+ * written.
  */
 import { closeSync, fstatSync, openSync, writeSync } from 'node:fs';
 import type { Json } from '../../../systems/contract.ts';
@@ -21,7 +21,7 @@ export class NodeLog {
   #pending = '';
   #size: number;
 
-  /** `now`: ms since 1970. */
+  /** `now` returns ms since the Unix epoch. */
   constructor(path: string, incarnation: number, turn: EndOfTurn, now = machineTime) {
     this.#file = openSync(path, 'a');
     this.#size = fstatSync(this.#file).size;
@@ -47,7 +47,7 @@ export class NodeLog {
     try {
       writeSync(this.#file, text);
     } catch {
-      // A full disk must not end a node through its log; what the log lacks is its last lines.
+      // A full disk must not crash the node through its log. Stop logging, so that only the tail is missing.
       closeSync(this.#file);
       this.#size = Infinity;
     }

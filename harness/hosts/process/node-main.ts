@@ -1,6 +1,6 @@
 /**
- * The process of one node. It loads its system, listens, tells the host where, and starts the node
- * when the host says so. It lives no longer than the host's end of its IPC channel.
+ * Entry point of a node's process. Loads the system, listens, reports its address to the host, and starts the node on
+ * the host's command. Exits when the host's end of the IPC channel closes.
  */
 import { prepareSystem } from '../prepare.ts';
 import { nodesNamed } from '../system.ts';
@@ -83,7 +83,7 @@ function tell(message: FromNode): void {
   if (process.connected) process.send?.(message, undefined, undefined, () => undefined);
 }
 
-/** Ends the process once the host knows why, or can't be told. */
+/** Reports the reason to the host and exits. Exits anyway if the host is unreachable. */
 function end(kind: 'halted' | 'failed', reason: string): void {
   log.flush();
   process.exitCode = EXIT[kind];

@@ -1,6 +1,6 @@
 /**
- * The operating system's process of one node, seen from the host: one incarnation, from its spawn to
- * its end. A process group and a session of its own; output to a file; control over IPC.
+ * Host-side handle of one incarnation of a node's process, from spawn to exit. The process has its own process group
+ * and session, writes its output to a file, and is controlled over IPC.
  */
 import { execaNode } from 'execa';
 import { createWriteStream, mkdirSync, openSync } from 'node:fs';
@@ -26,28 +26,28 @@ export interface NodeProcessOptions {
   readonly secret: string;
   readonly supervisor: Supervisor;
   readonly onMessage: (message: FromNode) => void;
-  /** Called once; undefined when the host killed it. */
+  /** Called once. `end` is undefined if the host killed the process. */
   readonly onEnd: (end: NodeEnd | undefined) => void;
 }
 
-/** A loaded machine may take long; a node that needs more than this is not going to come. */
+/** Startup timeout in ms, generous for loaded machines. */
 const START_TIMEOUT = 30_000;
 const LAST_WORDS = 200;
 /** How often the size of the node's output is checked, in ms. */
 const LIMIT_INTERVAL = 500;
 
 export class NodeProcess {
-  /** Resolves with the address it listens at; rejects when it ends before. */
+  /** Resolves with the listening address. Rejects if the process ends first. */
   readonly listening: Promise<Address>;
-  /** Resolves when its node was started; rejects when it ends before. */
+  /** Resolves when the node has started. Rejects if the process ends first. */
   readonly started: Promise<unknown>;
-  /** Resolves when it is gone. */
+  /** Resolves when the process has exited. */
   readonly gone: Promise<unknown>;
   readonly #child: ReturnType<typeof launch>;
   readonly #group: ProcessGroup;
   #killed = false;
   #ended = false;
-  /** What it said of its own end. */
+  /** Exit reason reported by the process, or set by the startup timeout. */
   #lastWord: NodeEnd | undefined;
 
   constructor({ config, secret, supervisor, onMessage, onEnd }: NodeProcessOptions) {
@@ -85,7 +85,7 @@ export class NodeProcess {
       clearInterval(limiter);
       this.#group.ended();
       supervisor.unregister(pid);
-      // Its last words can still be in the channel.
+      // The message with the exit reason may still be in the IPC channel.
       const killed = this.#killed;
       if (!killed && child.connected) await Promise.race([heard, sleep(LAST_WORDS)]);
       const ended = signal === null ? `it exited with code ${code}` : `it was killed by ${signal}`;
@@ -100,28 +100,28 @@ export class NodeProcess {
     });
   }
 
-  /** Says something, unless it is gone. */
+  /** Sends an IPC message, unless the process has ended. */
   tell(message: ToNode): void {
     if (!this.#ended && this.#child.connected) this.#child.send(message, () => undefined);
   }
 
-  /** Kills it and all it started, at once and without notice. */
+  /** Sends SIGKILL to the process group. */
   kill(): void {
     this.#killed = true;
     this.#group.kill();
   }
 
-  /** Stops it; resolves when every thread has stopped. */
+  /** Pauses the process. Resolves when every thread has stopped. */
   pause(): Promise<void> {
     return this.#group.pause();
   }
 
-  /** Lets it go on; resolves when it does. */
+  /** Resumes the process. Resolves when it is running. */
   resume(): Promise<void> {
     return this.#group.resume();
   }
 
-  /** What the operating system says of it; undefined where only `ps` could tell. */
+  /** Returns the process state from `/proc`, or undefined if `/proc` does not provide it. */
   observe(): ReturnType<ProcessGroup['observe']> {
     return this.#group.observe();
   }
@@ -138,7 +138,7 @@ function outputFile({ directory }: NodeConfig): string {
 
 function launch(config: NodeConfig, secret: string) {
   mkdirSync(config.directory, { recursive: true });
-  // A stream only for execa's types: the child gets the file itself, and we write nothing.
+  // The stream only satisfies execa's types: the child gets the file descriptor, and the parent writes nothing.
   const path = outputFile(config);
   const output = createWriteStream(path, { fd: openSync(path, 'a') });
   try {
@@ -153,7 +153,7 @@ function launch(config: NodeConfig, secret: string) {
       buffer: false,
       reject: false,
       nodeOptions: [],
-      // A debugger's port or a test runner's hooks are not for the nodes.
+      // Nodes must not inherit a debugger port or a test runner's hooks.
       env: { NODE_OPTIONS: '', ...secretAsEnvironment(secret) },
     });
   } finally {

@@ -1,7 +1,7 @@
 /**
- * One node in its process: its `Env`, and the rule that its handlers run one at a time, each to its
- * end. What a handler sends leaves at the end of the turn. A handler that throws ends the process, as
- * does `halt`; nothing of the node runs after that, and nothing it left unsent leaves.
+ * Runs one node in its process. Implements its `Env` and runs its handlers one at a time, each to completion. Messages
+ * are sent at the end of the event loop turn. A throwing handler or `halt` ends the process: no node code runs
+ * afterwards, and unsent messages are dropped.
  */
 import type {
   Disk,
@@ -36,11 +36,11 @@ export interface RuntimeOptions {
   readonly system: System;
   readonly log: NodeLog;
   readonly turn: EndOfTurn;
-  /** Called once, when the node has ended itself; the process has to end then. */
+  /** Called once when the node halts or fails. The callback must end the process. */
   readonly onEnd: (end: 'halted' | 'failed', reason: string) => void;
   readonly onReached: (watches: readonly number[]) => void;
   readonly onStranger: () => void;
-  /** Called whenever the disk's trouble has slowed or failed something. */
+  /** Called whenever a disk fault delays or fails an operation. */
   readonly onDiskHit: (counters: DiskCounters) => void;
 }
 
@@ -82,7 +82,7 @@ export class NodeRuntime implements Env {
     });
   }
 
-  /** Makes the node and starts it; false when it ended there. `addresses` are where to dial each peer. */
+  /** Creates and starts the node. Returns false if it ended during startup. `addresses` locates each peer. */
   start(addresses: { readonly [id: NodeId]: Address }, watches: readonly Watch[]): boolean {
     const { config, secret, system, log, turn } = this.#options;
     for (const peer of this.peers) {
@@ -99,14 +99,14 @@ export class NodeRuntime implements Env {
     return !this.#ended;
   }
 
-  /** What is wrong with the clock and the disk from now on; false when the node has ended. */
+  /** Applies clock and disk faults. Returns false if the node has ended. */
   applyConditions({ skew, trouble }: NodeConditions): boolean {
     this.clock.skew = skew;
     this.health.set(trouble);
     return !this.#ended;
   }
 
-  /** Undefined when the node has ended. */
+  /** Returns undefined if the node has ended. */
   status(): NodeStatus | undefined {
     return this.#run((node) => node.status());
   }
@@ -156,7 +156,7 @@ export class NodeRuntime implements Env {
     this.#end('halted', reason);
   }
 
-  /** Ends the node for a fault of its own or of this process. */
+  /** Ends the node after an error in the node or in this process. */
   fail(error: unknown): void {
     this.#end('failed', error instanceof Error ? (error.stack ?? error.message) : String(error));
   }
@@ -179,7 +179,7 @@ export class NodeRuntime implements Env {
   #end(end: 'halted' | 'failed', reason: string): void {
     if (this.#ended) return;
     this.#ended = true;
-    // Now, not at the turn's end: what this turn queued is not to leave.
+    // Close immediately, so that messages queued in this turn are never sent.
     this.server.close();
     for (const link of this.#links.values()) link.close();
     for (const cancel of this.#timers.values()) cancel();
@@ -189,7 +189,7 @@ export class NodeRuntime implements Env {
   }
 }
 
-/** Every option of the system, also those that the host was not told. */
+/** Returns the system's configuration, with defaults for the options that the host did not set. */
 export function systemConfig(config: NodeConfig, system: System): SystemConfig {
   const defaults = Object.entries(system.options).map(([name, option]) => [name, option.default] as const);
   return { bugs: config.bugs, options: { ...Object.fromEntries(defaults), ...config.options } };

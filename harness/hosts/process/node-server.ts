@@ -1,7 +1,6 @@
 /**
- * What a node listens with. Each connection says first who dials; a peer then sends messages, the
- * clients send requests. A connection that says anything else is closed and logged, and nothing else
- * is touched by it.
+ * A node's TCP server. Each connection first identifies itself; peers then send messages and clients send requests. A
+ * protocol error is logged and closes only the offending connection.
  */
 import { createServer } from 'node:net';
 import type { Socket } from 'node:net';
@@ -15,9 +14,9 @@ import { isSame } from './secret.ts';
 import * as wire from './wire.ts';
 
 const MAX_CONNECTIONS = 1024;
-/** Requests that wait for a reply; beyond it the oldest can't be answered any more. */
+/** Maximum requests awaiting a reply. Beyond this, the oldest can no longer be answered. */
 const MAX_REQUESTS = 100_000;
-/** Replies that a client doesn't read; beyond it the connection is closed. */
+/** Maximum bytes of replies that a client has not read. Beyond this, the connection is closed. */
 const MAX_UNREAD = 64 * 1024 * 1024;
 
 export interface ServerOptions {
@@ -27,13 +26,13 @@ export interface ServerOptions {
   readonly log: NodeLog;
   readonly onMessage: (from: NodeId, message: Message) => void;
   readonly onRequest: (request: RequestId, body: Message) => void;
-  /** A connection that does not know the secret was closed. */
+  /** Called after closing a connection that sent something other than a valid hello. */
   readonly onStranger: () => void;
 }
 
 interface Waiting {
   readonly connection: Connection;
-  /** The client's own number of the request. */
+  /** The request id assigned by the client. */
   readonly id: number;
 }
 
@@ -50,7 +49,7 @@ export class NodeServer {
     this.#server.maxConnections = MAX_CONNECTIONS;
   }
 
-  /** Listens at `host`, or where the system doesn't have that loopback address at 127.0.0.1. */
+  /** Listens on `host`, falling back to 127.0.0.1 if that loopback address is unavailable. */
   async listen(host: string): Promise<Address> {
     try {
       return await this.#listenAt(host);
@@ -62,7 +61,7 @@ export class NodeServer {
 
   reply(request: RequestId, response: Message): void {
     const waiting = this.#waiting.get(request);
-    // Answered before, or its connection is gone: the answer has nowhere to go.
+    // Drop the reply if the request was already answered or its connection has closed.
     if (!this.#waiting.delete(request) || waiting === undefined) return;
     waiting.connection.send(wire.reply(waiting.id, response));
   }
@@ -144,7 +143,7 @@ export class NodeServer {
 }
 
 class Connection {
-  /** Who dialled; undefined until the hello. */
+  /** The connecting endpoint; undefined until the hello. */
   from: string | undefined;
   readonly #socket: Socket;
   readonly #turn: EndOfTurn;

@@ -1,7 +1,6 @@
 /**
- * One connection through the fabric. The dial is a use of the dialled link alone: a link that stalls
- * holds it until the heal. The other direction may be cut meanwhile; then nothing comes back, not even
- * that the dial failed.
+ * One proxied connection. Connecting uses only the forward link, and a stalled link delays the connect until it is
+ * healed. If the reverse link is cut, nothing comes back, not even a connection failure.
  */
 import { connect } from 'node:net';
 import type { Socket } from 'node:net';
@@ -21,7 +20,7 @@ export class Passage {
   #over = false;
   readonly #isRaw: boolean;
 
-  /** `target`: undefined while that is down. `isRaw`: what goes over it is not framed as our messages are. */
+  /** `target` returns undefined while the target is down. `isRaw` means that the traffic is not framed. */
   constructor(
     near: Socket,
     { link, reverse }: { readonly link: DirectedLink; readonly reverse: DirectedLink },
@@ -38,7 +37,7 @@ export class Passage {
     this.#back.writeTo(near);
   }
 
-  /** Goes on to the target; false while the link holds the dial. Not to be called again after it was true. */
+  /** Connects to the target. Returns false while the link is stalled. Do not call again after it returns true. */
   dial(): boolean {
     if (this.#over) return true;
     if (this.#link.mode === 'stall') return false;
@@ -63,7 +62,7 @@ export class Passage {
     this.#back.fail();
   }
 
-  /** What came with the dial was said to a node that is down. */
+  /** Records the messages already received as sent to a node that is down. */
   #tellRefused(): void {
     const said = this.#near.read() as Buffer | null;
     const now = performance.now();

@@ -1,7 +1,6 @@
 /**
- * A node's own connection to one peer, for messages one way. Dialled when there is something to send,
- * and again after a loss, with a backoff. What waits for a peer is bounded: beyond `MAX_QUEUE` bytes
- * messages are dropped and counted, as the contract of `send` allows.
+ * A node's one-way connection to a peer. Connects when there is something to send, and reconnects with backoff. Beyond
+ * `MAX_QUEUE` queued bytes, messages are dropped and counted, as the contract of `send` allows.
  */
 import { connect } from 'node:net';
 import type { Socket } from 'node:net';
@@ -13,7 +12,7 @@ import { FrameWriter, MAX_FRAME, atLeast, writeAll } from './frames.ts';
 import type { NodeLog } from './node-log.ts';
 import * as wire from './wire.ts';
 
-/** Must hold a largest frame, or that could never be sent. */
+/** Must fit a frame of the maximum size, or such a frame could never be sent. */
 const MAX_QUEUE = 2 * MAX_FRAME;
 
 export class PeerLink {
@@ -92,6 +91,6 @@ export class PeerLink {
       this.#backoff.lost();
       this.#write();
     });
-    socket.resume(); // nothing comes back but the end
+    socket.resume(); // read only to detect the close
   }
 }

@@ -1,18 +1,16 @@
 /**
- * One direction of one connection through the fabric: from the socket it reads to the socket it
- * writes, under the rule of the directed link it lies on.
+ * One direction of a proxied connection. Copies data from a source socket to a sink, subject to its directed link.
  *
- * It forwards whole frames only, so a cut never leaves half a message on either side, and `discard`
- * can begin and end at any moment. The first frame of a direction is the handshake (`wire.ts`): a
- * discarding link holds it back instead, or the connection would be useless after the heal.
- * A stream that turns out not to be framed is passed on as it comes.
+ * Only complete frames are forwarded, so a cut never leaves half a message on either side and `discard` can start or
+ * stop at any time. The first frame in each direction is the handshake (`wire.ts`). A discarding link delays that frame
+ * instead of dropping it, or the connection would be useless after healing. An unframed stream is forwarded as it
+ * arrives.
  *
- * Messages of one direction stay in order, but for those that a shape holds back to be overtaken.
+ * Messages stay in order, except those that the traffic shape reorders.
  *
- * The end of a connection (FIN or reset) is a part of the stream: it queues behind the bytes, and waits
- * while the link is cut, as a lost FIN would.
+ * A FIN or reset is part of the stream: it queues behind the data and waits while the link is cut, as a lost FIN would.
  *
- * Memory: while it holds more than its limit it stops reading, and back-pressure reaches the sender.
+ * When the queue exceeds its limit, the pipe stops reading and back-pressure reaches the sender.
  */
 import type { Socket } from 'node:net';
 import type { Fate } from '../host.ts';
@@ -20,9 +18,9 @@ import type { DirectedLink } from './directed-link.ts';
 import { FrameAssembler, frameEnd, runOf, writeAll } from './frames.ts';
 import { reset } from './reset.ts';
 
-/** Bytes held of a stalled direction, before it stops reading. */
+/** Bytes to queue on a stalled link before reading stops. */
 const HELD_BYTES = 256 * 1024;
-/** Bytes on their way over a slow link, before it stops reading. */
+/** Bytes in flight on a slow link before reading stops. */
 const DELAYED_BYTES = 4 * 1024 * 1024;
 
 type Item = { readonly bytes: Buffer; readonly handshake: boolean } | 'end' | 'reset';
@@ -31,7 +29,7 @@ interface Queued {
   readonly item: Item;
   readonly sent: number;
   due: number;
-  /** Later ones may go before it. */
+  /** Whether later items may overtake this one. */
   readonly heldBack: boolean;
 }
 
@@ -54,7 +52,7 @@ export class Pipe {
   #carried: boolean;
   #done = false;
 
-  /** `carries`: this is the direction of the dial, so the connection lies on this link from the start. */
+  /** `carries` is true for the connecting direction, which uses its link even before any data is sent. */
   constructor(
     link: DirectedLink,
     { carries, isRaw }: { readonly carries: boolean; readonly isRaw: boolean },
@@ -81,7 +79,7 @@ export class Pipe {
     this.#regulate();
   }
 
-  /** Call it when the socket is connected: what waits is written at once. */
+  /** Sets the sink and writes any data that is due. Call once the socket is connected. */
   writeTo(sink: Socket): void {
     this.#sink = sink;
     sink.on('drain', () => {
@@ -92,12 +90,12 @@ export class Pipe {
     this.#release();
   }
 
-  /** The near end is gone without a FIN. */
+  /** Queues a reset, because the source closed without a FIN. */
   fail(): void {
     this.#enqueue('reset');
   }
 
-  /** Nothing more can be delivered. The source is read on, so that its end is seen. */
+  /** Stops delivery permanently. Keeps reading the source in order to detect its close. */
   finish(): void {
     this.#done = true;
     this.#tellQueued(this.#link.mode === 'open' ? 'down' : 'cut');
@@ -133,7 +131,7 @@ export class Pipe {
     if (this.#link.mode === 'reset') this.#resetConnection();
   }
 
-  /** Whole frames, in whatever pieces; or of a stream that is not framed, what came. */
+  /** Forwards or queues complete frames, given in pieces, or the raw bytes of an unframed stream. */
   #offer(pieces: readonly Buffer[]): void {
     const { mode, shape } = this.#link;
     if (mode !== 'discard' && shape === null && this.#writable() && this.#head === this.#queue.length) {
@@ -143,7 +141,7 @@ export class Pipe {
     this.#regulate();
   }
 
-  /** What can't go on at once. */
+  /** Queues or discards data that cannot be forwarded immediately. */
   #keep(run: Buffer): void {
     const now = performance.now();
     if (this.#link.mode === 'discard') {
@@ -156,7 +154,7 @@ export class Pipe {
       this.#push(this.#bytes(run), this.#link.due(now));
       this.#release();
     } else {
-      // By message, for each has a delay of its own, and any may be dropped by a later discard.
+      // Queue each message separately: each has its own delay, and a later discard may drop any of them.
       for (let start = 0; start < run.length;) {
         const end = frameEnd(run, start);
         const isHandshake = !this.#sawHandshake;
@@ -182,13 +180,13 @@ export class Pipe {
       this.#resetConnection();
       return;
     }
-    // After all that is held back, too.
+    // The close must also follow messages held back for reordering.
     const last = this.#queue.at(-1)?.due ?? 0;
     this.#push(end, Math.max(last, this.#link.due(performance.now())));
     this.#release();
   }
 
-  /** In order, but for what is held back and due later: that is overtaken. */
+  /** Queues an item in order, but ahead of held-back items that are due later. */
   #push(item: Item, due: number, heldBack = false): void {
     let at = this.#queue.length;
     while (at > this.#head && this.#queue[at - 1]!.heldBack && this.#queue[at - 1]!.due > due) at--;
@@ -200,7 +198,7 @@ export class Pipe {
     return this.#link.mode === 'open' && this.#sink !== undefined && !this.#blocked;
   }
 
-  /** Delivers what is due, and sees to it that it is called for the rest. */
+  /** Delivers the items that are due and schedules a timer for the rest. */
   #release(): void {
     clearTimeout(this.#timer);
     const now = performance.now();
@@ -238,7 +236,7 @@ export class Pipe {
     if (!this.#assembler.malformed) this.#link.tell(isUp ? 'ok' : 'down', sent, performance.now(), pieces);
     if (this.#sink === undefined || !isUp) return;
     for (const { length } of pieces) this.#link.delivered += length;
-    // What the kernel took at once is not waited for.
+    // Do not wait for 'drain' if the kernel accepted everything at once.
     this.#blocked = !writeAll(this.#sink, pieces) && this.#sink.writableLength > 0;
   }
 
@@ -259,7 +257,7 @@ export class Pipe {
     for (const { item } of this.#queue) if (typeof item === 'object') this.#queuedBytes += item.bytes.length;
   }
 
-  /** Reads on only as long as there is room. */
+  /** Pauses or resumes the source, depending on the room in the queue. */
   #regulate(): void {
     if (this.#done || this.#source === undefined) return;
     const read = this.#hasRoom();

@@ -1,4 +1,4 @@
-/** A process that leads a group of its own, and all that it started, as signals reach them. */
+/** Sends signals to a process group: its leader and the processes that the leader started. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { stateOf, threadStates } from './process-table.ts';
 
@@ -12,12 +12,12 @@ export class ProcessGroup {
     this.#leader = leader;
   }
 
-  /** Call it in the turn in which the leader's exit is seen: till then the number is certainly its own. */
+  /** Call in the same turn as the leader's exit event. After that, its PID may be reused. */
   ended(): void {
     this.#hasEnded = true;
   }
 
-  /** All of them, at once and without notice. */
+  /** Sends SIGKILL to the whole group. */
   kill(): void {
     this.#signal('SIGKILL');
   }
@@ -28,13 +28,13 @@ export class ProcessGroup {
     await this.#until('stop', (states) => states.every((state) => state === 'T' || state === 't'));
   }
 
-  /** Resolves when it goes on. */
+  /** Resolves when the leader is running again. */
   async resume(): Promise<void> {
     this.#signal('SIGCONT');
     await this.#until('go on', (states) => !states.includes('T'));
   }
 
-  /** What the operating system says of the leader; undefined where only `ps` could tell. */
+  /** Returns the leader's state from `/proc`, or undefined if `/proc` does not provide it. */
   observe(): 'running' | 'stopped' | 'ended' | undefined {
     if (this.#hasEnded) return 'ended';
     const state = stateOf(this.#leader);
@@ -48,7 +48,7 @@ export class ProcessGroup {
     try {
       process.kill(-this.#leader, signal);
     } catch {
-      // It ended, and its exit event has not come yet.
+      // The process ended, but its exit event has not arrived yet.
     }
   }
 

@@ -1,21 +1,21 @@
 /**
- * What the operating system says of a process: from `/proc` where there is one, else from `ps`.
- * `kill(pid, 0)` would not do: a zombie answers it.
+ * Reads process information from `/proc`, or from `ps` if there is no `/proc`. `kill(pid, 0)` is not enough, because it
+ * succeeds for zombies.
  */
 import { execFile } from 'node:child_process';
 import { readFileSync, readdirSync } from 'node:fs';
 
-/** When a process was started, in the kernel's ticks; '' when there is none, or no `/proc`. */
+/** Returns a process's start time in clock ticks, or '' if the process or `/proc` does not exist. */
 export function startTime(pid: number): string {
   return statFields(`/proc/${pid}/stat`)?.[19] ?? '';
 }
 
-/** The state letter of a process (R, S, D, T, Z, …); undefined when there is none, or no `/proc`. */
+/** Returns a process's state letter (R, S, D, T, Z, …), or undefined if the process or `/proc` does not exist. */
 export function stateOf(pid: number): string | undefined {
   return statFields(`/proc/${pid}/stat`)?.[0];
 }
 
-/** The state letters of all threads of a process; of the process alone where there is no `/proc`. */
+/** Returns the state letters of a process's threads, or only of the process itself if there is no `/proc`. */
 export async function threadStates(pid: number): Promise<readonly string[]> {
   if (process.platform !== 'linux') return await statesOfPs(pid);
   try {
@@ -27,7 +27,7 @@ export async function threadStates(pid: number): Promise<readonly string[]> {
   }
 }
 
-/** All processes; empty where there is no `/proc`. */
+/** Returns all processes, or an empty map if there is no `/proc`. */
 export function processTable(): ReadonlyMap<number, { readonly parent: number; readonly started: string }> {
   const table = new Map<number, { readonly parent: number; readonly started: string }>();
   if (process.platform !== 'linux') return table;
@@ -39,7 +39,7 @@ export function processTable(): ReadonlyMap<number, { readonly parent: number; r
   return table;
 }
 
-/** The fields after the command's name, which is in parentheses and may hold anything. */
+/** Returns the `stat` fields after the command name, which is in parentheses and may contain any character. */
 function statFields(path: string): readonly string[] | undefined {
   try {
     const stat = readFileSync(path, 'utf8');

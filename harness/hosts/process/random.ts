@@ -1,4 +1,4 @@
-/** Seeded draws in [0, 1) from a stream of their own. */
+/** Returns an independent seeded generator of random numbers in [0, 1). */
 import { uniformFloat64 } from 'pure-rand/distribution/uniformFloat64';
 import { xoroshiro128plus } from 'pure-rand/generator/xoroshiro128plus';
 

@@ -1,12 +1,12 @@
-/** Lines from the harness to its supervisor. */
+/** Line protocol from the harness to its supervisor. */
 import { tmpdir } from 'node:os';
 import { basename, dirname } from 'node:path';
 
-/** A process group begins or has ended. */
+/** Announces that a process group has started or ended. */
 export interface Registration {
   readonly group: number;
   readonly alive: boolean;
-  /** When the group's leader was started, as the system tells it; '' where it doesn't. */
+  /** Start time of the group's leader, or '' if unavailable. */
   readonly started: string;
 }
 
@@ -22,12 +22,12 @@ export function readRegistration(line: string): Registration | undefined {
   return { group, alive: match[1] === '+', started: match[3] ?? '' };
 }
 
-/** A folder that the run has made in the temporary one, to be removed when it is over. */
+/** Formats a line that registers a temporary folder for removal after the run. */
 export function writeFolder(path: string): string {
   return `folder ${path}`;
 }
 
-/** Undefined for whatever is none of ours: it is going to be removed. */
+/** Parses a folder line. The folder will be deleted, so only `faultline-*` in the temp directory is accepted. */
 export function readFolder(line: string): string | undefined {
   const [, path] = /^folder (.+)$/.exec(line) ?? [];
   const isOurs = path !== undefined && dirname(path) === tmpdir() && basename(path).startsWith('faultline-');

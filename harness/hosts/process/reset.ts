@@ -1,9 +1,8 @@
 /**
- * Resets a connection: the other end sees ECONNRESET, not an orderly end.
+ * Resets a connection, so that the other end sees ECONNRESET instead of an orderly close.
  *
- * Not while a FIN is still being sent: libuv refuses to reset a socket that is shutting down, and Node
- * then takes its handle for closed when it is not; a thread that holds such a handle spins for ever when
- * it is terminated. Its FIN is on its way, so there is nothing left to reset: it is closed.
+ * A socket that is still sending its FIN is destroyed instead. libuv refuses to reset a socket that is shutting down,
+ * Node then wrongly considers the handle closed, and a thread holding such a handle spins forever when terminated.
  */
 import type { Socket } from 'node:net';
 

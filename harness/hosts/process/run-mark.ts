@@ -1,5 +1,5 @@
 /**
- * In the environment of a harness whose nodes may start sessions of their own: all that has the same value, and all
- * that a registered group started, ends with the supervisor.
+ * Environment variable set by a harness whose nodes may start their own sessions. When the supervisor ends, it kills
+ * every process with the same value and every descendant of a registered group.
  */
 export const RUN_MARK = 'FAULTLINE_RUN';

@@ -1,6 +1,6 @@
 /**
- * A run's own secret: what dials a node or the link fabric has to know it, so that no other program of this
- * machine has a part in the run. Nodes are told by their environment, as arguments are for everyone to read.
+ * Per-run secret that connections to a node or the link proxy must present, so that other local programs cannot
+ * interfere. Passed to nodes in the environment, because command-line arguments are readable by everyone.
  */
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto';
 
@@ -10,12 +10,12 @@ export function newSecret(): string {
   return randomBytes(32).toString('base64url');
 }
 
-/** What a node's process is started with. */
+/** Returns the environment variables that pass the secret to a node's process. */
 export function secretAsEnvironment(secret: string): { readonly [VARIABLE]: string } {
   return { [VARIABLE]: secret };
 }
 
-/** In a node's process, once: what the node starts itself is not to know it. */
+/** Reads the secret and removes it from the environment, so that child processes do not inherit it. Call once. */
 export function takeSecret(): string {
   const secret = process.env[VARIABLE];
   Reflect.deleteProperty(process.env, VARIABLE);
@@ -23,7 +23,7 @@ export function takeSecret(): string {
   return secret;
 }
 
-/** Takes as long for a guess that is nearly right as for any other. */
+/** Compares a guess with the secret in constant time. */
 export function isSame(guess: string, secret: string): boolean {
   return timingSafeEqual(digest(guess), digest(secret));
 }

@@ -1,15 +1,14 @@
 /**
- * One file of a node's disk: a queue of steps, done in order, in batches.
+ * One file on a node's disk: a queue of operations, executed in order and in batches.
  *
- * Appends and truncations stay in this process until something needs them done: a sync, too many
- * bytes, or `WRITE_BACK` ms. The kernel's page cache survives a SIGKILL, so a host that wrote at once
- * would never show a system what a power loss does to it. Held here, unsynced writes die with the
- * process. What remains of them is always a prefix: steps are done in order.
+ * Appends and truncations stay in memory until a sync, a size limit or `WRITE_BACK` ms forces them out. The kernel's
+ * page cache survives SIGKILL, so writing immediately would never expose a system to the effects of power loss.
+ * Buffered here, unsynced writes die with the process, and those that survive are always a prefix.
  *
- * Group commit: a batch takes all that waits, and one fdatasync answers every sync in it.
+ * Group commit: a batch takes all queued operations, and one fdatasync completes all of its syncs.
  *
- * What the nemesis lets fail was never tried (`disk-health.ts`): its syncs and replaces end in an error,
- * its appends and truncations wait for the next sync, as dirty pages do that could not be written.
+ * A batch failed by the nemesis (`disk-health.ts`) is never attempted. Its syncs and replaces report an error, and its
+ * appends and truncations wait for the next sync, like dirty pages that could not be written.
  */
 import * as fs from 'node:fs';
 import { promisify } from 'node:util';
@@ -25,9 +24,9 @@ const close = promisify(fs.close);
 const rename = promisify(fs.rename);
 const unlink = promisify(fs.unlink);
 
-/** Unsynced bytes that are held back at most; beyond, they are written (not synced) at once. */
+/** Maximum unsynced bytes to buffer. Beyond this, they are written immediately, without a sync. */
 const HELD_BACK = 4 * 1024 * 1024;
-/** An operating system writes dirty pages back after some seconds, too. */
+/** Write-back delay in ms. Operating systems also flush dirty pages after a few seconds. */
 const WRITE_BACK = 5_000;
 
 type Step =
@@ -43,22 +42,22 @@ export class StoredFile {
   readonly #temporary: string;
   readonly #health: DiskHealth;
   readonly #complete: (completion: DiskCompletion) => void;
-  /** Asked for and not begun. */
+  /** Steps not yet started. */
   #queue: Step[] = [];
-  /** Begun and not ended. */
+  /** Steps in progress. */
   #batch: readonly Step[] = [];
   /** Size on disk before the batch; undefined when there is no file. */
   #size: number | undefined;
   #exists: boolean;
   #handle: number | undefined;
-  /** The name is durable, not only the content. */
+  /** Whether the directory entry is durable, as well as the content. */
   #named: boolean;
   #heldBack = 0;
   #writeBack: NodeJS.Timeout | undefined;
-  /** How many steps of the queue, from its head, wait for nothing more. */
+  /** Number of steps at the head of the queue that are ready to run. */
   #due = 0;
   #working = false;
-  /** Why a write or a sync failed: what is durable is then unknown for good (until a replace). */
+  /** Error of a failed write or sync. The durable content is then unknown until a replace or remove. */
   #broken: string | undefined;
 
   /** `size` is that of the file found at start, undefined when it is new. */
@@ -79,12 +78,12 @@ export class StoredFile {
     this.#named = size !== undefined;
   }
 
-  /** As of the last step that was asked for. */
+  /** Whether the file exists after all requested steps. */
   get exists(): boolean {
     return this.#exists;
   }
 
-  /** There is no such file and nothing to be done for one. */
+  /** True if the file does not exist and has no pending steps. */
   get forgettable(): boolean {
     return !this.#exists && !this.#working && this.#queue.length === 0;
   }
@@ -113,7 +112,7 @@ export class StoredFile {
     this.#demand({ kind: 'remove' });
   }
 
-  /** The content once every step asked for is done: what no step touches is read from the disk. */
+  /** Returns the content after all requested steps. Bytes that no step affects are read from disk. */
   read(): Uint8Array | undefined {
     let kept = this.#size;
     let parts: Uint8Array[] = [];
@@ -139,12 +138,12 @@ export class StoredFile {
       }
     }
     if (kept === undefined) return undefined;
-    // A batch that runs now can't change these bytes: what it may touch is not counted in `kept`.
+    // A running batch cannot change these bytes, because `kept` excludes everything that it may touch.
     const onDisk = kept === 0 ? Buffer.alloc(0) : readPrefix(this.#path, kept);
     return new Uint8Array(Buffer.concat([onDisk, ...parts]));
   }
 
-  /** Begins what is due. Call it at the end of a turn, so that a batch takes all that the turn asked for. */
+  /** Starts the steps that are due. Call at the end of a turn, so that one batch covers the whole turn. */
   work(): void {
     if (this.#due === 0 || this.#working) return;
     this.#working = true;
@@ -206,8 +205,8 @@ export class StoredFile {
   }
 
   /**
-   * What was not done waits again, before all that was asked for since. What of that was due can't be done
-   * before it, and so has failed as well: that is returned.
+   * Requeues the writes of a refused batch ahead of newer steps. Newer steps that were already due cannot run before
+   * those writes, so they fail too and are returned.
    */
   #putBack(batch: readonly Step[]): readonly Step[] {
     const late = this.#queue.splice(0, this.#due);
@@ -220,7 +219,7 @@ export class StoredFile {
     return late;
   }
 
-  /** Whether there is a file once every step asked for is done: a replace that failed has made none. */
+  /** Returns whether the file exists after all queued steps. A failed replace does not create it. */
   #existsAfter(): boolean {
     return this.#queue.reduce(
       (exists, { kind }) => (kind === 'remove' ? false : exists || kind === 'append' || kind === 'replace'),
@@ -228,15 +227,14 @@ export class StoredFile {
     );
   }
 
-  /** The batch is done: from here on `read` finds its effect on the disk. */
+  /** Marks the batch as done, so that `read` takes its effects from disk. */
   #done(size: number | undefined): void {
     this.#size = size;
     this.#batch = [];
   }
 
   async #extend(batch: readonly Step[]): Promise<void> {
-    // After a failed fsync the kernel may have thrown the dirty pages away and let the next fsync
-    // succeed; so once broken, always broken.
+    // After a failed fsync the kernel may drop the dirty pages and let the next fsync succeed, so the error is sticky.
     if (this.#broken !== undefined) throw new Error(this.#broken);
     try {
       let size = this.#size;
@@ -262,7 +260,7 @@ export class StoredFile {
     }
   }
 
-  /** Of several replaces in a row, only the last one's content is ever seen. */
+  /** Writes only the last of several consecutive replaces, since the others are never visible. */
   async #replace(batch: readonly Step[]): Promise<void> {
     const last = batch.at(-1);
     if (last?.kind !== 'replace') return;
@@ -306,7 +304,7 @@ export class StoredFile {
   }
 }
 
-/** Nodes can't name files that begin with a dot, so what begins with one is ours. */
+/** Node file names cannot begin with a dot, so this path cannot collide with one. */
 function temporaryPath(directory: string, name: string): string {
   return `${directory}/.${name}.new`;
 }
@@ -315,7 +313,7 @@ function countSyncs(steps: readonly Step[]): number {
   return steps.filter(({ kind }) => kind === 'sync' || kind === 'replace').length;
 }
 
-/** How many steps from the first on can be done together. */
+/** Returns the number of leading steps that can run as one batch. */
 function batchLength(steps: readonly Step[]): number {
   const group = (step: Step | undefined) =>
     step?.kind === 'replace' || step?.kind === 'remove' ? step.kind : 'extend';
@@ -327,7 +325,7 @@ type Extension =
   | { readonly kind: 'append'; readonly pieces: readonly Uint8Array[] }
   | (Step & { readonly kind: 'truncate' });
 
-/** What is to be written, neighbouring appends at once, and cut off. */
+/** Yields a batch's appends and truncations, merging adjacent appends. */
 function* merged(batch: readonly Step[]): Generator<Extension> {
   let parts: Uint8Array[] = [];
   for (const step of batch) {

@@ -1,10 +1,9 @@
 /**
- * Outlives the harness by a moment, to see that nothing else does. It reads which process groups exist
- * from a pipe whose other end only the harness holds; when the pipe ends, the harness is gone, however
- * it went, and every group still registered is killed. SIGKILL ends stopped processes too.
- * Folders that the run made among temporary ones go last.
+ * Supervisor process, which ensures that nothing else outlives the harness. It reads process group registrations from a
+ * pipe whose other end only the harness holds. When the pipe closes, for any reason, it sends SIGKILL to every
+ * registered group (this also ends stopped processes) and then removes the run's temporary folders.
  *
- * It has a session of its own, so the terminal's Ctrl-C does not reach it.
+ * The supervisor has its own session, so Ctrl-C in the terminal does not reach it.
  */
 import { rmSync } from 'node:fs';
 import { createInterface } from 'node:readline';
@@ -14,12 +13,12 @@ import { startTime, stateOf } from './process-table.ts';
 import { readFolder, readRegistration } from './registration.ts';
 import { RUN_MARK } from './run-mark.ts';
 
-/** A process that waits for a disk can't end at once; ms. */
+/** Time to wait for killed processes, in ms. A process blocked on disk I/O cannot exit immediately. */
 const LIMIT = 10_000;
 
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => undefined);
 
-/** Group → when its leader was started, where that can be known. */
+/** Maps each process group to its leader's start time, or '' if unknown. */
 const groups = new Map<number, string>();
 const folders: string[] = [];
 
@@ -29,7 +28,7 @@ lines.on('line', register);
 lines.on('close', async () => {
   const left = [...groups].flatMap(([group, started]) => (isStill(group, started) ? [group] : []));
   const mark = process.env[RUN_MARK];
-  // Before their parents are gone, and with them the trace of who started whom.
+  // List descendants before killing their parents, which would erase the parent links.
   const family = mark === undefined ? undefined : new Family(`${RUN_MARK}=${mark}`);
   const relatives = family?.list(left) ?? [];
   for (const group of left) kill(-group);
@@ -38,7 +37,7 @@ lines.on('close', async () => {
   for (const folder of folders) rmSync(folder, { recursive: true, force: true });
   process.exit(0);
 });
-process.stdout.on('error', () => undefined); // a harness that died meanwhile doesn't read it
+process.stdout.on('error', () => undefined); // the harness may have died already
 process.stdout.write('ready\n');
 
 function register(line: string): void {
@@ -50,13 +49,13 @@ function register(line: string): void {
   else groups.delete(registration.group);
 }
 
-/** False when the leader's number belongs to another process by now, so the whole group is gone. */
+/** Returns false if the leader's PID has been reused, which means that the whole group is gone. */
 function isStill(group: number, started: string): boolean {
   const now = startTime(group);
   return started === '' || now === '' || now === started;
 }
 
-/** What was forked meanwhile, too. */
+/** Kills the process tree repeatedly, to catch processes forked in the meantime. */
 async function endAll(family: Family): Promise<void> {
   const deadline = performance.now() + LIMIT;
   while (performance.now() < deadline) {
@@ -67,7 +66,7 @@ async function endAll(family: Family): Promise<void> {
   }
 }
 
-/** A process, or a group by its negative number. */
+/** Kills a process, or a process group if `target` is negative. */
 function kill(target: number): void {
   if (target === process.pid) return;
   try {

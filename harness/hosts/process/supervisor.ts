@@ -1,7 +1,6 @@
 /**
- * The harness's side of its supervisor (`supervisor-main.ts`): says which process groups exist.
- * A registration counts from the moment it is written: the pipe keeps it for a supervisor that is
- * still starting, and gives it out before its end.
+ * Harness side of the supervisor (`supervisor-main.ts`): registers process groups. A registration is effective once
+ * written, because the pipe buffers it for a supervisor that is still starting and delivers it before EOF.
  */
 import { execaNode } from 'execa';
 import { fileURLToPath } from 'node:url';
@@ -10,7 +9,7 @@ import { startTime } from './process-table.ts';
 import type { Registration } from './registration.ts';
 import { writeFolder, writeRegistration } from './registration.ts';
 
-/** A supervisor that is ended so often has a reason, and a harness without one must not go on. */
+/** Maximum supervisor restarts. More indicate a persistent problem, and the harness must not run unsupervised. */
 const MAX_LAUNCHES = 20;
 
 type Process = ReturnType<typeof launch>;
@@ -26,7 +25,7 @@ export class Supervisor {
     this.#process = this.#launch();
   }
 
-  /** Resolves when the supervisor watches; rejects when it could not be started. */
+  /** Resolves when the supervisor is ready. Rejects if it fails to start. */
   async ready(): Promise<void> {
     const started = this.#process;
     await new Promise<void>((resolve, reject) => {
@@ -36,19 +35,19 @@ export class Supervisor {
     });
   }
 
-  /** Call it in the turn that spawned the group's leader: its number is certainly its own then. */
+  /** Registers a group. Call in the turn that spawned its leader, before the PID can be reused. */
   register(group: number): void {
     const started = startTime(group);
     this.#groups.set(group, started);
     this.#tell({ group, alive: true, started });
   }
 
-  /** Call it as soon as the group's end is seen: its number may be another's soon. */
+  /** Unregisters a group. Call as soon as the group has ended, because its id may be reused. */
   unregister(group: number): void {
     if (this.#groups.delete(group)) this.#tell({ group, alive: false, started: '' });
   }
 
-  /** Has the supervisor remove this folder, one of the run's in the temporary folder, when it ends. */
+  /** Registers one of the run's temporary folders for removal when the supervisor ends. */
   remove(folder: string): void {
     this.#folders.push(folder);
     this.#write(writeFolder(folder));
@@ -72,7 +71,7 @@ export class Supervisor {
   #launch(): Process {
     const groups = [...this.#groups].map(([group, started]) => ({ group, alive: true, started }));
     const started = launch([...groups.map(writeRegistration), ...this.#folders.map(writeFolder)]);
-    started.stdin.on('error', () => undefined); // its end is seen here:
+    started.stdin.on('error', () => undefined); // the 'exit' handler below deals with this
     started.once('exit', () => {
       if (this.#stopping) return;
       if (++this.#launches > MAX_LAUNCHES) throw new Error('the supervisor process keeps ending');
@@ -82,7 +81,7 @@ export class Supervisor {
   }
 }
 
-/** `registered` is there from its first moment. */
+/** Spawns the supervisor. `registered` is passed as arguments, so those registrations apply from the start. */
 function launch(registered: readonly string[]) {
   return execaNode(fileURLToPath(builtModule(import.meta.url, 'supervisor-main')), registered, {
     detached: true,

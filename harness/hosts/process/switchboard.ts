@@ -1,6 +1,6 @@
 /**
- * The fabric itself: a listener for each (dialler, node) pair, and the state of every directed link
- * between nodes, and between the clients and the nodes.
+ * Core of the link proxy: a listener for each (source, node) pair, and the state of every directed link between nodes
+ * and between clients and nodes.
  */
 import { createServer } from 'node:net';
 import type { Server, Socket } from 'node:net';
@@ -19,9 +19,9 @@ import { uniform } from './random.ts';
 
 /** Connections on one link at a time; further ones are closed. */
 const MAX_CONNECTIONS = 256;
-/** The same at a door, which all links to a node share. */
+/** Maximum connections to a node's proxy address, which all links to that node share. */
 const MAX_AT_DOOR = 2048;
-/** Held dials of one link, whose dialler may be gone; beyond it the oldest is forgotten. */
+/** Maximum stalled connects per link, whose initiators may be gone. Beyond this, the oldest is reset. */
 const MAX_HELD = 256;
 
 export class Switchboard {
@@ -32,7 +32,7 @@ export class Switchboard {
   readonly #onStranger: (node: NodeId) => void;
   readonly #links = new Map<Endpoint, Map<Endpoint, DirectedLink>>();
   readonly #addresses = new Map<NodeId, Address>();
-  /** The dials that each link holds. */
+  /** Stalled connects of each link. */
   readonly #held = new Map<DirectedLink, Set<Passage>>();
   readonly #messages = new KeptMessages();
 
@@ -53,7 +53,7 @@ export class Switchboard {
               from,
               to,
               uniform(subSeed(seed, `link/${from}/${to}`)),
-              // What programs say is not told apart.
+              // Traffic of external programs is unframed, so no messages are recorded.
               doors === undefined ? this.#messages : undefined,
             ),
           );
@@ -62,12 +62,12 @@ export class Switchboard {
     }
   }
 
-  /** What was said so far; from then on it is kept anew. */
+  /** Returns the messages recorded so far and starts a new recording. */
   takeMessages(): KeptBytes {
     return this.#messages.take();
   }
 
-  /** Opens every entrance, or every door. */
+  /** Starts listening on every per-link entrance, or on every per-node proxy address. */
   async listen(): Promise<readonly Entrance[]> {
     if (this.#doors !== undefined) {
       const { ports } = this.#doors;
@@ -80,7 +80,7 @@ export class Switchboard {
     );
   }
 
-  /** Does a command to its end, before any further byte is moved. Throws when it names what there isn't. */
+  /** Executes a command completely before any more data is forwarded. Throws if a link does not exist. */
   obey(command: FabricCommand): readonly LinkCounters[] {
     if (command.kind === 'address') {
       if (command.address === null) this.#addresses.delete(command.node);
@@ -131,7 +131,7 @@ export class Switchboard {
     return { from: link.from, to: link.to, address: await listening(server) };
   }
 
-  /** A door for everyone who reaches this port of this node. */
+  /** Opens the proxy listener that all peers and clients use for one port of a node. */
   async #openDoor(node: NodeId, port: number): Promise<void> {
     const { hosts, watch } = this.#doors!;
     const { door, behind } = hosts[node]!;
@@ -143,7 +143,7 @@ export class Switchboard {
         if (from === STRANGER) this.#onStranger(node);
         return;
       }
-      // A program that asks itself is on no link, and the harness's own questions pass every cut.
+      // A node's connections to itself and the harness's own probes use no link, so they bypass all cuts.
       const isFree = from === node || near.remoteAddress === watch;
       const link = isFree ? free(from, node) : this.#link({ from, to: node });
       const reverse = isFree ? free(node, from) : this.#link({ from: node, to: from });

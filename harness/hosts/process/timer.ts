@@ -2,7 +2,7 @@
  * A timer that never fires early. `setTimeout` cuts fractions of a millisecond off and counts from
  * the turn's cached time, so alone it can fire up to two milliseconds before its time.
  */
-/** `setTimeout` fires at once for anything longer. */
+/** Maximum delay in ms. `setTimeout` fires immediately for longer delays. */
 const LONGEST = 2 ** 31 - 1;
 
 export function setTimer(delay: number, fire: () => void): () => void {

@@ -1,5 +1,5 @@
 /**
- * What nodes and clients say to each other: one JSON array a frame, and the bytes of a message behind it.
+ * Wire protocol of nodes and clients: one JSON array per frame, followed by the message's binary data, if any.
  *
  *   dialler → node   ["hello", <node id, or "clients">, <secret>]  first, once
  *   node → clients   ["welcome"]                                   answers a client's hello
@@ -7,10 +7,10 @@
  *   clients → node   ["request", <id>, <body>]
  *   node → clients   ["reply", <id>, <response>]
  *
- * The last digits of a request's id say which process of the clients it is of, to who reads what was said.
+ * The last digits of a request id are the client's process number, so that recorded messages can be attributed.
  *
- * A client sends requests only after the welcome. So what it asked of a node that refuses connections
- * was certainly never sent, and ends as `not-sent` where it would otherwise be a doubt.
+ * A client sends requests only after the welcome. A request to a node that refuses connections was therefore definitely
+ * never sent, and ends as `not-sent` instead of being indeterminate.
  */
 import { bytesOf, type Message } from '../../../systems/contract.ts';
 import { FrameAssembler, HEADER, MAX_FRAME, frameEnd, partsOf, type Payload } from './frames.ts';
@@ -22,24 +22,24 @@ export type Frame =
   | { readonly kind: 'request'; readonly id: number; readonly body: Message }
   | { readonly kind: 'reply'; readonly id: number; readonly body: Message };
 
-/** `secret`: of the run, `secret.ts`. */
+/** `secret` is the run's secret (`secret.ts`). */
 export const hello = (from: string, secret: string): string => JSON.stringify(['hello', from, secret]);
 export const welcome = '["welcome"]';
 export const message = (body: Message): Payload => payload('["message",', body);
 export const request = (id: number, body: Message): Payload => payload(`["request",${id},`, body);
 export const reply = (id: number, body: Message): Payload => payload(`["reply",${id},`, body);
 
-/** Processes of clients that are told from each other by the ids of their requests. */
+/** Number of client processes that request ids can distinguish. */
 const TOLD_APART = 100_000;
 
-/** `count`: of requests before it. */
+/** Combines a request's sequence number `count` with the client's process number. */
 export function requestId(count: number, process: number): number {
   return count * TOLD_APART + (process % TOLD_APART);
 }
 
 const SAID = /^\["(?:message"|(?:request|reply)",(\d+)),/;
 
-/** What a frame says, as it is written, and the client's process, if it is from or to one. Undefined of handshakes. */
+/** Returns a frame's body as JSON text and its client process number, if any. Returns undefined for handshakes. */
 export function saidIn(
   text: string,
 ): { readonly process: number | undefined; readonly body: string } | undefined {
@@ -57,7 +57,7 @@ function payload(head: string, body: Message): Payload {
   return { text: `${head}${JSON.stringify({ ...(body as object), bytes: null })}]`, bytes };
 }
 
-/** What arrived is not what this protocol says; the connection is of no more use. */
+/** A protocol error. The connection is unusable afterwards. */
 export class WireError extends Error {
   override readonly name = 'WireError';
 }
@@ -67,8 +67,8 @@ export class FrameReader {
   readonly #assembler = new FrameAssembler();
 
   /**
-   * Hands each frame that `chunk` completes to `onFrame`, in order, until `onFrame` returns false.
-   * Throws a `WireError` at the first one that isn't a frame of ours; those before it were handed over.
+   * Calls `onFrame` for each frame that `chunk` completes, in order, until the callback returns false. Throws a
+   * `WireError` at the first invalid frame, after delivering those before it.
    */
   push(chunk: Buffer, onFrame: (frame: Frame) => boolean): void {
     const run = this.#assembler.push(chunk);
@@ -115,7 +115,7 @@ function parse(text: string, bytes: Uint8Array | undefined): Frame {
   throw new WireError(`a malformed ${kind}`);
 }
 
-/** A message as it was sent, its bytes in their place. */
+/** Reattaches the binary data to a parsed message. */
 function joined(json: unknown, bytes: Uint8Array | undefined): Message {
   if (bytes === undefined) return json as Message;
   if (typeof json !== 'object' || json === null || Array.isArray(json)) {

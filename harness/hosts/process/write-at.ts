@@ -1,4 +1,4 @@
-/** Many pieces of bytes written to a place in a file, with few calls and few copies. */
+/** Writes many buffers at a file position with few system calls and few copies. */
 import * as fs from 'node:fs';
 import { promisify } from 'node:util';
 
@@ -9,10 +9,10 @@ const writeAll = promisify<number, readonly Uint8Array[], number, number>((fd, p
   fs.writev(fd, pieces, position, done),
 );
 
-/** Shorter pieces than this are copied together before they are written. */
+/** Pieces shorter than this are concatenated before writing. */
 const SHORT = 16 * 1024;
 
-/** The same bytes with short neighbours in one piece: many short ones are slower to write than to copy. */
+/** Concatenates adjacent short pieces, which are slower to write separately than to copy. */
 export function compacted(parts: readonly Uint8Array[]): readonly Uint8Array[] {
   const pieces: Uint8Array[] = [];
   let short: Uint8Array[] = [];
@@ -31,12 +31,12 @@ export function compacted(parts: readonly Uint8Array[]): readonly Uint8Array[] {
   return pieces;
 }
 
-/** Writes all of them, one behind the other. */
+/** Writes all pieces consecutively, starting at `position`. */
 export async function writeAt(file: number, pieces: readonly Uint8Array[], position: number): Promise<void> {
   const size = pieces.reduce((sum, { length }) => sum + length, 0);
   let done = pieces.length > 1 ? await writeAll(file, pieces, position) : 0;
   if (done === size) return;
-  // An operating system may write less than it was given, in the middle of whatever piece.
+  // A short write can stop in the middle of any piece.
   for (let start = 0, at = 0; at < pieces.length; start += pieces[at++]!.length) {
     const piece = pieces[at]!;
     while (done < start + piece.length) {

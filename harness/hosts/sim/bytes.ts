@@ -1,4 +1,4 @@
-/** A file's bytes, which grow at the end: an append costs what it adds, not what is there. */
+/** Growable byte buffer for a file. The amortised cost of an append depends only on the appended size. */
 import { allocateBytes } from '../../../systems/kit/slab.ts';
 
 const FIRST = 1024;
@@ -6,7 +6,7 @@ const FIRST = 1024;
 export class Bytes {
   #buffer: Uint8Array;
   #length: number;
-  /** Whether the buffer is only ours: what was given is never written to. */
+  /** False while the buffer is the caller's initial array, which must never be modified. */
   #isOwn = false;
 
   constructor(initial: Uint8Array = new Uint8Array(0)) {

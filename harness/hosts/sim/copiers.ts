@@ -1,21 +1,20 @@
 /**
- * A function for each kind of object, all with the same code. The engine optimises a function for the layouts of the
- * objects that it has seen in it: for one or a few it copies them in one go, for a dozen kinds of messages member by
- * member.
+ * Compiles a separate copy of a function for each kind of object. V8 optimises a function for the object shapes that it
+ * has seen: with a few shapes it copies an object in one step, but with a dozen it copies property by property.
  */
 
-/** So many kinds have one of their own. */
+/** Maximum number of kinds that get their own copy. */
 const MOST = 100;
 
 /**
- * `code` may name nothing but its parameters and what is global: it is compiled anew from its text. A kind is a
- * message's `type` or `f`, or else the name of its first member.
+ * Returns a lookup of the copy of `code` for a value's kind: its `type`, its `f`, or else its first property name.
+ * `code` is recompiled from its source, so it may refer only to its parameters and to globals.
  */
 export function eachKind<Code extends (value: object, ...rest: never[]) => unknown>(
   code: Code,
 ): (value: object) => Code {
   const codes = new Map<string, Code>();
-  // Mostly it is one of two: what is asked of several nodes, and what they answer.
+  // Cache the last two kinds, which are usually a broadcast request and its responses.
   let last = '';
   let lastCode = code;
   let other = '';
@@ -38,12 +37,12 @@ export function eachKind<Code extends (value: object, ...rest: never[]) => unkno
   };
 }
 
-/** The number makes it another text: of the same one the engine would find what it has compiled. */
+/** Recompiles `code`. The number makes the source unique, which defeats V8's compilation cache. */
 function again<Code>(code: Code, number: number): Code {
   try {
     return new Function(`return ${String(code)} // ${number}`)() as Code;
   } catch {
-    return code; // Node may be told to compile no text (--disallow-code-generation-from-strings)
+    return code; // Node may run with --disallow-code-generation-from-strings
   }
 }
 

@@ -1,10 +1,10 @@
 /**
- * A node's disk, which knows what is durable. Each file is its durable bytes and the operations asked for
- * since, in order; a sync or replace that completes moves those before it over. A crash keeps some prefix
- * of the others, file by file, and maybe a part of the append after it: all that the contract promises.
+ * Simulated disk that tracks durability. Each file has durable bytes and an ordered list of pending operations. A
+ * completed sync or replace makes the preceding operations durable. A crash keeps a prefix of each file's pending
+ * operations and possibly part of the next append, which is all that the contract promises.
  *
- * The disk is not the node's: what was asked for becomes durable while the node is paused, and what went
- * wrong with it outlives the node's restarts.
+ * The disk is independent of the node: operations become durable while the node is paused, and disk faults persist
+ * across restarts.
  */
 import type { DiskCounters, DiskTrouble } from '../../../nemesis/host.ts';
 import type { Disk, DiskCompletion, DiskToken } from '../../../systems/contract.ts';
@@ -17,16 +17,16 @@ type Operation =
   | { readonly kind: 'remove' };
 
 interface File {
-  /** Undefined when there durably is no such file. */
+  /** Undefined if the file does not durably exist. */
   durable: Bytes | undefined;
   pending: Operation[];
-  /** How many operations were ever made durable, to tell which of `pending` a sync covers. */
+  /** Total number of operations made durable, used to compute which of `pending` a sync covers. */
   folded: number;
-  /** When the last of the syncs asked for will be done: those of one file end in order. */
+  /** Completion time of the last requested sync. Syncs of one file complete in order. */
   busyUntil: number;
 }
 
-/** What a crash leaves of the operations not yet durable on one file: how many, and bytes of the next append. */
+/** Decides how many pending operations of a file survive a crash, and how many bytes of the next append. */
 export type Survival = (
   pending: number,
   nextAppend: number,
@@ -36,12 +36,12 @@ export const LOSE_ALL: Survival = () => ({ operations: 0, torn: 0 });
 
 export interface DiskOptions {
   readonly now: () => number;
-  /** Lets `finish` happen at `time`; nothing of it does when the node has crashed by then. */
+  /** Schedules `finish` at `time`. The callback does not run if the node has crashed by then. */
   readonly schedule: (time: number, finish: () => void) => void;
   /** How long the next sync or replace takes, ms. */
   readonly duration: () => number;
   readonly complete: (completion: DiskCompletion) => void;
-  /** The same of one that fails, which shows as it is asked for; not to be told before the asking is over. */
+  /** Like `complete`, for a failure. Called during the request, so it must defer delivery to the node. */
   readonly fail: (completion: DiskCompletion) => void;
 }
 
@@ -96,7 +96,7 @@ export class SimDisk implements Disk {
       .sort((a, b) => (a < b ? -1 : 1));
   }
 
-  /** The node is gone; of what was not durable, what `survival` leaves now is. */
+  /** Simulates a crash: makes the pending operations chosen by `survival` durable and drops the rest. */
   crash(survival: Survival): void {
     for (const file of this.#files.values()) {
       const { pending } = file;
@@ -118,7 +118,7 @@ export class SimDisk implements Disk {
     }
   }
 
-  /** Flips one bit of what is durable, at `where` in [0, 1) of all files in the order of their names. */
+  /** Flips the durable bit at fraction `where`, in [0, 1), of all files concatenated in name order. */
   flip(where: number): { readonly file: string; readonly offset: number } | undefined {
     const files = [...this.#files].flatMap(([name, { durable }]) =>
       durable === undefined || durable.length === 0 ? [] : [{ name, durable }],
@@ -167,7 +167,7 @@ export class SimDisk implements Disk {
     return token;
   }
 
-  /** A full disk has no room for more, but what only shortens or removes succeeds on it. */
+  /** Returns the injected error, if any. Truncations and removals still succeed on a full disk. */
   #errorOf(kind: 'sync' | 'replace', { pending }: File): string | undefined {
     switch (this.#trouble?.kind) {
       case 'fail':

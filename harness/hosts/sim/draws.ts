@@ -1,9 +1,9 @@
 /**
- * A simulation's randomness. Every user of it has a stream of its own, derived from the run's seeds by a
- * name, so that a draw more in one place leaves all others as they were: a message more on one link does
- * not change what happens on another, nor when a node stands for election.
+ * Random numbers for a simulation. Each consumer has its own stream, derived from the run's seed and a name, so an
+ * extra draw in one place does not affect the others. For example, an extra message on one link changes neither other
+ * links nor election timeouts.
  *
- * Each draw carries a label; with a trace, it is the trace that tells where two runs part.
+ * Each draw has a label, so that traces show where two runs diverge.
  */
 import { xoroshiro128plus } from 'pure-rand/generator/xoroshiro128plus';
 import { subSeed } from '../../../nemesis/random.ts';

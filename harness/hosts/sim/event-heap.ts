@@ -1,41 +1,41 @@
-/** Events that are due later than others: a binary heap, which adds and removes one of thousands in a few steps. */
+/** Binary heap for events in the more distant future. Adds and removes in O(log n). */
 import type { SimEvent } from './event.ts';
 
-/** So many that were taken back may stay in any case: they cost less to leave than to remove. */
+/** Number of cancelled events that may always stay in the heap, because removing them would cost more. */
 const FEW = 32;
-/** An event has so many numbers in the heap: its time, its place among those of one time, its seat, and one unused. */
+/** Numbers per heap entry: time, sequence number for ties, seat (index in `#events`), and one unused. */
 const WIDTH = 4;
 
 export class EventHeap {
   /**
-   * Each event is at least as early as the two at twice its place, plus one and two. Only numbers are moved in it, as
-   * the garbage collector has to hear of each object that is put anywhere.
+   * Min-heap: entry i is no later than entries 2i + 1 and 2i + 2. Holds only numbers, because moving object references
+   * incurs the garbage collector's write barrier.
    */
   #heap = withSeats(new Float64Array(WIDTH * 64), 0);
-  /** Where the heap ends. */
+  /** Offset just past the last entry. */
   #end = 0;
-  /** By their seats; those behind the end of the heap are free. */
+  /** Events indexed by seat. The seats of entries past the end of the heap are free. */
   readonly #events: (SimEvent | undefined)[] = [];
   #first = 0;
   #last = 0;
   #cancelled = 0;
 
-  /** When the first is due, or one before it that was taken back. */
+  /** Time of the first entry, which may be a cancelled event. Infinity if the heap is empty. */
   get earliest(): number {
     return this.#end === 0 ? Infinity : this.#heap[0]!;
   }
 
-  /** Behind all of its time. */
+  /** Adds an event after all others with the same time. */
   add(event: SimEvent): void {
     this.#rise(event, this.#last++);
   }
 
-  /** Before all of its time. */
+  /** Adds an event before all others with the same time. */
   addFirst(event: SimEvent): void {
     this.#rise(event, --this.#first);
   }
 
-  /** Removes the first. */
+  /** Removes and returns the earliest event that is not cancelled. */
   take(): SimEvent | undefined {
     while (this.#end > 0) {
       const heap = this.#heap;
@@ -54,10 +54,10 @@ export class EventHeap {
     return undefined;
   }
 
-  /** One of its events was taken back. */
+  /** Records that an event in the heap was cancelled. */
   cancelled(): void {
     this.#cancelled++;
-    // Most requests are answered long before their timeout: thousands of those would make the heap deep.
+    // Most requests complete long before their timeout. Thousands of cancelled timeouts would deepen the heap.
     if (this.#cancelled > FEW && 2 * WIDTH * this.#cancelled > this.#end) this.#tidy();
   }
 
@@ -70,7 +70,7 @@ export class EventHeap {
     const seat = heap[at + 2]!;
     this.#events[seat] = event;
     while (at > 0) {
-      const parent = ((at - WIDTH) >>> 3) << 2; // half as far, at the beginning of an event
+      const parent = ((at - WIDTH) >>> 3) << 2; // half the offset, aligned to an entry
       if (heap[parent]! < time || (heap[parent] === time && heap[parent + 1]! < sequence)) break;
       put(heap, at, heap[parent]!, heap[parent + 1]!, heap[parent + 2]!);
       at = parent;
@@ -78,7 +78,7 @@ export class EventHeap {
     put(heap, at, time, sequence, seat);
   }
 
-  /** Puts an event into the heap at `at` or below, where it belongs. */
+  /** Sifts an entry down from offset `at` to its position. */
   #sink(time: number, sequence: number, seat: number, at: number): void {
     const heap = this.#heap;
     const end = this.#end;
@@ -101,7 +101,7 @@ export class EventHeap {
     put(heap, at, time, sequence, seat);
   }
 
-  /** Removes what was taken back. */
+  /** Removes cancelled events. */
   #tidy(): void {
     const heap = this.#heap;
     let end = 0;
@@ -132,7 +132,7 @@ function put(heap: Float64Array, at: number, time: number, sequence: number, sea
   heap[at + 2] = seat;
 }
 
-/** Gives each place from `from` on a seat of its own. */
+/** Assigns a unique seat to each entry from offset `from` onwards. */
 function withSeats(heap: Float64Array, from: number): Float64Array {
   for (let at = from; at < heap.length; at += WIDTH) heap[at + 2] = at / WIDTH;
   return heap;

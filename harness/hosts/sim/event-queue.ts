@@ -1,28 +1,28 @@
 /**
- * What is to happen, ordered by (time, sequence): of two things at one time the one asked for first.
- * Nothing else decides in a simulation what comes before what.
+ * Queue of simulation events, ordered by time and then by insertion order. Nothing else determines the order of events
+ * in a simulation.
  *
- * The next events are a list. Most that are asked for are soon to happen, with a few before them, and so their place is
- * found in a few steps. Only where many wait, the later ones are in a heap.
+ * The next events are in a linked list. Most new events are due soon, so insertion takes only a few steps. If many
+ * events are pending, the later ones move to a heap.
  */
 import { eventOf, type SimEvent } from './event.ts';
 import { EventHeap } from './event-heap.ts';
 
-/** So many are in the list at most. */
+/** Maximum length of the list. */
 const MOST = 64;
 
 export class EventQueue {
-  /** Before the first of the list and behind the last, which are its neighbours. */
+  /** Sentinel of the circular list. */
   readonly #end: SimEvent;
   #inList = 0;
   readonly #later = new EventHeap();
-  /** What is due then or later is in the heap. */
+  /** Events due at or after this time go into the heap. */
   #horizon = Infinity;
   #now = 0;
   #happened = 0;
   readonly #trace: ((line: string) => void) | undefined;
 
-  /** `trace` hears of each event before it happens. */
+  /** `trace` is called before each event runs. */
   constructor(trace?: (line: string) => void) {
     this.#trace = trace;
     this.#end = eventOf('', undefined, undefined, undefined);
@@ -35,7 +35,7 @@ export class EventQueue {
     return this.#now;
   }
 
-  /** How many events have happened. */
+  /** Number of events executed. */
   get happened(): number {
     return this.#happened;
   }
@@ -51,7 +51,7 @@ export class EventQueue {
     return event;
   }
 
-  /** As `at`, with an event of the caller's: one that has happened may be put again. */
+  /** Like `at`, but takes an existing event object. An event may be reused after it has run. */
   put(time: number, event: SimEvent): void {
     const due = time > this.#now ? time : this.#now;
     event.time = due;
@@ -66,7 +66,7 @@ export class EventQueue {
     if (++this.#inList > MOST) this.#putOff();
   }
 
-  /** Takes an event back, if it has not happened. */
+  /** Cancels an event, unless it has already run. */
   cancel(event: SimEvent): void {
     if (event.happen === undefined) return;
     event.happen = undefined;
@@ -78,7 +78,7 @@ export class EventQueue {
     return this.at(this.#now + delay, label, happen);
   }
 
-  /** Lets the next event happen, if there is one no later than `until`. */
+  /** Runs the next event if it is due no later than `until`. Returns whether an event ran. */
   step(until = Infinity): boolean {
     const next = this.#first();
     if (next === undefined || next.time > until) return false;
@@ -92,7 +92,7 @@ export class EventQueue {
     return true;
   }
 
-  /** Lets all happen that is due in the next `duration` ms. */
+  /** Runs all events due in the next `duration` ms. */
   run(duration: number): void {
     const end = this.#now + duration;
     while (this.step(end));
@@ -113,7 +113,7 @@ export class EventQueue {
     this.#inList--;
   }
 
-  /** The later half of the list goes to the heap. */
+  /** Moves the later half of the list to the heap. */
   #putOff(): void {
     while (this.#inList > MOST / 2) {
       const last = this.#end.previous!;
@@ -123,7 +123,7 @@ export class EventQueue {
     this.#horizon = this.#later.earliest;
   }
 
-  /** The list is empty: the first of the heap are the next. */
+  /** Refills the empty list with the earliest events of the heap. */
   #bringUp(): void {
     while (this.#inList < MOST / 2) {
       const event = this.#later.take();
@@ -135,7 +135,7 @@ export class EventQueue {
   }
 }
 
-/** Into the list, before `next`. */
+/** Inserts `event` into the list before `next`. */
 function insert(event: SimEvent, next: SimEvent): void {
   const previous = next.previous!;
   event.previous = previous;

@@ -1,13 +1,13 @@
-/** Something that is to happen in a simulation, at a time of its own. */
+/** A scheduled simulation event. */
 export interface SimEvent {
-  /** What it is, for the trace. */
+  /** Description for the trace. */
   readonly label: string;
-  /** Undefined once it happened or was taken back. */
+  /** The callback. Undefined once the event has run or been cancelled. */
   happen: ((given: unknown, more: unknown) => void) | undefined;
-  /** What it is called with: cheaper than a function that holds them. */
+  /** Arguments for `happen`. Storing them is cheaper than allocating a closure. */
   readonly given: unknown;
   readonly more: unknown;
-  /** The queue's own: when it is due, and its neighbours while it is in the list. */
+  /** Managed by the queue: the due time, and the event's neighbours while it is in the list. */
   time: number;
   next: SimEvent | undefined;
   previous: SimEvent | undefined;

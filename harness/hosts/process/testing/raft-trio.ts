@@ -1,4 +1,4 @@
-/** Three real nodes of raft-kv and a client, anew for each test of a file. */
+/** Test fixture: three real raft-kv nodes and a client, recreated for each test. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -11,16 +11,16 @@ import { startProcessHost } from '../index.ts';
 
 export interface RaftTrio {
   readonly host: Host;
-  /** With a folder for each node's data. */
+  /** Contains one data folder per node. */
   readonly directory: string;
   /** Nodes that ended by themselves, so far. */
   readonly events: readonly HostEvent[];
   invoke(invocation: Invocation): Promise<Completion>;
-  /** So many values, each under a key of its own. */
+  /** Writes `count` values, each under its own key. */
   write(count: number): Promise<void>;
 }
 
-/** To be called once in a file; the members of what it gives are those of the test that runs. */
+/** Call once per test file. The members of the result refer to the currently running test. */
 export function raftTrio(): RaftTrio {
   const config = { bugs: [], options: defaultOptions(system) };
   let directory: string;
