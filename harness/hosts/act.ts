@@ -1,8 +1,8 @@
-/** Has a system that is made of nodes do one of its actions. */
+/** Runs an action of a system whose nodes implement the node contract. */
 import { NothingToDo } from '../../nemesis/host.ts';
 import type { ClientEnv, Json, NodeId, System } from '../../systems/contract.ts';
 
-/** `onEnd` is called as soon as the action is over, before the code that awaits its answer goes on. */
+/** `onEnd` is called as soon as the action finishes, before code awaiting the result continues. */
 export function act(
   { actions }: Pick<System, 'actions'>,
   name: string,

@@ -1,6 +1,6 @@
 /**
- * A host runs the nodes of a system and carries what they and the clients say to each other. The
- * runner knows hosts only by this.
+ * A host runs a system's nodes and carries the messages of nodes and clients. The runner uses hosts only through this
+ * interface.
  */
 import type { ClientEnv, Json, NodeId, OptionValues } from '../../systems/contract.ts';
 import type { NemesisHost, NodeState } from '../../nemesis/host.ts';
@@ -13,41 +13,41 @@ export interface HostOptions {
   readonly nodes: readonly NodeId[];
   /** Each node gets `<directory>/<id>/` for its data (`data/`) and its log (`node.log`). */
   readonly directory: string;
-  /** Nodes draw their randomness from streams derived of this. */
+  /** Seed from which the nodes' random streams are derived. */
   readonly seed: number;
   /** Called when a node ends by itself. */
   readonly onEvent: (event: HostEvent) => void;
-  /** Marks of which to say, once each, which node was the first to reach it, from its very start on. */
+  /** Marks to watch from startup. `onMark` is called once for each, with the first node to reach it. */
   readonly marks?: readonly string[];
   readonly onMark?: (mark: string, node: NodeId) => void;
-  /** A connection to `node`, or to a link to it, that is not of this run was closed. */
+  /** Called after closing a connection from outside this run to `node` or to one of its links. */
   readonly onStranger?: (node: NodeId) => void;
   /** Fires when the run is interrupted; the host then stops waiting for nodes to become ready. */
   readonly signal?: AbortSignal;
   /** ms since the start of the run. */
   readonly now?: () => number;
-  /** A node did what its protocol does not know; the first time of its kind. */
+  /** Called for a node's first protocol error of each kind. */
   readonly onMisfit?: (node: NodeId, what: string) => void;
 }
 
 export interface HostEvent {
   readonly node: NodeId;
   readonly state: NodeState;
-  /** What the node or the operating system said of it. */
+  /** Exit reason, from the node or the operating system. */
   readonly reason: string;
   /** Whether the node ended before a restart was complete. Undefined if the host does not know. */
   readonly isRestarting?: boolean;
 }
 
-/** What became of a message. `down`: the receiver was down. */
+/** Outcome of sending a message. `down` means that the receiver was down. */
 export type Fate = 'ok' | 'cut' | 'lost' | 'down';
 
 export interface SaidMessage {
   readonly fate: Fate;
-  /** When it was sent, and when it arrived or was lost; ms as of `performance.now()`. */
+  /** Send time, and in `at` the time of delivery or loss. Both are `performance.now()` values. */
   readonly sent: number;
   readonly at: number;
-  /** Of the history, where it is from or to a client. */
+  /** Process number in the history, if the message is from or to a client. */
   readonly process: number | undefined;
   /** JSON: `src`, `dest`, `body`. Clients are `c0`, `c1`, … */
   readonly message: string;
@@ -55,15 +55,15 @@ export interface SaidMessage {
 
 export interface Host extends NemesisHost {
   /**
-   * An env for a new logical client. Its randomness derives from `seed`; `client`: whose place it takes, from 0;
-   * `process`: as it is called in the history.
+   * Returns the environment of a new logical client. `seed` seeds its randomness, `client` is its zero-based slot, and
+   * `process` is its process number in the history.
    */
   clientEnv(seed: number, client?: number, process?: number): ClientEnv;
-  /** What nodes have said to each other so far, where the host knows a message from another. */
+  /** Returns statistics of the traffic between nodes so far, on hosts that can distinguish messages. */
   traffic?(): Json;
-  /** The latest of what nodes and clients said to each other, where the host can only tell in the end. */
+  /** Returns the most recent messages of nodes and clients, on hosts that can only report them at the end. */
   messages?(): Promise<Iterable<SaidMessage>>;
-  /** From now on the network loses, doubles and reorders nothing and is not slow; where it ever did. */
+  /** Stops background loss, duplication, reordering and slowness, on hosts whose network has them. */
   calm?(): void;
   /** Ends every node and everything else the host started; resolves when all of it is gone. Never rejects. */
   stop(): Promise<void>;

@@ -1,18 +1,18 @@
 /**
- * What a system needs before any node or client of it is made: modules of the user's, named by options. A
- * path is taken from the directory that the harness runs in, on every host.
+ * Loads the user modules named by a system's options, before any node or client is created. On every host, paths are
+ * relative to the harness's working directory.
  */
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { SystemConfig, SystemTraits } from '../../systems/contract.ts';
 import { thrownText } from '../user-error.ts';
 
-/** What the user named can't be used; nothing was started. */
+/** A setup error: something that the user specified cannot be used, so the run did not start. */
 export class Unprepared extends Error {
   override readonly name = 'Unprepared';
 }
 
-/** Rejects with `Unprepared`. */
+/** Runs the system's `prepare` hook. Rejects with `Unprepared`. */
 export async function prepareSystem(system: SystemTraits, config: SystemConfig): Promise<void> {
   try {
     await system.prepare?.(config, load);

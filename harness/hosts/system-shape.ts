@@ -1,4 +1,4 @@
-/** What a user's module exports as `system`, held against the contract: in JavaScript nothing else does that. */
+/** Validates a user module's `system` export against the contract, since plain JavaScript has no type check. */
 import { z } from 'zod';
 import type { Invariant } from '../../systems/contract.ts';
 import { thrownText } from '../user-error.ts';
@@ -33,7 +33,7 @@ const invariantShape = z.unknown().superRefine((make, context) => {
   }
 });
 
-/** Each run needs its own: one that remembers another run would find broken what is not. */
+/** Checks that `make` returns a new invariant each time. State from another run would cause false violations. */
 function makesInvariants(make: unknown): boolean {
   if (typeof make !== 'function') return false;
   const [one, other] = [make(), make()] as Partial<Invariant>[];
@@ -42,7 +42,7 @@ function makesInvariants(make: unknown): boolean {
   return isWhole && one !== other;
 }
 
-/** What of `Program` can be seen before it is started. */
+/** The parts of `Program` that can be validated before it starts. */
 const programShape = z.object(
   {
     needs: z.array(z.object({ name: z.string(), package: z.string().optional() }), {
@@ -54,7 +54,7 @@ const programShape = z.object(
   { error: 'expected { needs, command, ready, … }' },
 );
 
-/** What of a system can be seen before anything is made. */
+/** The parts of a system that can be validated before any node or client is created. */
 const traitsShape = z.object(
   {
     name: z.string({ error: 'expected a text' }),
@@ -84,7 +84,7 @@ const nodesShape = traitsShape.extend({
 });
 const programSystemShape = traitsShape.extend({ program: programShape });
 
-/** What is wrong with it, in one line; undefined where nothing is. */
+/** Returns a one-line description of the problems, or undefined if the system is valid. */
 export function wrongSystem(value: unknown): string | undefined {
   const isProgram = typeof value === 'object' && value !== null && 'program' in value;
   const read = (isProgram ? programSystemShape : nodesShape).safeParse(value);

@@ -1,9 +1,9 @@
 /**
- * A system by the name that a plan gives it: one of ours, or a module of the user's by its path. This is
- * the only place that knows the difference. A resolved plan holds an absolute path, so that
- * worker threads, node processes and replays find the same module wherever they run.
+ * Loads the system that a plan names: a built-in system, or a user module by path. No other module distinguishes the
+ * two. A resolved plan holds an absolute path, so that worker threads, node processes and replays find the same module
+ * wherever they run.
  *
- * To name a module is to run it: code that only reads plans must not call this.
+ * Loading a module executes it, so code that only reads plans must not load systems.
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync, realpathSync, statSync } from 'node:fs';
@@ -14,7 +14,7 @@ import { isProgram, type AnySystem } from '../../systems/program.ts';
 import { systems } from '../../systems/index.ts';
 import { Unprepared } from './prepare.ts';
 
-/** What a folder is loaded by, in this order. */
+/** Index files tried for a folder, in order. */
 const INDEX = ['index.js', 'index.mjs', 'index.ts'];
 const ENDINGS = ['.js', '.mjs', '.ts'];
 
@@ -26,19 +26,19 @@ export function isSystemPath(name: string): boolean {
   return SYSTEM_PATH.test(name);
 }
 
-/** The absolute path; relative ones are taken from `folder`. A name of ours stays as it is. */
+/** Resolves a system path against `folder`. Returns the name of a built-in system unchanged. */
 export function absoluteSystem(name: string, folder: string): string {
   if (!isSystemPath(name)) return name;
   try {
     return name.startsWith('file:') ? fileURLToPath(name) : resolve(real(folder), name);
   } catch {
-    return name; // no URL of a file; the error comes when it is loaded
+    return name; // not a valid file URL; loading reports the error
   }
 }
 
 /**
- * How a file in `folder` names it: relative where both are below the directory that the harness runs in,
- * so that a project can be moved or checked out elsewhere with its results; absolute otherwise.
+ * Returns the system path to write into a file in `folder`. The path is relative if both are below the working
+ * directory, so that a project can be moved along with its results, and absolute otherwise.
  */
 export function writtenSystem(name: string, folder: string): string {
   if (!isSystemPath(name)) return name;
@@ -48,7 +48,7 @@ export function writtenSystem(name: string, folder: string): string {
   return path.startsWith('../') ? path : `./${path}`;
 }
 
-/** Without links, such as `results/latest`: what is relative to a folder is so to the one that it really is. */
+/** Resolves symlinks such as `results/latest`, because relative paths are relative to the real folder. */
 function real(folder: string): string {
   try {
     return realpathSync(folder);
@@ -57,17 +57,17 @@ function real(folder: string): string {
   }
 }
 
-/** As people read it: from the directory that they are in. */
+/** Returns the system path for display, relative to the working directory if it is below it. */
 export function shownSystem(name: string): string {
   return writtenSystem(name, process.cwd());
 }
 
-/** Of our own, by name: a campaign asks with every seed, and an import is slow even where it finds the module loaded. */
+/** Cache of built-in systems. A campaign needs one for every seed, and `import()` is slow even for loaded modules. */
 const loaded = new Map<string, AnySystem>();
 
 /**
- * Rejects with `Unprepared`, which says why the user's module can't be loaded and what to do. What it exports
- * was held against the contract when its plan was (`system-shape.ts`).
+ * Loads a system. Rejects with `Unprepared`, which explains the failure and how to fix it. The export is not validated
+ * here, because that happened when the plan was validated (`system-shape.ts`).
  */
 export async function systemNamed(name: string): Promise<AnySystem> {
   if (isSystemPath(name))
@@ -81,14 +81,14 @@ export async function systemNamed(name: string): Promise<AnySystem> {
   return system;
 }
 
-/** As `systemNamed`, where only nodes written to our contract can run. */
+/** Like `systemNamed`, but rejects if the system is an external program. */
 export async function nodesNamed(name: string): Promise<System> {
   const system = await systemNamed(name);
   if (!isProgram(system)) return system;
   throw new Unprepared(`${system.name} is a program of its own, which only host netns can run`);
 }
 
-/** Imports a user's module. Rejects with `Unprepared`, which gives the place of the error. */
+/** Imports a user's module. Rejects with `Unprepared`, which includes the location of the error. */
 export async function importedAt(path: string, name: string): Promise<{ readonly [name: string]: unknown }> {
   const file = fileOf(path, name);
   try {
@@ -100,7 +100,7 @@ export async function importedAt(path: string, name: string): Promise<{ readonly
   }
 }
 
-/** What a user's module exports under that name. Rejects with `Unprepared`. */
+/** Returns the export `name` of a user's module. Rejects with `Unprepared`. */
 export async function exportedAt(path: string, name: 'system' | 'workload'): Promise<unknown> {
   const module = await importedAt(path, name);
   const shown = shownSystem(fileOf(path, name));
@@ -114,7 +114,7 @@ export async function exportedAt(path: string, name: 'system' | 'workload'): Pro
   return module[name];
 }
 
-/** A folder by its index, a file with or without its ending. */
+/** Resolves a module path: a folder's index file, or a file with or without its extension. */
 function fileOf(path: string, name: string): string {
   const tried = [path, ...ENDINGS.map((ending) => path + ending)];
   const isFolder = statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false;
@@ -128,7 +128,7 @@ function fileOf(path: string, name: string): string {
   );
 }
 
-/** In one line, with the place in the user's code. */
+/** Formats an import error as one line, with its location in the user's code. */
 function reasonOf(error: unknown, file: string): string {
   if (!(error instanceof Error)) return String(error);
   if ('code' in error && error.code === 'ERR_UNKNOWN_FILE_EXTENSION') {
@@ -138,16 +138,16 @@ function reasonOf(error: unknown, file: string): string {
   return `${error.name}: ${error.message.split('\n')[0]}${place === undefined ? '' : ` (${place})`}`;
 }
 
-/** File and line in the user's code; undefined where nothing says so. */
+/** Returns the file and line of an error in the user's code, or undefined if unknown. */
 function placeOf(error: Error, file: string): string | undefined {
   const at =
     error instanceof SyntaxError
-      ? // An import does not say where it is; Node's own check of a file does.
+      ? // An import's syntax error has no location, but `node --check` prints one.
         /^(.+):(\d+)$/m.exec(spawnSync(process.execPath, ['--check', file], { encoding: 'utf8' }).stderr)
       : /(file:\/\/[^\s)]+?):(\d+)/.exec(error.stack ?? '');
   const [, where, line] = at ?? [];
   if (where === undefined) return undefined;
   const path = where.startsWith('file:') ? fileURLToPath(where) : where;
-  // Elsewhere it is our own code that threw.
+  // A location outside the module's folder is in the harness's own code.
   return path.startsWith(dirname(file)) ? `${shownSystem(path)}:${line}` : undefined;
 }

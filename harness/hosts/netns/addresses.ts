@@ -1,16 +1,16 @@
-/** Who has which address in a stage. The same in every run: no two stages see each other. */
+/** IP addresses inside a sandbox. They are the same in every run, because sandboxes are isolated from each other. */
 import { CLIENTS, type Endpoint } from '../../../nemesis/host.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 
 export const CLIENTS_ADDRESS = '10.9.0.254';
-/** Where the harness asks nodes for their status from: a cut between them and the clients does not blind the harness. */
+/** Source address of the harness's status requests, so that they bypass cuts between clients and nodes. */
 export const WATCH_ADDRESS = '10.9.0.253';
-/** The other end of each node's cable; only nodes' routes name it. */
+/** Address of the sandbox's end of each node's veth pair. Used only in the nodes' routes. */
 export const GATEWAY = '169.254.1.1';
-/** Addresses below those two. */
+/** Keeps node addresses below `WATCH_ADDRESS` and `CLIENTS_ADDRESS`. */
 export const MAX_NODES = 250;
 
-/** `nodes`: all of the run, in their order. */
+/** Returns an endpoint's address. `nodes` lists all nodes of the run, in order. */
 export function addressOf(end: Endpoint, nodes: readonly NodeId[]): string {
   if (end === CLIENTS) return CLIENTS_ADDRESS;
   const index = nodes.indexOf(end);

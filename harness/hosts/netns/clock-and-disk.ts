@@ -1,14 +1,14 @@
-/** Makes a program's clock and disk wrong, and knows whether that gives the program every reason to end. */
+/** Injects clock and disk faults into a program, and tracks whether they justify the program exiting. */
 import type { DataLoss, DiskCounters, DiskTrouble, Losses, Skew } from '../../../nemesis/host.ts';
 import { ProgramClock } from './clock.ts';
 import type { Disk } from './disk/disk.ts';
 import type { Flipped } from './disk/flip.ts';
 
 export interface ClockAndDiskOptions {
-  /** Only in runs with faults of disks. */
+  /** Defined only in runs with disk faults. */
   readonly disk: Disk | undefined;
   readonly processes: () => readonly number[];
-  /** Does work while nothing else stops the processes or lets them go on. */
+  /** Runs `work` while nothing else stops or resumes the processes. */
   readonly exclusively: <T>(work: () => Promise<T>) => Promise<T>;
 }
 
@@ -16,7 +16,7 @@ export class ClockAndDisk {
   readonly #disk: Disk | undefined;
   readonly #clock: ProgramClock;
   #isFailing = false;
-  /** Failures that the disk had told when the program was started last. */
+  /** The disk's failure count when the program was last started. */
   #toldBefore = 0;
   #wasTold = false;
   #isDamaged = false;
@@ -26,12 +26,12 @@ export class ClockAndDisk {
     this.#clock = new ProgramClock(processes, exclusively);
   }
 
-  /** A good program ends when its disk fails, or when it finds its data damaged. */
+  /** Whether an exit is legitimate. A correct program may halt on a disk failure or on corrupt data. */
   get mayHalt(): boolean {
     return this.#isFailing || this.#wasTold || this.#isDamaged;
   }
 
-  /** Call it before each start of the program. */
+  /** Call before each start of the program. */
   async beforeStart(): Promise<void> {
     if (this.#disk === undefined) return;
     await this.#disk.powerOn();
@@ -39,7 +39,7 @@ export class ClockAndDisk {
     this.#wasTold = false;
   }
 
-  /** What the set-up wrote counts as durable: few programs sync that. */
+  /** Makes the data written during setup durable, because few programs sync it. */
   async settle(): Promise<void> {
     await this.#disk?.settle();
   }
@@ -49,7 +49,7 @@ export class ClockAndDisk {
     return this.#needDisk().powerOff(loses, seed);
   }
 
-  /** Resolves with whether the disk has told the program of failures since it was started. */
+  /** Sets the disk fault. Resolves with whether the disk has returned errors since the program started. */
   async trouble(trouble: DiskTrouble | null): Promise<boolean> {
     const disk = this.#needDisk();
     const willFail = trouble !== null && trouble.kind !== 'slow';

@@ -1,34 +1,34 @@
 /**
- * The clock that all processes of a node read, also those that come later: a database forks one for each of its
- * clients. The monotonic clock and relative timers stay true; waits until a time of day are off by the offset.
+ * The wall clock of all processes of a node, including those forked later, such as a database's per-client processes.
+ * The monotonic clock and relative timers are unaffected; waits until an absolute time are off by the offset.
  */
 import type { Skew } from '../../../nemesis/host.ts';
 import { ProcessClock, type Shown } from './vdso.ts';
 
-/** How soon a program that a node starts later is found, ms. */
+/** Polling interval for new processes, in ms. */
 const LOOK = 20;
 const TRUE: Shown = { offset: 0n, since: 0n, gain: 0n };
 
 type Exclusively = (work: () => Promise<void>) => Promise<void>;
 
 export class ProgramClock {
-  /** The node's processes at the moment. */
+  /** Returns the node's current processes. */
   readonly #processes: () => readonly number[];
   readonly #exclusively: Exclusively;
   readonly #clocks = new Map<number, ProcessClock>();
   #shown = TRUE;
   #timer: NodeJS.Timeout | undefined;
   #covering: Promise<void> | undefined;
-  /** Why a process that came later can't have its clock set. */
+  /** Error from setting the clock of a process found by polling. */
   #failure: unknown;
 
-  /** `exclusively` does work while nothing else stops the processes or lets them go on. */
+  /** `exclusively` runs work while nothing else stops or resumes the processes. */
   constructor(processes: () => readonly number[], exclusively: Exclusively = (work) => work()) {
     this.#processes = processes;
     this.#exclusively = exclusively;
   }
 
-  /** Resolves when every process of the node reads it. `null`: the true time. */
+  /** Sets the skew; null restores the true time. Resolves when every process of the node uses it. */
   async set(skew: Skew | null): Promise<void> {
     this.#shown = skew === null ? TRUE : shownBy(skew, Date.now());
     for (const clock of this.#clocks.values()) clock.set(this.#shown);
@@ -36,11 +36,11 @@ export class ProgramClock {
     this.#follow();
   }
 
-  /** How far it is ahead, ms, in the process that is farthest from what was asked for; undefined without any. */
+  /** Returns the clock error in ms of the process farthest from the requested skew, or undefined without processes. */
   async error(): Promise<number | undefined> {
     if (this.#failure !== undefined) throw this.#failure;
     if (this.#timer !== undefined) await this.#cover();
-    const untouched = this.#timer === undefined ? TRUE : undefined; // else it came or went just now
+    const untouched = this.#timer === undefined ? TRUE : undefined; // otherwise the process just started or ended
     const now = Date.now();
     const wanted = errorOf(this.#shown, now);
     const errors = this.#processes().flatMap((pid) => {
@@ -51,7 +51,7 @@ export class ProgramClock {
     return errors.sort((a, b) => Math.abs(b - wanted) - Math.abs(a - wanted))[0];
   }
 
-  /** No longer looks for new processes. */
+  /** Stops polling for new processes. */
   stop(): void {
     clearTimeout(this.#timer);
     this.#timer = undefined;
@@ -59,14 +59,14 @@ export class ProgramClock {
     this.#clocks.clear();
   }
 
-  /** Once at a time; a caller that comes meanwhile gets a look of its own after it. */
+  /** Patches new processes, one scan at a time. A call made during a scan waits for another scan after it. */
   async #cover(): Promise<void> {
     await this.#covering;
     this.#covering ??= this.#exclusively(() => this.#coverAll()).finally(() => (this.#covering = undefined));
     await this.#covering;
   }
 
-  /** Again until nothing is new: processes fork while we look. */
+  /** Repeats until no new process is found, because processes can fork during a scan. */
   async #coverAll(): Promise<void> {
     for (;;) {
       const pids = this.#processes();

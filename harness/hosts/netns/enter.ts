@@ -1,18 +1,18 @@
 /**
- * How a command gets into a stage: namespaces of its own for network, mounts, IPC and processes. Nothing in there
- * outlives the process that started it: the stage's first process reads a pipe whose other end only the starter holds, and
- * when that closes, however the starter ended, it ends, and the kernel kills everything else in the stage and
- * drops its network, mounts and rules.
+ * Runs a command in a sandbox ("stage") with its own network, mount, IPC and PID namespaces. Nothing in the sandbox
+ * outlives its parent process. The sandbox's init process reads a pipe whose other end only the parent holds, and exits
+ * when the pipe closes for any reason. The kernel then kills the remaining processes and removes the sandbox's network,
+ * mounts and firewall rules.
  */
 import type { StdioOptions } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 
-/** The pipe's place among the descriptors of the stage's first process. */
+/** File descriptor of that pipe in the sandbox's init process. */
 export const LIFELINE = 3;
 
 /**
- * The first process: a shell, because it has to go on when the command hangs. What it starts in the background has
- * no terminal, and does not need one.
+ * The init process. A separate shell, so that it still reacts when the command hangs. The background jobs that it
+ * starts have no terminal and need none.
  */
 const INIT = `"$@" ${LIFELINE}<&- & main=$!
 (read -r _ <&${LIFELINE}; kill -9 $main) >/dev/null 2>&1 & watch=$!
@@ -25,26 +25,26 @@ const NAMESPACES = ['--net', '--mount', '--ipc', '--pid', '--fork', '--kill-chil
 /** `stdio` of the process that is started with `intoStage`; more descriptors may follow. */
 export const STAGE_STDIO = ['ignore', 'pipe', 'pipe', 'pipe'] as const satisfies StdioOptions;
 
-/** The words to start for `argv` to run in a stage. An ordinary user is in a user namespace of its own besides. */
+/** Returns the command that runs `argv` in a sandbox. Non-root users also get a user namespace. */
 export function intoStage(argv: readonly string[]): readonly string[] {
   const asUser = process.getuid?.() === 0 ? [] : ['--user', '--map-current-user', '--keep-caps'];
   return ['unshare', ...asUser, ...NAMESPACES, ...beside(argv)];
 }
 
-/** To be asked before mounts and routes are changed: elsewhere they would be the machine's own. */
+/** Returns whether this process is in a sandbox. Check before changing mounts or routes, to protect the machine's. */
 export function isInStage(): boolean {
   return readFileSync('/proc/1/cmdline', 'utf8').startsWith(`sh\0-c\0${INIT}\0`);
 }
 
-/** The same where there are no namespaces: only `argv` itself ends with the process that started it. */
+/** Like `intoStage`, but without namespaces: only `argv` itself is killed when the parent ends. */
 export function beside(argv: readonly string[]): readonly string[] {
   return ['sh', '-c', INIT, 'faultline', ...argv];
 }
 
-/** Where `ip`, `nft` and many servers are, and an ordinary user's PATH often is not. */
+/** Folders that contain `ip`, `nft` and many servers, but are often missing from a non-root user's PATH. */
 const ADMIN = ['/usr/local/sbin', '/usr/sbin', '/sbin'];
 
-/** The harness's environment for programs: with the folders of system programs, without what is meant for Node. */
+/** Returns the harness's environment for programs, with the sbin folders on PATH and without NODE_OPTIONS. */
 export function stageEnvironment(): Record<string, string> {
   const { NODE_OPTIONS: _, PATH = '/usr/bin:/bin', ...rest } = process.env;
   const folders = PATH.split(':');

@@ -1,33 +1,33 @@
-/** What the programs of a run stand on, which is all that differs between the hosts that run them. */
+/** Backend interface for running programs. The backend is the only difference between the hosts that run them. */
 import type { NemesisHost } from '../../../nemesis/host.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Address, ProgramNode } from '../../../systems/program.ts';
 import type { Disk, DiskOptions } from './disk/disk.ts';
 import type { Processes } from './processes.ts';
 
-/** Where the processes of one node run. */
+/** Execution environment of one node's processes. */
 export interface Place {
-  /** Those that run there. */
+  /** The node's processes. */
   readonly processes: Processes;
-  /** Words before a command that is to run there. */
+  /** Arguments to put before a command to run it in this environment. */
   readonly within: readonly string[];
   readonly env: { readonly [name: string]: string };
-  /** Call it with the node's main process as soon as there is one. */
+  /** Call with the PID of the node's main process as soon as it is spawned. */
   began(pid: number): void;
 }
 
 export interface Ground extends Pick<NemesisHost, 'cut' | 'heal' | 'shape' | 'counters'> {
-  /** Before anything else; rejects where this machine does not let it be made. */
+  /** Sets up the backend. Call first. Rejects if the machine does not support the backend. */
   up(): Promise<void>;
-  /** Makes `folder` also a path that is short enough for a socket's name, and resolves with that. */
+  /** Resolves with a path to `folder` that is short enough for Unix socket names. */
   shown(folder: string, node: NodeId): Promise<string>;
-  /** A disk over `folder` that can be in trouble. */
+  /** Mounts a disk that supports fault injection over `folder`. */
   disk(folder: string, options: DiskOptions): Promise<Disk>;
   place(node: NodeId): Place;
-  /** What a node is told of its own address and of those of the others. */
+  /** Returns the addresses that a node is given for itself and for its peers. */
   addresses(node: NodeId): Pick<ProgramNode, 'at' | 'address' | 'addressOf'>;
-  /** Where to connect to a port of a node; the harness's own questions pass where clients are cut off. */
+  /** Returns the address of a node's port. The harness's own requests bypass the cuts that affect clients. */
   reach(node: NodeId, port: number, by: 'clients' | 'harness'): Address;
-  /** When all programs are gone. */
+  /** Tears down the backend. Call after all programs have ended. */
   down(): Promise<void>;
 }

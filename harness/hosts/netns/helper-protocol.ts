@@ -1,6 +1,6 @@
-/** Questions to a helper process of the host and its answers, over their IPC channel. */
+/** IPC protocol between the host and its helper processes. */
 
-/** Per question: what is asked, and what comes back. Both go through JSON. */
+/** Argument and result types of each request. Both are serialised as JSON. */
 export type Questions<Q> = { readonly [name in keyof Q]: { ask: unknown; answer: unknown } };
 
 export interface Question {
@@ -13,7 +13,7 @@ export type Answer =
   | { readonly id: number; readonly answer: unknown }
   | { readonly id: number; readonly error: string };
 
-/** In the helper: answers each question, and ends the process when the host's end of the channel is gone. */
+/** Helper side: handles requests, and kills the process when the host's end of the channel closes. */
 export function answerQuestions<Q extends Questions<Q>>(answers: {
   readonly [name in keyof Q]: (ask: Q[name]['ask']) => Q[name]['answer'];
 }): void {
@@ -25,20 +25,20 @@ export function answerQuestions<Q extends Questions<Q>>(answers: {
       tell({ id, error: error instanceof Error ? error.message : String(error) });
     }
   });
-  // A read of a device that waits in another thread would hold up an orderly exit.
+  // A device read blocked in another thread would prevent an orderly exit.
   process.on('disconnect', () => process.kill(process.pid, 'SIGKILL'));
 }
 
-/** In the helper: it is ready, which is the answer to question 0. */
+/** Helper side: reports readiness, as the answer to request 0. */
 export function ready(): void {
   tell({ id: 0, answer: null });
 }
 
-/** In the helper: it can't do its work. */
+/** Helper side: reports a startup failure and kills the process. */
 export function refuse(reason: string): void {
   process.send?.({ id: 0, error: reason } satisfies Answer, () => process.kill(process.pid, 'SIGKILL'));
 }
 
 function tell(answer: Answer): void {
-  process.send?.(answer, () => undefined); // a host that is gone doesn't read it
+  process.send?.(answer, () => undefined); // ignore errors if the host is gone
 }

@@ -1,4 +1,4 @@
-/** A helper process of the host, which holds a device: a disk, a slow network. It ends when the host does. */
+/** A helper process that holds a device, such as a FUSE disk or the traffic shaper's TUN. Ends with the host. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import type { Answer, Question, Questions } from './helper-protocol.ts';
 
@@ -20,7 +20,7 @@ export class Helper<Q extends Questions<Q>> {
     const [program = '', ...args] = command;
     this.#child = spawn(program, args, {
       stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
-      // A debugger's port or a test runner's hooks are not for it.
+      // Helpers must not inherit a debugger port or a test runner's hooks.
       env: { ...process.env, NODE_OPTIONS: '' },
     });
     this.#child.on('message', (raw) => this.#heard(raw as Answer));
@@ -35,7 +35,7 @@ export class Helper<Q extends Questions<Q>> {
     });
   }
 
-  /** `command` starts it; resolves when it is ready, rejects with the reason when it can't be. */
+  /** Starts a helper with `command`. Resolves when it is ready, or rejects with the reason for its failure. */
   static async start<Q extends Questions<Q>>(name: string, command: readonly string[]): Promise<Helper<Q>> {
     const helper = new Helper<Q>(name, command);
     await helper.#answer(0);
@@ -49,7 +49,7 @@ export class Helper<Q extends Questions<Q>> {
     return answer;
   }
 
-  /** Ends it; resolves when it is gone. */
+  /** Kills the helper and waits for its exit. */
   async stop(): Promise<void> {
     this.#child.kill('SIGKILL');
     await this.#gone;

@@ -1,6 +1,6 @@
 /**
- * The host of existing programs, whatever ground they stand on (`ground.ts`). Faults are made from
- * outside: by signals to all processes of a node, and by what the ground does to the links between them.
+ * Host for external programs, on any backend (`ground.ts`). Faults are injected from outside, by signalling all
+ * processes of a node and by having the backend manipulate the links between nodes.
  */
 import { mkdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -46,7 +46,7 @@ export interface ProgramHostOptions extends Omit<HostOptions, 'system' | 'bugs'>
   readonly disks: DiskPlan;
 }
 
-/** Starts every node; resolves when the system serves. Leaves nothing when it rejects. */
+/** Starts every node and resolves when the system is ready. Stops everything before rejecting. */
 export async function startProgramHost(ground: Ground, options: ProgramHostOptions): Promise<Host> {
   const host = new ProgramHost(ground, options);
   try {
@@ -67,7 +67,7 @@ class ProgramHost implements Host {
   readonly #ended = new AbortController();
   readonly #signal: AbortSignal;
   readonly #readiness: Readiness;
-  /** Questions that were not answered yet; a silent node is not asked again. */
+  /** Pending status requests. A node gets no new request until the previous one settles. */
   readonly #asking = new Map<NodeId, Promise<ProgramStatus | undefined>>();
   readonly #restarting = new Set<NodeId>();
   #isUp = false;
@@ -129,7 +129,7 @@ class ProgramHost implements Host {
         backingFolder: resolve(logs, 'data'),
         logs,
         onLine: (line) => this.#marks.look(line, id),
-        // Before all serve it is the start that fails, and says why.
+        // An exit during startup is reported as a startup failure instead.
         onEnd: (event) =>
           this.#isUp && onEvent(this.#restarting.has(id) ? { ...event, isRestarting: true } : event),
       });
@@ -158,7 +158,7 @@ class ProgramHost implements Host {
     await this.#readiness.atStart(nodes);
   }
 
-  /** Clients are spread evenly: a node without one could answer what it likes. */
+  /** Spreads clients evenly over the nodes, because a node without a client would go unchecked. */
   clientEnv(seed: number, client = 0): ClientEnv {
     return { ...this.#env(seed, 'clients'), home: this.nodes[client % this.nodes.length]! };
   }

@@ -1,4 +1,4 @@
-/** Marks of programs that know of none: a mark is reached when a node prints a line that shows it. */
+/** Marks for external programs: a mark is reached when a node prints a line that matches its pattern. */
 import type { NodeId } from '../../../systems/contract.ts';
 
 interface Waiter {
@@ -10,12 +10,12 @@ export class Marks {
   readonly #shown: readonly (readonly [mark: string, pattern: RegExp])[];
   readonly #waiting = new Set<Waiter>();
 
-  /** Mark → the regular expression that finds it in a line. */
+  /** `shows` maps each mark to a regular expression for output lines. */
   constructor(shows: { readonly [mark: string]: string }) {
     this.#shown = Object.entries(shows).map(([mark, pattern]) => [mark, new RegExp(pattern)]);
   }
 
-  /** The node that next reaches `mark`; undefined when `signal` fires first. */
+  /** Resolves with the next node to reach `mark`, or with undefined if `signal` aborts first. */
   next(mark: string, signal: AbortSignal): Promise<NodeId | undefined> {
     return new Promise((done) => {
       if (signal.aborted) return done(undefined);

@@ -1,6 +1,6 @@
 /**
- * Namespaces as the ground of programs: each node has a network, an address and a name of its own, in a stage
- * (`enter.ts`) that the harness is in already. Whatever is made here goes with the stage.
+ * Namespace backend for programs. Each node has its own network namespace, address and host name inside the sandbox
+ * (`enter.ts`) that the harness is already in. Everything created here disappears with the sandbox.
  */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -17,7 +17,7 @@ import { Processes, processesIn } from './processes.ts';
 import { Shaper } from './shaper.ts';
 import { bind, nameNodes, ownFolder, ownSharedMemory } from './stage.ts';
 
-/** What all of this is made with. */
+/** Required executables. */
 const TOOLS = [
   { name: 'ip', package: 'iproute2' },
   { name: 'nft', package: 'nftables' },
@@ -25,9 +25,9 @@ const TOOLS = [
 
 export interface NamespacesOptions {
   readonly nodes: readonly NodeId[];
-  /** Paths that a program or a client may use, so that the stage hides none of them. */
+  /** Paths that a program or client may use, which the sandbox must not hide. */
   readonly needed: readonly string[];
-  /** The run is to have slow or lossy links. */
+  /** Whether the run uses slow or lossy links. */
   readonly isShaped: boolean;
 }
 
@@ -65,7 +65,7 @@ export class Namespaces implements Ground {
 
   place(node: NodeId): Place {
     const network = this.#up.file(node);
-    // A host name of its own; each of these takes the other's place, so the process stays the program's.
+    // Give the node its own host name. Each wrapper execs the next, so the PID is the program's.
     const named = ['unshare', '--uts', 'sh', '-c', 'hostname "$0" 2>/dev/null; exec "$@"', node];
     return {
       processes: new Processes(processesIn(network)),
@@ -109,7 +109,7 @@ export class Namespaces implements Ground {
   }
 
   async down(): Promise<void> {
-    // The stage ends, and with it all of this.
+    // Nothing to do: everything disappears with the sandbox.
   }
 
   #startShaper(): Promise<Shaper> {

@@ -1,8 +1,8 @@
 /**
- * The stage's network: a network namespace for each node, a cable from it to the stage, and routes between
- * them. Routed and not bridged: so all packets pass one table of rules, which can also answer with a reset.
+ * The sandbox's network: a network namespace per node, a veth pair from each to the sandbox, and routes between them.
+ * Routing is used instead of bridging so that all packets pass one nftables table, which can also reply with a reset.
  *
- * Everything in here is made inside the stage, and is gone when the stage is.
+ * Everything is created inside the sandbox and disappears with it.
  */
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,14 +13,14 @@ import { runCommand } from './run-command.ts';
 import { MARK, SHAPER_DEVICE } from './shaper.ts';
 
 /**
- * After a cut TCP waits as long again as the cut took before it tries once more; newer kernels let a network
- * bound that.
+ * Caps TCP's retransmission timeout, on kernels that support this. Otherwise exponential backoff can delay recovery by
+ * as long as the cut lasted.
  */
 const LONGEST_WAIT = '/proc/sys/net/ipv4/tcp_rto_max_ms';
 const WAIT_MS = '1000';
 
 const TABLE = 'ip faultline';
-/** A cut link is an element of the set of its mode. */
+/** Name of the nftables set that holds the cut links of each mode. */
 const SETS = { stall: 'stalled', reset: 'refused' } as const;
 type SetOf = (typeof SETS)[keyof typeof SETS];
 
@@ -78,13 +78,13 @@ export class Network {
   readonly #folder: string;
   readonly #cuts = new Map<string, SetOf>();
 
-  /** `folder`: where files that stand for the namespaces may be. */
+  /** `folder` holds the namespace files. */
   constructor(nodes: readonly NodeId[], folder: string) {
     this.#nodes = nodes;
     this.#folder = folder;
   }
 
-  /** The file that stands for a node's network: `nsenter --net=FILE`. */
+  /** Returns the file of a node's network namespace, for `nsenter --net=FILE`. */
   file(node: NodeId): string {
     return join(this.#folder, `${node}.net`);
   }
@@ -108,7 +108,7 @@ export class Network {
     await runCommand(['unshare', `--net=${file}`, 'ip', 'link', 'set', 'lo', 'up']);
   }
 
-  /** What the stage does for its end of a node's cable. */
+  /** Returns the `ip` commands that create a node's veth pair and configure the sandbox's end. */
   #cable(node: NodeId): string {
     const name = `to-${this.#nodes.indexOf(node) + 1}`;
     return [
@@ -119,7 +119,7 @@ export class Network {
     ].join('\n');
   }
 
-  /** What a node's network does for its end. */
+  /** Configures the node's end of its veth pair. */
   async #connect(node: NodeId): Promise<void> {
     const address = addressOf(node, this.#nodes);
     const input = [
@@ -136,7 +136,7 @@ export class Network {
     if (mode === 'discard') throw new Error('a program has no messages of a known form to discard');
     const set = SETS[mode];
     const again = links.filter((link) => this.#cuts.has(this.#pair(link)));
-    // In one step: no packet passes a link that changes from one mode to the other.
+    // Use one transaction, so that no packet passes while a link changes mode.
     await this.#change([...this.#removals(again), ...elements('add', set, links.map(this.#pair))]);
     for (const link of links) this.#cuts.set(this.#pair(link), set);
   }

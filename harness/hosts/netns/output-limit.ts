@@ -2,14 +2,14 @@
 import { closeSync, ftruncateSync, openSync, readSync, statSync, writeSync } from 'node:fs';
 
 export const MAX_OUTPUT = 64 * 1024 * 1024;
-/** The start of the output usually shows the configuration, so a cut keeps it. */
+/** Bytes kept from the start of the output when truncating, because the start usually shows the configuration. */
 export const KEPT_OUTPUT = 16 * 1024 * 1024;
 const NOTICE =
   '\n[faultline: this file exceeded 64 MiB; the output between its first 16 MiB and here was removed]\n';
 
 const TAIL = 64 * 1024;
 
-/** Cuts `file` if it is too large. For output that no `OutputLog` follows. */
+/** Truncates `file` if it is too large. For output that no `OutputLog` follows. */
 export function limitOutput(file: string): void {
   if (sizeOf(file) > MAX_OUTPUT) cutOutput(file);
 }

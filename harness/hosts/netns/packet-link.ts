@@ -1,4 +1,4 @@
-/** One directed link whose packets are late, lost, doubled or overtaken: those that wait, in the order of their time. */
+/** A directed link that delays, drops, duplicates or reorders packets. Queues packets by delivery time. */
 import type { Endpoint, Shape } from '../../../nemesis/host.ts';
 import { DirectedLink } from '../process/directed-link.ts';
 import { setTimer } from '../process/timer.ts';
@@ -18,7 +18,7 @@ export class PacketLink {
     this.#link = new DirectedLink(from, to, Math.random);
     this.#deliver = deliver;
     this.#link.pipes.add({
-      modeChanged: () => undefined, // it is only ever shaped
+      modeChanged: () => undefined, // this link is shaped but never cut
       hasten: (latest) => {
         for (const waiting of this.#queue) waiting.due = Math.min(waiting.due, latest);
         this.#release();

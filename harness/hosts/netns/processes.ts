@@ -1,17 +1,17 @@
 /**
- * The processes of a node, however many there are. A process group is not enough to find them: programs start
- * sessions of their own, as PostgreSQL does for each connection.
+ * Signals all processes of a node. A process group is not enough to find them, because programs start their own
+ * sessions, as PostgreSQL does for each connection.
  */
 import { readdirSync, readFileSync, readlinkSync, statSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-/** A loaded machine may take long to deliver a signal; ms. */
+/** Timeout for a signal to take effect, in ms, generous for loaded machines. */
 const LIMIT = 10_000;
 
 const STOPPED = 'TtZX';
 const ENDED = 'ZX';
 
-/** All in a network namespace; `file`: what stands for it (`network.ts`). */
+/** Returns a function that lists the processes in the network namespace of `file` (`network.ts`). */
 export function processesIn(file: string): () => readonly number[] {
   const namespace = `net:[${statSync(file).ino}]`;
   return () =>
@@ -27,7 +27,7 @@ export class Processes {
     this.#find = find;
   }
 
-  /** Those that run or are stopped now; one that has ended and was not waited for is none. */
+  /** Returns the running and stopped processes, excluding zombies. */
   list(): readonly number[] {
     return this.#find().filter((pid) => !isAll(pid, ENDED));
   }
@@ -41,12 +41,12 @@ export class Processes {
     return this.#signal('SIGCONT', (pid) => !threadStates(pid).includes('T'));
   }
 
-  /** Resolves when none is left. */
+  /** Kills all processes and resolves when none is left. */
   kill(): Promise<void> {
     return this.#signal('SIGKILL', (pid) => isAll(pid, ENDED));
   }
 
-  /** Again until no process is left that it did not reach: one may fork meanwhile. */
+  /** Repeats the signal until it has taken effect on every process, because processes may fork meanwhile. */
   async #signal(signal: NodeJS.Signals, isReached: (pid: number) => boolean): Promise<void> {
     const deadline = performance.now() + LIMIT;
     for (;;) {
@@ -65,7 +65,7 @@ function send(pid: number, signal: NodeJS.Signals): void {
   try {
     process.kill(pid, signal);
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'ESRCH') throw error; // it ended meanwhile
+    if ((error as NodeJS.ErrnoException).code !== 'ESRCH') throw error; // ESRCH: already ended
   }
 }
 
@@ -73,13 +73,13 @@ function isAll(pid: number, states: string): boolean {
   return threadStates(pid).every((state) => states.includes(state));
 }
 
-/** State letters; none of a process that is gone. */
+/** Returns the state letters of a process's threads; empty if the process is gone. */
 function threadStates(pid: number): readonly string[] {
   try {
     return readdirSync(`/proc/${pid}/task`).flatMap((thread) => {
       try {
         const stat = readFileSync(`/proc/${pid}/task/${thread}/stat`, 'utf8');
-        return stat.charAt(stat.lastIndexOf(')') + 2); // the name before it may hold anything
+        return stat.charAt(stat.lastIndexOf(')') + 2); // the command name may contain ')'
       } catch {
         return [];
       }

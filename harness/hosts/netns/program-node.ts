@@ -1,4 +1,4 @@
-/** One node over all its incarnations, its folder and its user. Changes of a node are made one after the other. */
+/** Manages one program node across restarts, with its folder and user. Changes to a node are serialised. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve, sep } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -15,11 +15,11 @@ import type { Place } from './ground.ts';
 import { runCommand } from './run-command.ts';
 import type { User } from './user.ts';
 
-/** What a set-up step may take at most, ms: `initdb` on a busy machine took 14 s. */
+/** Timeout of a setup step, in ms. `initdb` has taken 14 s on a busy machine. */
 const SETUP_LIMIT = 120_000;
-/** How long a program gets to end in good order, ms; as long as containers give it. */
+/** Timeout of a graceful shutdown, in ms. Matches the usual default for containers. */
 const SHUTDOWN_LIMIT = 10_000;
-/** A program that ends because its disk has failed does so within this, ms. */
+/** Time to wait for a program to exit after a disk failure, in ms. */
 const HALT_LIMIT = 1000;
 /** A program that ends within this many ms of its start has failed to start, even if a weak readiness check passed. */
 const STARTUP_PERIOD = 2000;
@@ -32,14 +32,14 @@ export interface ProgramNodeOptions {
   readonly executables: ReadonlyMap<string, string>;
   readonly place: Place;
   readonly user: User | undefined;
-  /** Mounted over its folder, in runs with faults of disks. */
+  /** Disk mounted over the data folder, in runs with disk faults. */
   readonly disk: Disk | undefined;
   /** The absolute path of the data folder, bypassing `disk`. */
   readonly backingFolder: string;
-  /** Where its logs go. */
+  /** Folder for the node's logs. */
   readonly logs: string;
   readonly onLine: (line: string) => void;
-  /** It ended, and the host did not ask for that. */
+  /** Called when the program ends without the host asking it to. */
   readonly onEnd: (event: HostEvent) => void;
 }
 
@@ -48,7 +48,7 @@ export class ProgramNode {
   readonly clockAndDisk: ClockAndDisk;
   readonly #options: ProgramNodeOptions;
   #process: ProgramProcess | undefined;
-  /** How it came to have no process. */
+  /** State to report while there is no process. */
   #state: NodeState = 'down';
   #reason: string | undefined;
   #incarnation = 0;
@@ -76,12 +76,12 @@ export class ProgramNode {
     return seen === 'running' ? 'up' : seen === 'stopped' ? 'paused' : this.#endedBy();
   }
 
-  /** Whether it has printed, since its last start, that it serves; true where it need not. */
+  /** Whether the program has logged its readiness line since its last start. True if none is configured. */
   get hasLoggedReady(): boolean {
     return this.#says === undefined || this.#hasSaid;
   }
 
-  /** Why it ended by itself. */
+  /** Reason for the last exit, if the program ended on its own. */
   get reason(): string | undefined {
     return this.#reason;
   }
@@ -99,7 +99,7 @@ export class ProgramNode {
     }
   }
 
-  /** Starts its program; whether that serves, only its description knows. */
+  /** Starts the program without waiting for readiness. */
   start(): Promise<void> {
     return this.#change(async () => {
       if (this.#process !== undefined) throw new Error(`${this.id} is ${this.state}, so it can't be started`);
@@ -154,7 +154,7 @@ export class ProgramNode {
     });
   }
 
-  /** What it wrote stays, also what it did not sync: the machine goes on. */
+  /** Shuts the program down gracefully. Unsynced data is kept, because the machine stays up. */
   shutdown(): Promise<Ending> {
     return this.#change(async () => {
       const { stop = 'SIGTERM' } = this.#options.program;
@@ -164,7 +164,7 @@ export class ProgramNode {
     });
   }
 
-  /** Resolves when a program that ends because its disk has failed has ended. */
+  /** Sets the disk fault. When clearing one that caused errors, waits up to `HALT_LIMIT` ms for a resulting exit. */
   async trouble(trouble: DiskTrouble | null): Promise<void> {
     const wasTold = await this.clockAndDisk.trouble(trouble);
     if (trouble !== null || !wasTold) return;
@@ -173,15 +173,15 @@ export class ProgramNode {
     late.abort();
   }
 
-  /** For good. */
+  /** Stops the node permanently. */
   async stop(): Promise<void> {
     this.#stopped = true;
-    // Without its disk it can't be held up by it.
+    // Stop the disk too, so that the program cannot stay blocked on it.
     await Promise.all([this.#process?.kill(), this.clockAndDisk.stop()]);
     await this.#options.place.processes.kill();
   }
 
-  /** Runs a command to its end beside the program: in its place and folder, as its user. */
+  /** Runs a command to completion in the node's environment and data folder, as the node's user. */
   async run(command: Command): Promise<string> {
     if (this.#stopped) throw new Error('the host was stopped');
     const { argv, env = {} } = this.#inNode(command);
@@ -240,7 +240,7 @@ export class ProgramNode {
     this.#options.onEnd({ node: this.id, state, reason, isRestarting });
   }
 
-  /** What a program is that ended by itself. */
+  /** Returns the state of a program that ended on its own: 'halted' if a disk fault justifies the exit. */
   #endedBy(): 'halted' | 'exited' {
     return this.clockAndDisk.mayHalt ? 'halted' : 'exited';
   }

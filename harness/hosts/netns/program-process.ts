@@ -1,4 +1,4 @@
-/** One incarnation of a node's program, from its start to its end: its main process, and all that this started. */
+/** One incarnation of a node's program, from start to exit: the main process and its descendants. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { closeSync, fstatSync, openSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -13,26 +13,26 @@ import { OutputLog } from './output-log.ts';
 
 export interface ProgramProcessOptions {
   readonly node: NodeId;
-  /** Which start of the node this is, from 0. */
+  /** Number of earlier starts of the node. */
   readonly incarnation: number;
   readonly command: Command;
-  /** Where it runs. */
+  /** Working directory. */
   readonly cwd: string;
-  /** Where its logs go. */
+  /** Folder for the logs. */
   readonly logs: string;
   readonly place: Place;
   readonly onLine: (line: string) => void;
-  /** Once, when all of it is gone; `reason` is undefined when the host killed it, or asked it to end. */
+  /** Called once when all processes are gone. `reason` is undefined if the host killed or stopped the program. */
   readonly onEnd: (reason: string | undefined) => void;
 }
 
 export class ProgramProcess {
-  /** Resolves when all of it is gone. */
+  /** Resolves when all processes are gone. */
   readonly gone: Promise<void>;
   readonly #child: ChildProcess;
   readonly #output: OutputLog;
   readonly #processes: Place['processes'];
-  /** By the host, or asked by it to end. */
+  /** True if the host killed the program or asked it to stop. */
   #isOver = false;
   #ended = false;
   #how = '';
@@ -77,7 +77,7 @@ export class ProgramProcess {
     return this.#output.recentLines;
   }
 
-  /** What the operating system says of its main process. */
+  /** Returns the state of the main process, from `/proc`. */
   observe(): 'running' | 'stopped' | 'ended' {
     const state = this.#ended ? 'X' : stateOf(this.#child.pid ?? 0);
     if (state === undefined || state === 'Z' || state === 'X') return 'ended';
@@ -98,11 +98,11 @@ export class ProgramProcess {
     await this.gone;
   }
 
-  /** Asks its main process to end; what has not after `limit` ms, or is left then, is killed. */
+  /** Sends `signal` to the main process. Kills all processes after `limit` ms, or those left when it exits. */
   async end(signal: NodeJS.Signals, limit: number): Promise<Ending> {
     this.#isOver = true;
     this.#child.kill(signal);
-    await this.#processes.resume(); // one that is stopped could not hear it
+    await this.#processes.resume(); // a stopped process cannot handle the signal
     const late = new AbortController();
     const isLate = await Promise.race([
       this.gone.then(() => false),

@@ -1,4 +1,4 @@
-/** Waits until the nodes of a program serve: all of them at the start, or one after a restart. */
+/** Waits until a program's nodes are ready: all of them at the start, or one after a restart. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorText } from '../../../nemesis/holds.ts';
 import type { NodeId } from '../../../systems/contract.ts';

@@ -1,6 +1,6 @@
 /**
- * The process through which the packets of shaped links go: the kernel routes them into a device (TUN) that this
- * process holds. It keeps them as long as their link says, and gives them back to the kernel.
+ * Traffic shaper process. The kernel routes the packets of shaped links into a TUN device held by this process, which
+ * delays them according to their link and writes them back.
  *
  *   node shaper-main.js ADDRESSES DESCRIPTOR-OF-THE-DEVICE
  */
@@ -52,7 +52,7 @@ function deliver(packet: Uint8Array): void {
   try {
     writeSync(file, packet);
   } catch (error) {
-    // As on any network, what finds no room is lost.
+    // Drop the packet if buffers are full, as a real network would.
     const { EAGAIN, ENOBUFS } = constants.errno;
     if (![EAGAIN, ENOBUFS].includes(errnoOf(error))) throw error;
   }

@@ -1,7 +1,7 @@
-/** What the harness asks of the process that slows packets down. */
+/** IPC requests from the harness to the traffic shaper process. */
 import type { Endpoint, Link, Shape } from '../../../nemesis/host.ts';
 
-/** The IPv4 address of every end of a link. */
+/** IPv4 address of each endpoint. */
 export type Addresses = { readonly [endpoint: Endpoint]: string };
 
 export interface ShaperQuestions {

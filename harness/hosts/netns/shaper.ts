@@ -1,8 +1,8 @@
 /**
- * Delay, jitter, loss, duplicates and reordering of single links. Only the packets of shaped links are marked, and
- * only marked ones go through a process of ours (`shaper-main.ts`); the others don't notice it.
+ * Adds delay, jitter, loss, duplication and reordering to individual links. Only packets of shaped links are marked and
+ * routed through the shaper process (`shaper-main.ts`); other traffic is unaffected.
  *
- * It has to run in the run's own network namespace, through which all nodes reach each other.
+ * Must run in the run's own network namespace, through which all nodes reach each other.
  */
 import { execFile } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
@@ -16,10 +16,10 @@ import type { Addresses, ShaperQuestions } from './shaper-protocol.ts';
 const TUN = '/dev/net/tun';
 /** Name of the device that packets of shaped links are sent to, and come back from. */
 export const SHAPER_DEVICE = 'faultline';
-/** On packets that are on their way to it. */
+/** Firewall mark of packets bound for the shaper device. */
 export const MARK = '0x666c';
 
-/** Node can't ask for a device (it has no `ioctl`); perl does, and becomes Node with the device open. */
+/** Node has no `ioctl`, so Perl creates the TUN device and then executes Node with the device open. */
 const OPEN_DEVICE = `
   $^F = 255;
   open(my $tun, '+<', '${TUN}') or die "${TUN}: $!";
@@ -28,9 +28,9 @@ const OPEN_DEVICE = `
   exec(@ARGV, fileno($tun)) or die "$ARGV[0]: $!";`;
 
 /**
- * Addresses of the stage itself are looked up last: marked packets for them (the clients') must go to the device
- * first. What comes back has any node's address, so its source is not checked. A long queue: what finds it full
- * is lost, and no plan asked for that.
+ * Routing setup. Local addresses are looked up last, so that marked packets for the clients reach the device first.
+ * Reverse path filtering is off, because returning packets can have any node's source address. The queue is long,
+ * because an overflow would drop packets that the plan did not ask to drop.
  */
 const ROUTES = `
   ip link set ${SHAPER_DEVICE} up txqueuelen 10000
@@ -63,14 +63,14 @@ export class Shaper {
     this.#within = within;
   }
 
-  /** `within` is put before every command that it runs. */
+  /** Starts the shaper. `within` is prepended to every command that the shaper runs. */
   static async start(addresses: Addresses, within: readonly string[] = []): Promise<Shaper> {
     const main = fileURLToPath(builtModule(import.meta.url, 'shaper-main'));
     const program = [process.execPath, main, JSON.stringify(addresses)];
     const command = [...within, 'perl', '-e', OPEN_DEVICE, ...program];
     let helper: Helper<ShaperQuestions>;
     try {
-      closeSync(openSync(TUN, 'r+')); // perl would say why not on a stream that is not shown
+      closeSync(openSync(TUN, 'r+')); // check here, because Perl's error message would not be shown
       helper = await Helper.start<ShaperQuestions>('the process for slow links', command);
     } catch (error) {
       const why = `\`delay\` and \`packet\` need ${TUN} and perl on this host: ${errorText(error)}`;

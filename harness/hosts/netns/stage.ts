@@ -1,4 +1,4 @@
-/** The parts of a stage that are the same for every host in it: a place of its own, and names that resolve. */
+/** Sandbox setup shared by all hosts: a private folder and host name resolution. */
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join, sep } from 'node:path';
 import type { NodeId } from '../../../systems/contract.ts';
@@ -6,13 +6,13 @@ import { addressOf, CLIENTS_ADDRESS } from './addresses.ts';
 import { runCommand } from './run-command.ts';
 
 /**
- * Folders that a stage may hide behind an empty one. `/run` first: there are the sockets of the machine's own
- * services, which a program under test has no business with.
+ * Folders that the sandbox may cover with an empty tmpfs. `/run` is preferred, because that also hides the sockets of
+ * the machine's services from the program under test.
  */
 const PLACES = ['/run', '/media', '/srv', '/mnt'];
 const SHARED_MEMORY = '/dev/shm';
 
-/** Makes the stage's own folder. `needed`: paths that must stay visible. */
+/** Creates the sandbox's private folder. `needed` lists paths that must stay visible. */
 export async function ownFolder(needed: readonly string[]): Promise<string> {
   const place = PLACES.find((folder) => mayHide(folder, needed));
   if (place === undefined) throw new Error(`none of ${PLACES.join(', ')} is there to be used`);
@@ -32,7 +32,7 @@ function mayHide(folder: string, needed: readonly string[]): boolean {
   return existsSync(folder) && !needed.some((path) => `${path}${sep}`.startsWith(`${folder}${sep}`));
 }
 
-/** Makes the nodes' names and `clients` resolve, for every program in the stage. */
+/** Makes the node names and `clients` resolve for every program in the sandbox. */
 export async function nameNodes(nodes: readonly NodeId[], folder: string): Promise<void> {
   const names = nodes.map((node) => `${addressOf(node, nodes)} ${node}`);
   const file = join(folder, 'hosts');
@@ -41,7 +41,7 @@ export async function nameNodes(nodes: readonly NodeId[], folder: string): Promi
   await bind(file, '/etc/hosts');
 }
 
-/** Shows a file or folder also at another place. */
+/** Bind-mounts a file or folder. */
 export async function bind(from: string, to: string): Promise<void> {
   await runCommand(['mount', '--bind', from, to]);
 }

@@ -1,9 +1,9 @@
-/** Whether this machine lets a run have namespaces of its own: tried, with the very command that enters them. */
+/** Checks whether this machine supports sandboxes, by running the same command that a real run uses. */
 import { spawn } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { intoStage, STAGE_STDIO, stageEnvironment } from './enter.ts';
 
-/** What works is printed as a word. Nothing of it is seen outside of the stage, and all of it ends with the stage. */
+/** Prints one word for each feature that works. Has no effect outside the sandbox. */
 const SCRIPT = `
 command -v ip >/dev/null || { echo no-ip; exit; }
 command -v nft >/dev/null || { echo no-nft; exit; }
@@ -16,9 +16,9 @@ const LIMIT = 20_000;
 
 export interface Trial {
   readonly works: boolean;
-  /** Faults that more is needed for, and that work besides. */
+  /** Optional kinds of faults whose extra requirements are met. */
   readonly can: readonly ('links' | 'disks')[];
-  /** Where it does not work: what the machine said, and what would help. */
+  /** If sandboxes do not work: the error message, and in `hint` a suggested fix. */
   readonly why: string;
   readonly hint: string;
 }
@@ -51,7 +51,7 @@ function runInStage(
   });
 }
 
-/** By what commonly forbids it. */
+/** Returns a hint based on the common reasons why namespaces are denied. */
 function hintFor(): string {
   if (process.platform !== 'linux') return 'programs run on Linux; on other systems use a virtual machine';
   const restricted = '/proc/sys/kernel/apparmor_restrict_unprivileged_userns';

@@ -1,18 +1,18 @@
-/** Who runs a program that refuses to be run as root. An ordinary user runs everything as himself. */
+/** Selects the user for programs that refuse to run as root. A non-root harness runs everything as its own user. */
 import { runCommand } from './run-command.ts';
 
-/** There on every machine. */
+/** Fallback user that exists on every machine. */
 const ANYONE = 'nobody';
 
 export interface User {
-  /** Words before a command that make it his. */
+  /** Arguments to put before a command to run it as this user. */
   readonly prefix: readonly string[];
   readonly env: { readonly [name: string]: string };
-  /** Makes files and folders his, with what is in them. */
+  /** Recursively makes this user the owner of `paths`. */
   own(paths: readonly string[]): Promise<void>;
 }
 
-/** `name`: whom the program's description asks for; another one where there is none of that name. */
+/** Returns the user `name`, or `nobody` if there is no such user. Returns undefined without a name or root. */
 export async function userFor(name: string | undefined): Promise<User | undefined> {
   if (name === undefined || process.getuid?.() !== 0) return undefined;
   const ids = (user: string): Promise<string[]> =>

@@ -1,14 +1,14 @@
 /**
- * Machine code for x86-64 that shows another time than the true one: what `clock_gettime`, `gettimeofday` and
- * `time` of a process become. It asks the kernel and moves the answer; the monotonic clocks stay as they are.
+ * x86-64 machine code that replaces a process's `clock_gettime`, `gettimeofday` and `time`. It makes the system call
+ * and skews the result. Monotonic clocks are unchanged.
  *
- * Before the code stand its data, in 64-bit words: which of two skews counts (its place, 8 or 32), and the two:
- * offset (ns), since when (ns since 1970), and by how much the clock is too fast (a share, in 2^-32).
+ * The code is preceded by its data, in 64-bit words: the offset of the active skew (8 or 32), then two skews. Each has
+ * an offset (ns), a start time (ns since 1970) and a drift (rate - 1, in units of 2^-32).
  */
 const INSTRUCTIONS = [
-  // shown: takes the true time in rax (ns since 1970), returns there what the clock shows
+  // shown: converts the true time in rax (ns since 1970) to the skewed time, in rax
   '4c8d05c1ffffff', // lea r8, [rip + data]
-  '498b08', // mov rcx, [r8]; the place of the skew that counts
+  '498b08', // mov rcx, [r8]; offset of the active skew
   '4901c8', // add r8, rcx
   '4989c1', // mov r9, rax
   '492b4008', // sub rax, [r8 + 8]; since
@@ -17,7 +17,7 @@ const INSTRUCTIONS = [
   '4c01c8', // add rax, r9
   '490300', // add rax, [r8]; offset
   'c3', // ret
-  // split: makes of ns in rax whole seconds there, and the rest in rdx
+  // split: divides the ns in rax into seconds (rax) and remaining ns (rdx)
   '31d2', // xor edx, edx
   'b900ca9a3b', // mov ecx, 1000000000
   '48f7f1', // div rcx
@@ -83,7 +83,7 @@ const DATA = 7 * 8;
 
 export const CODE = Buffer.concat([Buffer.alloc(DATA), Buffer.from(INSTRUCTIONS.join(''), 'hex')]);
 
-/** Where in `CODE` stands what takes the place of each function. */
+/** Offset in `CODE` of the replacement for each function. */
 export const ENTRIES: { readonly [name: string]: number } = {
   __vdso_clock_gettime: 103,
   __vdso_gettimeofday: 155,

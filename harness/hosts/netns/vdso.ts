@@ -1,13 +1,13 @@
 /**
- * The wall clock of a single process, on Linux and x86-64. A program reads it by functions that the kernel maps into
- * each process (the vDSO), on pages of the process's own. They can be written through `/proc/PID/mem`: there the
- * functions are sent to `vdso-code.ts`. A process that is forked later inherits that, one that executes a program doesn't.
+ * Skews the wall clock of a single process on x86-64 Linux. Programs read the clock through functions that the kernel
+ * maps into each process (the vDSO). Writing through `/proc/PID/mem` redirects that process's private copy of these
+ * functions to `vdso-code.ts`. The patch survives `fork` but not `exec`.
  */
 import { closeSync, openSync, readFileSync, readSync, readdirSync, writeSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CODE, ENTRIES } from './vdso-code.ts';
 
-/** What a clock shows: ns, ns since 1970, and by how much it is too fast in 2^-32. */
+/** A clock skew: `offset` in ns, `since` in ns since 1970, and `gain` (rate - 1) in units of 2^-32. */
 export interface Shown {
   readonly offset: bigint;
   readonly since: bigint;
@@ -17,7 +17,7 @@ export interface Shown {
 const JUMP = 5;
 const SHOWN = 24;
 const STOP_TIMEOUT = 5000;
-/** Of threads that are in no code of the program's: stopped, waiting in the kernel, or gone. */
+/** States of threads that are not running user code: stopped, waiting in the kernel, or dead. */
 const STILL = new Set(['T', 't', 'D', 'Z', 'X']);
 
 export class ProcessClock {
@@ -31,7 +31,7 @@ export class ProcessClock {
     this.#base = base;
   }
 
-  /** Undefined when the process is gone, or has no clock of its own: a thread of the kernel, one that has ended. */
+  /** Patches a process's clock. Returns undefined if the process has ended or has no vDSO, like a kernel thread. */
   static async of(pid: number): Promise<ProcessClock | undefined> {
     let memory: number | undefined;
     try {
@@ -48,12 +48,12 @@ export class ProcessClock {
     }
   }
 
-  /** False too when the process has ended or executes another program by now. */
+  /** Returns whether the patch is present. False after the process has ended or called `exec`. */
   isInstalled(): boolean {
     return image().functions.every(({ at, jump }) => this.#read(at, JUMP)?.equals(jump));
   }
 
-  /** All threads see the one or the other, and nothing between. */
+  /** Switches the skew atomically: every thread sees either the old or the new one. */
   set({ offset, since, gain }: Shown): void {
     const { code } = image();
     const next = this.#read(code, 8)?.readBigInt64LE() === 8n ? 8 + SHOWN : 8;
@@ -61,7 +61,7 @@ export class ProcessClock {
     this.#write(code, words(BigInt(next)));
   }
 
-  /** What it shows as its memory has it; undefined when it is gone. */
+  /** Reads the active skew from the process's memory. Returns undefined if the process is gone. */
   read(): Shown | undefined {
     const { code } = image();
     const data = this.#read(code, 8 + 2 * SHOWN);
@@ -89,8 +89,8 @@ export class ProcessClock {
   }
 
   /**
-   * No thread may be among the bytes that are replaced: it would go on in the middle of the jump. So all are
-   * stopped for a moment, and let go on if one of them stands there.
+   * Runs `work` with all threads stopped. A thread stopped inside the replaced bytes would resume in the middle of the
+   * jump instruction, so in that case the process is resumed and stopped again.
    */
   async #whileStill(work: () => void): Promise<void> {
     const wasStopped = this.#threads().every(({ state }) => state === 'T');
@@ -119,7 +119,7 @@ export class ProcessClock {
     return readdirSync(`/proc/${this.#pid}/task`).map((thread) => {
       try {
         const stat = readFileSync(`/proc/${this.#pid}/task/${thread}/stat`, 'utf8');
-        // Its last field is where the thread goes on; it reads `running` while it does.
+        // The last field is the program counter. The file reads `running` while the thread runs.
         const call = readFileSync(`/proc/${this.#pid}/task/${thread}/syscall`, 'utf8');
         return {
           state: stat.charAt(stat.lastIndexOf(')') + 2),
@@ -136,7 +136,7 @@ export class ProcessClock {
     try {
       return readSync(this.#memory, bytes, 0, length, this.#base + at) === length ? bytes : undefined;
     } catch {
-      return undefined; // another program has taken its place
+      return undefined; // the process has called exec
     }
   }
 
@@ -147,14 +147,14 @@ export class ProcessClock {
 
 interface Image {
   readonly bytes: Buffer;
-  /** Where `CODE` goes: the end of the last page, behind all that is used. */
+  /** Offset for `CODE`: unused space at the end of the last page. */
   readonly code: number;
   readonly functions: readonly { readonly at: number; readonly jump: Buffer }[];
 }
 
 let known: Image | undefined;
 
-/** The vDSO as the kernel gives it to every 64-bit process, read from our own. */
+/** Returns the vDSO that every 64-bit process gets, read from this process. */
 function image(): Image {
   return (known ??= readImage());
 }
@@ -180,7 +180,7 @@ function readImage(): Image {
   return { bytes, code, functions };
 }
 
-/** Where the last segment that is loaded ends, in an ELF file. */
+/** Returns the end offset of the last loadable segment of an ELF file. */
 function endOfUse(elf: Buffer): number {
   const [headers, size, count] = [
     Number(elf.readBigUInt64LE(0x20)),
@@ -195,7 +195,7 @@ function endOfUse(elf: Buffer): number {
   return Math.max(...ends);
 }
 
-/** The functions that an ELF file offers, and where they are. */
+/** Returns the dynamic symbols of an ELF file and their addresses. */
 function symbolsOf(elf: Buffer): ReadonlyMap<string, number> {
   const word = (at: number): number => Number(elf.readBigUInt64LE(at));
   const [sections, size, count] = [word(0x28), elf.readUInt16LE(0x3a), elf.readUInt16LE(0x3c)];

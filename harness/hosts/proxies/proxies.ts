@@ -1,6 +1,6 @@
 /**
- * The ground of programs where namespaces are refused: each node has a loopback address of its own, and others reach
- * it through a door of the link fabric. So a program has to tell the others the door, and not where it listens.
+ * Backend for programs on machines without namespaces. Each node listens on its own loopback address and is reached
+ * through a proxy address, so a program must advertise the proxy address instead of its listening address.
  */
 import { mkdtempSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -19,13 +19,13 @@ import { newSecret } from '../process/secret.ts';
 import { Supervisor } from '../process/supervisor.ts';
 import { MAX_PROXIED_NODES } from './limits.ts';
 
-/** A socket's path may have 107 characters, its name included. */
+/** Maximum data folder path length. A Unix socket path, including the file name, is limited to 107 characters. */
 const LONGEST_PATH = 80;
 const NODE_MARK = 'FAULTLINE_NODE';
 
 export interface ProxiesOptions {
   readonly nodes: readonly NodeId[];
-  /** At which nodes take connections. */
+  /** Ports on which nodes accept connections. */
   readonly ports: readonly number[];
   readonly seed: number;
   readonly onStranger: (node: NodeId) => void;
@@ -33,7 +33,7 @@ export interface ProxiesOptions {
 
 export class Proxies implements Ground {
   readonly #options: ProxiesOptions;
-  /** In the environment of all that the run starts, so that it is found when the harness is gone. */
+  /** Marker in the environment of every process of the run, so that leftovers can be found after the harness dies. */
   readonly #run = newSecret();
   #fabric: Fabric | undefined;
   #supervisor: Supervisor | undefined;
@@ -121,7 +121,7 @@ export class Proxies implements Ground {
     return this.#up.ask({ kind: 'counters', links });
   }
 
-  /** The supervisor ends last, and with it whatever the run has left: daemons, programs of clients, a folder. */
+  /** Stops the supervisor last, which cleans up leftover daemons, client programs and the temporary folder. */
   async down(): Promise<void> {
     await this.#fabric?.stop();
     await this.#supervisor?.stop();
@@ -131,12 +131,12 @@ export class Proxies implements Ground {
     return `${this.#run}/${node}`;
   }
 
-  /** Where a node's program listens. */
+  /** Returns the address that a node's program listens on. */
   #listens(node: NodeId): string {
     return loopback(this.#options.nodes.indexOf(node));
   }
 
-  /** Where the others reach it. */
+  /** Returns the proxy address through which others reach a node. */
   #door(node: NodeId): string {
     return loopback(MAX_PROXIED_NODES + this.#options.nodes.indexOf(node));
   }
@@ -147,5 +147,5 @@ export class Proxies implements Ground {
   }
 }
 
-/** From here the harness asks nodes for their status. */
+/** Source address of the harness's status requests. */
 const WATCH = loopback(2 * MAX_PROXIED_NODES);

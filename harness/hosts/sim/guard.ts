@@ -1,13 +1,11 @@
 /**
- * Keeps node code to its `Env` while it is simulated. A node that read a real clock, drew real
- * randomness or went on behind the simulation's back would run differently each time, and it would not be
- * clear why: so the first such use ends the run, with the place where it happened.
+ * Restricts simulated node code to its `Env`. A node that used a real clock, real randomness or asynchronous work would
+ * behave differently in each run for no visible reason, so the first such use ends the run with a stack trace.
  *
- * The globals are guarded, for this thread, from the first simulation on; outside of a node's handler they
- * are what they always were.
+ * The first simulation installs guards on this thread's globals. Outside a node's handler they behave as usual.
  */
 
-/** Node code did what it must not; the run proves nothing. */
+/** Node code used a nondeterministic API, which invalidates the run. */
 export class NondeterminismError extends Error {
   constructor(node: string, what: string, instead: string) {
     super(
@@ -17,13 +15,13 @@ export class NondeterminismError extends Error {
   }
 }
 
-/** The node whose handler runs now. */
+/** The node whose handler is running. */
 let inside: string | undefined;
-/** The first offence, kept because a node may catch what is thrown at it. */
+/** The first violation, saved because the node may catch the thrown error. */
 let offence: NondeterminismError | undefined;
 let isWrapped = false;
 
-/** Runs node code; throws `NondeterminismError` where it touched what it must not, caught by it or not. */
+/** Runs node code. Throws `NondeterminismError` if the code used a guarded API, even if it caught the error. */
 export function asNode<A>(node: string, code: (given: A) => unknown, given: A): void;
 export function asNode<A, B, C>(
   node: string,
@@ -54,7 +52,7 @@ export function asNode<A, B, C>(
   }
 }
 
-/** Runs what is the harness's own and is called from within a handler: it may use whatever it likes. */
+/** Runs harness code from within a node's handler, with the guards disabled. */
 export function asHarness(code: () => void): void {
   const outer = inside;
   inside = undefined;
@@ -65,7 +63,7 @@ export function asHarness(code: () => void): void {
   }
 }
 
-/** To be called by what only a handler may use: a node that comes from a promise of its own is caught here. */
+/** Throws unless one of the node's handlers is running. Detects `Env` calls from a promise continuation. */
 export function onlyInHandler(node: string, what: string): void {
   if (inside === node) return;
   throw new NondeterminismError(node, `env.${what} outside of a handler`, 'handlers are synchronous');
@@ -107,11 +105,11 @@ function wrapGlobals(): void {
 }
 
 /**
- * Only while a node's handler runs is it anything else than it was. It is a property that answers, not
- * another function in the old one's place: others replace these functions too and put back what they found
- * (test runners do, now and then in the wrong order), which must not take the guard away.
+ * Makes a function throw while a node's handler runs. Uses an accessor instead of replacing the function, because other
+ * code also replaces and restores these functions (test runners sometimes in the wrong order), which must not remove
+ * the guard.
  *
- * Properties of the function (`setTimeout[promisify.custom]`, `hrtime.bigint`) stay on it.
+ * Properties of the function (`setTimeout[promisify.custom]`, `hrtime.bigint`) are preserved.
  */
 function wrap<K extends PropertyKey>(
   owner: Record<K, unknown>,
@@ -127,7 +125,7 @@ function wrap<K extends PropertyKey>(
   });
 }
 
-/** A function in the old one's place, as libraries that load later copy the property as they find it. */
+/** Guards `then` with a replacement function, not an accessor, because libraries loaded later copy the property. */
 function wrapThen(): void {
   const property = Object.getOwnPropertyDescriptor(Promise.prototype, 'then')!;
   const then = property.value as typeof Promise.prototype.then;
@@ -155,7 +153,7 @@ function wrapDate(instead: string): void {
   });
 }
 
-/** What stands under `name` is `inNode(current)` for a node, and the current value for all others. */
+/** Defines an accessor that returns `inNode(current)` to node code and the current value to all other code. */
 function guard<K extends PropertyKey>(
   owner: Record<K, unknown>,
   name: K,
@@ -170,7 +168,7 @@ function guard<K extends PropertyKey>(
       current = value;
     },
   });
-  // With a getter the engine keeps the object as a dictionary, and `Math.max` takes ten times as long. What is a
-  // prototype it makes quick again.
+  // A getter puts the object into V8's dictionary mode, making `Math.max` ten times slower. Using the object as a
+  // prototype restores fast properties.
   Object.create(owner as object);
 }

@@ -1,7 +1,6 @@
 /**
- * The simulated host: nodes, clients, network and disks in one thread, on a virtual clock. What happens is
- * fixed by the seeds and by what is asked of it, to the last byte; nothing of it is an operating system's
- * process, file or socket.
+ * The simulated host. Nodes, clients, network and disks run in one thread on a virtual clock, without real processes,
+ * files or sockets. A run is fully determined by the seeds and the calls made to the host.
  */
 import {
   CLIENTS,
@@ -48,13 +47,13 @@ export interface SimOptions {
   readonly onLog?: (node: NodeId, event: string, data: { readonly [key: string]: Json }) => void;
   readonly onMark?: (node: NodeId, mark: string) => void;
   readonly onFate?: FateListener;
-  /** Hears of every event and every draw. */
+  /** Called for every event and every random draw. */
   readonly trace?: Trace;
-  /** Nodes' timers wait for `SimNode.fireTimer`. */
+  /** If true, node timers fire only through `SimNode.fireTimer`. */
   readonly handTimers?: boolean;
 }
 
-/** Hears of each message once it has arrived or is lost for good; `sent`: ms. `body` is the receiver's from then on. */
+/** Called when a message is delivered or finally lost. `sent` is in ms. The receiver owns `body` afterwards. */
 export type FateListener = (
   fate: 'ok' | 'cut' | 'lost' | 'down',
   sent: number,
@@ -63,7 +62,7 @@ export type FateListener = (
   body: Message,
 ) => void;
 
-/** From one node to another. */
+/** Route from one node to another. */
 interface Way {
   readonly link: LinkState;
   readonly from: NodeId;
@@ -144,17 +143,17 @@ export class SimHost implements Host {
     for (const node of this.#nodes.values()) node.start();
   }
 
-  /** Lets virtual time pass for as long as `work` takes, for `limit` ms at most. */
+  /** Advances virtual time until `work` settles, up to `limit` ms. */
   drive<T>(limit: number, work: Promise<T>): Promise<T> {
     return drive(this.queue, this.timeline, limit, work);
   }
 
-  /** How often each mark was reached, by any node, in the order of their names. */
+  /** Number of times each mark was reached by any node, sorted by name. */
   get marks(): { readonly [mark: string]: number } {
     return this.#marks.counts;
   }
 
-  /** A node, to look into. */
+  /** Returns a node for inspection. */
   at(id: NodeId): SimNode {
     const node = this.#nodes.get(id);
     if (node === undefined) throw new Error(`no node is named ${JSON.stringify(id)}`);
@@ -194,7 +193,7 @@ export class SimHost implements Host {
     this.at(node).resume();
   }
 
-  /** Half of the crashes lose all that was not synced, the others what the disk's draws say. */
+  /** Half of all crashes lose all unsynced data; the others keep a random prefix. */
   async crash(node: NodeId): Promise<void> {
     this.crashNow(node, this.#crashes(`${node} loses all`) < 0.5 ? LOSE_ALL : this.#someSurvives);
   }
@@ -215,7 +214,7 @@ export class SimHost implements Host {
   async status(node: NodeId): Promise<NodeStatus | undefined> {
     const status = this.at(node).status();
     if (status?.facts === undefined) return status;
-    // A copy, as it would arrive from a process: a recorded status must not change with the node.
+    // Copy the facts, as IPC would, so that a recorded status does not change with the node.
     return { ...status, facts: JSON.parse(JSON.stringify(status.facts)) as Json };
   }
 
@@ -282,12 +281,12 @@ export class SimHost implements Host {
   }
 }
 
-/** The same text. The engine compares texts that were the names of members by where they are, and others letter by letter. */
+/** Interns a string. V8 compares property names by address, but other strings character by character. */
 function asMemberName(text: string): string {
   return Object.keys({ [text]: 0 })[0]!;
 }
 
-/** Every directed pair of nodes, and both ways between the clients and each node. */
+/** Returns links for every directed pair of nodes, and in both directions between the clients and each node. */
 function linksOf(nodes: readonly NodeId[]): Link[] {
   return nodes.flatMap((from) => [
     { from: CLIENTS, to: from },

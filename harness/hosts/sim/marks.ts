@@ -1,4 +1,4 @@
-/** The marks that nodes reached: how often each, and who waits for one. */
+/** Counts the marks that nodes reach and notifies the callers waiting for them. */
 import type { NodeId } from '../../../systems/contract.ts';
 
 type Waiter = (node: NodeId | undefined) => void;
@@ -19,7 +19,7 @@ export class Marks {
     for (const waiter of waiters) waiter(node);
   }
 
-  /** The node that next reaches `mark`, told to `waiter`; undefined when `signal` fires first. */
+  /** Calls `waiter` with the next node to reach `mark`, or with undefined if `signal` aborts first. */
   next(mark: string, signal: AbortSignal, waiter: Waiter): void {
     if (signal.aborted) {
       waiter(undefined);

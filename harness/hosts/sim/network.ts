@@ -1,10 +1,10 @@
 /**
- * The links of a simulation, one for each directed pair of nodes and each way between the clients and a
- * node. A message leaves as a copy, takes the time its link's stream draws (each link is as long as its
- * first draw says), and arrives in the order of sending, unless the link is told to lose, double or reorder.
+ * The simulated network: one link per directed pair of nodes, and one in each direction between the clients and each
+ * node. Messages are copied when sent. Their latency comes from the link's random stream, whose first draw sets the
+ * link's length. They arrive in order, unless loss, duplication or reordering is configured.
  *
- * A cut works at the far end, where the message would arrive: `stall` holds what comes until the heal, as
- * TCP's retransmission would; `discard` and `reset` lose it.
+ * Cuts apply on arrival: `stall` holds messages until the link is healed, like TCP retransmission, while `discard` and
+ * `reset` drop them.
  */
 import type { CutMode, Link, LinkCounters, Shape } from '../../../nemesis/host.ts';
 import type { Message } from '../../../systems/contract.ts';
@@ -14,42 +14,42 @@ import type { EventQueue } from './event-queue.ts';
 import { serialise, type Serialised } from './serialise.ts';
 import { QUIET, type NetworkSettings } from './settings.ts';
 
-/** Bytes that wait in a stalled link, and messages under way on any; what comes beyond that is lost. */
+/** Maximum bytes held by a stalled link, and maximum messages in flight per link. The excess is dropped. */
 const MAX_HELD = 64 * 1024 * 1024;
 const MAX_UNDER_WAY = 100_000;
-/** The shortest link has this share of the range of latencies, the longest all of it. */
+/** Fraction of the latency range that the shortest link uses. The longest link uses the whole range. */
 const SHORTEST = 0.2;
-/** How much longer than the longest latency a message is held back that others are to overtake. */
+/** Maximum extra delay of a reordered message, as a multiple of the maximum latency. */
 const REORDERED = 4;
 
-/** Lets a message in where it was sent to. */
+/** Delivers a message to its receiver. */
 export type Arrive<Given> = (json: Message, given: Given) => void;
 
-/** A message on its way, which is the event of its arrival as well: one object for both, as there are so many. */
+/** A message in flight. Doubles as its own arrival event, to save an allocation per message. */
 export interface Parcel extends SimEvent {
   readonly message: Serialised;
   readonly arrive: Arrive<unknown>;
-  /** What that is called with: cheaper than a function that holds it. */
+  /** Argument for `arrive`. Storing it is cheaper than allocating a closure. */
   readonly receiver: unknown;
-  /** When, ms, where there is a listener; and for which client, where it is a client's. */
+  /** Send time in ms, set only if there is a listener. `client` names the client involved, if any. */
   readonly sent: number;
   readonly client: string | undefined;
 }
 
-/** Hears what becomes of a message, before its receiver does. */
+/** Called with a message's fate, before the receiver gets the message. */
 export type Listener = (fate: 'ok' | 'cut' | 'lost', link: Link, parcel: Parcel) => void;
 
-/** A class, so that all have one layout from the beginning: every message reads and writes these. */
+/** A class, so that all instances share one shape from the start. These fields are accessed for every message. */
 export class LinkState implements Link {
   readonly from: Link['from'];
   readonly to: Link['to'];
   readonly name: string;
   readonly draw: Draw;
-  /** How long the link is: its share of the range of latencies. */
+  /** Fraction of the latency range that this link uses. */
   readonly length: number;
   cut: CutMode | undefined = undefined;
   shape: Shape | undefined = undefined;
-  /** When the last message arrives that keeps its place. */
+  /** Arrival time of the last in-order message. */
   last = 0;
   readonly held: Parcel[] = [];
   heldBytes = 0;
@@ -73,12 +73,12 @@ export class Network {
   readonly links: readonly Link[];
   readonly #links = new Map<string, Map<string, LinkState>>();
   /**
-   * A test that drives a simulation by hand stands before the far ends, gets each message that comes there, and
-   * lets it in by `admit`: at once, later or never.
+   * Hook for tests that drive a simulation manually. Intercepts each arriving message, which the test can deliver with
+   * `admit` immediately, later or never.
    */
   gate: ((link: LinkState, parcel: Parcel) => void) | undefined;
   listener: Listener | undefined;
-  /** For the listener: what was held back and has not arrived. */
+  /** Stalled messages that have not been delivered. Tracked only for the listener. */
   readonly #stalled = new Map<Parcel, Link>();
 
   constructor(
@@ -98,14 +98,14 @@ export class Network {
     }
   }
 
-  /** The state of a link, to keep where it is used often. Throws for one that there is not. */
+  /** Returns a link's state, which callers may cache. Throws if the link does not exist. */
   link(from: string, to: string): LinkState {
     const link = this.#links.get(from)?.get(to);
     if (link === undefined) throw new Error(`no link ${from}→${to}`);
     return link;
   }
 
-  /** `arrive` is called for each time the message arrives; `once`: never twice; `client`: whose it is. */
+  /** Sends a message and calls `arrive` per delivery. `once` prevents duplicates; `client` is for the listener. */
   send<Given>(
     link: LinkState,
     message: Serialised,
@@ -131,7 +131,7 @@ export class Network {
     }
   }
 
-  /** A message has come to the far end of its link: it arrives, unless the link is cut. */
+  /** Delivers a message that has reached the end of its link, unless the link is cut. */
   admit(link: LinkState, parcel: Parcel): void {
     const { json, size } = parcel.message;
     if (link.cut !== undefined) {
@@ -166,7 +166,7 @@ export class Network {
     }
   }
 
-  /** Nothing will arrive any more: what a stall held back until now is lost. */
+  /** Reports all messages that are still stalled as cut. */
   close(): void {
     for (const [parcel, link] of this.#stalled) this.listener?.('cut', link, parcel);
   }
@@ -175,7 +175,7 @@ export class Network {
     for (const link of this.#of(links)) link.shape = shape ?? undefined;
   }
 
-  /** Whether a system recovers is only asked on a network that is well. */
+  /** Removes background network faults, because recovery is only checked on a healthy network. */
   calm(): void {
     const { latency } = this.#settings;
     this.#settings = { ...QUIET, latency: latency.max <= QUIET.latency.max ? latency : QUIET.latency };
@@ -222,14 +222,14 @@ export class Network {
     return parcel;
   }
 
-  /** One function for all messages, and not one for each. */
+  /** Shared by all messages, to avoid a closure for each. */
   readonly #arrive = (link: LinkState, parcel: Parcel): void => {
     link.underWay--;
     if (this.gate === undefined) this.admit(link, parcel);
     else this.gate(link, parcel);
   };
 
-  /** Mostly near the least, with a tail up to the greatest: the cube of a uniform draw. */
+  /** Returns a latency near the minimum, with a tail up to the maximum (the cube of a uniform draw). */
   #latency(link: LinkState, outOfOrder: boolean): number {
     const { min, max } = this.#settings.latency;
     const tail = link.draw('latency');
@@ -243,11 +243,11 @@ export class Network {
     return latency;
   }
 
-  /** Two causes, either of which is enough. No draw where neither can be. */
+  /** Decides an event with two independent causes. Draws no random number if both have probability 0. */
   #happens(link: LinkState, what: string, always: number, shaped: number | undefined): boolean {
     const chance = shaped === undefined ? always : 1 - (1 - always) * (1 - shaped);
     if (chance <= 0 || link.draw(what) >= chance) return false;
-    // What the network does at any time is no fault's doing.
+    // Background misbehaviour alone does not count as the effect of a fault.
     if (shaped !== undefined) link.mangled++;
     return true;
   }

@@ -1,7 +1,6 @@
 /**
- * One node of a simulation over all its lives: its `Env`, its disk, and what a pause, a crash and a
- * restart do to it. Its handlers run one at a time, each to its end, guarded against whatever a
- * simulation could not repeat.
+ * One simulated node across restarts: its `Env`, its disk, and pause, crash and restart. Handlers run one at a time,
+ * each to completion, and are guarded against nondeterminism.
  */
 import { extended } from '../../../history/extended.ts';
 import type { NodeState, Skew } from '../../../nemesis/host.ts';
@@ -25,7 +24,7 @@ import type { SimEvent } from './event.ts';
 import type { EventQueue } from './event-queue.ts';
 import { asHarness, asNode, NondeterminismError, onlyInHandler } from './guard.ts';
 
-/** What reaches a paused node waits for it, up to here; what comes beyond is lost. */
+/** Maximum events queued for a paused node. Further events are dropped. */
 const MAX_WAITING = 1_000_000;
 
 export interface SimNodeOptions {
@@ -41,9 +40,9 @@ export interface SimNodeOptions {
   readonly reply: (from: NodeId, request: RequestId, response: Message) => void;
   readonly onLog: ((node: NodeId, event: string, data: { readonly [key: string]: Json }) => void) | undefined;
   readonly onMark: (node: NodeId, mark: string) => void;
-  /** It ended by itself: its handlers threw, or it called `env.halt`. */
+  /** Called when the node ends on its own, because a handler threw or called `env.halt`. */
   readonly onEnd: (node: NodeId, state: 'halted' | 'exited', reason: string) => void;
-  /** Its timers wait for `fireTimer`. */
+  /** If true, timers fire only through `fireTimer`. */
   readonly handTimers?: boolean;
 }
 
@@ -61,13 +60,13 @@ export class SimNode {
   readonly #queue: EventQueue;
   #node: Node | undefined;
   #state: NodeState = 'down';
-  /** Counts lives. What was meant for an earlier one never reaches a later one. */
+  /** Generation, incremented on every start and end. Events for an earlier generation are never delivered. */
   #life = 0;
   #timers = new Map<TimerId, Timer>();
   #lastTimer = 0;
-  /** While paused: what happens to the node once it goes on. */
+  /** Events queued while paused, to run on resume. */
   #waiting: (() => void)[] = [];
-  /** What the handler that runs asked of the disk in vain. */
+  /** Disk requests of the running handler that failed. */
   #failures: DiskCompletion[] = [];
   #isTelling = false;
   #skew: { readonly offset: number; readonly rate: number; readonly since: number } | undefined;
@@ -95,7 +94,7 @@ export class SimNode {
     return this.#state;
   }
 
-  /** The running node, to look at; undefined while there is none. */
+  /** The node instance, for inspection. Undefined while the node is down. */
   get node(): Node | undefined {
     return this.#node;
   }
@@ -109,7 +108,7 @@ export class SimNode {
     this.#life++;
     this.#timers = new Map();
     this.#state = 'up';
-    // What a node that ended by itself left unsynced.
+    // Discard the unsynced data of a node that ended on its own.
     this.disk.crash(LOSE_ALL);
     const { system, config } = this.#options;
     this.#guarded(
@@ -136,13 +135,13 @@ export class SimNode {
     for (const happen of waiting) happen();
   }
 
-  /** The node is gone at once; of what it had not made durable, what `survival` leaves remains. */
+  /** Ends the node immediately. `survival` decides which unsynced data remains. */
   crash(survival: Survival): void {
     this.#end('down');
     this.disk.crash(survival);
   }
 
-  /** Lets `handler` run on this life of the node, once it isn't paused. Lost when the node is down. */
+  /** Runs `handler` on the node, or queues it while the node is paused. Does nothing if the node is down. */
   toNode(handler: (node: Node) => void): void;
   toNode<A>(handler: (node: Node, given: A) => void, given: A): void;
   toNode<A, B>(handler: (node: Node, given: A, more: B) => void, given: A, more: B): void;
@@ -152,7 +151,7 @@ export class SimNode {
     } else if (this.#state === 'paused') this.#keep(handler, given as A, more as B);
   }
 
-  /** Apart: a function that keeps what it is called with takes memory at every call. */
+  /** Separate from `toNode`, because capturing parameters in a closure would allocate on every call. */
   #keep<A, B>(handler: (node: Node, given: A, more: B) => void, given: A, more: B): void {
     if (this.#waiting.length < MAX_WAITING) this.#waiting.push(() => this.toNode(handler, given, more));
   }
@@ -172,7 +171,7 @@ export class SimNode {
     return status;
   }
 
-  /** Fires the one of the node's timers that is due first. */
+  /** Fires the node's earliest timer. */
   fireTimer(): void {
     let first: [TimerId, Timer] | undefined;
     for (const timer of this.#timers) if (first === undefined || timer[1].due < first[1].due) first = timer;
@@ -185,7 +184,7 @@ export class SimNode {
     this.#skew = skew === null ? undefined : extended(skew, { since: this.#queue.now });
   }
 
-  /** What its clock shows, ms. */
+  /** Returns the node's clock reading, in ms. */
   now(): number {
     const { now } = this.#queue;
     if (this.#skew === undefined) return now;
@@ -193,7 +192,7 @@ export class SimNode {
     return since + (now - since) * rate + offset;
   }
 
-  /** A node whose code throws ends, as its process would; code that can't be simulated ends the run. */
+  /** Runs node code. An exception ends the node, as it would end a process; nondeterminism ends the run. */
   #guarded<A, B, C>(code: (given: A, more: B, last: C) => void, given: A, more: B, last: C): void {
     const life = this.#life;
     try {
@@ -206,9 +205,9 @@ export class SimNode {
   }
 
   /**
-   * Right after the handler, so that no pause comes between, and the end of a disk's trouble means that all
-   * of it was told. What is asked anew because of it fails a little later, or a node that tries again at
-   * once would do so for ever.
+   * Delivers disk failures right after the handler, so that no pause can intervene and all failures have been reported
+   * by the time a disk fault ends. Failures of immediate retries are delayed, or a node that retries at once would loop
+   * forever.
    */
   #tellFailures(): void {
     const failures = this.#failures;
@@ -232,7 +231,7 @@ export class SimNode {
       reason: error instanceof Error ? (error.stack ?? error.message) : String(error),
     });
     this.#end('exited');
-    // Without the stack: it names places on this machine, and a history is the same everywhere.
+    // Omit the stack: it contains local paths, and a history must be identical on every machine.
     this.#options.onEnd(this.id, 'exited', String(error));
   }
 
@@ -248,7 +247,7 @@ export class SimNode {
 
   readonly #fire = (timer: TimerId, life: number): void => this.toNode(this.#onTimer, timer, life);
 
-  /** A timer that was due may still be cancelled before a paused node gets to it. */
+  /** A due timer can still be cancelled before a paused node handles it. */
   readonly #onTimer = (node: Node, timer: TimerId, life: number): void => {
     if (this.#life === life && this.#timers.delete(timer)) node.onTimer(timer);
   };
@@ -257,7 +256,7 @@ export class SimNode {
     const { id, peers, draw, send, reply, onLog, onMark, onEnd, handTimers } = this.#options;
     const life = this.#life;
     const label = `${id} timer`;
-    /** A call of a life that is over, or from outside of a handler, is none of the node's. */
+    /** Throws outside a handler. Returns false if this `Env` belongs to an earlier generation of the node. */
     const mustBeHandler = (what: string): boolean => {
       onlyInHandler(id, what);
       return this.#life === life;

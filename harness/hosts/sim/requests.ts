@@ -1,6 +1,6 @@
 /**
- * What clients ask of nodes, as it crosses the network: how each request ends must never claim more than
- * a client could know. `not-sent` only where nothing of it left; else an answer, or doubt.
+ * Client requests over the simulated network. An outcome must never claim more than a client could know: `not-sent`
+ * only if nothing was sent, and otherwise a reply or the indeterminate `no-answer`.
  */
 import { CLIENTS } from '../../../nemesis/host.ts';
 import type { Answer, ClientEnv, Message, Node, NodeId, RequestId } from '../../../systems/contract.ts';
@@ -18,28 +18,28 @@ interface Seat {
   readonly node: SimNode;
   readonly there: LinkState;
   readonly back: LinkState;
-  /** What it is called when the node does not listen. */
+  /** Event label for a refused connection. */
   readonly refusal: string;
 }
 
-/** The event of its timeout as well. */
+/** A pending request. Doubles as its own timeout event. */
 interface Open extends SimEvent {
   readonly request: RequestId;
   readonly seat: Seat;
-  /** The node's, when it was asked. */
+  /** The node's generation when the request was sent. */
   readonly life: number;
   readonly client: string | undefined;
   readonly done: (answer: Answer) => void;
 }
 
-/** Bytes of a connection to an earlier life of the node never reach a later one. */
+/** Delivers a request, unless the node has ended or restarted since it was sent. */
 const arrive = (message: Message, { request, seat, life }: Open): void => {
   if (seat.node.life === life) seat.node.toNode(onRequest, request, message);
 };
 
 const refuse = (done: Open['done']): void => done({ kind: 'not-sent' });
 
-/** Places of requests that have ended may be as many before they are given up. */
+/** Number of leading finished slots to tolerate before compacting the array. */
 const SPENT = 1024;
 
 export class Requests {
@@ -47,10 +47,10 @@ export class Requests {
   readonly #network: Network;
   readonly #nodes: readonly NodeId[];
   readonly #seats: ReadonlyMap<NodeId, Seat>;
-  /** Sent and not yet ended, by their numbers from `#first` on. */
+  /** Pending requests, indexed by request id minus `#first`. */
   #open: (Open | undefined)[] = [];
   #first: RequestId = 1;
-  /** Before this place all have ended. */
+  /** All requests before this index have finished. */
   #spent = 0;
   #clients = 0;
 
@@ -120,13 +120,13 @@ export class Requests {
     this.#network.send(seat.back, serialise(response), false, this.#answered, open, open?.client);
   }
 
-  /** The node's connections are gone: waiting clients hear of it, if the way back is open. */
+  /** Closes a node's connections. Waiting clients are notified over the return link, subject to its cuts. */
   disconnect(id: NodeId): void {
     const seat = this.#seat(id);
     for (const open of this.#openAt(seat)) this.#network.send(seat.back, NOTHING, true, this.#closed, open);
   }
 
-  /** The connections between clients and a node are reset by what is in between. */
+  /** Resets the connections between the clients and a node, as a middlebox would. */
   reset(id: NodeId): void {
     for (const open of this.#openAt(this.#seat(id))) {
       this.#queue.after(1, `${id} reset`, () => this.#closed(null, open));
@@ -137,7 +137,7 @@ export class Requests {
     return this.#open.filter((open) => open?.seat === seat) as Open[];
   }
 
-  // A function for all requests, and not one for each.
+  // Shared by all requests, to avoid closures for each.
   readonly #late = (open: Open): void => this.#end(open, { kind: 'no-answer', why: 'timeout' });
   readonly #closed = (_: Message, open: Open): void => this.#end(open, { kind: 'no-answer', why: 'closed' });
   readonly #answered = (body: Message, open: Open | undefined): void => {

@@ -1,20 +1,20 @@
 /**
- * What a message is at its far end: what `JSON.parse(JSON.stringify(message))` gives, made in a fraction
- * of the time, and a copy of the bytes it carries. No two nodes ever share an object, or one could see what the other does to it.
+ * Copies messages. The result equals `JSON.parse(JSON.stringify(message))` plus a copy of any binary data, but is much
+ * faster to make. Nodes never share an object, so one cannot observe another's mutations.
  */
 import type { Json, Message } from '../../../systems/contract.ts';
 import { eachKind } from './copiers.ts';
 
-/** A message that left its sender, as JSON and bytes carry it, and about how many bytes that has. */
+/** A copied message and its approximate encoded size in bytes. */
 export interface Serialised {
   readonly json: Message;
   readonly size: number;
 }
 
-/** What an end of a connection is: it takes its way like a message, and says nothing. */
+/** Empty message that represents a connection close travelling over a link. */
 export const NOTHING: Serialised = { json: null, size: 0 };
 
-/** Of the message that is copied: its size so far; and what copying an object takes. */
+/** Running size of the message being copied, and the helpers that the recompiled `copyObject` needs. */
 const copying = { size: 0, copyOf, copyList, put };
 
 export function serialise(message: Message): Serialised {
@@ -23,7 +23,10 @@ export function serialise(message: Message): Serialised {
   return { json, size: copying.size };
 }
 
-/** Undefined for what JSON leaves out; only a message itself has bytes. Whatever has a `toJSON`, or is cyclic, is no message of a node. */
+/**
+ * Copies a value, returning undefined if JSON would omit it. Only the top-level message can have binary data. Values
+ * with `toJSON` or cycles are not supported.
+ */
 function copyOf(value: unknown, isMessage = false): Json | undefined {
   switch (typeof value) {
     case 'string':
@@ -49,8 +52,8 @@ function copyOf(value: unknown, isMessage = false): Json | undefined {
 }
 
 /**
- * A copy of the whole first, which keeps the engine's layout of it, then what is not plain in it: twice as fast as
- * putting it together member by member.
+ * Makes a shallow copy, which preserves V8's layout, then fixes the elements that need it. This is twice as fast as
+ * building the copy element by element.
  */
 function copyList(list: readonly unknown[]): Json {
   const copy = list.slice() as Json[];
@@ -58,7 +61,7 @@ function copyList(list: readonly unknown[]): Json {
   for (let at = 0; at < copy.length; at++) {
     const inner: unknown = copy[at];
     if (typeof inner === 'string') size += inner.length + 2;
-    // Neither 0, which may be -0, nor what is not finite.
+    // Excludes 0, which may be -0, and non-finite numbers.
     else if (typeof inner === 'number' && inner - inner === 0 && inner !== 0) size += 4;
     else copy[at] = (Array.isArray(inner) ? copyList(inner) : copyOf(inner)) ?? null;
   }
@@ -96,7 +99,7 @@ function copyObject(value: object, isMessage: boolean, to: typeof copying): Json
 
 const copierOf = eachKind(copyObject);
 
-/** As a member of its own, whatever the name. */
+/** Sets an own property, even if `key` is `__proto__`. */
 function put(copy: { [key: string]: Json | Uint8Array }, key: string, value: Json | Uint8Array): void {
   if (key === '__proto__') {
     Object.defineProperty(copy, key, { value, enumerable: true, configurable: true, writable: true });

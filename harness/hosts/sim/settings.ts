@@ -1,8 +1,8 @@
-/** What a simulated machine room is like when nothing is wrong: its network and its disks. Times in ms. */
+/** Behaviour of the simulated network and disks when no fault is active. Times are in ms. */
 import type { Span } from '../../../nemesis/entry.ts';
 
 export interface NetworkSettings {
-  /** One way: mostly near the least, with a tail up to the greatest. */
+  /** One-way latency: mostly near the minimum, with a tail up to the maximum. */
   readonly latency: Span;
   /** Probabilities in [0, 1) that a message is lost, arrives twice, or is overtaken by later ones. */
   readonly loss: number;
@@ -11,11 +11,11 @@ export interface NetworkSettings {
 }
 
 export interface SimSettings extends NetworkSettings {
-  /** How long an fsync takes: mostly near the least, with a tail up to the greatest. */
+  /** Duration of an fsync: mostly near the minimum, with a tail up to the maximum. */
   readonly fsync: Span;
 }
 
-/** A machine room that is well: like the process host on one machine, and a little slower. */
+/** A healthy environment, similar to the process host on one machine but slightly slower. */
 export const QUIET: SimSettings = {
   latency: { min: 0.2, max: 3 },
   loss: 0,
@@ -24,7 +24,7 @@ export const QUIET: SimSettings = {
   fsync: { min: 0.2, max: 4 },
 };
 
-/** Where a simulation's draws come from: change one, and those of the others stay. */
+/** Seeds of a simulation. Changing one does not affect the random streams of the others. */
 export interface SimSeeds {
   readonly network: number;
   readonly disks: number;

@@ -1,7 +1,7 @@
 /**
- * Virtual time, for those who wait by promises and timers. Nothing in a simulation is decided by the order
- * in which promises settle: each sleeper is woken by an event of its own, and the simulation stands still
- * until everything that was woken has come to rest (`drive.ts`).
+ * Virtual time for code that waits with promises and timers. The order in which promises settle never affects a
+ * simulation: each sleeper is woken by its own event, and the simulation waits until all woken code is idle
+ * (`drive.ts`).
  */
 import type { Timeline } from '../../runner/timeline.ts';
 import type { EventQueue } from './event-queue.ts';
@@ -49,7 +49,7 @@ export class VirtualTimeline implements Timeline {
     this.#isSettled = true;
   }
 
-  /** Whether a promise was settled since this was last asked. */
+  /** Returns whether a promise has settled since the previous call. */
   takeSettled(): boolean {
     const is = this.#isSettled;
     this.#isSettled = false;

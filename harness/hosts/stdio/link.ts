@@ -1,4 +1,4 @@
-/** One way between two ends: what it does to a message, and what it carried. */
+/** One directed link: its effect on messages, and its counters. */
 import type { CutMode, Shape } from '../../../nemesis/host.ts';
 import type { NetworkSettings } from './settings.ts';
 
@@ -8,20 +8,20 @@ const HELD_BACK = { min: 10, max: 100 } as const;
 export class Link {
   mode: 'open' | CutMode = 'open';
   shape: Shape | null = null;
-  /** Bytes; and messages that chance hit. */
+  /** `offered` and `delivered` count bytes; `mangled` counts lost, duplicated or reordered messages. */
   offered = 0;
   delivered = 0;
   mangled = 0;
-  /** Deliveries that wait for the heal of a link that stalls. */
+  /** Deliveries that wait for a stalled link to be healed. */
   readonly held: (() => void)[] = [];
   readonly #random: () => number;
 
-  /** Its draws are its own, so that what happens on it does not depend on other links. */
+  /** Each link has its own random stream, so its behaviour does not depend on other links. */
   constructor(random: () => number) {
     this.#random = random;
   }
 
-  /** How long each copy of a message takes, ms; none when it is lost. */
+  /** Returns the delay of each copy of a message, in ms; empty if the message is lost. */
   delays({ latency, spread, loss, duplicate, reorder }: NetworkSettings): readonly number[] {
     const { shape } = this;
     if (shape === null && loss === 0 && duplicate === 0 && reorder === 0)
@@ -48,7 +48,7 @@ export class Link {
   }
 }
 
-/** That one of two independent things happens. */
+/** Returns the probability that at least one of two independent events happens. */
 function either(one: number, other = 0): number {
   return 1 - (1 - one) * (1 - other);
 }

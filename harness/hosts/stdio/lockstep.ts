@@ -1,9 +1,9 @@
 /**
- * Nodes in lock step, so that the same seed gives the same run: one message at a time, in virtual time. Before the next
- * thing happens, the node that got the last one has come to rest, and all that it said is on its way, in one order.
+ * Runs nodes in lock step, so that the same seed gives the same run. Messages are delivered one at a time, in virtual
+ * time. Before the next event, the receiving node must be idle, and its output is sent in a deterministic order.
  *
- * A node's own timers count real time, which virtual time does not wait for, until the last heal: from then on virtual time
- * is no faster, so that a node that sends again what was lost gets to do it before it is judged.
+ * Nodes' own timers use real time, which virtual time ignores until the final heal. After that, virtual time runs no
+ * faster than real time, so that nodes can retransmit lost messages before the final check.
  */
 import { setImmediate as turn, setTimeout as sleep } from 'node:timers/promises';
 import { milliseconds } from '../../words/text.ts';
@@ -12,9 +12,9 @@ import { EventQueue } from '../sim/event-queue.ts';
 import { VirtualTimeline } from '../sim/timeline.ts';
 import type { Message } from './message.ts';
 
-/** Something that computes after it was given a line. */
+/** A process that computes after receiving a line. */
 export interface Worker {
-  /** Whether nothing of it is running; true too where it has ended. */
+  /** Returns whether the worker is idle or has ended. */
   isAtRest(): Promise<boolean>;
 }
 
@@ -24,33 +24,36 @@ interface Heard {
   readonly line: string;
 }
 
-/** One that computes longer is not waited for, ms. */
+/** Maximum time to wait for busy workers, in ms. */
 const PATIENCE = 10_000;
-/** A run may take so long, and so many times as long as its virtual time; ms. */
+/** Real-time limit of a run: `least` ms plus `times` the elapsed virtual time. */
 const SLOW = { least: 60_000, times: 20 } as const;
-/** Nodes with timers can say more than can be carried one by one. So far behind real time all that is due happens at once, ms. */
+/**
+ * Maximum lag behind real time, in ms, before all due events run in one batch. Nodes with timers can send messages
+ * faster than they can be delivered one by one.
+ */
 const MAX_BEHIND = 1000;
 
 export class Lockstep {
   readonly queue = new EventQueue();
   readonly timeline = new VirtualTimeline(this.queue);
-  /** ms since 1970, as if virtual time were real. */
+  /** Returns virtual time as ms since 1970. */
   readonly wallTime = (): number => this.#started + this.queue.now;
   readonly #started = Date.now();
   readonly #busy = new Set<Promise<unknown>>();
   readonly #woken = new Set<Worker>();
   #heard: Heard[] = [];
   #onHeard = (): void => undefined;
-  /** Real and virtual time from which on virtual time is no faster, ms. */
+  /** Real and virtual time at which pacing began, in ms. */
   #paced: { readonly real: number; readonly virtual: number } | undefined;
   #carry: (heard: Heard) => void = () => undefined;
 
-  /** Who takes what nodes say on its way. */
+  /** Sets the callback that routes the nodes' messages. */
   carriedBy(carry: (heard: Heard) => void): void {
     this.#carry = carry;
   }
 
-  /** It was given something: nothing else happens until it is at rest. */
+  /** Marks a worker as busy. No event runs until it is idle. */
   woke(worker: Worker): void {
     this.#woken.add(worker);
   }
@@ -60,7 +63,7 @@ export class Lockstep {
     this.#onHeard();
   }
 
-  /** Nothing else happens until `work`, which takes real time, is done. */
+  /** Suspends events until `work`, which takes real time, has settled. */
   during<T>(work: Promise<T>): Promise<T> {
     this.#busy.add(work);
     const over = (): void => void this.#busy.delete(work);
@@ -73,7 +76,7 @@ export class Lockstep {
     this.#paced ??= { real: performance.now(), virtual: this.queue.now };
   }
 
-  /** Lets virtual time pass for as long as `work` takes, for `limit` ms at most. */
+  /** Advances virtual time until `work` settles, up to `limit` ms. */
   async drive<T>(limit: number, work: Promise<T>): Promise<T> {
     const end = { reached: false };
     const done = (): void => void (end.reached = true);
@@ -98,7 +101,7 @@ export class Lockstep {
   }
 
   async #settle(): Promise<void> {
-    // What nodes were given leaves at the end of the turn, and promises have settled by then.
+    // Wait one event loop turn, so that input for nodes is written and promises have settled.
     await turn();
     while (this.#busy.size > 0) {
       await Promise.allSettled(this.#busy);
@@ -113,7 +116,7 @@ export class Lockstep {
       await turn();
       await turn();
     }
-    // Threads of one node may have said it in any order.
+    // Sort, because nodes and their threads may have written in any order.
     const heard = this.#heard.sort(
       (a, b) => compare(a.from, b.from) || compare(a.message.dest, b.message.dest),
     );
@@ -121,7 +124,7 @@ export class Lockstep {
     for (const one of heard) this.#carry(one);
   }
 
-  /** How long real time has until the next event is due, ms; below 0 it is late. 0 where nothing waits for real time. */
+  /** Real time until the next event is due, in ms; negative if late. 0 if not pacing or there is no event. */
   get #ahead(): number {
     const { next } = this.queue;
     if (this.#paced === undefined || next === undefined) return 0;
@@ -129,7 +132,7 @@ export class Lockstep {
     return next - virtual - (performance.now() - real);
   }
 
-  /** Until then, or until something is said. */
+  /** Waits for `ahead` ms, or until a node sends a message. */
   async #wait(ahead: number): Promise<void> {
     const waiting = new AbortController();
     this.#onHeard = () => waiting.abort();
@@ -138,7 +141,7 @@ export class Lockstep {
   }
 }
 
-/** Timers that fire before an answer can have come make nodes ask again, which takes longer still. */
+/** Returns the error for a slow run. Timers that fire before a reply can arrive cause retries, slowing it further. */
 function tooSlow(virtual: number, real: number): string {
   return `${milliseconds(virtual)} of the run took ${milliseconds(real)} in lock step: nodes with timers of their own say more and more then. Ask for less, or run it without lockstep`;
 }

@@ -1,10 +1,10 @@
-/** How the network between nodes is while no fault is on. */
+/** Behaviour of the network between nodes when no fault is active. */
 export const SPREADS = ['constant', 'uniform', 'exponential'] as const;
 
 export interface NetworkSettings {
-  /** Of each message, on average; ms. */
+  /** Mean message latency, in ms. */
   readonly latency: number;
-  /** How it is drawn: always the same, from 0 to twice that, or exponentially. */
+  /** Latency distribution: constant, uniform from 0 to twice the mean, or exponential. */
   readonly spread: (typeof SPREADS)[number];
   /** Probabilities: that a message is lost, arrives twice, or is held back so that later ones overtake it. */
   readonly loss: number;

@@ -1,7 +1,7 @@
-/** Who is whose neighbour, as the workload `broadcast` suggests it to its nodes. */
+/** Neighbour topologies that the `broadcast` workload suggests to its nodes. */
 import type { NodeId } from '../../../systems/contract.ts';
 
-/** The places of one node's neighbours; those that don't exist are left out. */
+/** Returns the indexes of a node's neighbours. Out-of-range indexes are dropped later. */
 type Neighbours = (place: number, count: number) => readonly number[];
 
 function tree(branches: number): Neighbours {

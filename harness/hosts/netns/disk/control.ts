@@ -1,14 +1,14 @@
-/** What the harness asks of a disk's process, over their IPC channel; each is answered once it is done. */
+/** IPC requests from the harness to a disk process. Each is answered on completion. */
 import type { DataLoss, DiskCounters, DiskTrouble, Losses } from '../../../../nemesis/host.ts';
 import type { Flipped } from './flip.ts';
 
 export interface DiskQuestions {
-  /** Every failure before it was told to the program. */
+  /** Sets the disk fault. All earlier failures have been returned to the program by the time of the answer. */
   trouble: { ask: DiskTrouble | null; answer: null };
   counters: { ask: null; answer: DiskCounters };
-  /** All that is there counts as durable: for the end of a set-up. */
+  /** Makes all current data durable. Used at the end of setup. */
   settle: { ask: null; answer: null };
-  /** What was not synced is undone, and every request fails until the power is on. */
+  /** Undoes unsynced changes. Every request then fails until `powerOn`. */
   powerOff: { ask: { loses: Losses; seed: number }; answer: DataLoss };
   failWaitingSyncs: { ask: null; answer: null };
   powerOn: { ask: null; answer: null };

@@ -1,6 +1,6 @@
 /**
- * The process of one node's disk: a FUSE file system mounted over the folder that it keeps its files in, so
- * that they lie where they always did, in trouble or not.
+ * Process of one node's disk: a FUSE file system mounted over its own backing folder, so that files have the same paths
+ * with or without disk faults.
  *
  *   node disk-main.js FOLDER [--log-names]
  */
@@ -20,8 +20,8 @@ import { Requests } from './requests.ts';
 const { ENODEV, ENOENT, EINTR, EAGAIN } = constants.errno;
 
 const [folder = '', flag] = process.argv.slice(2);
-process.umask(0); // the kernel has applied the program's already
-process.chdir(folder); // what the mount will cover can be reached from here, and only from here
+process.umask(0); // the kernel has already applied the program's umask
+process.chdir(folder); // after the mount, the backing folder is reachable only through the working directory
 const device = openSync('/dev/fuse', 'r+');
 const message = Buffer.alloc(REQUEST_SIZE);
 
@@ -63,11 +63,11 @@ mount.once('close', (code) => {
   }
 });
 
-/** One request at a time, in the order in which they come; a slow sync waits aside. */
+/** Serves requests one at a time, in order. A delayed sync does not block the others. */
 function serve(): void {
   read(device, message, 0, message.length, null, (error, length) => {
     if (error === null) requests.answer(readRequest(message.subarray(0, length)));
-    else if (errnoOf(error) === ENODEV) process.kill(process.pid, 'SIGKILL'); // it was unmounted
+    else if (errnoOf(error) === ENODEV) process.kill(process.pid, 'SIGKILL'); // unmounted
     else if (![ENOENT, EINTR, EAGAIN].includes(errnoOf(error))) throw error;
     serve();
   });
@@ -77,6 +77,6 @@ function send(message: Uint8Array[]): void {
   try {
     writevSync(device, message);
   } catch (error) {
-    if (errnoOf(error) !== ENOENT) throw error; // the asking process was killed and waits no longer
+    if (errnoOf(error) !== ENOENT) throw error; // ENOENT: the requesting process was killed
   }
 }

@@ -1,6 +1,6 @@
 /**
- * One node's disk, seen from the host: a process of its own that mounts a file system over the node's folder.
- * It has to run in a mount namespace of the run's own, with which everything of it ends.
+ * Host-side handle of one node's disk, a separate process that mounts a file system over the node's folder. Must run in
+ * the run's own mount namespace, so that the mount disappears with the run.
  */
 import { closeSync, openSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -16,7 +16,7 @@ import { syncFilter } from './sync-filter.ts';
 const DEVICE = '/dev/fuse';
 
 export interface DiskOptions {
-  /** Whether a power loss may undo changes of names. */
+  /** Whether a power loss may undo creates, removes and renames. */
   readonly logsNames?: boolean;
   /** Arguments to put before the command that mounts the disk. */
   readonly within?: readonly string[];
@@ -32,7 +32,7 @@ export class Disk {
     this.#helper = helper;
   }
 
-  /** Mounts it over `folder`, which still holds the files. */
+  /** Mounts the disk over `folder`, which remains the backing store. */
   static async mount(folder: string, { logsNames = false, within = [] }: DiskOptions = {}): Promise<Disk> {
     try {
       closeSync(openSync(DEVICE, 'r+'));
@@ -47,7 +47,7 @@ export class Disk {
     return new Disk(await Helper.start<DiskQuestions>(`the disk at ${folder}`, command), folder);
   }
 
-  /** Resolves when the program was told of every failure before that. */
+  /** Sets the disk fault. Resolves when all earlier failures have been returned to the program. */
   async trouble(trouble: DiskTrouble | null): Promise<void> {
     await this.#helper.ask('trouble', trouble);
   }
@@ -56,14 +56,14 @@ export class Disk {
     return this.#helper.ask('counters', null);
   }
 
-  /** All that is there counts as durable: for the end of a set-up, whose programs sync little. */
+  /** Makes all current data durable. Used after setup, whose programs rarely sync. */
   async settle(): Promise<void> {
     await this.#helper.ask('settle', null);
   }
 
   /**
-   * Undoes what was not synced; every request fails from then on, so that a program that is being killed ends at
-   * once and leaves nothing. Call it when the program was sent its SIGKILL.
+   * Undoes unsynced changes and fails every later request, so that a program being killed exits at once and writes
+   * nothing more. Call after sending SIGKILL.
    */
   powerOff(loses: Losses = 'unsynced', seed = 0): Promise<DataLoss> {
     return this.#helper.ask('powerOff', { loses, seed });
@@ -74,7 +74,7 @@ export class Disk {
     await this.#helper.ask('failWaitingSyncs', null);
   }
 
-  /** Before the program is started again, also where the power was never off: nothing is left in any cache. */
+  /** Restores power and invalidates the kernel's caches. Call before every start, even without a power loss. */
   async powerOn(): Promise<void> {
     await this.#helper.ask('powerOn', null);
   }

@@ -1,9 +1,9 @@
-/** Errors as the operating system numbers them. */
+/** Helpers for errno values. */
 import { constants } from 'node:os';
 
 type Name = keyof typeof constants.errno;
 
-/** Thrown as the functions of `node:fs` throw: `errno` is negative. */
+/** An error with a negative `errno`, like those that `node:fs` throws. */
 export class SystemError extends Error {
   readonly errno: number;
 
@@ -17,7 +17,7 @@ export function failure(name: Name): never {
   throw new SystemError(name);
 }
 
-/** The positive number of what was thrown; EIO for what is no error of the system's. */
+/** Returns the positive errno of an error, or EIO if it is not a system error. */
 export function errnoOf(error: unknown): number {
   const errno = error instanceof Error && 'errno' in error ? Number(error.errno) : NaN;
   return errno < 0 ? -errno : constants.errno.EIO;

@@ -1,7 +1,7 @@
 /**
- * A file system over a backing folder that remembers what is not durable yet: the bytes of each file since its last
- * sync and, if asked to, the recent changes of names. Otherwise names are durable at once, so a new file that was never
- * synced is empty after a power loss.
+ * A file system over a backing folder that tracks what is not yet durable: each file's changes since its last sync and,
+ * optionally, recent creates, removes and renames. Without that option names are durable immediately, so a new file
+ * that was never synced is empty after a power loss.
  */
 import {
   chmodSync,
@@ -52,17 +52,17 @@ export interface Changes {
   readonly uid?: number | undefined;
   readonly gid?: number | undefined;
   readonly size?: number | undefined;
-  /** s since 1970 */
+  /** Seconds since the Unix epoch. */
   readonly atime?: number | undefined;
   readonly mtime?: number | undefined;
 }
 
-/** An empty block that a hole is filled with. */
+/** Zeros for filling holes. */
 const ZEROS = Buffer.alloc(1 << 16);
 
 export class Files {
   readonly #inodes: Inodes;
-  /** Open files by their handles, which are their descriptors. */
+  /** Open files by handle. A handle is the backing file descriptor. */
   readonly #open = new Map<number, Inode>();
   readonly #unsynced = new Set<Inode>();
   readonly #names: NameLog | undefined;
@@ -120,7 +120,7 @@ export class Files {
     return this.#make(folder, name, owner, (path) => mkdirSync(path, { mode }));
   }
 
-  /** Makes a file, a socket or a pipe, by the upper bits of `mode`. */
+  /** Creates a regular file, socket or FIFO, depending on the type bits of `mode`. */
   mknod(folder: number, name: string, mode: number, owner: Owner): Entry {
     const type = mode & constants.S_IFMT;
     const isSpecial = type === constants.S_IFSOCK || type === constants.S_IFIFO;
@@ -151,7 +151,7 @@ export class Files {
     const { inode } = this.#inodes.named(from, name);
     const replaced = this.#find(to, toName);
     if (replaced !== undefined && !mayReplace) failure('EEXIST');
-    if (replaced?.inode === inode) return; // two names of one file: both stay
+    if (replaced?.inode === inode) return; // hard links to the same file: both stay
     const target = { folder: to, name: toName };
     const removal = this.#removing(replaced && target, () =>
       renameSync(this.#inodes.pathOf(from, name), this.#inodes.pathOf(to, toName)),
@@ -168,7 +168,7 @@ export class Files {
     return [...dots, ...found.map((entry) => ({ name: entry.name, type: typeOf(entry) }))];
   }
 
-  /** Opens a file and returns its handle. Also to write it: the old bytes are read first. */
+  /** Opens a file and returns its handle. Writable files are also readable, so that old bytes can be saved. */
   open(id: number, isWritten: boolean): number {
     const inode = this.#inodes.get(id);
     return this.#opened(inode, openSync(this.#inodes.path(inode), isWritten ? 'r+' : 'r'));
@@ -209,12 +209,12 @@ export class Files {
     return writeSync(handle, bytes, 0, bytes.length, offset);
   }
 
-  /** Makes a file at least so long. */
+  /** Extends a file to at least `size` bytes. */
   extend(handle: number, size: number): void {
     if (fstatSync(handle).size < size) this.#resize(this.#ofHandle(handle), handle, size);
   }
 
-  /** Makes zeros of what the file has in [from, to). */
+  /** Zeroes the range [from, to) without extending the file. */
   clear(handle: number, from: number, to: number): void {
     const end = Math.min(to, fstatSync(handle).size);
     for (let at = from; at < end; at += ZEROS.length) {
@@ -262,12 +262,12 @@ export class Files {
     return { files, names };
   }
 
-  /** The kernel has forgotten a file. */
+  /** Handles the kernel's `forget` request for an inode. */
   forget(id: number): void {
     this.#inodes.forget(id);
   }
 
-  /** Nothing of what the kernel has cached counts any more. */
+  /** Invalidates everything that the kernel has cached. */
   refresh(): void {
     this.#inodes.renumber();
   }
@@ -314,7 +314,7 @@ export class Files {
     return removal;
   }
 
-  /** `stat` is from before the name went: of a file with one name nothing is left to lose. */
+  /** Drops a name, and the undo log if the file is gone for good. `stat` must predate the removal. */
   #unname(inode: Inode, folder: Inode, name: string, stat: BigIntStats): void {
     const isLast = stat.nlink === 1n || (stat.mode & BigInt(constants.S_IFMT)) === BigInt(constants.S_IFDIR);
     this.#inodes.unname(inode, folder, name, isLast);
@@ -348,7 +348,7 @@ export class Files {
     return inode.undo;
   }
 
-  /** With a descriptor of its own, also of a file that its owner may only read. */
+  /** Calls `use` with a new writable descriptor, even if the file is read-only. */
   #withFile<T>(inode: Inode, use: (file: number) => T): T {
     const path = this.#inodes.path(inode);
     const { mode } = statSync(path);

@@ -1,20 +1,20 @@
-/** Flips a bit of what a program that is down has stored, as a disk that rots does. */
+/** Simulates bit rot by flipping one bit in the files of a program that is down. */
 import { closeSync, openSync, readSync, readdirSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { flip } from '../../process/flip-bit.ts';
 
 export interface Flipped {
-  /** Its path in the program's folder. */
+  /** Path relative to the program's folder. */
   readonly file: string;
-  /** Of the byte. */
+  /** Byte offset in the file. */
   readonly offset: number;
 }
 
 const BLOCK = 4096;
 
 /**
- * `where`, in [0, 1), is a place in all that the files hold, in the order of their paths. Blocks of zeros don't
- * count: programs reserve space in advance, and would never read it. Undefined when nothing else is there.
+ * Flips the bit at fraction `where`, in [0, 1), of all files concatenated in path order. All-zero blocks are skipped,
+ * because programs preallocate space that they never read. Returns undefined if there is no other data.
  */
 export function flipStored(directory: string, where: number): Flipped | undefined {
   const files = readdirSync(directory, { recursive: true, withFileTypes: true })
@@ -38,7 +38,7 @@ export function flipStored(directory: string, where: number): Flipped | undefine
   return undefined;
 }
 
-/** The blocks of a file in which something is. */
+/** Returns the blocks of a file that are not all zeros. */
 function blocksOf(path: string): readonly { readonly start: number; readonly length: number }[] {
   const blocks: { start: number; length: number }[] = [];
   const bytes = Buffer.alloc(256 * BLOCK);

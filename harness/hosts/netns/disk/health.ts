@@ -1,6 +1,6 @@
 /**
- * What is wrong with a disk, as the nemesis asks: every sync and every write passes here, is counted, and
- * then done, kept waiting, or refused.
+ * Disk fault injection. Every sync and write passes through here and is executed, delayed or refused. Syncs and
+ * failures are counted.
  */
 import type { DiskCounters, DiskTrouble } from '../../../../nemesis/host.ts';
 import { SystemError, failure } from './errno.ts';
@@ -8,7 +8,7 @@ import { SystemError, failure } from './errno.ts';
 export class Health {
   #trouble: DiskTrouble | null = null;
   #counters: DiskCounters = { syncs: 0, slowed: 0, failed: 0 };
-  /** Ends the wait of a slow sync. */
+  /** Callbacks that wake delayed syncs. */
   readonly #waiting = new Set<(isLost: boolean) => void>();
   #hasPower = true;
 
@@ -20,13 +20,13 @@ export class Health {
     return this.#trouble?.kind === 'full';
   }
 
-  /** What waits for a disk that is slow waits no longer. */
+  /** Sets the disk fault. Delayed syncs complete at once if the disk is no longer slow. */
   set(trouble: DiskTrouble | null): void {
     this.#trouble = trouble;
     if (trouble?.kind !== 'slow') this.#wake(false);
   }
 
-  /** Without power every request fails, and so does a sync that waits. */
+  /** Switches the power. While it is off every request fails, including delayed syncs. */
   power(isOn: boolean): void {
     this.#hasPower = isOn;
     if (!isOn) this.#wake(true);
@@ -37,12 +37,12 @@ export class Health {
     this.#wake(true);
   }
 
-  /** Call it before anything is done; throws while the power is off. */
+  /** Call before each request. Throws EIO while the power is off. */
   check(): void {
     if (!this.#hasPower) failure('EIO');
   }
 
-  /** Call it before anything is added; throws when the disk is full. */
+  /** Call before each request that needs space. Throws ENOSPC if the disk is full. */
   grow(): void {
     if (!this.isFull) return;
     this.#count({ failed: 1 });
@@ -50,8 +50,8 @@ export class Health {
   }
 
   /**
-   * Calls `done` when a sync has succeeded; throws when it fails at once, and calls `fail` when the power goes
-   * while it waits. A full disk refuses what is to be written; for a file without that it has nothing to do.
+   * Calls `done` when the sync succeeds. Throws if it fails immediately, and calls `fail` if it is aborted while
+   * delayed. On a full disk, a sync succeeds only if there is nothing to write (`isSynced`).
    */
   sync(isSynced: boolean, done: () => void, fail: (error: unknown) => void): void {
     const trouble = this.#trouble;

@@ -1,6 +1,6 @@
 /**
- * The files that the kernel knows, by numbers of ours, and under which names they lie in the backing folder.
- * A file may have several names (hard links), and none any more while a program still has it open.
+ * Maps FUSE inode ids to paths in the backing folder. A file can have several names (hard links), or none if it was
+ * removed while still open.
  */
 import { lstatSync, type BigIntStats } from 'node:fs';
 import { failure } from './errno.ts';
@@ -10,13 +10,13 @@ export const ROOT = 1;
 
 export interface Inode {
   id: number;
-  /** Its number in the backing file system. */
+  /** Inode number in the backing file system. */
   backing: bigint;
   readonly names: { readonly folder: Inode; readonly name: string }[];
   /** Open descriptors of the backing file. */
   readonly open: Set<number>;
   readonly undo: UndoLog;
-  /** For sockets and pipes, whose backing file is an empty one: the upper bits of their mode. */
+  /** Type bits of the mode, for sockets and FIFOs, which are backed by an empty regular file. */
   type?: bigint;
 }
 
@@ -35,7 +35,7 @@ export class Inodes {
     return this.#byId.get(id) ?? failure('ESTALE');
   }
 
-  /** Where it lies; for one without a name, through a descriptor that is open. */
+  /** Returns an inode's backing path. An unlinked file is reached through an open descriptor. */
   path(inode: Inode): string {
     if (inode.id === ROOT) return this.#root;
     const [link] = inode.names;
@@ -62,7 +62,7 @@ export class Inodes {
     this.#byId.set(inode.id, inode);
   }
 
-  /** What has this name now; throws ENOENT as the file system does. */
+  /** Looks up a name. Throws ENOENT if it does not exist. */
   named(folder: Inode, name: string): { readonly inode: Inode; readonly stat: BigIntStats } {
     const stat = lstatSync(this.pathOf(folder, name), { bigint: true });
     const inode = this.#byBacking.get(stat.ino) ?? this.#add(stat.ino);
@@ -73,7 +73,7 @@ export class Inodes {
     return { inode, stat };
   }
 
-  /** It no longer has this name. `isLast`: nor any other, so its number may soon be another file's. */
+  /** Removes one of an inode's names. `isLast` means that none remain, so the backing inode number may be reused. */
   unname(inode: Inode, folder: Inode, name: string, isLast: boolean): void {
     const index = inode.names.findIndex((link) => link.folder === folder && link.name === name);
     if (index >= 0) inode.names.splice(index, 1);
@@ -82,13 +82,13 @@ export class Inodes {
     inode.names.length = 0;
   }
 
-  /** The kernel has forgotten it: one that has no name will not be asked for again. */
+  /** Handles the kernel's `forget`: drops the inode if it has no name and is not open. */
   forget(id: number): void {
     const inode = this.#byId.get(id);
     if (inode?.names.length === 0 && inode.open.size === 0 && id !== ROOT) this.#byId.delete(id);
   }
 
-  /** Gives every file another number, so that nothing the kernel has cached of them counts any more. */
+  /** Gives every file a new id, which invalidates the kernel's caches. */
   renumber(): void {
     for (const inode of [...this.#byId.values()]) {
       if (inode.id === ROOT) continue;

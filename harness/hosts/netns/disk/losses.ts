@@ -1,4 +1,4 @@
-/** Which unsynced pages survive each kind of power loss, and the record of what did not. */
+/** Selects the unsynced pages that survive each kind of power loss, and summarises the lost data. */
 import type { DataLoss, Losses } from '../../../../nemesis/host.ts';
 import type { Random } from '../../../../nemesis/random.ts';
 import type { Survivors } from './undo-log.ts';

@@ -1,6 +1,6 @@
 /**
- * The changes of names (create, remove, rename) that a power loss can still undo. They are undone newest first, so the
- * result is always a state that the folders have been in.
+ * Log of directory changes (create, remove, rename) that a power loss can still undo. Changes are undone newest first,
+ * so the result is always a state that the folders have been in.
  */
 import {
   chmodSync,
@@ -31,9 +31,9 @@ export interface Name {
 /** A file or folder that is about to lose a name. */
 export interface Removal {
   readonly inode: Inode;
-  /** Puts it back under that name. */
+  /** Restores the file or folder under that name. */
   restore(): void;
-  /** Call when it will never be restored. */
+  /** Call once the name can no longer be restored. */
   release(): void;
 }
 
@@ -156,7 +156,7 @@ export class NameLog {
     for (const { removal } of durable) removal?.release();
   }
 
-  /** A folder whose own name was never synced takes its synced contents with it. */
+  /** Removes a tree. Undoing the creation of a folder also loses its synced contents. */
   #removeTree(place: Name): void {
     const path = this.#path(place);
     const { inode, stat } = this.#inodes.named(place.folder, place.name);

@@ -1,12 +1,9 @@
-/**
- * The messages of FUSE, the kernel's protocol for file systems outside of it, as <linux/fuse.h> has them:
- * version 7.31, little-endian.
- */
+/** FUSE kernel protocol messages, as defined in <linux/fuse.h>: version 7.31, little-endian. */
 import { isUtf8 } from 'node:buffer';
 import type { BigIntStats, Dirent, StatsFsBase } from 'node:fs';
 import { failure } from './errno.ts';
 
-/** Kinds of requests. What is not here is answered by ENOSYS, and the kernel does without it. */
+/** Request opcodes. Any other request gets ENOSYS, and the kernel manages without it. */
 export const OP = {
   lookup: 1,
   forget: 2,
@@ -40,7 +37,7 @@ export const OP = {
   rename2: 45,
 } as const;
 
-/** Which fields of a `setattr` count. */
+/** Flags that mark the valid fields of a `setattr` request. */
 export const SET = {
   mode: 1,
   uid: 2,
@@ -54,7 +51,7 @@ export const SET = {
 };
 
 const MAX_WRITE = 1 << 20;
-/** A request is no longer than this. */
+/** Maximum request size in bytes. */
 export const REQUEST_SIZE = MAX_WRITE + 65_536;
 const HEADER = 40;
 const REPLY_HEADER = 16;
@@ -62,7 +59,7 @@ const REPLY_HEADER = 16;
 export interface Request {
   readonly op: number;
   readonly unique: bigint;
-  /** The inode it is about. */
+  /** Id of the target inode. */
   readonly node: number;
   readonly uid: number;
   readonly gid: number;
@@ -81,7 +78,7 @@ export function readRequest(message: Buffer): Request {
   };
 }
 
-/** The fields of a request, by their place. */
+/** Reads the fields of a request by byte offset. */
 export class Body {
   readonly bytes: Buffer;
 
@@ -97,7 +94,7 @@ export class Body {
     return Number(this.bytes.readBigUInt64LE(at));
   }
 
-  /** The name that begins at `at`; it ends with a zero. */
+  /** Returns the NUL-terminated name at offset `at`. */
   text(at: number): string {
     const bytes = this.bytes.subarray(at, this.bytes.indexOf(0, at));
     return isUtf8(bytes) ? bytes.toString() : failure('EILSEQ');
@@ -109,7 +106,7 @@ export class Body {
   }
 }
 
-/** What the kernel reads: `errno` is 0 or positive. */
+/** Encodes a reply. `errno` is 0 or positive. */
 export function reply(unique: bigint, errno: number, body: Uint8Array = new Uint8Array()): Uint8Array[] {
   const header = Buffer.alloc(REPLY_HEADER);
   header.writeUInt32LE(REPLY_HEADER + body.length, 0);
@@ -118,21 +115,21 @@ export function reply(unique: bigint, errno: number, body: Uint8Array = new Uint
   return [header, body];
 }
 
-/** Nothing but our own requests changes a file's attributes, so the kernel may keep them, s. */
+/** Attribute cache timeout in seconds. Long, because attributes change only through this file system's requests. */
 const ATTRIBUTES_VALID = 3600;
 
-/** The answer to `init`: synced writes go through at once, large ones in one piece. */
+/** Encodes the `init` reply: no write-back cache, and large writes in one request. */
 export function initReply(body: Body): Buffer {
   const out = Buffer.alloc(64);
   const flags = { asyncRead: 1 << 0, bigWrites: 1 << 5, maxPages: 1 << 22 };
   out.writeUInt32LE(7, 0);
   out.writeUInt32LE(31, 4);
-  out.writeUInt32LE(body.u32(8), 8); // read ahead as far as the kernel likes
+  out.writeUInt32LE(body.u32(8), 8); // accept the kernel's readahead limit
   out.writeUInt32LE(flags.asyncRead | flags.bigWrites | flags.maxPages, 12);
   out.writeUInt16LE(64, 16);
   out.writeUInt16LE(48, 18);
   out.writeUInt32LE(MAX_WRITE, 20);
-  out.writeUInt32LE(1, 24); // times are exact to 1 ns
+  out.writeUInt32LE(1, 24); // timestamp granularity: 1 ns
   out.writeUInt16LE(MAX_WRITE / 4096, 28);
   return out;
 }
@@ -156,7 +153,7 @@ export function attributesReply(id: number, stat: BigIntStats): Buffer {
   return Buffer.concat([out, attributes(id, stat)]);
 }
 
-/** A name is asked for each time: after a power loss it stands for a fresh inode, with nothing in any cache. */
+/** Encodes a lookup reply. Names are never cached, because after a power loss they map to fresh, uncached inodes. */
 export function entryReply(id: number, stat: BigIntStats): Buffer {
   const out = Buffer.alloc(40);
   out.writeBigUInt64LE(BigInt(id), 0);
@@ -164,7 +161,7 @@ export function entryReply(id: number, stat: BigIntStats): Buffer {
   return Buffer.concat([out, attributes(id, stat)]);
 }
 
-/** Opening a file leaves what is cached of it. */
+/** Encodes an open reply that keeps the file's page cache. */
 export function openReply(handle: number): Buffer {
   const keepCache = 1 << 1;
   const out = Buffer.alloc(16);
@@ -191,7 +188,7 @@ export function statfsReply(stat: StatsFsBase<bigint>, isFull: boolean): Buffer 
   return out;
 }
 
-/** As many of `entries` from `offset` on as go into `size` bytes. */
+/** Encodes as many `entries`, starting at `offset`, as fit in `size` bytes. */
 export function direntsReply(entries: readonly DirectoryEntry[], offset: number, size: number): Buffer {
   const unknownInode = 0xffffffffn;
   const parts: Buffer[] = [];
@@ -214,7 +211,7 @@ export function direntsReply(entries: readonly DirectoryEntry[], offset: number,
 
 export interface DirectoryEntry {
   readonly name: string;
-  /** As in the upper bits of a file's mode. */
+  /** File type, as in the upper bits of a mode. */
   readonly type: number;
 }
 

@@ -1,4 +1,4 @@
-/** Answers the kernel's requests to the disk: what each kind says, and what of the files it asks. */
+/** Decodes the kernel's FUSE requests, executes them on `Files` and sends the replies. */
 import { constants, statfsSync } from 'node:fs';
 import { errnoOf, failure } from './errno.ts';
 import type { Changes, Entry, Files } from './files.ts';
@@ -22,13 +22,13 @@ import { IOCTL_FILTERED, IOCTL_SYNC_ALL } from './sync-filter.ts';
 type Answer = Uint8Array | undefined;
 type Send = (message: Uint8Array[]) => void;
 
-/** How `fallocate` is to give or take space. */
+/** Mode flags of `fallocate`. */
 const KEEP_SIZE = 1;
 const PUNCH_HOLE = 2;
 const NO_REPLACE = 1;
 /** A `fuse_ioctl_out` with result 0. */
 const IOCTL_DONE = new Uint8Array(16);
-/** The bits of a file's flags that say whether it is read or written. */
+/** Mask of the access mode in open flags. */
 const ACCESS = constants.O_WRONLY | constants.O_RDWR;
 
 export class Requests {
@@ -36,7 +36,7 @@ export class Requests {
   readonly #health: Health;
   readonly #root: string;
   readonly #send: Send;
-  /** Folders that are being read, as they were when that began. */
+  /** Snapshots of the folders being listed, by handle. */
   readonly #folders = new Map<number, readonly DirectoryEntry[]>();
   #nextFolder = 1;
   /** Whether the running program's `sync` and `syncfs` calls reach the disk (`sync-filter.ts`). */
@@ -51,7 +51,7 @@ export class Requests {
 
   answer(request: Request): void {
     const { op, unique, node, body } = request;
-    // These get no answer.
+    // These requests have no reply.
     if (op === OP.forget) return this.#files.forget(node);
     if (op === OP.batchForget) return this.#forgetAll(request);
     if (op === OP.interrupt) return;
@@ -182,7 +182,7 @@ export class Requests {
   }
 }
 
-/** What needs space, and a full disk refuses. */
+/** Operations that need space and fail on a full disk. */
 const GROWING: ReadonlySet<number> = new Set([
   OP.write,
   OP.create,

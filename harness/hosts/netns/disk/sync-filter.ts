@@ -1,15 +1,16 @@
 /**
- * Lets the disk see `sync(2)` and `syncfs(2)`. The kernel does not pass them to a FUSE file system and reports success,
- * so a power loss would undo data that a correct program had made durable.
+ * Makes `sync(2)` and `syncfs(2)` visible to the disk. The kernel does not pass them to a FUSE file system and reports
+ * success, so a power loss would undo data that a correct program had made durable.
  *
- * A wrapper installs a seccomp filter that suspends both calls, forks a listener, and becomes the program. The listener
- * turns each call into an `ioctl` on the data folder and returns the disk's answer. Node has no `syscall`, so the
- * wrapper is Perl. Where it cannot work the program runs unchanged, and the disk records that it misses these calls.
+ * A wrapper installs a seccomp filter that suspends both calls, forks a listener, and executes the program. The
+ * listener turns each call into an `ioctl` on the data folder and returns the disk's answer. Node has no `syscall`, so
+ * the wrapper is Perl. If the wrapper cannot work, the program runs unchanged and the disk records that it misses these
+ * calls.
  */
 
-/** The filter is installed. */
+/** `ioctl` command that announces that the filter is installed. */
 export const IOCTL_FILTERED = 0xfa01;
-/** Sync all files. */
+/** `ioctl` command that syncs all files. */
 export const IOCTL_SYNC_ALL = 0xfa02;
 
 /** The audit architecture, and the numbers of `seccomp`, `sync` and `syncfs`. */

@@ -1,8 +1,8 @@
 /**
- * The contents of a file at its last sync, as far as they have changed since. A power loss restores them.
+ * Undo log of a file: the old contents of everything changed since its last sync. A power loss restores them.
  *
- * Old bytes are kept by page, once between two syncs, so the log never outgrows the file. A sync covers the changes
- * made before it was requested, not those made while it is pending.
+ * Each page is saved at most once between two syncs, so the log never outgrows the file. A sync covers the changes made
+ * before it was requested, not those made while it is pending.
  */
 import { ftruncateSync, fstatSync, readSync, writeSync } from 'node:fs';
 

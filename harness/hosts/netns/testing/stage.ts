@@ -1,4 +1,4 @@
-/** Namespaces of a test's own: what is mounted, set or sent in them is seen there alone, and gone with them. */
+/** Private namespaces for a test. Mounts, settings and traffic are visible only inside, and disappear with them. */
 import { execFile, spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { promisify } from 'node:util';
 import { childrenOf } from '../../process/fixtures/proc.ts';
@@ -11,7 +11,7 @@ const UNSHARE = [
 
 export class Stage {
   readonly #init: ChildProcess;
-  /** Put before a command, it runs in the stage. */
+  /** Arguments to put before a command to run it in the sandbox. */
   readonly within: readonly string[];
 
   private constructor(init: ChildProcess, pid: number) {
@@ -30,7 +30,7 @@ export class Stage {
     return new Stage(init, pid);
   }
 
-  /** Runs a script of the shell and gives what it printed; throws when it fails. */
+  /** Runs a shell script and returns its stdout. Throws if the script fails. */
   async run(script: string): Promise<string> {
     const [program = '', ...args] = this.within;
     const { stdout } = await promisify(execFile)(program, [...args, 'sh', '-ec', script]);
@@ -44,7 +44,7 @@ export class Stage {
   }
 }
 
-/** Whether a script succeeds in such namespaces: a test that needs more than they always have asks first. */
+/** Returns whether a script succeeds in such namespaces. Tests use this to check for optional features. */
 export function worksInStage(script: string): boolean {
   return spawnSync('unshare', [...UNSHARE, 'sh', '-ec', script], { stdio: 'ignore' }).status === 0;
 }
