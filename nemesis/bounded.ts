@@ -1,18 +1,18 @@
 /**
- * A host whose every change must be over within a limit. A host that never answers would otherwise keep
- * a run from ending, and its faults from being undone.
+ * Wraps a host so that every change has a timeout. An unresponsive host would otherwise keep the run from ending and
+ * its faults from being undone.
  */
 import type { Clock } from './clock.ts';
 import type { NemesisHost } from './host.ts';
 
-/** ms; far beyond what any change takes that goes well, a node's recovery from a long log included. */
+/** Timeout in ms, far longer than any successful change, including a node's recovery from a long log. */
 const LIMIT = 30_000;
-/** Given as the reason, or each abort would make an exception with a stack. */
+/** Abort reason. Without a reason, `abort()` allocates an error with a stack trace. */
 const OVER = 'over';
 
 export function bounded(host: NemesisHost, clock: Clock): NemesisHost {
   const within = async <T>(what: string, change: Promise<T>): Promise<T> => {
-    // One that is made at once, as in a simulation, needs no watch.
+    // A change that settles immediately, as in a simulation, needs no timer.
     let isSettled = false;
     const settle = (): void => void (isSettled = true);
     change.then(settle, settle);
@@ -25,7 +25,7 @@ export function bounded(host: NemesisHost, clock: Clock): NemesisHost {
     try {
       return await Promise.race([change, late]);
     } finally {
-      // Wakes the sleeper, whose error then goes nowhere.
+      // Cancel the timer and ignore the resulting timeout error.
       late.catch(() => undefined);
       over.abort(OVER);
     }

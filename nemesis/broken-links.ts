@@ -1,15 +1,15 @@
-/** Which links are not as they should be, now: told each time that a host has cut, shaped or healed some. */
+/** A link that is currently cut or shaped. */
 import { linkText } from './grudge.ts';
 import type { CutMode, Link, NemesisHost, Shape } from './host.ts';
 
 export interface BrokenLink {
   readonly link: Link;
-  /** Undefined where it is not cut, or not shaped. */
+  /** `cut` is undefined if the link is not cut, and `shape` if the link is not shaped. */
   readonly cut?: CutMode;
   readonly shape?: Shape;
 }
 
-/** The host, whose links are followed; `tell` hears of all that are broken, after each change that was made. */
+/** Wraps `host` to call `tell` with all broken links after each successful cut, heal or shape. */
 export function tellingLinks(host: NemesisHost, tell: (links: readonly BrokenLink[]) => void): NemesisHost {
   const broken = new Map<string, BrokenLink>();
   const change = (links: readonly Link[], of: (before: BrokenLink) => BrokenLink): void => {

@@ -1,10 +1,9 @@
 /**
- * Makes nodes' clocks wrong: ahead or behind (`bump`), too fast or too slow (`drift`), or jumping to and
- * fro (`strobe`). Only what a node reads is wrong; its timers go on.
+ * Skews node clocks: ahead or behind (`bump`), too fast or too slow (`drift`), or jumping back and forth (`strobe`).
+ * Only clock readings are affected, not timers.
  *
- * Observed by asking the clocks: while it is on, each that answers is wrong by what was asked for, all
- * lanes together, and right again (or as wrong as other lanes want it) when it is over. Nodes that are
- * down or stopped all the while show nothing either way.
+ * Observed by reading the clocks. While the fault is active, each responding clock must show the combined skew of all
+ * lanes, and afterwards only the skew of the other lanes. Nodes that are down or paused throughout give no evidence.
  */
 import { z } from 'zod';
 import type { Json, NodeId } from '../systems/contract.ts';
@@ -16,12 +15,12 @@ import type { Skew } from './host.ts';
 import { hittable, targetText } from './node-fault.ts';
 import { lengthOf, type Random } from './random.ts';
 
-/** What an entry has that does not say otherwise, and whose mode needs it. */
+/** Defaults for the mode-specific parameters of an entry. */
 export const CLOCK_DEFAULTS = { offset: span(500), drift: span(0.02), period: 200 } as const;
-/** How far off a reading may be, ms, and as a share of what was asked for. */
+/** Tolerance of a clock reading: an absolute part in ms plus a fraction of the requested skew. */
 const TOLERANCE = { ms: 1, share: 0.1 } as const;
 
-/** An error below it can't be told from none, ms. */
+/** Smallest detectable clock error, in ms. */
 const LEAST = 1;
 
 export interface ClocksEntry {
@@ -30,13 +29,16 @@ export interface ClocksEntry {
   readonly timing: Timing;
 }
 
-/** Clocks are `offset` ms ahead (negative: behind), drawn for each node. */
+/** Sets clocks `offset` ms ahead (behind if negative). The offset is chosen at random for each node. */
 export interface BumpEntry extends ClocksEntry {
   readonly mode: 'bump';
   readonly offset: Span;
 }
 
-/** Clocks gain `drift` of the time that passes (negative: lose), drawn for each node; 0.01 is 10 ms a second. */
+/**
+ * Clocks gain the fraction `drift` of elapsed time (or lose it if negative); 0.01 is 10 ms per second. The drift is
+ * chosen at random for each node.
+ */
 export interface DriftEntry extends ClocksEntry {
   readonly mode: 'drift';
   readonly drift: Span;
@@ -57,11 +59,11 @@ const effect = z
     fault: z.literal('clock'),
     about,
     nodes,
-    /** One for each of the nodes. */
+    /** The skew of each node. */
     skews: z
       .record(z.string(), z.strictObject({ offset: z.number(), rate: z.number().positive() }).readonly())
       .readonly(),
-    /** ms from one jump of a strobe to the next; 0: the clocks do not jump to and fro. */
+    /** Interval between strobe jumps in ms, or 0 for no strobe. */
     period: z.number().nonnegative(),
   })
   .readonly();
@@ -152,7 +154,7 @@ export const clock: Fault<ClockEntry, z.infer<typeof effect>> = {
   },
 };
 
-/** Takes a hold of clocks and lets it go, by turns; without a period it takes it once. */
+/** Alternately applies and releases a clock skew. With a period of 0, applies the skew once. */
 class Strobe {
   readonly #hold: () => Promise<Release>;
   readonly #period: number;
@@ -161,7 +163,7 @@ class Strobe {
   #release: Release | undefined;
   #jumping: Promise<void> = Promise.resolve();
   #failure: unknown;
-  /** How often the clocks have jumped, either way. */
+  /** Number of clock jumps in either direction. */
   jumps = 0;
 
   constructor(hold: () => Promise<Release>, period: number, clock: Clock) {
@@ -176,9 +178,9 @@ class Strobe {
       this.#jumping = this.#jump().catch((error: unknown) => void (this.#failure = error));
   }
 
-  /** No more jumps: the clocks stay as wrong as asked for. */
+  /** Stops jumping and leaves the clocks skewed. */
   async settle(): Promise<void> {
-    // Without a reason it makes an exception with a stack.
+    // Pass a reason, or `abort()` allocates a stack trace.
     if (this.#period > 0) this.#over.abort('over');
     await this.#jumping;
     if (this.#failure !== undefined) throw this.#failure;
@@ -211,12 +213,12 @@ class Strobe {
   }
 }
 
-/** What a node's clock showed, and what it should have: ms ahead of the true time. */
+/** A node's measured (`error`) and expected (`wanted`) clock error, in ms ahead of the true time. */
 interface Reading {
   readonly node: NodeId;
-  /** Undefined when it did not answer. */
+  /** Undefined if the node did not respond. */
   readonly error: number | undefined;
-  /** Why it could not be asked. */
+  /** Error message if reading the clock failed. */
   readonly problem?: string;
   readonly wanted: number;
 }
@@ -234,24 +236,27 @@ function readings(nodes: readonly NodeId[], { host, holds }: StartOptions): Prom
   return holds.whileClocksStay(() => Promise.all(nodes.map(read)));
 }
 
-/** Of what was wanted before and after a clock was read, and all between, the nearest to what it showed. */
+/** Clamps the measured error to the range between the errors expected before and after the reading. */
 function nearest(error: number | undefined, [before, after]: readonly [number, number]): number {
   return error === undefined
     ? after
     : Math.min(Math.max(before, after), Math.max(Math.min(before, after), error));
 }
 
-/** Not farther than the tolerance from what was wanted. */
+/** Returns whether the reading is missing or within the tolerance of the expected error. */
 function isRight({ error, wanted }: Reading): boolean {
   return error === undefined || Math.abs(error - wanted) <= TOLERANCE.ms + Math.abs(wanted) * TOLERANCE.share;
 }
 
-/** It answered, and was asked for an error that can be told from none: lanes can cancel each other out, and a drift begins small. */
+/**
+ * Returns whether the node responded and its expected error is large enough to detect. Lanes can cancel each other out,
+ * and a drift starts small.
+ */
 function tells({ error, wanted }: Reading): boolean {
   return error !== undefined && Math.abs(wanted) >= LEAST;
 }
 
-/** Nearer to what was wanted than to a clock that is right. */
+/** Returns whether the reading differs from the expected error by less than half of that error. */
 function isShown({ error = 0, wanted }: Reading): boolean {
   return Math.abs(error - wanted) < Math.abs(wanted) / 2;
 }
@@ -262,7 +267,7 @@ function shown(readings: readonly Reading[]): { readonly [node: NodeId]: Json } 
   );
 }
 
-/** A draw that would change nothing is the end of the span that is farther from nothing. */
+/** Picks a random offset. An offset of 0 is replaced by the end of the span that is farther from 0. */
 function offsetOf(offset: Span, random: Random): number {
   const drawn = lengthOf(offset, random);
   return drawn === 0 ? farthest(offset) : drawn;
@@ -286,7 +291,7 @@ function span(value: number): Span {
   return { min: value, max: value };
 }
 
-/** How wrong a clock is, in a word. */
+/** Formats a skew, such as `+500 ms` or `−2 %`. */
 export function skewText({ offset, rate }: Skew): string {
   if (rate === 1) return `${offset < 0 ? '−' : '+'}${Math.abs(offset)} ms`;
   return `${rate < 1 ? '−' : '+'}${Number((Math.abs(rate - 1) * 100).toPrecision(3))} %`;

@@ -1,7 +1,10 @@
-/** The time a nemesis lives by: real, or a simulation's. */
+/** The clock of the nemesis, real or simulated. */
 export interface Clock {
   /** Milliseconds since the start of the run. */
   now(): number;
-  /** Resolves at `ms` since the start of the run, at once when that has passed or when `signal` fires. Never rejects. */
+  /**
+   * Resolves at `ms` since the start of the run, or as soon as `signal` aborts. Resolves immediately if that time has
+   * passed. Never rejects.
+   */
   sleepUntil(ms: number, signal: AbortSignal): Promise<void>;
 }

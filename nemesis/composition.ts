@@ -1,10 +1,10 @@
-/** What faults of several lanes come to where they do the same kind of thing to the same link, clock or disk. */
+/** Combines faults of the same kind that several lanes apply to one link, clock or disk. */
 import type { DiskTrouble, Shape, Skew } from './host.ts';
 
-/** However slow, a clock goes on. */
+/** Minimum clock rate, so that a clock never stops. */
 const SLOWEST = 0.01;
 
-/** Delays add up; chances of one message are independent events. */
+/** Adds the delays and combines the per-message probabilities as independent events. */
 export function combineShapes(shapes: readonly Shape[]): Shape {
   const combined: { -readonly [Name in keyof Shape]: Shape[Name] } = {
     delay: shapes.reduce((sum, { delay }) => sum + delay, 0),
@@ -12,7 +12,7 @@ export function combineShapes(shapes: readonly Shape[]): Shape {
   };
   for (const name of ['loss', 'duplicate', 'reorder'] as const) {
     const chances = shapes.map((shape) => shape[name] ?? 0).filter((chance) => chance > 0);
-    // One alone stays the number that it is.
+    // Keep a single probability as is, to avoid rounding errors.
     if (chances.length === 1) combined[name] = chances[0]!;
     else if (chances.length > 1)
       combined[name] = 1 - chances.reduce((spared, chance) => spared * (1 - chance), 1);
@@ -20,17 +20,17 @@ export function combineShapes(shapes: readonly Shape[]): Shape {
   return combined;
 }
 
-/** A skew, and when (ms) its offset was what it says: since then it has grown by its rate. */
+/** A skew whose `offset` was exact at the time `since` (ms) and has been drifting at `rate` from then on. */
 export interface SkewSince extends Skew {
   readonly since: number;
 }
 
-/** ms ahead of the true time at `now`. */
+/** Returns how many ms the clock is ahead of the true time at `now`. */
 export function errorAt({ offset, rate, since }: SkewSince, now: number): number {
   return offset + (rate - 1) * (now - since);
 }
 
-/** Errors add up, and so does what they gain: what one lane ends takes nothing from what another has gained. */
+/** Adds the errors and the drifts, so that ending one lane's skew preserves the error accumulated by the others. */
 export function combineSkews(skews: readonly SkewSince[], now: number): SkewSince {
   return {
     offset: skews.reduce((sum, skew) => sum + errorAt(skew, now), 0),
@@ -39,7 +39,7 @@ export function combineSkews(skews: readonly SkewSince[], now: number): SkewSinc
   };
 }
 
-/** The worst of them; of slow ones all delays together. */
+/** Returns the most severe disk fault. If all are `slow`, their delays are added. */
 export function combineTroubles(troubles: readonly DiskTrouble[]): DiskTrouble {
   const worst = troubles.find(({ kind }) => kind === 'fail') ?? troubles.find(({ kind }) => kind === 'full');
   if (worst !== undefined) return worst;

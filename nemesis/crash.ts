@@ -33,8 +33,8 @@ export const crash: Fault<CrashEntry, z.infer<typeof effect>> = {
   recorded: ({ target }) => ({ target: targetText(target) }),
 
   async aim({ target }, options) {
-    // A node that another lane's crash holds down stays down until both let go. One that ended by
-    // itself is left alone.
+    // A node that another lane has crashed stays down until both lanes release it. A node that ended by itself is
+    // skipped.
     const hit = await hittable(target, ['up', 'paused', 'down'], options);
     if ('skipped' in hit) return hit;
     return { effect: { fault: 'crash', about: hit.nodes.join(' '), nodes: hit.nodes } };

@@ -1,6 +1,6 @@
 /**
- * What a set of cut links comes to, in words: two sides where there are two, else link by link. For
- * partitions that were not drawn by a shape: those that a plan gives link by link.
+ * Describes a set of cut links, as two sides if possible and otherwise link by link. Used for partitions that a plan
+ * specifies as a list of links instead of a shape.
  */
 import type { NodeId } from '../systems/contract.ts';
 import type { Direction } from './entry.ts';
@@ -14,10 +14,13 @@ interface Sides {
   readonly direction: Direction;
 }
 
-/** So many cuts are told one by one. */
+/** Maximum number of cuts listed individually. */
 const MAX_TOLD = 6;
 
-/** `isolated`: the smaller side of two, never the one that the clients are on; empty where there are none. */
+/**
+ * Describes a cut. `isolated` is the side without the clients, or else the smaller side. The list is empty if the cut
+ * does not have two sides.
+ */
 export function describeCut(links: readonly Link[]): {
   readonly isolated: readonly NodeId[];
   readonly about: string;
@@ -30,7 +33,7 @@ export function describeCut(links: readonly Link[]): {
   return { isolated: far, about: cutText(far, near, direction === 'both' ? 'both' : 'in') };
 }
 
-/** The two sets between which every link is cut, one way or both ways, and no other is. */
+/** Returns two sets of endpoints if the cut is exactly all links between them, in one or both directions. */
 function sidesOf(links: readonly Link[]): Sides | undefined {
   const first = links[0];
   if (first === undefined) return undefined;
@@ -61,7 +64,7 @@ function linkByLink(links: readonly Link[]): string {
     links.some((link) => link.from === from && link.to === to);
   const told = links.flatMap(({ from, to }) => {
     if (!isCut(to, from)) return [cutText([from], [to], 'out')];
-    // Of the two ways the one that is listed first tells of both.
+    // Describe a bidirectional cut once, at the direction that is listed first.
     const isFirst = links.find((link) => isSame(link, from, to))!.from === from;
     return isFirst ? [cutText([from], [to], 'both')] : [];
   });

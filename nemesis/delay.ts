@@ -1,7 +1,7 @@
 /**
- * Slows messages down. Those of one link stay in order.
+ * Delays messages, preserving their order on each link.
  *
- * Observed by counters: something was delivered over the slowed links while they were slow.
+ * Observed if the link counters show a delivery on the affected links while the fault was active.
  */
 import { z } from 'zod';
 import type { LinkSet, Timing } from './entry.ts';
@@ -14,7 +14,7 @@ export interface DelayEntry {
   readonly links: LinkSet;
   /** Added to every message, ms. */
   readonly delay: number;
-  /** Uniform in [0, jitter) on top, ms. */
+  /** Additional delay in ms, uniform in [0, jitter). */
   readonly jitter: number;
   readonly timing: Timing;
 }

@@ -1,9 +1,9 @@
 /**
- * Puts nodes' disks in trouble: slow, failing, full. A node whose disk fails may rightly halt; it is
- * started again on the disk that is well when the trouble is over.
+ * Makes node disks slow, failing or full. A node may legitimately halt if its disk fails, and is restarted once the
+ * fault ends.
  *
- * Observed by the disk's counters: every node that asked something of its disk was slowed or failed.
- * Where no disk was used meanwhile, it shows nothing either way.
+ * Observed if the disk counters show a slowed or failed request on every node that used its disk. If no disk was used,
+ * there is no evidence either way.
  */
 import { z } from 'zod';
 import type { Target, Timing } from './entry.ts';
@@ -13,7 +13,7 @@ import { errorText } from './holds.ts';
 import type { DiskCounters, DiskTrouble, NemesisHost, NodeState } from './host.ts';
 import { hittable, statesOf, targetText } from './node-fault.ts';
 
-/** How much longer a sync takes where an entry does not say, ms. */
+/** Default extra delay of a sync on a slow disk, in ms. */
 export const SLOW_DISK = 100;
 
 type Counters = { readonly [node: NodeId]: DiskCounters };
@@ -84,7 +84,8 @@ export const disk: Fault<SlowDiskEntry | FailingDiskEntry, z.infer<typeof effect
         return undefined;
       }
     };
-    // A node may be hit, and halt, before anyone could look; what it asked before was not to be hit.
+    // Read the counters both before and after the fault starts. A node can be hit and halt before the second read, but
+    // its requests before the fault must not count as missed.
     const before = await read();
     const release = await holds.trouble(nodes, trouble);
     const begun = await read();
@@ -103,7 +104,7 @@ export const disk: Fault<SlowDiskEntry | FailingDiskEntry, z.infer<typeof effect
           return { observed: false, evidence: { error: blind ?? 'the counters were not read' } };
         }
         const shown = nodes.map((node) => grown(before[node]!, begun[node]!, after![node]!));
-        // What another lane let fail on the same disk could not be slowed as well.
+        // A sync that another lane made fail cannot also have been slowed.
         const isSlow = trouble.kind === 'slow';
         const asked = shown.filter(({ syncs, failed }) => syncs > (isSlow ? failed : 0));
         const evidence = {
@@ -126,7 +127,7 @@ async function countersOf(host: NemesisHost, nodes: readonly NodeId[]): Promise<
   );
 }
 
-/** What was hit since `before`, and what was asked since `begun`, or was hit. */
+/** Returns the slowed and failed syncs since `before`, and the syncs since `begun` (at least as many as were hit). */
 function grown(before: DiskCounters, begun: DiskCounters, after: DiskCounters): DiskCounters {
   const slowed = after.slowed - before.slowed;
   const failed = after.failed - before.failed;

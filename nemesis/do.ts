@@ -1,8 +1,8 @@
 /**
- * Has a system do an action that it has by name: promote a standby, add a member, compact. Nothing is undone when it
- * is over; it is recorded as any fault is, with what came of it.
+ * Runs a named action of the system, such as promoting a standby, adding a member or compacting. The action and its
+ * result are recorded like any other fault, but nothing is undone.
  *
- * Observed by its answer: an action that could not be done shows nothing, and says why.
+ * Observed if the action succeeds. Otherwise the evidence contains the reason.
  */
 import { z } from 'zod';
 import type { Target, Timing } from './entry.ts';
@@ -12,7 +12,7 @@ import { NothingToDo } from './host.ts';
 import { errorText } from './holds.ts';
 import { hittable, targetText } from './node-fault.ts';
 
-/** An action of a program, by the name that its description gives it; `for` says nothing but when it counts as over. */
+/** Runs the action named `run` in the program's description. `for` only sets when the fault counts as ended. */
 export interface DoEntry {
   readonly fault: 'do';
   readonly run: string;
@@ -65,7 +65,7 @@ export const doing: Fault<DoEntry, z.infer<typeof effect>> = {
     return {
       targets: nodes,
       async stop() {
-        // What was done stays done.
+        // Actions are not undone.
       },
       observe() {
         const [isDone, hasFailed] = [hasAny(answers), hasAny(errors)];

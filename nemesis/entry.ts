@@ -1,16 +1,16 @@
-/** What entries of a plan's `nemesis` are made of, and several faults have in common: times, targets, links. */
+/** Types shared by the entries of a plan's `nemesis`: timings, targets and links. */
 import type { NodeId } from '../systems/contract.ts';
 import type { CutMode, DiskTrouble, Losses } from './host.ts';
 
-/** A length of time, ms: drawn uniformly from [min, max] each time it is needed; fixed when they are equal. */
+/** A duration in ms, sampled uniformly from [min, max] on each use. Fixed if `min` equals `max`. */
 export interface Span {
   readonly min: number;
   readonly max: number;
 }
 
-/** When a fault is on. */
+/** When a fault is active. */
 export type Timing =
-  /** Every `every` from start to start, for `for` each. First at `after`, or one interval into the run. */
+  /** Starts at intervals of `every` and lasts `for`. The first start is at `after`, or else after one interval. */
   | {
       readonly kind: 'clock';
       readonly every: Span;
@@ -28,7 +28,7 @@ export type Timing =
       readonly after?: number;
     };
 
-/** Which links a partition cuts; `grudge.ts` draws each of them. */
+/** Partition shapes. `grudge.ts` computes the links that each shape cuts. */
 export const SHAPES = [
   'one',
   'random-halves',
@@ -42,14 +42,14 @@ export const SHAPES = [
 ] as const;
 export type PartitionShape = (typeof SHAPES)[number];
 
-/** Which way traffic is cut, seen from the isolated side: `in` is what would reach it. */
+/** Direction of the cut traffic, relative to the isolated side: `in` is inbound traffic. */
 export const DIRECTIONS = ['both', 'in', 'out'] as const;
 export type Direction = (typeof DIRECTIONS)[number];
 
-/** `CutMode`, as a list for a parser to choose from. */
+/** The values of `CutMode`, for parsers. */
 export const MODES = ['stall', 'reset', 'discard'] as const satisfies readonly CutMode[];
 
-/** The targets that have a name; `trigger` is the node that reached the mark of a `mark` timing. */
+/** Named targets. `trigger` is the node that reached the mark of a `mark` timing. */
 export const NAMED_TARGETS = [
   'one',
   'minority',
@@ -61,9 +61,9 @@ export const NAMED_TARGETS = [
   'trigger',
 ] as const;
 export type NamedTarget = (typeof NAMED_TARGETS)[number];
-/** With fewer nodes there is none to hit. */
+/** Minimum cluster size for a target to match any node. */
 export const NODES_FOR_TARGET: { readonly [target: string]: number } = { minority: 3, followers: 2 };
-/** Which nodes a fault hits, drawn anew at each start; `role`: one node that says it has this role. */
+/** The nodes a fault hits, chosen anew at each start. `role` selects one node that reports this role. */
 export type Target = NamedTarget | { readonly node: NodeId } | { readonly role: string };
 
 /** Which links a delay or a packet fault shapes: all, only those between nodes, or only those between clients and nodes. */
@@ -76,5 +76,5 @@ export type ClockMode = (typeof CLOCK_MODES)[number];
 
 export const LOSSES = ['unsynced', 'torn', 'names', 'pages', 'folders'] as const satisfies readonly Losses[];
 
-/** `DiskTrouble`'s kinds, as a list for a parser to choose from. */
+/** The kinds of `DiskTrouble`, for parsers. */
 export const TROUBLES = ['slow', 'fail', 'full'] as const satisfies readonly DiskTrouble['kind'][];

@@ -1,7 +1,7 @@
 /**
- * What every fault is. A fault happens in two steps: it is *aimed* (an entry of the plan, and random
- * draws, become an effect that names every node and link), and the effect is *started* on a host. A
- * recorded schedule is a list of effects, so replaying one is the second step alone.
+ * The interface of all faults. A fault has two steps: `aim` turns a plan entry and random choices into an effect that
+ * names every node and link, and `start` applies the effect to a host. A recorded schedule is a list of effects, so a
+ * replay needs only the second step.
  */
 import { z } from 'zod';
 import type { Json, NodeId } from '../systems/contract.ts';
@@ -17,13 +17,13 @@ interface AnyEntry {
   readonly timing: Timing;
 }
 
-/** Exactly what is done to the system; `about` says it in a few words. */
+/** The exact change made to the system. `about` is a short description. */
 interface AnyEffect {
   readonly fault: string;
   readonly about: string;
 }
 
-/** What the schemas of effects are made of. */
+/** Fields shared by the effect schemas. */
 export const effectFields = {
   about: z.string(),
   nodes: z.array(z.string()).min(1).readonly(),
@@ -33,7 +33,7 @@ export const effectFields = {
     .readonly(),
 };
 
-/** What an entry comes to at one start; or why nothing can be done. */
+/** Result of aiming an entry: the effect, or the reason the fault is skipped. */
 export type Aimed<E extends AnyEffect> = { readonly effect: E } | { readonly skipped: string };
 
 export interface AimOptions extends TargetOptions {
@@ -44,31 +44,31 @@ export interface StartOptions {
   readonly host: NemesisHost;
   readonly holds: Holds;
   readonly clock: Clock;
-  /** For how long it will be on, ms. */
+  /** How long the fault will be active, in ms. */
   readonly duration: number;
 }
 
-/** A fault that is on. */
+/** An active fault. */
 export interface Active {
-  /** The nodes it hits, for the timeline: of a partition the isolated side; empty where there are none. */
+  /** The affected nodes, shown in the timeline. For a partition, the isolated side. Can be empty. */
   readonly targets: readonly NodeId[];
-  /** The nodes that may rightly halt because of it: while it is on, or for good where it can't be undone. */
+  /** Nodes that may legitimately halt while the fault is active, or at any later time if the fault is irreversible. */
   readonly mayHalt?: readonly NodeId[];
-  /** Undoes it, so far as no other fault needs the same. */
+  /** Undoes the fault, except for changes that another fault still needs. */
   stop(): Promise<void>;
-  /** After `stop`, well ended or not: did it really take effect? */
+  /** Reports whether the fault took effect. Called after `stop`, even if `stop` failed. */
   observe(): Observation;
 }
 
 export interface Observation {
   readonly observed: boolean;
-  /** It had nothing to take effect on, so it shows nothing either way. */
+  /** The fault had nothing to affect, so there is no evidence either way. */
   readonly idle?: true;
-  /** The numbers that show it. */
+  /** Measurements that support the observation. */
   readonly evidence: { readonly [name: string]: Json };
 }
 
-/** Of a union, those of each member. */
+/** An entry's parameters. Distributes over unions. */
 type ParametersOf<E extends AnyEntry> = E extends AnyEntry ? Omit<E, 'fault' | 'timing'> : never;
 
 interface Parameter {
@@ -80,15 +80,15 @@ export interface Fault<Entry extends AnyEntry, Effect extends AnyEffect> {
   readonly name: Entry['fault'];
   readonly about: string;
   readonly parameters: readonly Parameter[];
-  /** What an entry has that does not say otherwise; times in ms. */
+  /** Default values of an entry, with times in ms. */
   readonly defaults: ParametersOf<Entry> & { readonly every: number; readonly for: number };
-  /** The operations of a host without which it can't be had. */
+  /** Host methods that the fault requires. */
   readonly needs: readonly (keyof NemesisHost)[];
-  /** An effect as a schedule records it. */
+  /** Schema of an effect in a recorded schedule. */
   readonly effect: z.core.$ZodTypeDiscriminable & z.ZodType<Effect>;
-  /** An entry's parameters but its timing, as the history records them. */
+  /** Returns an entry's parameters, without the timing, for the history. */
   recorded(entry: Entry): { readonly [name: string]: Json };
   aim(entry: Entry, options: AimOptions): Promise<Aimed<Effect>>;
-  /** Resolves when it is on. When it rejects, what was done of it was undone. */
+  /** Resolves when the fault is active. On rejection, partial changes have been undone. */
   start(effect: Effect, options: StartOptions): Promise<Active>;
 }

@@ -1,6 +1,6 @@
 /**
- * The catalogue: every fault there is. A fault is a file that says what an entry of a plan has, how it becomes an
- * effect, and how the effect is done and observed; and a line in here.
+ * The catalogue of all faults. To add a fault, write a file that defines its plan entry, its effect and how to start
+ * and observe the effect, and list the fault here.
  */
 import { z } from 'zod';
 import type { Json } from '../systems/contract.ts';

@@ -1,12 +1,11 @@
 /**
- * Flips one bit of what a node has durably stored, as a disk that rots does: the node is killed, the bit
- * is flipped, and the node is started again.
+ * Simulates bit rot: kills a node, flips one bit of its durable data and restarts the node.
  *
- * A node that finds its data damaged must halt, and then it stays down: its disk is lost. So over a whole
- * run no more nodes are hit than a minority together, or the system could not be asked to serve. (A node may also
- * come back: the bit mattered to nothing, or was in a last record, which looks like a torn write.)
+ * A node that detects corruption must halt, and then stays down. At most a minority of the nodes is therefore hit in a
+ * whole run; otherwise the system could not be expected to serve requests. A node can also recover, if the bit was
+ * irrelevant or was in the last record, which looks like a torn write.
  *
- * Observed by the host's word of where the bit was. A disk with nothing on it shows nothing.
+ * Observed if the host reports the position of the flipped bit. An empty disk gives no evidence.
  */
 import { z } from 'zod';
 import type { Target, Timing } from './entry.ts';
@@ -16,10 +15,10 @@ import { minorityOf } from './grudge.ts';
 import { hittable, statesOf, targetText } from './node-fault.ts';
 import { undo } from './shared-holds.ts';
 
-/** `where` is one of so many places, which any number in JSON holds exactly. */
+/** Number of possible values of `where`, chosen so that JSON represents each value exactly. */
 const PLACES = 2 ** 30;
 
-/** SIGKILL, a bit of what is on the disk flipped, and a restart when `for` is over. */
+/** Kills a node with SIGKILL, flips a bit on its disk and restarts the node after `for`. */
 export interface FlipEntry {
   readonly fault: 'flip';
   readonly target: Target;
@@ -32,7 +31,7 @@ const effect = z
     fault: z.literal('flip'),
     about,
     nodes,
-    /** Which bit of all that a node has stored: from 0, the first, to 1, beyond the last. */
+    /** Position of the bit in all of the node's stored data, as a fraction in [0, 1). */
     where: z.number().min(0).lt(1),
   })
   .readonly();

@@ -1,9 +1,8 @@
 /**
- * Grudges: which directed links a partition cuts. Pure: nodes, shape and random stream in, links out.
+ * Computes grudges, the directed links that a partition cuts, as a pure function of nodes, shape and random stream.
  *
- * In the pictures `|` is a cut, `─` a link that stays, and [..] the isolated side. Only links between
- * nodes are cut, except by `clients`: a node on the losing side still has its clients, which is how
- * stale reads and lost writes come to light.
+ * In the diagrams, `|` is a cut, `─` an intact link and [..] the isolated side. Except in the `clients` shape, only
+ * links between nodes are cut. Clients can still reach an isolated node, which exposes stale reads and lost writes.
  */
 import type { NodeId } from '../systems/contract.ts';
 import type { Direction, PartitionShape } from './entry.ts';
@@ -11,21 +10,21 @@ import { CLIENTS, type Endpoint, type Link } from './host.ts';
 import { shuffled, type Random } from './random.ts';
 
 export interface Grudge {
-  /** Each link once. */
+  /** The cut links, without duplicates. */
   readonly links: readonly Link[];
-  /** The isolated side; empty where a shape has none. */
+  /** The isolated side, or empty if the shape has none. */
   readonly isolated: readonly NodeId[];
-  /** For people: `n1 | n2 n3`. */
+  /** Human-readable description, such as `n1 | n2 n3`. */
   readonly about: string;
 }
 
 export interface ShapeSpec {
   readonly about: string;
-  /** With fewer nodes than this there is nothing to draw. */
+  /** Minimum number of nodes for this shape. */
   readonly minNodes: number;
-  /** It has an isolated side, so a `direction` other than `both` means something. */
+  /** Whether the shape has an isolated side, so that a `direction` other than `both` is meaningful. */
   readonly sided: boolean;
-  /** The entry's `target` says who is on the isolated side. */
+  /** Whether the entry's `target` selects the isolated side. */
   readonly targeted: boolean;
 }
 
@@ -80,11 +79,11 @@ export interface GrudgeOptions {
   readonly nodes: readonly NodeId[];
   readonly direction: Direction;
   readonly random: Random;
-  /** Who is isolated, for the shapes that are told: `one`, `clients`, `isolate-leader`. */
+  /** The nodes to isolate, for the shapes `one`, `clients` and `isolate-leader`. */
   readonly isolated: readonly NodeId[];
 }
 
-/** Undefined when there are too few nodes, or no node or every node would be isolated. */
+/** Computes a grudge. Returns undefined if there are too few nodes, or if no node or every node would be isolated. */
 export function grudge(shape: PartitionShape, options: GrudgeOptions): Grudge | undefined {
   const { nodes, direction, random } = options;
   if (nodes.length < shapes[shape].minNodes) return undefined;
@@ -98,11 +97,11 @@ export function grudge(shape: PartitionShape, options: GrudgeOptions): Grudge | 
     case 'random-halves':
       return isolate(some(nodes, Math.floor(nodes.length / 2), random), nodes, direction);
 
-    // [n4 ─ n2] | n1 ─ n3 ─ n5     and of 4 nodes: [n3] | n1 ─ n2 ─ n4
+    // [n4 ─ n2] | n1 ─ n3 ─ n5     with 4 nodes: [n3] | n1 ─ n2 ─ n4
     case 'majority-minority':
       return isolate(some(nodes, minorityOf(nodes.length), random), nodes, direction);
 
-    // [n4] | n1 ─ n2 ─ n3 ─ n5     and of 7 nodes two are isolated
+    // [n4] | n1 ─ n2 ─ n3 ─ n5     with 7 nodes, two are isolated
     case 'minority-third':
       return isolate(some(nodes, Math.floor((nodes.length - 1) / 3), random), nodes, direction);
 
@@ -141,7 +140,7 @@ export function majorityOf(count: number): number {
   return Math.floor(count / 2) + 1;
 }
 
-/** `count` of the nodes at random, in the nodes' own order. */
+/** Returns `count` random nodes, in the order of `nodes`. */
 export function some(nodes: readonly NodeId[], count: number, random: Random): NodeId[] {
   return ordered(shuffled(nodes, random).slice(0, count), nodes);
 }
@@ -168,7 +167,7 @@ function isolate(
 /**
  *     [n1 ─ n2] ─ n3 ─ n4 ─ n5        n3 hears all; n1, n2 | n4, n5
  *
- * The halves are as equal as can be; of an even number of nodes the isolated one is the smaller.
+ * The halves are as equal as possible. With an even number of nodes, the isolated half is the smaller one.
  */
 function bridge(nodes: readonly NodeId[], order: readonly NodeId[], direction: Direction): Grudge {
   const half = Math.floor((order.length - 1) / 2);
@@ -185,12 +184,12 @@ function bridge(nodes: readonly NodeId[], order: readonly NodeId[], direction: D
 /**
  *        n1 ─ n2          Nodes in a ring, in random order; each keeps the links to its nearest
  *       ╱       ╲         neighbours on both sides, just as many as make a majority with itself.
- *     n5         n3       Of 5: one on each side. So n1 hears n5 n1 n2, n2 hears n1 n2 n3, …:
+ *     n5         n3       With 5 nodes, one per side: n1 hears n5 n1 n2, n2 hears n1 n2 n3, …:
  *       ╲       ╱         a window of less than the whole ring, and no two windows are the same.
  *          n4
  *
- * Of 3 nodes, the neighbours on both sides would be all the others, so there the ring is one-way: each
- * hears the node before it only.
+ * With 3 nodes, the two neighbours would be all the other nodes, so the ring is one-way: each node receives
+ * only from its predecessor.
  */
 function ring(order: readonly NodeId[]): Grudge {
   const count = order.length;
@@ -222,14 +221,14 @@ function between(side: readonly Endpoint[], rest: readonly Endpoint[], direction
   return links;
 }
 
-/** Who is cut from whom: `n1 | n2 n3` both ways, `n1 ↛ n2` one way. */
+/** Formats a cut: `n1 | n2 n3` for both directions, `n1 ↛ n2` for one. */
 export function cutText(side: readonly Endpoint[], rest: readonly Endpoint[], direction: Direction): string {
   const [near, far] = [side.join(' '), rest.join(' ')];
   if (direction === 'both') return `${near} | ${far}`;
   return direction === 'in' ? `${far} ↛ ${near}` : `${near} ↛ ${far}`;
 }
 
-/** Those of `some` that are nodes, each once, in the nodes' own order. */
+/** Returns the members of `nodes` that are in `some`, in the order of `nodes`. */
 function ordered(some: readonly NodeId[], nodes: readonly NodeId[]): NodeId[] {
   return nodes.filter((node) => some.includes(node));
 }

@@ -1,27 +1,26 @@
 import type { NemesisEntry } from './faults.ts';
 /**
- * Faults that a person starts and heals while a run goes on. They have a lane of their own,
- * `nemesis-hand`, with one fault at a time, so what is done by hand is recorded, observed and undone as any
- * other fault is, and can be told from what the plan asked for.
+ * Manual faults, which a user starts and heals during a run. They run one at a time in their own lane, `nemesis-hand`,
+ * so they are recorded, observed and undone like planned faults but remain distinguishable from those.
  */
 
 /** The lane's name, in schedules; its process in the history is `nemesis-hand`. */
 export const HAND = 'hand';
 
 export interface Hand {
-  /** Aims a fault now; `entry`'s timing says nothing. False, and nothing happens, while another is on. */
+  /** Starts a fault now, ignoring the timing of `entry`. Returns false and does nothing if another fault is active. */
   start(entry: NemesisEntry): boolean;
-  /** Ends the fault that is on or about to be; of none, nothing. */
+  /** Ends the active or starting fault, if any. */
   heal(): void;
 }
 
 export interface ByHand {
   readonly entry: NemesisEntry;
-  /** Fires when the fault is to be healed. */
+  /** Aborts when the fault should be healed. */
   readonly healed: AbortSignal;
 }
 
-/** Hands on what a person asks for, one fault after the other, to the lane that does it. */
+/** Passes manual faults to their lane, one at a time. */
 export class HandQueue implements Hand {
   #current: (ByHand & { readonly heal: AbortController }) | undefined;
   #arrived: () => void = () => {};
@@ -38,7 +37,7 @@ export class HandQueue implements Hand {
     this.#current?.heal.abort();
   }
 
-  /** The next fault that is asked for; undefined when `signal` fires first. */
+  /** Resolves with the next requested fault, or with undefined if `signal` aborts first. */
   async next(signal: AbortSignal): Promise<ByHand | undefined> {
     if (this.#current === undefined && !signal.aborted) {
       await new Promise<void>((resolve) => {
@@ -52,7 +51,7 @@ export class HandQueue implements Hand {
     return signal.aborted ? undefined : this.#current;
   }
 
-  /** The fault is over, and another may be asked for. */
+  /** Marks the current fault as ended, so that another can start. */
   done(): void {
     this.#current = undefined;
   }

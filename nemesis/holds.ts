@@ -1,19 +1,19 @@
 /**
- * Everything that faults do to the system goes through here, so that faults of several lanes compose:
+ * Tracks every change that faults make to the system, so that faults of several lanes compose:
  *
  *     lane 0   pause n1   ├──────────────┤
  *     lane 1   crash n1          ├───────────────┤
  *     n1       up         paused │ down          │ up       never resumed or restarted in between
  *
  *  - a link is cut while any lane cuts it, in the mode of the lane that has cut it longest;
- *  - shapes, skews and troubles of several lanes come to what `composition.ts` says;
+ *  - shapes, skews and disk faults of several lanes are combined by `composition.ts`;
  *  - a node is down while any lane holds it down, else paused while any lane holds it paused, else up.
  *
- * A node that ended by itself is a finding about the system, and left as it is; but for one that halted
- * because of a fault that gives it every reason to. One that halts while its disk fails is started again
- * when the disk is well. One that halts on damaged data has lost its disk, and stays down.
+ * A node that ended by itself is a finding about the system and is not restarted. Halting is legitimate in two
+ * cases: a node that halts while its disk fails is restarted when the disk recovers, and a node that halts on
+ * corrupt data has lost its disk and stays down.
  *
- * What was done is remembered until it was undone, so `releaseAll` leaves nothing behind.
+ * Each change is tracked until it is undone, so `releaseAll` leaves nothing behind.
  */
 import { extended } from '../history/extended.ts';
 import type { NodeId } from '../systems/contract.ts';
@@ -25,7 +25,7 @@ import { errorText, SharedHolds, undo, type Release } from './shared-holds.ts';
 export type { Release };
 export { errorText };
 
-/** What all holds of a node come to. */
+/** The state that all holds on a node together require. */
 export type Wanted = 'up' | 'paused' | 'down';
 
 /** Brings a node down. */
@@ -34,11 +34,11 @@ export type End = (node: NodeId) => Promise<unknown>;
 interface NodeHold {
   readonly nodes: readonly NodeId[];
   readonly wanted: 'paused' | 'down';
-  /** How it is brought down, by the lane that does it first. */
+  /** Brings the node down. If several lanes hold the node down, the first lane's function is used. */
   readonly end: End;
 }
 
-/** How often everything is undone before what still fails is reported. */
+/** Number of attempts to undo all faults before the remaining errors are reported. */
 const ATTEMPTS = 3;
 
 export class Holds {
@@ -49,15 +49,15 @@ export class Holds {
   readonly #skews: SharedHolds<NodeId, SkewSince>;
   readonly #troubles: SharedHolds<NodeId, DiskTrouble>;
   readonly #nodes = new Set<NodeHold>();
-  /** Nodes that we paused or crashed and did not bring back yet. A node that ended by itself is not ours. */
+  /** Nodes that a fault paused or crashed and that are not restored yet. Excludes nodes that ended by themselves. */
   readonly #touched = new Set<NodeId>();
-  /** Disks that fail, by how many holds of them are not undone yet. */
+  /** Number of unreleased `fail` or `full` holds on each node's disk. */
   readonly #failing = new Map<NodeId, number>();
-  /** Nodes that were not halted when their disk began to fail: that they have halted since is ours to undo. */
+  /** Nodes that had not ended when their disk began to fail. If such a node halts, the nemesis must restart it. */
   readonly #excused = new Set<NodeId>();
   readonly #doomed = new Set<NodeId>();
   readonly #damaged = new Set<NodeId>();
-  /** The last step on each node; the next waits for it. */
+  /** The latest operation on each node, used to serialize operations. */
   readonly #last = new Map<NodeId, Promise<unknown>>();
 
   constructor(host: NemesisHost, clock: Clock) {
@@ -90,7 +90,7 @@ export class Holds {
     });
   }
 
-  /** These and the next four resolve when the fault is on; when they reject, it was undone. */
+  /** `cut`, `shape`, `skew`, `trouble` and `keep` resolve when the fault is active, and undo it before rejecting. */
   cut(links: readonly Link[], mode: CutMode): Promise<Release> {
     return this.#cuts.hold(links, mode);
   }
@@ -102,7 +102,7 @@ export class Holds {
   async skew(skewed: readonly { readonly node: NodeId; readonly skew: Skew }[]): Promise<Release> {
     const since = this.#clock.now();
     const taken: Release[] = [];
-    // What could not be let go is let go when it is asked for again.
+    // A hold that fails to release stays in `taken`, so the next call retries it.
     const release: Release = async () => {
       for (let last = taken.at(-1); last !== undefined; last = taken.at(-1)) {
         await last();
@@ -144,7 +144,7 @@ export class Holds {
     };
   }
 
-  /** `end` brings a node down that is up; it is crashed unless told. */
+  /** Keeps nodes paused or down until released. `end` brings a running node down and defaults to a crash. */
   async keep(
     nodes: readonly NodeId[],
     wanted: 'paused' | 'down',
@@ -165,7 +165,7 @@ export class Holds {
     return release;
   }
 
-  /** What the faults of all lanes want of a node now. */
+  /** Returns the state that the faults of all lanes currently require of a node. */
   wanted(node: NodeId): Wanted {
     let wanted: Wanted = 'up';
     for (const hold of this.#nodes) {
@@ -176,40 +176,40 @@ export class Holds {
     return wanted;
   }
 
-  /** Looks at clocks while no lane changes any of them. */
+  /** Runs `look` while no lane can change a clock. */
   whileClocksStay<T>(look: () => Promise<T>): Promise<T> {
     return this.#skews.whileStill(look);
   }
 
-  /** How far ahead of the true time a node's clock should be now, by what it was put to, ms. */
+  /** Returns how many ms ahead of the true time a node's clock should be now, given the applied skew. */
   clockError(node: NodeId): number {
     const skew = this.#skews.putTo(node);
     return skew === undefined ? 0 : errorAt(skew, this.#clock.now());
   }
 
-  /** Says that a node's data may be damaged; false, and nothing was said, when it were more than `most` nodes. */
+  /** Marks a node's data as possibly corrupt. Returns false, without marking, if that would exceed `most` nodes. */
   doom(node: NodeId, most: number): boolean {
     if (!this.#doomed.has(node) && this.#doomed.size >= most) return false;
     this.#doomed.add(node);
     return true;
   }
 
-  /** Nodes whose data may be damaged, in this run. */
+  /** Nodes whose data may have been corrupted in this run. */
   get doomed(): ReadonlySet<NodeId> {
     return this.#doomed;
   }
 
-  /** A node's data is damaged for good: that it halts is what it should do. */
+  /** Marks a node's data as permanently corrupt, so that the node is allowed to halt. */
   damaged(node: NodeId): void {
     this.#damaged.add(node);
   }
 
-  /** Whether a fault gives a node every reason to halt, now. */
+  /** Returns whether a fault currently allows the node to halt. */
   mayHalt(node: NodeId): boolean {
     return this.#damaged.has(node) || (this.#failing.get(node) ?? 0) > 0;
   }
 
-  /** Undoes everything that any lane did; gives what could not be undone. Never rejects. */
+  /** Undoes the faults of all lanes. Resolves with the errors of any steps that failed. Never rejects. */
   async releaseAll(): Promise<readonly string[]> {
     this.#nodes.clear();
     const steps = [
@@ -237,7 +237,7 @@ export class Holds {
     return errors;
   }
 
-  /** Brings these nodes to what is wanted of them, all at the same time; rejects after all were tried. */
+  /** Brings the nodes to their required states concurrently. Rejects only after all nodes were tried. */
   #settle(nodes: readonly NodeId[]): Promise<void> {
     return each(nodes, (node) => {
       const turn = (this.#last.get(node) ?? Promise.resolve()).then(() => this.#bring(node));
@@ -253,7 +253,7 @@ export class Holds {
     try {
       await this.#change(node);
     } catch (error) {
-      // It can halt at any moment, also while it is started or stopped; then it is as down as can be.
+      // A node that may halt can do so at any time, even while being started or stopped. That is not an error.
       if (this.#host.state(node) !== 'halted' || !this.mayHalt(node)) throw error;
     }
   }
@@ -304,7 +304,7 @@ function isEnded(host: NemesisHost, node: NodeId): boolean {
   return state === 'halted' || state === 'exited';
 }
 
-/** Does the same to all of them at the same time; rejects, with every reason, after all were tried. */
+/** Calls `make` for all nodes concurrently. Waits for all calls, then rejects with every error if any failed. */
 async function each(nodes: readonly NodeId[], make: (node: NodeId) => Promise<void>): Promise<void> {
   const failures = (await Promise.allSettled(nodes.map(make))).filter((each) => each.status === 'rejected');
   if (failures.length === 0) return;

@@ -1,8 +1,8 @@
 /**
- * What the nemesis needs of a host. Narrow on purpose: every host (child processes, simulation,
- * namespaces) offers the same, so a fault is written once. What not every host can do is optional.
+ * The host interface that the nemesis uses. It is deliberately narrow and the same for all hosts (child processes,
+ * simulation, namespaces), so each fault is written once. Methods that only some hosts support are optional.
  *
- * Promises settle when the change has taken effect, and reject when it could not be made.
+ * Promises resolve when the change has taken effect, and reject if the change fails.
  */
 import type { Json, NodeId, ProgramStatus } from '../systems/contract.ts';
 
@@ -24,35 +24,34 @@ export interface Link {
  */
 export type CutMode = 'stall' | 'reset' | 'discard';
 
-/** What shapes a link that is not cut. Messages on one link stay in order, but for `reorder`. */
+/** Traffic shaping of a link that is not cut. Messages on one link stay in order unless `reorder` is set. */
 export interface Shape {
   /** Added to every message, ms. */
   readonly delay: number;
-  /** Uniform in [0, jitter) on top, ms. */
+  /** Additional delay in ms, uniform in [0, jitter). */
   readonly jitter: number;
   /**
-   * Probabilities in [0, 1], 0 by default, and only on hosts that carry whole messages: that one is
-   * lost, arrives twice (never a client's request, which arrives once at most), or is held back so that
-   * later ones overtake it.
+   * Probabilities in [0, 1] that a message is lost, delivered twice, or held back so that later messages overtake it.
+   * Client requests are never duplicated. Each defaults to 0 and applies only on hosts that carry whole messages.
    */
   readonly loss?: number;
   readonly duplicate?: number;
   readonly reorder?: number;
 }
 
-/** What a node's clock shows from now on: the true time plus `offset`, and `rate` ms for each true one. */
+/** Clock skew: the clock shows the true time plus `offset`, then advances `rate` ms per true ms. */
 export interface Skew {
-  /** ms; negative: the clock is behind. */
+  /** In ms. Negative if the clock is behind. */
   readonly offset: number;
-  /** 1 is true; 1.01 gains 10 ms a second. */
+  /** 1 is the correct rate; 1.01 gains 10 ms per second. */
   readonly rate: number;
 }
 
 /**
- * What is wrong with a node's disk.
+ * A disk fault.
  *  - `slow`: every sync and replace takes `delay` ms longer.
  *  - `fail`: every sync and replace fails (EIO) and makes nothing durable.
- *  - `full`: every sync of an append and every replace fails (ENOSPC); what is there can be read.
+ *  - `full`: every sync of an append and every replace fails (ENOSPC); existing data stays readable.
  */
 export type DiskTrouble =
   | { readonly kind: 'slow'; readonly delay: number }
@@ -86,7 +85,7 @@ export type DataLoss = {
 
 /** Counters of a node's disk since the start of the run; they only grow, over restarts too. */
 export interface DiskCounters {
-  /** Syncs and replaces that were asked for; of these, slowed and failed by `DiskTrouble`. */
+  /** Number of requested syncs and replaces. `slowed` and `failed` count those that a `DiskTrouble` affected. */
   readonly syncs: number;
   readonly slowed: number;
   readonly failed: number;
@@ -98,7 +97,7 @@ export interface LinkCounters {
   readonly delivered: number;
   /** Bytes that came in at the near end. */
   readonly offered: number;
-  /** Messages that `loss`, `duplicate` or `reorder` hit; none on hosts that can't. */
+  /** Messages affected by `loss`, `duplicate` or `reorder`. Absent on hosts that do not support those. */
   readonly mangled?: number;
 }
 
@@ -108,7 +107,7 @@ export interface NemesisHost {
   cut(links: readonly Link[], mode: CutMode): Promise<void>;
   /** Undoes `cut` for these links; one that is not cut stays as it is. */
   heal(links: readonly Link[]): Promise<void>;
-  /** Shapes these links; `null` ends it. */
+  /** Shapes these links. `null` removes the shaping. */
   shape(links: readonly Link[], shape: Shape | null): Promise<void>;
   counters(links: readonly Link[]): Promise<readonly LinkCounters[]>;
   /** Stops a node's process; resolves when every thread of it has stopped. */
@@ -118,46 +117,46 @@ export interface NemesisHost {
   crash(node: NodeId): Promise<void> | Promise<DataLoss>;
   /** Kills a node if it runs, and undoes what its disk had not made durable. `seed` chooses what survives. */
   powerLoss?(node: NodeId, loses: Losses, seed: number): Promise<DataLoss>;
-  /** Asks a node to end in good order, and kills it when it does not; resolves when it is gone. Nothing written is lost. */
+  /** Shuts a node down gracefully, or kills it on timeout. Resolves when the node has exited. No writes are lost. */
   shutdown?(node: NodeId): Promise<Ending>;
-  /** Starts a node that is down or has halted, on what its disk holds; resolves when it takes connections. */
+  /** Restarts a node that is down or halted, using its existing data. Resolves when the node accepts connections. */
   restart(node: NodeId): Promise<void>;
-  /** The state of a node now, as the operating system tells it. */
+  /** Returns the node's current state according to the operating system. */
   state(node: NodeId): NodeState;
-  /** What a node says of itself; undefined when it does not answer in `timeout` ms (500 unless told). */
+  /** Requests a node's status. Resolves with undefined after `timeout` ms (default 500) without a response. */
   status(node: NodeId, timeout?: number): Promise<ProgramStatus | undefined>;
-  /** Resolves with the node that next reaches `mark`, from now on; undefined when `signal` fires first. */
+  /** Resolves with the next node to reach `mark`, or with undefined if `signal` aborts first. */
   reached(mark: string, signal: AbortSignal): Promise<NodeId | undefined>;
-  /** Sets a node's clock; `null`: the true time again, at once. Holds over restarts. Timers are not affected. */
+  /** Skews a node's clock; `null` restores the true time immediately. Survives restarts. Timers are not affected. */
   skew?(node: NodeId, skew: Skew | null): Promise<void>;
-  /** How far a node's clock is ahead of the true time, ms; undefined when it does not answer. */
+  /** Resolves with how many ms a node's clock is ahead of the true time, or undefined if the node does not respond. */
   clockError?(node: NodeId): Promise<number | undefined>;
   /**
-   * Puts a node's disk in trouble; `null` ends it, and resolves when the node was told of every failure
-   * before that: a node that halts because of one has halted by then. Holds over restarts.
+   * Applies a disk fault, which survives restarts. With `null`, ends the fault and resolves once the node has received
+   * all earlier failures, so a node that halts on a failure has halted by then.
    */
   trouble?(node: NodeId, trouble: DiskTrouble | null): Promise<void>;
   diskCounters?(node: NodeId): Promise<DiskCounters>;
   /**
-   * Flips one bit of what a node has durably on disk. `where`, in [0, 1), is its place in all files of the node,
-   * joined in the order of their names. The node sees it when it next reads
-   * the file; it must be down or have halted. Resolves with the place, undefined when there is nothing on the disk.
+   * Flips one bit of a node's durable data. `where`, in [0, 1), is the position in all of the node's files,
+   * concatenated in name order. The node must be down or halted, and sees the change when it next reads the file.
+   * Resolves with the file and offset, or with undefined if the disk is empty.
    */
   flip?(node: NodeId, where: number): Promise<{ readonly file: string; readonly offset: number } | undefined>;
-  /** Has the system do one of its actions; resolves with the answer, rejects with `NothingToDo` where there was none. */
+  /** Runs a system action and resolves with its response. Rejects with `NothingToDo` if the action does not apply. */
   act?(node: NodeId, action: string): Promise<Json>;
 }
 
-/** Why an action was not done, which says nothing of the system: it is so already, or there is no leader. */
+/** An action was skipped through no fault of the system: the desired state already holds, or there is no leader. */
 export class NothingToDo extends Error {}
 
-/** How a node ended that was asked to. */
+/** Result of a graceful shutdown. */
 export interface Ending {
-  /** `it exited with code 0` */
+  /** Description, such as `it exited with code 0`. */
   readonly how: string;
-  /** It did not end in time, and was killed. */
+  /** Whether the node was killed because it did not exit in time. */
   readonly isKilled: boolean;
 }
 
-/** `halted`: it ended itself by `env.halt`; `exited`: it ended by itself in any other way. */
+/** `halted`: the node called `env.halt`. `exited`: the node ended by itself in any other way. */
 export type NodeState = 'up' | 'paused' | 'down' | 'halted' | 'exited';

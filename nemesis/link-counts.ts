@@ -1,11 +1,11 @@
-/** The counters of a fault's links, read while it begins and while it ends. */
+/** Reads the counters of a fault's links, at the start and at the end of the fault. */
 import { errorText } from './holds.ts';
 import type { Link, LinkCounters, NemesisHost } from './host.ts';
 
 export class LinkCounts {
   readonly #host: Pick<NemesisHost, 'counters'>;
   readonly #links: readonly Link[];
-  /** Why they could not be read. */
+  /** Error message that explains why no counters are available. */
   problem = 'the counters were not read';
 
   constructor(host: Pick<NemesisHost, 'counters'>, links: readonly Link[]) {
@@ -13,7 +13,7 @@ export class LinkCounts {
     this.#links = links;
   }
 
-  /** One for each link, in their order; undefined where they can't be read. */
+  /** Resolves with the counters in link order, or with undefined if reading fails. */
   async read(): Promise<readonly LinkCounters[] | undefined> {
     try {
       return await this.#host.counters(this.#links);

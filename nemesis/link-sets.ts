@@ -1,4 +1,4 @@
-/** The links that a fault of many links shapes, and how it calls them. */
+/** Expands a named link set to its links, and formats its name. */
 import type { NodeId } from '../systems/contract.ts';
 import type { LinkSet } from './entry.ts';
 import { CLIENTS, type Link } from './host.ts';

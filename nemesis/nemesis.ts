@@ -1,21 +1,21 @@
 /**
- * The nemesis: breaks a running system as its plan says, records every fault in the history, and leaves
- * everything whole.
+ * The nemesis: injects the faults of a plan into a running system, records each fault in the history, and heals
+ * all faults at the end.
  *
  * Each entry of the plan is a lane with a process of its own, `nemesis-0`, `nemesis-1`, …, so faults of
- * several lanes overlap; what a person starts has the lane `nemesis-hand`. What a lane records:
+ * several lanes overlap; manual faults use the lane `nemesis-hand`. A lane records:
  *
- *     invoke partition.start  {shape, direction, mode, for}      what was asked for
- *     ok     partition.start  {about, targets, links}            it is on (links: of partitions only;
- *                                                                mayHalt: nodes it may rightly make halt)
+ *     invoke partition.start  {shape, direction, mode, for}      the requested parameters
+ *     ok     partition.start  {about, targets, links}            active (links: partitions only;
+ *                                                                mayHalt: nodes that are allowed to halt)
  *     invoke partition.stop
- *     ok     partition.stop   {observed, evidence}               it is undone; did it take effect? (idle:
- *                                                                there was nothing to take effect on)
+ *     ok     partition.stop   {observed, evidence}               undone; whether it took effect (idle:
+ *                                                                there was nothing to affect)
  *
  * A fault that could not be aimed (no leader, the node is down) is `ok` with `{skipped: why}` and has
- * no stop. One that failed is `info` with an `error`; when that was the start, it was undone and has no
- * stop either. In the end, in whatever way that comes, `nemesis` records `heal`: `ok` with
- * `{settled: true}`, or `info` with what could not be undone.
+ * no stop. A failed step is `info` with an `error`; a failed start is undone and has no stop either.
+ * However the run ends, the process `nemesis` records `heal`: `ok` with `{settled: true}`, or `info` with the
+ * errors of the changes that could not be undone.
  */
 import type { Json, NodeId } from '../systems/contract.ts';
 import { bounded } from './bounded.ts';
@@ -31,7 +31,7 @@ import { lengthOf, stream } from './random.ts';
 import type { LaneName, RecordedFault } from './recorded.ts';
 import { slots } from './schedule.ts';
 
-/** What the nemesis adds to the history. */
+/** A history entry recorded by the nemesis. */
 export interface NemesisRecord {
   readonly process: string;
   readonly type: 'invoke' | 'ok' | 'info';
@@ -46,13 +46,13 @@ export interface Setting {
   readonly time: number;
   readonly clock: Clock;
   readonly record: (entry: NemesisRecord) => void;
-  /** Ends everything early, healed. */
+  /** Ends all lanes early and heals their faults. */
   readonly signal: AbortSignal;
-  /** The `NodeStatus.role` of a node that leads; `leader` unless told. */
+  /** The `NodeStatus.role` of a leader. Defaults to `leader`. */
   readonly leaderRole?: string;
-  /** Hears of all links that are cut or shaped, each time that changes. */
+  /** Called with all cut or shaped links whenever they change. */
   readonly onLinks?: ((links: readonly BrokenLink[]) => void) | undefined;
-  /** Given what starts and heals faults by hand; not where a schedule has such faults of its own. */
+  /** Receives the interface for manual faults. Not called if a replayed schedule already has manual faults. */
   readonly onHand?: ((hand: Hand) => void) | undefined;
 }
 
@@ -66,9 +66,8 @@ export interface ReplayOptions extends Setting {
 }
 
 /**
- * Runs every lane until the run's time is over, or `signal` fires. Resolves, with the faults as they
- * happened, when everything is healed; rejects only after that, and only where `record` or the clock
- * does.
+ * Runs all lanes until the run's time is over or `signal` aborts, then heals everything. Resolves with the faults that
+ * were injected. Rejects only after healing, and only if `record` or the clock throws.
  */
 export function runNemesis({ entries, seed, ...setting }: NemesisOptions): Promise<readonly RecordedFault[]> {
   return withLanes(setting, (nemesis) =>
@@ -100,7 +99,7 @@ export function runNemesis({ entries, seed, ...setting }: NemesisOptions): Promi
   );
 }
 
-/** Does what a schedule recorded, at the times it recorded, to the nodes and links it recorded. */
+/** Replays a recorded schedule with the same times, nodes and links. */
 export function runSchedule({ schedule, ...setting }: ReplayOptions): Promise<readonly RecordedFault[]> {
   const lanes = new Map<LaneName, RecordedFault[]>();
   for (const fault of [...schedule].sort((a, b) => a.at - b.at)) {
@@ -145,7 +144,7 @@ class Nemesis {
   readonly setting: Setting;
   readonly host: NemesisHost;
   readonly holds: Holds;
-  /** Fires when the run's time is over, when the run is ended early, and when a lane fails. */
+  /** Aborts when the run's time is over, the run is ended early or a lane fails. */
   readonly signal: AbortSignal;
   readonly faults: RecordedFault[] = [];
   readonly #over = new AbortController();
@@ -163,7 +162,7 @@ class Nemesis {
     return new Lane(this, name);
   }
 
-  /** The lane of faults by hand, which is over with the run; none where it was not asked for. */
+  /** Starts the lane for manual faults, which lasts until the run ends. Returns no lane if `onHand` is not set. */
   byHand(): readonly Promise<void>[] {
     const { onHand } = this.setting;
     if (onHand === undefined) return [];
@@ -192,7 +191,7 @@ class Nemesis {
     try {
       record({ process, type: 'invoke', f: 'heal' });
     } catch (error) {
-      // The history is gone; the nodes are healed all the same.
+      // Heal the nodes even if the history cannot be written.
       recordFailed = { error };
     }
     const errors = await this.holds.releaseAll();
@@ -208,16 +207,16 @@ class Nemesis {
   }
 }
 
-/** What is done by hand comes last. */
+/** Sort key that puts the manual lane last. */
 function orderOf(lane: LaneName): number {
   return lane === HAND ? Infinity : lane;
 }
 
-/** One entry's faults, one at a time. */
+/** Runs the faults of one plan entry, one at a time. */
 class Lane {
   readonly #nemesis: Nemesis;
   readonly #name: LaneName;
-  /** The nemesis's signal, as one of the lane's own: a signal warns when many listen to it. */
+  /** Derived from the nemesis's signal, because Node.js warns if one signal has many listeners. */
   readonly #signal: AbortSignal;
 
   constructor(nemesis: Nemesis, name: LaneName) {
@@ -238,7 +237,7 @@ class Lane {
     return this.#nemesis.host.reached(mark, this.#signal);
   }
 
-  /** The `count`th fault of an entry, aimed now; for `duration` ms, or until `healed` fires. */
+  /** Aims and runs an entry's `count`th fault, for `duration` ms or until `healed` aborts. */
   async aimed(
     entry: NemesisEntry,
     duration: number,
@@ -286,7 +285,7 @@ class Lane {
     this.#record('ok', `${entry.fault}.start`, { skipped: why });
   }
 
-  /** From the start, whose invocation is recorded, to the stop. `until` gives its end from when it was on. */
+  /** Starts and stops a fault whose invocation is already recorded. `until` maps the start time to the end time. */
   async #during(effect: Effect, until: (now: number) => number, healed?: AbortSignal): Promise<void> {
     const { host, holds, setting } = this.#nemesis;
     const { clock, time } = setting;

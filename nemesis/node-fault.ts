@@ -1,4 +1,4 @@
-/** What the faults that hit whole nodes have in common: whom they can hit, and how they say it. */
+/** Helpers for faults that hit whole nodes: target selection and reporting. */
 import type { NodeId } from '../systems/contract.ts';
 import type { Target } from './entry.ts';
 import type { StartOptions } from './fault.ts';
@@ -7,8 +7,8 @@ import type { NemesisHost, NodeState } from './host.ts';
 import { resolveTarget, type Resolved, type TargetOptions } from './targets.ts';
 
 /**
- * The targets, less those that can't be hit in the state they are in. They are drawn first and sorted
- * out after: so what is drawn depends on the seed, not on the moment.
+ * Resolves a target and keeps the nodes whose state is in `states`. Filtering comes after the random choice, so the
+ * choice depends on the seed and not on timing.
  */
 export async function hittable(
   target: Target,
@@ -34,16 +34,16 @@ export function targetText(target: Target): string {
   return 'role' in target ? target.role : target.node;
 }
 
-/** What became of nodes that were down. */
+/** The state of nodes after a fault stopped holding them down. */
 export interface Back {
   readonly after: { readonly [node: NodeId]: NodeState };
-  /** Those that another fault holds down, or gives every reason to halt. */
+  /** Nodes that another fault holds down or allows to halt. */
   readonly held: readonly NodeId[];
-  /** It runs again, or is paused by another fault, or is held. */
+  /** Returns whether the node is running, paused by another fault, or in `held`. */
   isBack(node: NodeId): boolean;
 }
 
-/** Lets nodes that were down start again. */
+/** Releases nodes that were held down, so that they restart. */
 export async function bringBack(
   nodes: readonly NodeId[],
   release: Release,
@@ -51,7 +51,7 @@ export async function bringBack(
 ): Promise<Back> {
   const isHeld = (node: NodeId): boolean => holds.wanted(node) === 'down';
   const released = release();
-  // Who else holds it down may let go while we wait: asked on both sides of that.
+  // Check both before and after the wait, because another fault may release its hold in between.
   const before = nodes.filter(isHeld);
   await released;
   const after = statesOf(host, nodes);

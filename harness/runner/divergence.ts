@@ -1,25 +1,25 @@
 /**
- * Where two traces of what should have been the same simulation part: the first event or draw that
- * differs. Everything after it only follows from it.
+ * The first event or random value that differs between two traces of what should be the same simulation. Later
+ * differences are only its consequences.
  */
 import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
 import { runChunks } from '../../history/chunks.ts';
 
 export interface Divergence {
-  /** From 1. */
+  /** 1-based line number. */
   readonly line: number;
-  /** Of either trace; undefined where it had ended. */
+  /** The line in each trace, or undefined if that trace had ended. */
   readonly first: string | undefined;
   readonly second: string | undefined;
-  /** The last lines that both have, oldest first. */
+  /** The last lines that both traces share, oldest first. */
   readonly before: readonly string[];
 }
 
-/** How many lines before the first difference are kept, to see what led to it. */
+/** Number of context lines kept before the first difference. */
 const CONTEXT = 5;
 
-/** Undefined when the two files are the same, line by line. */
+/** Compares two trace files line by line. Returns undefined if they are equal. */
 export async function firstDivergence(one: string, two: string): Promise<Divergence | undefined> {
   const [a, b] = [linesOf(one), linesOf(two)];
   const before: string[] = [];
@@ -42,7 +42,7 @@ function linesOf(file: string): AsyncIterator<string, undefined> {
   ]() as AsyncIterator<string, undefined>;
 }
 
-/** A stream reads ahead, and each chunk is overwritten by the next. */
+/** Copies each chunk, because a stream reads ahead and `runChunks` reuses its buffer. */
 function* copiesOf(file: string): Generator<Buffer> {
   for (const chunk of runChunks(file)) yield Buffer.from(chunk);
 }

@@ -1,8 +1,8 @@
-/** The versions and hardware of a run, so that it can be repeated. Nothing names a user or a machine. */
+/** Versions and hardware, recorded so that a run can be reproduced. Contains no user name or host name. */
 import { readFileSync } from 'node:fs';
 import { arch, availableParallelism, release, totalmem, type } from 'node:os';
 
-/** The version in the package's own `package.json`, found from source and from the build alike. */
+/** Returns the version in Faultline's `package.json`. Works both from source and from the build. */
 export function version(): string {
   for (const up of ['../../package.json', '../../../package.json']) {
     try {
@@ -12,7 +12,7 @@ export function version(): string {
       };
       if (name === 'faultline' && version !== undefined) return version;
     } catch {
-      // one level further up
+      // Try the next parent directory.
     }
   }
   return 'unknown';

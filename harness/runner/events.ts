@@ -1,4 +1,4 @@
-/** What a run tells of itself while it goes on; printers and dashboards are views of these. */
+/** Progress events of a run, consumed by printers and dashboards. */
 import type { BrokenLink } from '../../nemesis/index.ts';
 import type { NodeId } from '../../systems/contract.ts';
 import type { Explanation } from '../explain/index.ts';
@@ -19,51 +19,51 @@ export type RunEvent =
       readonly nodes: readonly NodeId[];
       readonly folder: string;
     }
-  /** Every node takes connections; `ms` since the start of the command's work. */
+  /** All nodes accept connections. `ms` is the time since the run started. */
   | { readonly kind: 'up'; readonly ms: number }
   | { readonly kind: 'first-op'; readonly ms: number }
-  /** A second of load is over; `ms` since the start. */
+  /** Statistics for the last second of load. `ms` is the time since the run started. */
   | { readonly kind: 'second'; readonly second: Second; readonly ms: number }
-  /** A line of the nemesis: the invocation or completion of a fault's start or stop. */
+  /** A nemesis history entry: the invocation or completion of a fault's start or stop. */
   | { readonly kind: 'fault'; readonly op: Op }
   | { readonly kind: 'host'; readonly event: HostEvent; readonly ms: number }
-  /** A node did what its protocol does not know. */
+  /** A node violated its protocol. */
   | { readonly kind: 'misfit'; readonly node: NodeId; readonly what: string; readonly ms: number }
   /** Only for the sources in `RunOptions.log`. `source` is the node's name, `send` or `recv`. */
   | { readonly kind: 'log'; readonly source: string; readonly line: string }
-  /** No order of the operations so far explains an answer. `stops`: the run ends for it. */
+  /** An online check found a violation. `stops` is true if the plan ends the run on a violation. */
   | {
       readonly kind: 'violation';
       readonly violation: SeenViolation;
       readonly stops: boolean;
       readonly ms: number;
     }
-  /** The history is not watched for violations any more until the run is over. */
+  /** Online checking has stopped. The history will only be checked after the run. */
   | { readonly kind: 'watch-lost'; readonly reason: string; readonly ms: number }
-  /** These five only for a live observer (`RunOptions.live`). */
+  /** This event and the next four are emitted only for a live observer (`RunOptions.live`). */
   | { readonly kind: 'look'; readonly look: NodeLook; readonly ms: number }
-  /** What the host knows of its nodes after a step of the nemesis. */
+  /** Node states according to the host, after a nemesis step. */
   | { readonly kind: 'states'; readonly states: readonly NodeOnHost[]; readonly ms: number }
   /** All links that are cut or shaped now. */
   | { readonly kind: 'links'; readonly links: readonly BrokenLink[]; readonly ms: number }
-  /** How far the watch has come; `recorded`: how many ops there are by now. */
+  /** Progress of the online checker. `recorded` is the number of ops recorded so far. */
   | {
       readonly kind: 'watched';
       readonly progress: WatchProgress;
       readonly recorded: number;
       readonly ms: number;
     }
-  /** Why the violation is one, by the history so far. */
+  /** Explanation of the violation, based on the history so far. */
   | { readonly kind: 'explained'; readonly explanation: Explanation; readonly ms: number }
-  /** The workload was paused, or goes on. */
+  /** The workload was paused or resumed. */
   | { readonly kind: 'workload'; readonly paused: boolean; readonly ms: number }
-  /** The run ends before its time, in order. */
+  /** The run is ending early, with a graceful shutdown. */
   | { readonly kind: 'ending'; readonly ms: number }
   | { readonly kind: 'final-reads'; readonly ms: number }
   | { readonly kind: 'judging'; readonly ops: number }
   | { readonly kind: 'judged'; readonly verdict: RunVerdict; readonly folder: string };
 
-/** What was completed in one second of the run. */
+/** Operations completed during one second of the run. */
 export interface Second {
   readonly ok: number;
   readonly fail: number;

@@ -1,9 +1,8 @@
 /**
- * One experiment on a host that is up, from the first operation to the last: drive the system, break it,
- * heal it, read what it ended with. It only records; the judge only reads what was recorded.
+ * Runs an experiment on a started host: applies load, injects faults, heals them and performs the final reads. The
+ * experiment only records the history; the judge checks the history afterwards.
  *
- * Nothing in here reads a clock but the timeline, so the same experiment runs on child processes and in a
- * simulation.
+ * The timeline is the only clock used, so the same experiment runs on child processes and in a simulation.
  */
 import { checkersByName } from '../../checkers/catalogue.ts';
 import { CLIENTS } from '../../nemesis/host.ts';
@@ -33,7 +32,7 @@ import { randomOf, subSeed, type Random } from '../../nemesis/random.ts';
 import { keepAsking, recordStatuses, type NodeLook } from './statuses.ts';
 import type { Timeline } from './timeline.ts';
 
-/** How long after the last heal the system may take until every final read is answered, ms. */
+/** Default time allowed for answering all final reads after the last heal, in ms. */
 const SETTLE_MS = 15_000;
 
 export interface Stage {
@@ -45,11 +44,11 @@ export interface Stage {
 }
 
 export interface ExperimentOptions {
-  /** Ends it early, healed, without final reads. */
+  /** Ends the experiment early. Faults are healed, and the final reads are skipped. */
   readonly signal: AbortSignal;
-  /** Undefined: events are not reported, and seconds not counted. */
+  /** If undefined, no events are emitted and no per-second statistics are collected. */
   readonly onEvent: ((event: RunEvent) => void) | undefined;
-  /** Faults as they were recorded in another run, instead of the plan's. */
+  /** Faults recorded in another run, replayed instead of the plan's faults. */
   readonly schedule?: readonly RecordedFault[] | undefined;
   /** For a live observer such as the dashboard: more events, and control of the run. */
   readonly live?: Live | undefined;
@@ -63,13 +62,13 @@ interface Reporting {
 
 const ignore = (): void => {};
 
-/** What a host tells of a node that ended by itself, as the history has it. */
+/** Converts a host event about a node that ended by itself to a history entry. */
 export function hostEntry({ node, state, reason, isRestarting }: HostEvent): Entry {
   const value = isRestarting !== undefined && { value: { restarting: isRestarting } };
   return { process: 'host', type: 'info', f: `node.${state}`, node, error: reason, ...value };
 }
 
-/** Resolves with the faults as they happened. */
+/** Runs the experiment. Resolves with the faults that were injected. */
 export async function experiment(
   plan: Plan,
   stage: Stage,
@@ -96,7 +95,7 @@ export async function experiment(
       ? keepAsking(stage, { record: recordsStatuses, onLook }, AbortSignal.any([signal, over.signal]))
       : Promise.resolve();
   asking.catch(() => undefined); // awaited below; avoids an unhandled rejection until then
-  // Before its time, by the user at the dashboard.
+  // Aborted when the user ends the run early from the dashboard.
   const early = new AbortController();
   const sooner = live ? AbortSignal.any([signal, early.signal]) : signal;
   let hand: Hand | undefined;
@@ -111,7 +110,8 @@ export async function experiment(
     );
     live?.onHandle(handleOn(stage, load, () => hand, early, onEvent));
     const [happened] = await Promise.all([breaking, timeline.sleepUntil(start + plan.time, sooner)]);
-    // In a simulation the wait costs nothing, and shows that the system is stuck.
+    // Final reads are skipped if all nodes have ended, except in a simulation, where waiting is free and shows that the
+    // system is stuck.
     if (!signal.aborted && (timeline.isVirtual || !haveAllEnded(host))) {
       await untilAborted(load.drain(), signal, timeline);
       host.calm?.();
@@ -126,7 +126,7 @@ export async function experiment(
       for (let time = 0; time < times && unanswered.length === 0 && !signal.aborted; time++) {
         unanswered = (await untilAborted(load.finalReads(settle), signal, timeline)) ?? [];
       }
-      // A read that was still being repeated proves no loss.
+      // Record the interruption: a final read that was still being retried does not prove data loss.
       if (signal.aborted && awaitsAppends(plan))
         history.record({ process: 'runner', type: 'info', f: 'interrupted' });
       over.abort('over');
@@ -148,7 +148,7 @@ function haveAllEnded(host: Host): boolean {
   return host.nodes.every((node) => ['halted', 'exited'].includes(host.state(node)));
 }
 
-/** The faults, from the plan or from a recorded schedule; resolves when all is healed. */
+/** Injects the faults of the plan or of a recorded schedule. Resolves when all faults are healed. */
 function injectFaults(
   plan: Plan,
   { system, host, timeline, history }: Stage,
@@ -187,7 +187,7 @@ function injectFaults(
     : runNemesis({ entries: plan.nemesis, seed: seedOf(plan, 'faults', 'nemesis'), ...setting });
 }
 
-/** Records what a person does from the dashboard, where it changes anything. */
+/** Creates the dashboard's control handle. Commands that take effect are recorded in the history. */
 function handleOn(
   { timeline, history }: Stage,
   load: Load,
@@ -204,7 +204,7 @@ function handleOn(
       tell(true);
     },
     resumeWorkload() {
-      // Before the first operation that follows, so that none seems to be invoked in the pause.
+      // Record before resuming, so that no operation appears to be invoked during the pause.
       if (!load.isPaused) return;
       note('workload.resumed');
       load.resume();
@@ -221,21 +221,27 @@ function handleOn(
   };
 }
 
-/** All is healed, in virtual time no machine is slow, and still the system does not serve. */
+/** Records that the system is stuck: all faults are healed, and a slow machine is no excuse in virtual time. */
 function recordStuck(history: Recorder, unanswered: readonly Invocation[], within: number): void {
   const reads = unanswered.map(({ f, key }) => (key === undefined ? f : `${f} ${key}`));
   history.record({ process: 'runner', type: 'info', f: 'stuck', value: { reads, within } });
 }
 
 /**
- * In real time clients come at random times and take turns: a bug is often one of operations that meet, or shows only
- * to the clients of one node. Simulations repeat those of earlier releases, where neither was so; they vary the rest.
+ * Returns the random source that scatters operations in real time, which also makes clients take turns. Many bugs need
+ * overlapping operations or are visible only to the clients of one node.
+ *
+ * Returns undefined for simulations, which must reproduce the unscattered runs of earlier releases and get their
+ * variation elsewhere.
  */
 function scatterOf(plan: Plan): Random | undefined {
   return plan.host === 'sim' ? undefined : randomOf(seedOf(plan, 'workload', 'times'));
 }
 
-/** At an isolation level with real time, a final read that lacks an append is a violation already and is not repeated. */
+/**
+ * Returns whether final reads are retried until they contain all acknowledged appends. At a real-time isolation level,
+ * a missing append is already a violation, so the read is not retried.
+ */
 function awaitsAppends({ checks, isolation = 'strict-serializable' }: Plan): boolean {
   const isRealTime = checks.includes('transactions') && implies(isolation, 'strong-snapshot-isolation');
   return checks.includes('durability') && !isRealTime;
@@ -288,7 +294,7 @@ export function longestDuration(plan: Plan): number {
   return time + workload.opTimeout + after + (1 + times) * (settle + workload.opTimeout);
 }
 
-/** What the plan's checks ask for beyond the first final reads. */
+/** Returns the delay and the number of extra rounds of final reads that the plan's checks require. */
 function readsAgain({ checks }: Plan): { readonly after: number; readonly times: number } {
   const asked = checks.flatMap((check) => checkersByName[check].readsAgain ?? []);
   return {
@@ -297,13 +303,13 @@ function readsAgain({ checks }: Plan): { readonly after: number; readonly times:
   };
 }
 
-/** The workload in words that this system's client has. */
+/** Adapts the workload to use transactions if the system's client lacks an operation that the workload needs. */
 function wordedFor({ operations }: SystemTraits, workload: Workload, keys: number): Workload {
   const isOffered = workload.needs.every((word) => operations.includes(word));
   return isOffered ? workload : { ...workload, ...workload.inTransactions?.({ keys }) };
 }
 
-/** What `work` resolves with; undefined when `signal` fires first. */
+/** Resolves with the result of `work`, or with undefined if `signal` aborts first. */
 function untilAborted<T>(work: Promise<T>, signal: AbortSignal, timeline: Timeline): Promise<T | undefined> {
   return new Promise((resolve, reject) => {
     const abort = (): void => {

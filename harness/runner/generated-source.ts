@@ -1,11 +1,10 @@
 /**
- * Operations that a workload's generator draws, at a rate.
+ * Issues operations from a workload's generator at a fixed rate.
  *
- * Operation k is due at k / rate, by the time and not after a sleep, so the rate does not drift. When every
- * client is busy (a partition, say) what could not be started within `MAX_LAG_MS` is skipped and not made up
- * for: the load after a fault is that of before, not a burst.
+ * Operation k is due at the absolute time k / rate, so the rate does not drift. If all clients are busy (during a
+ * partition, for example), operations more than `MAX_LAG_MS` late are skipped, so no burst follows the fault.
  *
- * Evenly spaced operations that are over quickly never meet, and hide races. So they can be scattered instead.
+ * Short, evenly spaced operations never overlap and so hide races. Their start times can be scattered instead.
  */
 import type { Completion, Invocation } from '../../systems/contract.ts';
 import type { Random } from '../../nemesis/random.ts';
@@ -13,24 +12,25 @@ import type { Generator } from '../../workloads/types.ts';
 import type { Idle, Next, Source } from './source.ts';
 
 const MAX_LAG_MS = 100;
-/** So many operations are scattered over the time that they have together. */
+/** Size of a batch of operations whose start times are scattered over the batch's interval. */
 const SCATTERED = 4;
-/** Into so many places an operation's share of that time is divided. */
+/** Number of possible start times in each operation's share of that interval. */
 const PLACES = 1000;
 
 export class Drawn implements Source {
   readonly #generator: Generator;
   readonly #rate: number;
-  /** When the operation numbered 0 was due, ms; moves on by what was skipped. */
+  /** Due time of operation 0, in ms. Advances when operations are skipped. */
   #origin = 0;
   #started = 0;
   readonly #scatter: Random | undefined;
-  /** Where the next ones are in the time that they have together, the last first. */
+  /** Offsets of the batch's remaining operations within its interval, latest first. */
   #places: number[] = [];
 
   /**
-   * `rate`: operations a second, all clients together; Infinity = as fast as possible. Without `scatter` they are
-   * evenly spaced, and few clients do all the work while the load is low, unless the generator wants turns.
+   * `rate` is in operations per second across all clients; Infinity means as fast as possible. Without `scatter`,
+   * operations are evenly spaced, and a few clients do all the work under low load unless the generator sets
+   * `takesTurns`.
    */
   constructor(generator: Generator, rate: number, scatter?: Random) {
     this.#generator = generator;
@@ -51,7 +51,7 @@ export class Drawn implements Source {
     return { invocation: this.#generator.next(idle[by]!.process), by };
   }
 
-  /** When the next operation is due, counted in operations. */
+  /** Returns the due time of the next operation, in units of 1 / rate. */
   #place(): number {
     const scatter = this.#scatter;
     if (scatter === undefined) return this.#started;

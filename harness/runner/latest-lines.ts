@@ -1,4 +1,4 @@
-/** Of many lines the last, about as many characters as there is room for. */
+/** Buffer of the most recent lines, up to about `limit` characters. */
 import type { LineFile } from './line-file.ts';
 
 export class LatestLines {
@@ -20,7 +20,7 @@ export class LatestLines {
     this.#size = 0;
   }
 
-  /** Closes the file, too. */
+  /** Writes the buffered lines to `file` and closes the file. */
   write(file: LineFile): void {
     for (const line of this.#older) file.write(line);
     for (const line of this.#newer) file.write(line);

@@ -1,13 +1,10 @@
-/**
- * A file of lines that grows while a run goes on, written in pieces. Bounded: beyond its limit only a last
- * line that says so.
- */
+/** Buffered, size-limited line writer. At the limit, it writes a truncation notice and drops all further lines. */
 import { closeSync, openSync, writeSync } from 'node:fs';
 import { escapeControls } from '../store/escape.ts';
 
-/** Characters that are written together; few enough to stay in the processor's cache. */
+/** Flush threshold in characters, small enough to stay in the CPU cache. */
 const PIECE = 64 * 1024;
-/** Bytes of a character, at most. */
+/** Maximum UTF-8 bytes per UTF-16 code unit. */
 const WIDEST = 3;
 
 export class LineFile {
@@ -18,7 +15,7 @@ export class LineFile {
   #pending = '';
   #size = 0;
 
-  /** Creates `path`. `onError` hears once of a write that failed; nothing is written after it. */
+  /** Creates the file at `path`. `onError` is called once if a write fails, and nothing more is written. */
   constructor(path: string, limit: number, onError: (error: unknown) => void) {
     this.#fd = openSync(path, 'w');
     this.#limit = limit;

@@ -1,6 +1,6 @@
 /**
- * Operations as a plan lists them: each by its client, at its time or, when that client is still busy then,
- * as soon as it is free. So what a client does keeps its order, whatever takes longer than it once did.
+ * Issues the operations listed in a plan, each on its client at its scheduled time. If the client is busy, the
+ * operation starts as soon as the client is free, so each client's order is preserved however long operations take.
  */
 import type { Completion, Invocation } from '../../systems/contract.ts';
 import type { Generator } from '../../workloads/types.ts';
@@ -10,12 +10,12 @@ import type { Idle, Next, Source } from './source.ts';
 type Settling = Pick<Generator, 'completed' | 'isSettled'>;
 
 export class Listed implements Source {
-  /** Not invoked yet, in the order of their times; those of one time as they are listed. */
+  /** Operations not yet invoked, sorted by time. Ties keep the plan's order. */
   readonly #left: PlanOperation[];
   readonly #final: readonly Invocation[];
   readonly #settling: Settling;
 
-  /** `settling`: knows what must arrive in the end, by what was acknowledged. */
+  /** `settling` tracks acknowledged operations to decide whether a final read is complete. */
   constructor(operations: readonly PlanOperation[], final: readonly Invocation[], settling: Settling = {}) {
     this.#left = [...operations].sort((a, b) => a.at - b.at);
     this.#final = final;
@@ -37,7 +37,7 @@ export class Listed implements Source {
   }
 
   completed(invocation: Invocation, completion: Completion): void {
-    // What is listed does not depend on what came back; when a final read has all does.
+    // Results do not affect the listed operations, but they determine when a final read is complete.
     if (this.#settling.isSettled !== undefined) this.#settling.completed?.(invocation, completion);
   }
 

@@ -1,27 +1,27 @@
 /**
- * What a live observer, such as the dashboard, can ask of a run. The effects are told by the run's events and
- * recorded in its history, so that the judge knows of them.
+ * Commands that a live observer, such as the dashboard, can send to a run. Their effects are emitted as events and
+ * recorded in the history, so that the judge can account for them.
  */
 import type { NemesisEntry } from '../../nemesis/faults.ts';
 import type { SeenViolation } from '../judge/watch-protocol.ts';
 
 export interface RunHandle {
-  /** No operation is invoked until it is resumed; faults come as planned, and the plan's time goes on. */
+  /** Stops invoking operations until `resumeWorkload`. Faults and the plan's time limit are not paused. */
   pauseWorkload(): void;
   resumeWorkload(): void;
-  /** A fault by hand, aimed now; on until it is healed or the run is over. False while another is on. */
+  /** Starts a manual fault that lasts until it is healed or the run ends. Returns false if one is already active. */
   startFault(entry: NemesisEntry): boolean | Promise<boolean>;
   healFault(): void;
-  /** Ends the run before its time and in order: healed, with final reads, and judged by what ran. */
+  /** Ends the run early and gracefully: heals faults, performs the final reads and checks the history so far. */
   end(): void;
 }
 
 export interface Live {
-  /** The experiment has begun, and can be asked. */
+  /** Called with the control handle once the experiment has started. */
   readonly onHandle: (handle: RunHandle) => void;
   /**
-   * Asked at a violation for which the plan ends the run: it ends when this resolves with true, and goes on
-   * for good with false. At once where absent.
+   * Called on a violation if the plan says to stop. Resolve with true to end the run, or with false to let it finish.
+   * Without this callback the run ends immediately.
    */
   readonly mayEnd?: (violation: SeenViolation) => Promise<boolean>;
 }

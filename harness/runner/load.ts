@@ -21,7 +21,7 @@ import type { Recorder } from '../../history/recorder.ts';
 import type { Next, Source } from './source.ts';
 import type { Timeline } from './timeline.ts';
 
-/** Dispatches in a row before the event loop gets a turn. */
+/** Maximum number of consecutive dispatches before yielding to the event loop. */
 const BURST = 256;
 /** How long after its timeout an operation that a client has not completed is recorded as `info`, ms. */
 const GRACE_MS = 1000;
@@ -34,7 +34,7 @@ export interface LoadOptions {
   readonly workload: Workload;
   readonly source: Source;
   readonly clients: number;
-  /** ms */
+  /** Operation timeout in ms. */
   readonly opTimeout: number;
   readonly timeline: Timeline;
   readonly history: Recorder;
@@ -52,7 +52,7 @@ interface Worker {
   readonly client: number;
   process: number;
   connection: Client;
-  /** The operation under way; undefined when idle. */
+  /** The operation in progress, or undefined if the worker is idle. */
   current: Pending | undefined;
 }
 
@@ -134,7 +134,7 @@ export class Load {
     this.#pump();
   }
 
-  /** Starts no more operations; resolves when none is under way. */
+  /** Stops starting operations. Resolves when none is in progress. */
   async drain(): Promise<void> {
     this.#phase = 'draining';
     this.#cancelPump();
@@ -142,8 +142,8 @@ export class Load {
   }
 
   /**
-   * Invokes the workload's final reads, each again until it is `ok`, for at most `patience` ms.
-   * Resolves with the reads that never succeeded.
+   * Invokes the workload's final reads and retries each until it is `ok`, for at most `patience` ms. Resolves with the
+   * reads that never succeeded.
    */
   async finalReads(patience: number): Promise<readonly Invocation[]> {
     this.#phase = 'final';
@@ -278,7 +278,7 @@ export class Load {
       worker.connection = this.#newClient(worker.process, worker.client);
     }
     if (retry && completion.type !== 'ok') {
-      // A system that refuses at once would be asked in a tight loop: the next try waits its turn.
+      // Delay the retry to avoid a busy loop against a system that fails immediately.
       this.#final.push(invocation);
       const { timeline } = this.#options;
       if (timeline.now() >= this.#finalDeadline) this.#phase = 'draining';
@@ -350,8 +350,8 @@ export class Load {
 
   #allIdle(): Promise<void> {
     return new Promise((resolve) => {
-      // Named first: V8 makes a function that is assigned straight to a property in its old generation, from where
-      // it would keep the whole run alive until the next full collection.
+      // Assign to a local first. V8 allocates a function that is assigned directly to a property in the old generation,
+      // where the function would keep the whole run alive until the next full garbage collection.
       const onIdle = (): void => {
         this.#options.timeline.settled();
         resolve();

@@ -1,6 +1,6 @@
 /**
- * An experiment on Maelstrom nodes in lock step (`hosts/stdio/lockstep.ts`): fixed by the plan and its seeds, as long as
- * no node has a timer of its own.
+ * Runs an experiment on Maelstrom nodes in lockstep (`hosts/stdio/lockstep.ts`). The plan and its seeds determine the
+ * run, provided that no node uses its own timers.
  */
 import { Lockstep } from '../hosts/stdio/lockstep.ts';
 import { startStdioHost } from '../hosts/stdio/host.ts';
@@ -16,7 +16,7 @@ import { virtually, watched, type SimulationEnding, type SimulationOptions } fro
 import { stdioOptions, type StdioListeners } from './stdio-options.ts';
 
 export interface LockstepOptions extends Omit<SimulationOptions, 'onLog' | 'onFate' | 'trace' | 'onOver'> {
-  /** Where the nodes have their folders. */
+  /** Parent directory of the nodes' folders. */
   readonly directory: string;
   readonly listeners?: StdioListeners;
 }
@@ -59,7 +59,7 @@ export async function inLockstep(
   }
 }
 
-/** Recorded to the run's folder like any other. */
+/** Runs a plan in lockstep and records the history and the fault schedule in the run folder. */
 export async function recordedInLockstep(
   plan: Plan,
   folder: RunFolder,

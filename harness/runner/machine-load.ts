@@ -1,8 +1,8 @@
-/** How busy the machine is while a run goes on: what a system gets done there is no more than what is left. */
+/** Measures machine load during a run, because other work on the machine limits the system's throughput. */
 import { availableParallelism, cpus, loadavg } from 'node:os';
 import type { Entry } from '../../history/recorder.ts';
 
-/** From now on; gives what the history keeps of it. */
+/** Starts measuring. Returns a function that creates the history entry for the time since this call. */
 export function watchMachine(): () => Entry {
   const before = processorTime();
   return () => {

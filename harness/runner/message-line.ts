@@ -1,10 +1,10 @@
-/** A line of `messages.jsonl`, as `harness/messages/recorded.ts` reads it. */
+/** Formats lines of `messages.jsonl`, which `harness/messages/recorded.ts` reads. */
 import { bytesOf, type Message } from '../../systems/contract.ts';
 import type { RecordedMessage } from '../messages/recorded.ts';
 
 /**
- * `sent`, `at`: ns since the start of the run. `message`: as it is, or its text. `process`: of the client that it is from or
- * to, where that is known.
+ * `sent` and `at` are in ns since the start of the run. `message` is an object or its JSON string. `process` is the
+ * logical process of the sending or receiving client, if known.
  */
 export function messageLine(
   fate: RecordedMessage['fate'],
@@ -18,13 +18,13 @@ export function messageLine(
   return `{"sent":${digits(sent)},"at":${digits(at)},"fate":"${fate}",${whose}"message":${text}}`;
 }
 
-/** Large numbers become text much faster in two halves. */
+/** Formats `ns` in two halves, which is much faster for large numbers. */
 function digits(ns: number): string {
   const ms = Math.floor(ns / 1e6);
   return ms === 0 ? `${ns}` : `${ms}${`${1e6 + (ns - ms * 1e6)}`.slice(1)}`;
 }
 
-/** Of contents of files it is enough to know how long they are. */
+/** JSON replacer that substitutes the length for the file contents in a message body. */
 function withoutBytes(name: string, value: unknown): unknown {
   if (name !== 'body') return value;
   const bytes = bytesOf(value as Message);

@@ -1,4 +1,4 @@
-/** The running half of a run on real processes, whichever host has them. */
+/** Executes and records a run on real processes, for any host that uses them. */
 import { onlineChecks } from '../../checkers/online-checks.ts';
 import type { SystemTraits } from '../../systems/contract.ts';
 import { isProgram } from '../../systems/program.ts';
@@ -23,7 +23,7 @@ import type { SeenViolation } from '../judge/watch-protocol.ts';
 
 type StartHost = (system: SystemTraits, options: HostOptions, plan: Plan) => Promise<Host>;
 
-/** On nodes of ours, each in a process. */
+/** Runs a plan on Faultline's JavaScript nodes, one process per node. */
 export const onProcesses: Running = (plan, folder, options) =>
   realRun((_system, options) => startProcessHost(options), plan, folder, options);
 
@@ -34,7 +34,7 @@ export async function realRun(
   options: RunOptions,
 ): Promise<Ending> {
   const { onEvent, schedule, live } = options;
-  // Whatever ends the run early: the user, or a failure that leaves no point in going on.
+  // `signal` ends the run early, on a user interrupt or a fatal error.
   const stop = new AbortController();
   const signal = AbortSignal.any([options.signal, stop.signal]);
   let failure: unknown;
@@ -60,7 +60,7 @@ export async function realRun(
     fail,
     (appended) => watch?.grown(appended),
   );
-  // Whatever ends the harness, the folder keeps what was recorded.
+  // Flush the history to the run folder even if the harness exits unexpectedly.
   const keep = (): void => history.flush();
   process.on('exit', keep);
   const asked = { checks: plan.checks, system: plan.system.name, isolation: plan.isolation };
@@ -141,7 +141,7 @@ export async function realRun(
   return { interrupted: options.signal.aborted, seen };
 }
 
-/** What the host can only tell in the end of what nodes said to each other. */
+/** Writes the messages between nodes to the run folder, for hosts that provide them only at the end. */
 async function keepMessages(host: Host | undefined, folder: RunFolder, timeline: RealTime): Promise<void> {
   const messages = await host?.messages?.();
   if (messages === undefined) return;

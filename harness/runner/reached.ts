@@ -1,6 +1,6 @@
 /**
- * Marks that a plan requires, as the history has them: one `reached` by the host, the first time that any
- * node reaches it. The history is all that the judging half knows of a run.
+ * Records a `reached` entry the first time any node reaches a mark that the plan requires. The entry is needed because
+ * the judge sees only the history.
  */
 import type { NodeId } from '../../systems/contract.ts';
 import type { Recorder } from '../../history/recorder.ts';
@@ -10,7 +10,7 @@ export function recordReached(history: Recorder, mark: string, node: NodeId): vo
   history.record({ process: 'host', type: 'info', f: 'reached', node, value: mark });
 }
 
-/** For a host on which nothing happens before the experiment begins. */
+/** Records each required mark when it is first reached. Only for hosts that are idle until the experiment starts. */
 export function watchRequired(
   marks: readonly string[],
   host: Pick<Host, 'reached'>,

@@ -1,4 +1,4 @@
-/** The machine's own time, from now on. */
+/** Real-time timeline that starts at 0 on construction. */
 import type { Timeline } from './timeline.ts';
 
 export class RealTime implements Timeline {
@@ -36,6 +36,6 @@ export class RealTime implements Timeline {
   }
 
   settled(): void {
-    // Time passes by itself.
+    // Nothing to do: real time does not wait for promises.
   }
 }

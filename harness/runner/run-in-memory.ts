@@ -1,4 +1,4 @@
-/** A simulated run that is kept in memory and judged there: what thousands of seeds are made of. */
+/** A simulated run that is recorded and checked in memory, for running thousands of seeds. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -18,28 +18,28 @@ import { simulation, type SimulationEnding } from './simulation.ts';
 
 export interface Simulated extends Pick<RunVerdict, 'verdict' | 'ops' | 'checks'> {
   readonly history: readonly Op[];
-  /** Every fault as it happened. */
+  /** The faults that were injected. */
   readonly schedule: readonly RecordedFault[];
   /** How often each mark was reached, by any node. */
   readonly marks: { readonly [mark: string]: number };
-  /** ms of virtual time, and how many events happened in it. */
+  /** Elapsed virtual time in ms. `events` is the number of simulation events in that time. */
   readonly virtual: number;
   readonly events: number;
-  /** The violation for which the run was ended. */
+  /** The violation that an online check found, if any. */
   readonly seen: FoundViolation | undefined;
 }
 
 export interface SimulateOptions {
   /**
-   * Whether it is looked for a violation while the run goes on, as `runPlan` does. Without it a run is a
-   * tenth faster, and one that a violation would have ended goes on to its end. True unless told.
+   * Whether to check for violations during the run, as `runPlan` does. If false, the run is about 10% faster but does
+   * not stop at a violation. Defaults to true.
    */
   readonly watched?: boolean;
-  /** Whether a violation is shown by as few operations as can be found, which may take long. True unless told. */
+  /** Whether to minimize the counterexample of a violation, which can be slow. Defaults to true. */
   readonly explained?: boolean;
-  /** Whether `checks` has the measurements as well, by which nothing is judged. True unless told. */
+  /** Whether `checks` includes measurements, which do not affect the verdict. Defaults to true. */
   readonly measured?: boolean;
-  /** How long checking may take, ms; as in a run that is recorded, unless told. */
+  /** Checker timeout in ms. Defaults to the timeout of a recorded run. */
   readonly checkTimeout?: number;
   readonly signal?: AbortSignal;
   readonly schedule?: readonly RecordedFault[];
@@ -50,7 +50,7 @@ export function isInLockstep({ host, network }: Plan): boolean {
   return host === 'stdio' && network?.lockstep === true;
 }
 
-/** Of nodes that are processes nothing stays. */
+/** Runs node processes in lockstep, in a temporary directory that is removed afterwards. */
 async function onNodes(plan: Plan, options: Omit<LockstepOptions, 'directory'>): Promise<SimulationEnding> {
   const directory = mkdtempSync(join(tmpdir(), 'faultline-lockstep-'));
   try {
@@ -60,7 +60,7 @@ async function onNodes(plan: Plan, options: Omit<LockstepOptions, 'directory'>):
   }
 }
 
-/** Deterministic in the plan, its seeds and `schedule`, but for how long checking took. */
+/** Simulates and checks a run. The plan, its seeds and `schedule` determine everything except the checking time. */
 export async function simulate(plan: Plan, options: SimulateOptions = {}): Promise<Simulated> {
   const {
     watched = true,

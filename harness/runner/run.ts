@@ -1,8 +1,8 @@
 /**
- * A run, from plan to verdict: an experiment on the plan's host is recorded to a folder, and the recorded
- * history is judged.
+ * Runs a plan and produces a verdict: records an experiment on the plan's host in a folder, then checks the recorded
+ * history.
  *
- * The running half only records; the judging half only reads what was recorded.
+ * The execution phase only records, and the judge only reads what was recorded.
  */
 import { composeVerdicts, type CheckResult } from '../../checkers/types.ts';
 import { isSystemPath, shownSystem, writtenSystem } from '../hosts/system.ts';
@@ -23,7 +23,7 @@ export interface RunOutcome {
 }
 
 const inStage = async (): Promise<Running> => (await import('./staged-run.ts')).inStage;
-/** The running half on each host, loaded when it is used. */
+/** The execution phase for each host, loaded lazily. */
 const RUNNING: { readonly [host in Plan['host']]: () => Promise<Running> } = {
   sim: async () => (await import('./simulated-run.ts')).onSimulation,
   process: async () => (await import('./process-run.ts')).onProcesses,
@@ -33,8 +33,8 @@ const RUNNING: { readonly [host in Plan['host']]: () => Promise<Running> } = {
 };
 
 /**
- * Runs a checked plan. Rejects only where the harness itself fails (no disk, a node that does not
- * start); by then everything it started is gone, and what was recorded stays in the folder.
+ * Runs a validated plan. Rejects only if the harness fails (a full disk, a node that does not start). In that case,
+ * everything the run started has been stopped, and the recorded files stay in the folder.
  */
 export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutcome> {
   const started = new Date();
@@ -86,31 +86,31 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
     environment: environment(),
     reproduce: [...seeAgain(folder, options.reproduce(folder.path))],
   };
-  // Programs store much, and it only helps to explain a failure.
+  // Programs store a lot of data, which is only useful for explaining a failure.
   if (runsPrograms(plan.host) && judged.verdict === 'valid') folder.dropData(plan.system.nodes);
   folder.write(folder.verdict, `${JSON.stringify(verdict, null, 2)}\n`);
   options.onEvent({ kind: 'judged', verdict, folder: folder.path });
   return { folder: folder.path, verdict };
 }
 
-/** The rate that was asked for; null where operations come as fast as possible, or are listed with their times. */
+/** Returns the requested rate, or null if the rate is unlimited or the plan lists operations with their times. */
 function paceOf({ workload }: Plan): number | null {
   return workload.operations === undefined && workload.rate !== Infinity ? workload.rate : null;
 }
 
-/** An unknown that the plan lets pass; a run that the user cut short proves nothing and never passes. */
+/** Returns whether the plan accepts an `unknown` verdict. An interrupted run proves nothing and is never accepted. */
 function isAllowed(verdict: RunVerdict['verdict'], interrupted: boolean, { onUnknown }: Plan): boolean {
   return verdict === 'unknown' && onUnknown === 'pass' && !interrupted;
 }
 
-/** Why it is one the judge says, of the whole history. */
+/** Omits the explanation, which the check of the full history supplies. */
 function recordedAs({ checker, key, index, description }: SeenViolation): NonNullable<RunVerdict['seen']> {
   return { checker, key, index, description };
 }
 
 /**
- * A run that was ended for a violation which the checker of the whole history does not find: one of the
- * two is wrong, so nothing is proven.
+ * Adds an `unknown` check result if the full check does not confirm a violation found online. One of the two checkers
+ * is then wrong, so nothing is proven.
  */
 function confirming(seen: SeenViolation | undefined, judged: Judged): Judged {
   const whole = judged.checks.find(({ checker }) => checker === seen?.checker);

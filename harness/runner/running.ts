@@ -1,4 +1,4 @@
-/** What the running half of a run is given and returns, on every host. */
+/** Options and result of a run's execution phase, common to all hosts. */
 import type { RecordedFault } from '../../nemesis/index.ts';
 import type { Plan } from '../plan/index.ts';
 import type { RunFolder } from '../store/run-folder.ts';
@@ -7,30 +7,33 @@ import type { Live } from './live.ts';
 import type { SeenViolation } from '../judge/watch-protocol.ts';
 
 export interface RunOptions {
-  /** Where run folders go. */
+  /** Parent directory of run folders. */
   readonly out: string;
   /** Ends the run early: it is cleaned up, and its verdict is `unknown`. */
   readonly signal: AbortSignal;
   readonly onEvent: (event: RunEvent) => void;
-  /** Faults as they were recorded in another run, instead of the plan's. */
+  /** Faults recorded in another run, replayed instead of the plan's faults. */
   readonly schedule?: readonly RecordedFault[];
-  /** Also writes every event and every draw of a simulation to the folder. */
+  /** Also writes every event and random value of a simulation to the run folder. */
   readonly trace?: boolean;
-  /** For a live observer such as the dashboard: more events, and control of the run. Not in a simulation, which is over too soon. */
+  /**
+   * Extra events and run control for a live observer such as the dashboard. Ignored by simulations, which finish too
+   * quickly.
+   */
   readonly live?: Live;
   /** Which output of Maelstrom nodes to report as `log` events. */
   readonly log?: readonly LogSource[];
-  /** Commands that show the run again, given its folder. */
+  /** Returns the commands that reproduce the run in `folder`. */
   readonly reproduce: (folder: string) => readonly string[];
 }
 
-/** What the running half returns, besides the history. */
+/** Result of the execution phase, in addition to the history. */
 export interface Ending {
   /** The user ended the run early. */
   readonly interrupted: boolean;
-  /** The violation that was seen while the run went on. */
+  /** The violation that an online check found, if any. */
   readonly seen: SeenViolation | undefined;
 }
 
-/** The running half on one kind of host. */
+/** Executes and records a run on one kind of host. */
 export type Running = (plan: Plan, folder: RunFolder, options: RunOptions) => Promise<Ending>;

@@ -1,11 +1,11 @@
-/** Counts completions second by second while a run goes on. */
+/** Collects per-second completion counts and latencies during a run. */
 import { Latencies } from '../../checkers/run/latencies.ts';
 import type { Completion } from '../../systems/contract.ts';
 import type { Second } from './events.ts';
 import type { Timeline } from './timeline.ts';
 
 export class Seconds {
-  /** µs. */
+  /** Latencies in µs. */
   #latencies = new Latencies();
   #counts = { ok: 0, fail: 0, info: 0 };
   #stop: () => void = () => {};

@@ -1,8 +1,8 @@
-/** The seeds that a plan gives to the parts of a run. */
+/** Derives the seeds for the parts of a run from the plan. */
 import { subSeed } from '../../nemesis/random.ts';
 import type { Plan, SeedName } from '../plan/index.ts';
 
-/** The seed of one user of randomness, from the part of the plan's seeds that it belongs to. */
+/** Returns the seed for the random stream `label`, derived from `seeds[part]` or else from the plan's main seed. */
 export function seedOf({ seed, seeds }: Pick<Plan, 'seed' | 'seeds'>, part: SeedName, label: string): number {
   return subSeed(seeds[part] ?? seed, label);
 }

@@ -1,4 +1,4 @@
-/** The running half of a run in a simulation, recorded to the run's folder like any other. */
+/** Executes a simulated run and records it in the run folder. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { NodeId } from '../../systems/contract.ts';
@@ -12,10 +12,10 @@ import type { Running } from './running.ts';
 import { simulation } from './simulation.ts';
 import type { SeenViolation } from '../judge/watch-protocol.ts';
 
-/** Characters of a node's log, and of a trace, beyond which nothing more is kept. */
+/** Size limits of a node's log and of the trace, in characters. */
 const MAX_LOG = 64 * 1024 * 1024;
 const MAX_TRACE = 1024 * 1024 * 1024;
-/** Of messages the last are kept: those before a violation, which ends the run. */
+/** Size limit of the message log. The latest messages are kept, because they precede a violation that ends the run. */
 const MAX_MESSAGES = 16 * 1024 * 1024;
 
 export const onSimulation: Running = async (plan, folder, options) => {
@@ -68,14 +68,14 @@ export const onSimulation: Running = async (plan, folder, options) => {
   return { interrupted: options.signal.aborted, seen };
 };
 
-/** What the run left on every disk, as the process host leaves it. */
+/** Writes each simulated disk to the node's data folder, in the same layout as the process host. */
 function writeDisks(host: SimHost, folder: RunFolder): void {
   for (const node of host.nodes) {
     const { disk } = host.at(node);
     const data = join(nodeFolder(folder, node), 'data');
     mkdirSync(data, { recursive: true });
     for (const [index, file] of disk.list().entries()) {
-      // A node names its files as it likes; here they must be names.
+      // A node can use any string as a file name, so replace names that are unsafe on a real file system.
       const name = /^[\w.-]{1,100}$/.test(file) && !file.startsWith('.') ? file : `file-${index}`;
       writeFileSync(join(data, name), disk.read(file)!);
     }

@@ -1,6 +1,6 @@
 /**
- * An experiment in a simulation: the plan's system on the simulated host, recorded as the caller says. All
- * of it is fixed by the plan, its seeds and the version of Faultline.
+ * Runs an experiment on the simulated host, using the caller's recorder. The plan, its seeds and the Faultline version
+ * fully determine the run.
  */
 import { onlineChecks, type OnlineChecks } from '../../checkers/online-checks.ts';
 import type { FoundViolation } from '../../checkers/linearizable/online.ts';
@@ -22,31 +22,31 @@ import { seedOf } from './seeds.ts';
 const MARGIN_MS = 300_000;
 
 export interface SimulationOptions {
-  /** Makes what records; `now` gives ns since the start. */
+  /** Creates the recorder. `now` returns ns since the start. */
   readonly recorder: (now: () => number) => Recorder;
-  /** Looks for a violation as the history grows, and ends the run at the first if the plan says so. */
+  /** Whether to check the history as it grows. The first violation ends the run if the plan says so. */
   readonly watched: boolean;
-  /** Ends it early. */
+  /** Ends the simulation early. */
   readonly signal: AbortSignal;
-  /** Undefined: events are not reported. */
+  /** If undefined, no events are emitted. */
   readonly onEvent: ((event: RunEvent) => void) | undefined;
   readonly schedule?: readonly RecordedFault[] | undefined;
   readonly onLog?: (node: NodeId, ms: number, event: string, data: { readonly [key: string]: Json }) => void;
   readonly onFate?: FateListener;
   readonly trace?: Trace | undefined;
-  /** Once the run is over: the host as it was left. */
+  /** Called after the run with the host in its final state. */
   readonly onOver?: (host: SimHost) => void;
 }
 
-/** What a simulation comes to, beside what was recorded. */
+/** Result of a simulation, in addition to the history. */
 export interface SimulationEnding {
   readonly schedule: readonly RecordedFault[];
   /** How often each mark was reached. */
   readonly marks: { readonly [mark: string]: number };
-  /** ms of virtual time, and how many events happened in it. */
+  /** Elapsed virtual time in ms. `events` is the number of simulation events in that time. */
   readonly virtual: number;
   readonly events: number;
-  /** The violation that was seen while the run went on. */
+  /** The violation that an online check found, if any. */
   readonly seen: FoundViolation | undefined;
 }
 
@@ -88,13 +88,13 @@ export async function simulation(plan: Plan, options: SimulationOptions): Promis
   return { ...ending, marks: host.marks, events: host.queue.happened };
 }
 
-/** What ends a run at its first violation, if the plan says so. */
+/** State of online checking. `signal` also aborts at the first violation if the plan says to stop. */
 export interface Watching {
   readonly signal: AbortSignal;
   readonly seen: () => FoundViolation | undefined;
 }
 
-/** Makes what records a run in virtual time, and looks at it as it grows. */
+/** Creates the recorder for a run in virtual time, with online checks if they are enabled. */
 export function watched(
   plan: Plan,
   { system, workload, timeline }: Omit<Stage, 'host' | 'history'>,
@@ -120,7 +120,7 @@ export function watched(
   return { signal, seen: () => seen, history };
 }
 
-/** The experiment on a host that is up, in time that `drive` lets pass. */
+/** Runs the experiment on a started host while `drive` advances virtual time. */
 export async function virtually(
   plan: Plan,
   stage: Stage,
@@ -137,12 +137,12 @@ export async function virtually(
     const happened = await drive(limit, experiment(plan, stage, { signal, onEvent, schedule }));
     return { schedule: happened, virtual: timeline.now(), seen: seen() };
   } finally {
-    // Node keeps a derived signal while it has a listener: the wait for a mark that never came would keep the whole run.
+    // Node.js retains a derived signal while it has a listener, so waiting for an unreached mark would leak the run.
     over.abort('over');
   }
 }
 
-/** Looks at each op as it is recorded, until one shows a violation. */
+/** Recorder that passes each op to the online checks, until the first violation. */
 class Watched implements Recorder {
   readonly #recorder: Recorder;
   readonly #onViolation: (violation: FoundViolation) => void;

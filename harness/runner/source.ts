@@ -1,25 +1,28 @@
-/** What decides which operation is invoked when, and by whom: drawn by a generator, or listed by the plan. */
+/** Sources decide which operation is invoked, when and by which client, from a generator or the plan's list. */
 import type { Completion, Invocation } from '../../systems/contract.ts';
 
-/** Of a client that has nothing to do. */
+/** An idle client. */
 export interface Idle {
-  /** From 0; stays the same when its logical process ends. */
+  /** 0-based client index. Unchanged when the client's logical process ends. */
   readonly client: number;
   readonly process: number;
 }
 
 export type Next =
-  /** Due now, by the one at `by` among those that are idle. */
+  /** An operation that is due now. `by` is an index into the idle clients. */
   | { readonly invocation: Invocation; readonly by: number }
-  /** Nothing for this long, ms. */
+  /** No operation is due for `wait` ms. */
   | { readonly wait: number };
 
 export interface Source {
-  /** `now`: ms since the load started. `idle` is never empty. Undefined: nothing until another is idle. */
+  /**
+   * Returns the next step, or undefined if nothing can start until another client is idle. `now` is in ms since the
+   * load started. `idle` is never empty.
+   */
   next(now: number, idle: readonly Idle[]): Next | undefined;
   completed(invocation: Invocation, completion: Completion): void;
-  /** After the last heal, once each. */
+  /** Returns the final reads, each to be invoked once after the last heal. */
   final(): readonly Invocation[];
-  /** False of an answered final read that lacks what should arrive: it is done again. */
+  /** Returns false if a successful final read lacks expected data and must be retried. */
   isSettled?(invocation: Invocation, completion: Completion): boolean;
 }

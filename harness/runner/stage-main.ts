@@ -1,4 +1,4 @@
-/** The process, mostly in a stage, that makes the run: starts the program, drives it, breaks it, and records. */
+/** Entry point of the child process, usually sandboxed, that starts the program and runs and records the experiment. */
 import type { RecordedFault } from '../../nemesis/index.ts';
 import type { SystemTraits } from '../../systems/contract.ts';
 import { isProgram } from '../../systems/program.ts';
@@ -106,12 +106,12 @@ async function make({ plan, folder, schedule, looksOn, asks }: Extract<ToStage, 
   }
 }
 
-/** Whatever still runs here, a client's program or a connection, ends with the stage. */
+/** Exits the sandbox process, which also ends any remaining client programs and connections. */
 function end(): void {
   process.exit();
 }
 
-/** The operating system's, wherever in the chain of causes it is. */
+/** Returns the first system error code in the error's chain of causes. */
 function codeOf(error: unknown): string | undefined {
   for (let at = error; at instanceof Error; at = at.cause) {
     if ('code' in at && typeof at.code === 'string') return at.code;

@@ -1,6 +1,6 @@
 /**
- * What a harness and the part of its run that goes on in a stage say to each other, by structured clones. In the
- * stage are the program, its clients, the faults and what records them; the screen and the verdict stay outside.
+ * IPC messages between the harness and the sandbox process, sent as structured clones. The program, its clients, the
+ * faults and the recorder run in the sandbox. The terminal output and the verdict stay outside.
  */
 import type { NemesisEntry } from '../../nemesis/faults.ts';
 import type { RecordedFault } from '../../nemesis/index.ts';
@@ -14,14 +14,14 @@ export type ToStage =
   | {
       readonly kind: 'run';
       readonly plan: Plan;
-      /** Of the run. */
+      /** The run folder. */
       readonly folder: string;
       readonly schedule: readonly RecordedFault[] | undefined;
-      /** There is a live observer; `asks`: it is asked before a violation ends the run. */
+      /** Whether there is a live observer. If `asks` is true, the observer is asked before a violation ends the run. */
       readonly looksOn: boolean;
       readonly asks: boolean;
     }
-  /** Ends it early. */
+  /** Ends the run early. */
   | { readonly kind: 'end' }
   | { readonly kind: 'may-end'; readonly ends: boolean }
   | { readonly kind: 'start-fault'; readonly id: number; readonly entry: NemesisEntry }
@@ -29,14 +29,14 @@ export type ToStage =
 
 export type FromStage =
   | { readonly kind: 'event'; readonly event: RunEvent }
-  /** The run can be asked to do things. */
+  /** The run is ready to accept commands. */
   | { readonly kind: 'handle' }
   | { readonly kind: 'may-end'; readonly violation: SeenViolation }
   | { readonly kind: 'fault-started'; readonly id: number; readonly isStarted: boolean }
   | { readonly kind: 'over'; readonly ending: Ending }
   | { readonly kind: 'failed'; readonly failure: Failure };
 
-/** An error on its way to another process. */
+/** An error serialized for another process. */
 export interface Failure {
   readonly name: string;
   readonly message: string;

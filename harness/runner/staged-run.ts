@@ -1,6 +1,6 @@
 /**
- * The running half of a run whose nodes are programs: it goes on in a process of its own, in a stage where the
- * machine allows one (`hosts/netns/enter.ts`), and is told of and asked from here.
+ * Executes a run whose nodes are external programs in a child process, which is sandboxed if the machine allows
+ * (`hosts/netns/enter.ts`). This module relays the child's events and forwards commands to the child.
  */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { appendFileSync } from 'node:fs';
@@ -29,7 +29,7 @@ export const inStage: Running = async (plan, folder, options) => {
   const [program = '', ...args] = enter([process.execPath, MAIN]);
   const isShipped = plan.system.described === undefined && !isSystemPath(plan.system.name);
   const stage = spawn(program, args, {
-    // In a session of its own: a terminal's Ctrl-C is for the harness, which ends the run in order.
+    // Use a separate session, so that Ctrl-C reaches only the harness, which ends the run gracefully.
     detached: true,
     stdio: [...STAGE_STDIO, 'ipc'],
     serialization: 'advanced',
@@ -79,7 +79,7 @@ export const inStage: Running = async (plan, folder, options) => {
     asks: live?.mayEnd !== undefined,
   });
   if (signal.aborted) end();
-  // Everything that was in the stage is gone when its first process is.
+  // All processes in the sandbox end when its first process exits.
   const how = await new Promise<string>((resolve) => {
     stage.once('error', (error) => resolve(error.message));
     stage.once('close', (code, killed) => resolve(killed ?? `exit code ${code}`));
@@ -94,7 +94,7 @@ export const inStage: Running = async (plan, folder, options) => {
   throw new Error(describeFailure(`the sandbox ended unexpectedly (${how})`, output()));
 };
 
-/** The run in the stage, as who looks on here can ask of it. */
+/** Proxy that forwards dashboard commands to the sandbox. */
 class Handle implements RunHandle {
   readonly #tell: (message: ToStage) => void;
   readonly #starting = new Map<number, (isStarted: boolean) => void>();

@@ -1,10 +1,9 @@
 /**
- * What nodes say of themselves, in the history: `node.status`, with what the host knows of each node and
- * what the node answered, if it did. The system's invariants are held against that, so that the judging
- * half needs nothing but the history.
+ * Polls nodes and records `node.status` entries, each with the node's state according to the host and the node's
+ * response, if any. The system's invariants are checked against these entries, so the judge needs only the history.
  *
- * Asking changes nothing: a status has no effect on its node, and in a simulation it takes no time and
- * draws nothing, so a run goes on as it would have without.
+ * Polling does not alter a run: a status request has no effect on the node, and in a simulation it takes no time and
+ * uses no random values.
  */
 import type { NodeState } from '../../nemesis/host.ts';
 import type { NodeId, ProgramStatus } from '../../systems/contract.ts';
@@ -12,16 +11,16 @@ import type { Recorder } from '../../history/recorder.ts';
 import type { Host } from '../hosts/host.ts';
 import type { Timeline } from './timeline.ts';
 
-/** How often while the run goes on, ms. */
+/** Status polling interval in ms. */
 export const ASK_EVERY_MS = 250;
 
-/** What a host knows of a node. */
+/** A node's state according to the host. */
 export interface NodeOnHost {
   readonly node: NodeId;
   readonly state: NodeState;
 }
 
-/** And what the node says of itself; undefined when it did not answer. */
+/** A node's state and self-reported status. `status` is undefined if the node did not respond. */
 export interface NodeLook extends NodeOnHost {
   readonly status: ProgramStatus | undefined;
 }
@@ -31,7 +30,7 @@ interface Scene {
   readonly history: Recorder;
 }
 
-/** Asks all at once and records in the order of the nodes, not of their answers. */
+/** Polls all nodes concurrently and records their statuses in node order, not response order. */
 export async function recordStatuses(
   { host, history }: Scene,
   onLook: (look: NodeLook) => void = () => {},
@@ -48,7 +47,7 @@ async function lookAt(
   node: NodeId,
   onLook: (look: NodeLook) => void,
 ): Promise<NodeLook> {
-  // One that can't answer is told of before it was waited for.
+  // Report a node that cannot respond right away, without waiting for the request to time out.
   const state = host.state(node);
   if (state !== 'up') onLook({ node, state, status: undefined });
   const status = await host.status(node);
@@ -58,13 +57,13 @@ async function lookAt(
 }
 
 export interface Asking {
-  /** Whether what is said goes to the history. */
+  /** Whether to record statuses in the history. */
   readonly record: boolean;
-  /** Hears of each node as soon as it has answered, or could not. */
+  /** Called for each node as soon as it has responded or failed to respond. */
   readonly onLook?: ((look: NodeLook) => void) | undefined;
 }
 
-/** Asks time and again, one round after the other, until `signal` fires. */
+/** Polls all nodes in non-overlapping rounds until `signal` aborts. */
 export async function keepAsking(
   scene: Scene & { timeline: Timeline },
   { record, onLook }: Asking,

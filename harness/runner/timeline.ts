@@ -1,19 +1,19 @@
 /**
- * The time that an experiment lives by: the machine's, or a simulation's. Clients, nemesis and runner
- * read no other clock and set no other timer, so the same experiment runs on every host.
+ * The clock and timers of an experiment, real or simulated. Clients, nemesis and runner use no other clock or timer, so
+ * the same experiment runs on every host.
  */
 import type { Clock } from '../../nemesis/clock.ts';
 
 export interface Timeline extends Clock {
-  /** In virtual time nothing is slow but what is simulated: not the machine, not the harness. */
+  /** True in a simulation, where the speed of the machine and the harness has no effect on timing. */
   readonly isVirtual: boolean;
-  /** Calls `fire` once, `ms` from now or later; the result takes it back. */
+  /** Calls `fire` once after at least `ms` milliseconds. Returns a function that cancels the call. */
   after(ms: number, fire: () => void): () => void;
-  /** Calls `fire` as soon as everything else that is due had its turn; the result takes it back. */
+  /** Calls `fire` after everything else that is due has run. Returns a function that cancels the call. */
   soon(fire: () => void): () => void;
   /**
-   * To be called where a promise is settled that other code awaits. A simulation lets no time pass
-   * before the awaiting code has had a turn.
+   * Call this when settling a promise that other code awaits. A simulation then runs the awaiting code before advancing
+   * time.
    */
   settled(): void;
 }

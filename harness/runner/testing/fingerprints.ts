@@ -1,6 +1,6 @@
 /**
- * Prints a fingerprint of a simulated run's history for each of some seeds: `SEED SHA256 OPS`, a line
- * each. What two processes print must be the same.
+ * Prints one line, `SEED SHA256 OPS`, per seed with the fingerprint of the simulated run's history. The output must be
+ * identical across processes.
  *
  *     node fingerprints.js PLAN FIRST COUNT
  */
