@@ -1,9 +1,9 @@
 /**
- * Where the built JavaScript of a module is. Child processes and worker threads are always started from
- * it, also when the code that starts them runs from its TypeScript source under a test.
+ * Locates the built JavaScript of a module. Child processes and worker threads always start from the build, even if
+ * their parent runs from TypeScript source in a test.
  *
- * Programs that start often are also built as a few files each (`bundle.js`): Node takes three times as
- * long to load their many modules one by one.
+ * Frequently started programs are also bundled into a few files each (`bundle.js`), because Node.js takes three times
+ * as long to load their modules individually.
  */
 import { statSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -20,7 +20,7 @@ export function builtModule(beside: string, name: string, extension = '.js'): UR
   return new URL(`./${name}${extension}`, new URL(place, dist));
 }
 
-/** Whether there is one, and the compiler has changed nothing since. What it notes of its work is in no package. */
+/** Returns whether the bundle exists and is no older than any `.tsbuildinfo`. Published packages lack those files. */
 function isCurrent(bundle: URL): boolean {
   const made = changed(bundle);
   if (made === undefined) return false;

@@ -1,4 +1,4 @@
-/** Worker threads that each run the default export of one built module, task by task. */
+/** A pool of worker threads that run the default export of one built module for each task. */
 import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import { builtModule } from './built.ts';
@@ -6,9 +6,9 @@ import { builtModule } from './built.ts';
 const THREAD = fileURLToPath(builtModule(import.meta.url, 'thread', '.cjs'));
 
 export interface ThreadPool {
-  /** Rejects with what the task threw, or with the end of its thread; the next task gets a new one. */
+  /** Runs a task. Rejects if the task throws or its thread exits. An exited thread is replaced for the next task. */
   run(task: unknown, options?: { signal?: AbortSignal }): Promise<unknown>;
-  /** Ends every thread at once. */
+  /** Terminates all threads immediately. */
   destroy(): Promise<void>;
 }
 
@@ -18,7 +18,7 @@ export interface ThreadPool {
  */
 const YOUNG = 192;
 
-/** `memory` is the heap that one thread may have, bytes. */
+/** `memory` is the heap limit of each thread, in bytes. */
 export function threadPool(module: URL, threads: number, memory: number): ThreadPool {
   // Loaded on first use, because most checks start no thread.
   const { Piscina } = createRequire(import.meta.url)('piscina') as typeof import('piscina');
@@ -34,7 +34,7 @@ export function threadPool(module: URL, threads: number, memory: number): Thread
       maxYoungGenerationSizeMb: YOUNG,
     },
   });
-  // A thread that dies with no task on it; the next task says so if it goes on.
+  // Ignore errors from idle threads. If the problem persists, the next task reports it.
   pool.on('error', () => {});
   return pool;
 }

@@ -1,4 +1,4 @@
-/** Tells errors in the user's own modules from errors in Faultline. */
+/** Distinguishes errors in the user's own modules from errors in Faultline. */
 import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 

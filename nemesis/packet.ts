@@ -1,8 +1,8 @@
 /**
- * Loses messages, delivers them twice, and lets later ones overtake them, each by chance.
+ * Drops, duplicates and reorders messages at random.
  *
- * Observed by counters: some message was hit while it was on. Where none was, because little or nothing
- * was sent, it shows nothing either way.
+ * Observed if the link counters show an affected message while the fault was active. If none was affected, for example
+ * because there was little traffic, there is no evidence either way.
  */
 import { z } from 'zod';
 import type { LinkSet, Timing } from './entry.ts';
@@ -11,7 +11,7 @@ import type { LinkCounters } from './host.ts';
 import { LinkCounts } from './link-counts.ts';
 import { linkSetText, linksOf } from './link-sets.ts';
 
-/** Probabilities, of each message by itself. */
+/** The probabilities apply to each message independently. */
 export interface PacketEntry {
   readonly fault: 'packet';
   readonly links: LinkSet;
@@ -82,7 +82,7 @@ export const packet: Fault<PacketEntry, z.infer<typeof effect>> = {
   },
 };
 
-/** The probabilities that are not 0: `loss 5 %, reorder 10 %`. */
+/** Formats the non-zero probabilities: `loss 5 %, reorder 10 %`. */
 export function probabilitiesText(probabilities: { readonly [what: string]: number }): string {
   return Object.entries(probabilities)
     .filter(([, probability]) => probability > 0)
@@ -90,7 +90,7 @@ export function probabilitiesText(probabilities: { readonly [what: string]: numb
     .join(', ');
 }
 
-/** `0.05` is `5 %`. */
+/** Formats `0.05` as `5 %`. */
 export function percent(share: number): string {
   return `${Number((share * 100).toPrecision(3))} %`;
 }

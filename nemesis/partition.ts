@@ -1,9 +1,9 @@
 /**
  * Cuts links between nodes, or between clients and nodes.
  *
- * Observed by counters: no byte may reach the far end of a cut link from the moment the cut has settled
- * (what was in flight before that may) until just before it is healed. A cut of links that carried nothing
- * before it and were offered nothing during it is idle: the traffic may take another path.
+ * Observed if the link counters show no byte delivered over a cut link between the time the cut took effect and just
+ * before the heal. Data in flight may still arrive before that. The fault is idle if the links carried nothing before
+ * the cut and were offered nothing during it, because the traffic may take another path.
  */
 import { z } from 'zod';
 import { MODES, type Direction, type PartitionShape, type Target, type Timing } from './entry.ts';
@@ -19,10 +19,7 @@ export interface PartitionEntry {
   readonly shape: PartitionShape;
   readonly direction: Direction;
   readonly mode: CutMode;
-  /**
-   * The node or nodes on the isolated side, where a shape has a say in it (`one` and `clients`);
-   * undefined: drawn at random.
-   */
+  /** The nodes to isolate, for the shapes `one` and `clients`. Defaults to one random node. */
   readonly target?: Target;
   readonly timing: Timing;
 }
@@ -33,7 +30,7 @@ const effect = z
     fault: z.literal('partition'),
     about,
     links,
-    /** The isolated side, where there is one. */
+    /** The isolated side, or empty if there is none. */
     isolated: z.array(z.string()).readonly(),
     mode: z.enum(MODES),
   })
@@ -104,8 +101,8 @@ export const partition: Fault<PartitionEntry, z.infer<typeof effect>> = {
 };
 
 /**
- * `carried`: what these links delivered before the cut, so that the counters are known to count.
- * `idle`: links to which nothing was offered while they were cut: of those the cut shows nothing.
+ * Compares the counters at the start and end of a cut. In the evidence, `carried` is the bytes delivered before the
+ * cut, which shows that the counters work. `idle` counts the links that were offered nothing and so prove nothing.
  */
 function compare(
   links: readonly Link[],

@@ -1,8 +1,7 @@
 /**
- * Stops nodes' processes (SIGSTOP) and lets them go on: they miss messages' deadlines but lose nothing,
- * and what they believed before is what they believe after.
+ * Suspends node processes with SIGSTOP and resumes them later. The nodes miss deadlines but keep all their state.
  *
- * Observed by the operating system's word that a node is stopped, and by its silence when asked.
+ * Observed if the operating system reports each node as stopped and no node responds to a status request.
  */
 import { z } from 'zod';
 import type { Target, Timing } from './entry.ts';
@@ -10,7 +9,7 @@ import type { ProgramStatus } from '../systems/contract.ts';
 import { effectFields, type Fault } from './fault.ts';
 import { hittable, statesOf, targetText } from './node-fault.ts';
 
-/** How long a node gets to show that it still answers: most of the fault, but no longer than this; ms. */
+/** Maximum timeout of the status probe, in ms. A short fault uses 80% of its duration instead. */
 const SILENCE = 300;
 
 export interface PauseEntry {
@@ -42,7 +41,7 @@ export const pause: Fault<PauseEntry, z.infer<typeof effect>> = {
     const states = statesOf(host, nodes);
     const halted = nodes.filter((node) => states[node] === 'halted' && holds.mayHalt(node));
     const limit = Math.min(SILENCE, Math.max(1, duration * 0.8));
-    // Asked while it is on, without delaying its end; a probe that fails shows nothing.
+    // Probe in the background, so that the fault is not prolonged. A probe that rejects is not evidence of a pause.
     const probes = Promise.all(
       nodes.map((node) => host.status(node, limit).catch((error: unknown) => ({ error: String(error) }))),
     );
@@ -55,7 +54,7 @@ export const pause: Fault<PauseEntry, z.infer<typeof effect>> = {
       },
       observe() {
         const answered = nodes.filter((_, index) => answers[index] !== undefined);
-        // A node that another fault crashed at that moment, or made halt, is as stopped as can be.
+        // A node that another fault crashed or caused to halt also counts as stopped.
         const stopped = nodes.every(
           (node) => states[node] === 'paused' || states[node] === 'down' || halted.includes(node),
         );

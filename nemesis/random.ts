@@ -1,7 +1,6 @@
 /**
- * Streams of random draws, all derived from a run's one seed. Every use has a stream of its own, named by
- * labels (workload, lane, which time), so that one more draw in one place, or another entry in a plan,
- * leaves all others as they were.
+ * Random streams, all derived from the run's seed. Each use has its own stream, identified by labels (workload, lane,
+ * occurrence), so an extra random value or another plan entry does not affect the other streams.
  */
 import { uniformInt } from 'pure-rand/distribution/uniformInt';
 import { xoroshiro128plus } from 'pure-rand/generator/xoroshiro128plus';
@@ -12,7 +11,7 @@ export interface Random {
   int(bound: number): number;
 }
 
-/** The stream of `labels` under `seed`. */
+/** Returns the stream that `seed` and `labels` identify. */
 export function stream(seed: number, ...labels: readonly (string | number)[]): Random {
   return randomOf(subSeed(seed, labels.join('/')));
 }
@@ -22,7 +21,7 @@ export function randomOf(seed: number): Random {
   return { int: (bound) => uniformInt(generator, 0, bound - 1) };
 }
 
-/** A 32-bit seed for `label`: FNV-1a over both, then mixed so that labels that differ in one letter give unlike streams. */
+/** Derives a 32-bit seed: FNV-1a of `seed` and `label`, then mixed so that similar labels give unrelated streams. */
 export function subSeed(seed: number, label: string): number {
   let hash = 0x811c9dc5;
   const text = `${seed}/${label}`;
@@ -36,7 +35,7 @@ export function subSeed(seed: number, label: string): number {
   return (hash ^ (hash >>> 16)) | 0;
 }
 
-/** A random order of `items`: Fisher and Yates. */
+/** Returns a shuffled copy of `items` (Fisher–Yates). */
 export function shuffled<T>(items: readonly T[], random: Random): T[] {
   const order = [...items];
   for (let end = order.length - 1; end > 0; end--) {
@@ -46,7 +45,7 @@ export function shuffled<T>(items: readonly T[], random: Random): T[] {
   return order;
 }
 
-/** A length of time out of `span`, in whole milliseconds above its minimum. */
+/** Returns a random duration in the span: `min` plus a whole number of milliseconds. */
 export function lengthOf({ min, max }: Span, random: Random): number {
   return max > min ? min + random.int(Math.floor(max - min) + 1) : min;
 }

@@ -1,10 +1,10 @@
-/** A run's schedule as it happened: what `schedule.json` holds, and what a replay executes again. */
+/** The recorded fault schedule of a run, which is stored in `schedule.json` and executed by a replay. */
 import { effectSchema } from './faults.ts';
 import { z } from 'zod';
 import { HAND } from './hand.ts';
 import { errorText } from './holds.ts';
 
-/** One fault: its lane (`hand`: a person's), when it was on (ms since the start of the run), and exactly what was done. */
+/** One fault: its lane (`hand` if manual), its start and end in ms since the start of the run, and its effect. */
 const recordedFaultSchema = z
   .strictObject({
     lane: z.union([z.int().nonnegative(), z.literal(HAND)]),
@@ -19,14 +19,16 @@ export type LaneName = RecordedFault['lane'];
 /** A fault at a given time, as a plan lists them. */
 export type ScheduledFault = Omit<RecordedFault, 'lane'>;
 
-/** Each in a lane of its own, so that they overlap as their times say. */
+/** Assigns each fault its own lane, so that faults can overlap. */
 export function inLanes(schedule: readonly ScheduledFault[]): readonly RecordedFault[] {
   return schedule.map((fault, lane) => ({ lane, ...fault }));
 }
 
 const scheduleSchema = z.array(recordedFaultSchema).readonly();
 
-/** Reads the text of a `schedule.json`; `problem` says in one line where and why it is none. */
+/**
+ * Parses the contents of a `schedule.json`. If they are invalid, `problem` gives the location and reason in one line.
+ */
 export function parseSchedule(
   text: string,
 ): { readonly schedule: readonly RecordedFault[] } | { readonly problem: string } {

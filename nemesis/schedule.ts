@@ -1,6 +1,6 @@
 /**
- * When the fault of an entry is on. Pure: a timing, the run's length and a random stream in, times out.
- * The times of a mark can't be known before; those of the others can.
+ * Computes when an entry's faults are active, as a pure function of the timing, the run's length and a random stream.
+ * Does not cover `mark` timings, which cannot be known in advance.
  */
 import type { Timing } from './entry.ts';
 import { lengthOf, type Random } from './random.ts';
@@ -12,11 +12,11 @@ export interface Slot {
 }
 
 /**
- * The times of one lane, in order, never overlapping: a fault that would last beyond the next start
- * delays that. One that would outlast the run is not started, so that none is shorter than asked for;
- * unless it is the lane's first, which is cut short, so that a short run has its fault too.
+ * Yields the time slots of one lane, in order and without overlap: a fault that lasts past the next start delays that
+ * start. A fault that would outlast the run is omitted, so that none is shorter than requested. The exception is the
+ * lane's first fault, which is truncated so that a short run still has one.
  *
- * Lazy: a run may be long and an interval short.
+ * Slots are generated lazily, because a long run with a short interval has very many.
  */
 export function* slots(
   timing: Exclude<Timing, { kind: 'mark' }>,
@@ -35,7 +35,7 @@ export function* slots(
       return;
     }
     yield { at, until };
-    // At least a millisecond on, whatever the plan says, so that this comes to an end.
+    // Advance by at least 1 ms, so that the loop always terminates.
     at = Math.max(until, at + Math.max(1, lengthOf(timing.every, random)));
   }
 }

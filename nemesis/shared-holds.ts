@@ -1,19 +1,18 @@
 /**
- * What several faults do to the same things (links, clocks, disks), composed. A fault takes a hold of
- * things and lets it go; what is done to a thing is what all its holders together want, and it is left
- * alone when the last one lets go.
+ * Combines the effects of several faults on shared resources (links, clocks, disks). A fault acquires and releases a
+ * hold on resources. Each resource gets the combined value of its holds, and is restored when the last is released.
  */
 
 export interface SharedEffect<Thing, Value> {
-  /** Tells things apart. */
+  /** Returns the unique key of a resource. */
   key(thing: Thing): string;
-  /** What holds of one thing come to, in the order they were taken; never none. */
+  /** Combines the values held on one resource. `held` is in acquisition order and never empty. */
   combine(held: readonly Value[]): Value;
   put(things: readonly Thing[], value: Value): Promise<void>;
   clear(things: readonly Thing[]): Promise<void>;
 }
 
-/** Lets a hold go. Safe to call again after it failed. */
+/** Releases a hold. Safe to retry after a failure. */
 export type Release = () => Promise<void>;
 
 interface Held<Thing, Value> {
@@ -28,7 +27,7 @@ interface Put<Value> {
 
 interface Done<Thing, Value> {
   readonly thing: Thing;
-  /** What the thing was last put to; undefined while that is not certain. */
+  /** The value last applied, or undefined while a change is in progress or after a change failed. */
   put: Put<Value> | undefined;
 }
 
@@ -36,8 +35,8 @@ export class SharedHolds<Thing, Value> {
   readonly #effect: SharedEffect<Thing, Value>;
   readonly #holds = new Set<Held<Thing, Value>>();
   /**
-   * Every thing that may not be as it was. A thing is noted before the host is asked to change it and
-   * struck only after the host undid it, so one that failed half-way is still undone later.
+   * All resources that may have been changed. An entry is added before the host is asked to make a change and removed
+   * only after the host has undone it, so a partially failed change is still undone later.
    */
   readonly #done = new Map<string, Done<Thing, Value>>();
   #last: Promise<unknown> = Promise.resolve();
@@ -46,7 +45,7 @@ export class SharedHolds<Thing, Value> {
     this.#effect = effect;
   }
 
-  /** Resolves when it has taken effect. When it fails nothing is held, and what was done is undone. */
+  /** Acquires a hold and resolves when it has taken effect. On failure, the hold is released and undone. */
   async hold(things: readonly Thing[], value: Value): Promise<Release> {
     const { key } = this.#effect;
     const held: Held<Thing, Value> = { things: new Map(things.map((thing) => [key(thing), thing])), value };
@@ -64,14 +63,16 @@ export class SharedHolds<Thing, Value> {
     return release;
   }
 
-  /** Looks at things while none of them is being changed. */
+  /** Runs `look` while no resource is being changed. */
   whileStill<T>(look: () => Promise<T>): Promise<T> {
     const turn = this.#last.then(look);
     this.#last = turn.catch(() => undefined);
     return turn;
   }
 
-  /** What a thing was last put to; undefined when it was left alone, or that is not certain. */
+  /**
+   * Returns the value last applied to a resource, or undefined if the resource is unchanged or its state is unknown.
+   */
   putTo(thing: Thing): Value | undefined {
     return this.#done.get(this.#effect.key(thing))?.put?.value;
   }
@@ -82,7 +83,7 @@ export class SharedHolds<Thing, Value> {
     await this.#settle(new Map([...this.#done].map(([key, { thing }]) => [key, thing])));
   }
 
-  /** Brings these things to what their holders want. One at a time, so that two faults never cross. */
+  /** Applies the combined holds to these resources. Calls are serialized, so that two faults never interleave. */
   #settle(things: ReadonlyMap<string, Thing>): Promise<void> {
     const turn = this.#last.then(() => this.#apply(things));
     this.#last = turn.catch(() => undefined);
@@ -95,7 +96,7 @@ export class SharedHolds<Thing, Value> {
       { readonly put: Put<Value>; readonly group: Map<string, Done<Thing, Value>> }
     >();
     const clears = new Map<string, Done<Thing, Value>>();
-    // Mostly all of them have the same holders.
+    // Cache the last combination, because most resources have the same holders.
     let last: { readonly values: readonly Value[]; readonly put: Put<Value> } | undefined;
     for (const [key, thing] of things) {
       const done = this.#done.get(key);
@@ -115,7 +116,7 @@ export class SharedHolds<Thing, Value> {
       if (all === undefined) puts.set(put.text, (all = { put, group: new Map() }));
       all.group.set(key, done ?? { thing, put: undefined });
     }
-    // What begins before what ends: where one fault takes over from another there is no moment without any.
+    // Apply before clearing, so that there is no gap when one fault takes over from another.
     for (const { put, group } of puts.values()) {
       for (const [key, done] of group) {
         done.put = undefined;
@@ -140,7 +141,7 @@ function areSame(a: readonly unknown[], b: readonly unknown[]): boolean {
   return a.length === b.length && a.every((value, at) => value === b[at]);
 }
 
-/** Releases after `cause`; when that fails too, throws an error that tells of both. */
+/** Calls `release` after the error `cause`. If that also fails, throws an error that describes both failures. */
 export async function undo(release: Release, cause: unknown): Promise<void> {
   try {
     await release();

@@ -1,9 +1,8 @@
 /**
- * Asks programs to end in good order, as an operator does for an upgrade, and starts them again: they may hand over
- * what they lead, and must come back with all that they had.
+ * Shuts programs down gracefully and restarts them, as an operator does for an upgrade. The programs may hand over
+ * leadership, and must come back with all their data.
  *
- * Observed by their end, which they have to come to by themselves, and by the operating system's word that they run
- * again.
+ * Observed if each program exits without being killed and the operating system later reports it running again.
  */
 import { z } from 'zod';
 import type { NodeId } from '../systems/contract.ts';
@@ -11,7 +10,7 @@ import type { Target, Timing } from './entry.ts';
 import { effectFields, type Fault } from './fault.ts';
 import { bringBack, hittable, targetText, type Back } from './node-fault.ts';
 
-/** `for`: how long they stay down. */
+/** The timing's `for` is how long the nodes stay down. */
 export interface ShutdownEntry {
   readonly fault: 'shutdown';
   readonly target: Target;
@@ -52,7 +51,7 @@ export const shutdown: Fault<ShutdownEntry, z.infer<typeof effect>> = {
         back = await bringBack(nodes, release, { host, holds });
       },
       observe() {
-        // Others may have been down already, by another fault.
+        // Another fault may already have brought the remaining nodes down.
         const asked = nodes.filter((node) => node in ended);
         return {
           observed:

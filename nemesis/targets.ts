@@ -1,7 +1,7 @@
 /**
- * Which nodes a fault hits. Names are drawn anew at each start, from all nodes of the system, whatever state
- * they are in: so the seed alone fixes them, except where the leader is asked for, whom only the
- * running system knows.
+ * Selects the nodes that a fault hits. Nodes are chosen anew at each start from all nodes, regardless of their state,
+ * so the seed alone determines the choice. The exceptions are targets that depend on the running system, such as the
+ * leader.
  */
 import type { NodeId, ProgramStatus } from '../systems/contract.ts';
 import type { Clock } from './clock.ts';
@@ -27,7 +27,7 @@ const SLOW_SEARCH_TIMEOUT = 6000;
 const SEARCH_INTERVAL = 100;
 /** How long one round waits for a status. A host may answer a later round with the same request. */
 const STATUS_TIMEOUT = 300;
-/** Fractions are drawn on a grid this fine. */
+/** Resolution of random fractions. */
 const GRID = 2 ** 30;
 
 export interface TargetOptions {
@@ -37,11 +37,11 @@ export interface TargetOptions {
   readonly signal: AbortSignal;
   /** The node that reached the mark. */
   readonly trigger: NodeId | undefined;
-  /** `ProgramStatus.role` of a node that leads. */
+  /** The `ProgramStatus.role` of a leader. */
   readonly leaderRole: string;
 }
 
-/** The nodes, in the host's order, never none; or why there are none. */
+/** A non-empty list of nodes in the host's order, or the reason that no node matches. */
 export type Resolved = { readonly nodes: readonly NodeId[] } | { readonly skipped: string };
 
 export async function resolveTarget(target: Target, options: TargetOptions): Promise<Resolved> {
@@ -85,10 +85,10 @@ function orNone(chosen: readonly NodeId[], target: NamedTarget, { host }: Target
     : { skipped: `no ${target} among ${host.nodes.length} node${host.nodes.length === 1 ? '' : 's'}` };
 }
 
-/** Of several that have the role, one at random of those of the highest term. */
+/** Picks a random node among those with this role and the highest term. */
 async function inRole(role: string, options: TargetOptions): Promise<Resolved> {
   const { random } = options;
-  // Always drawn: what is drawn after it depends on the seed, not on the moment.
+  // Always consume one random value, so that later values depend on the seed and not on timing.
   const place = random.int(GRID) / GRID;
   const search = await lookFor((_, status) => status.role === role, options);
   const { found } = search;

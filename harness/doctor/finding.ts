@@ -1,20 +1,18 @@
-/** What was found of this machine: one line each, with what to do about it. */
+/** One result of the machine diagnostics, printed as a line with an optional hint. */
 export interface Finding {
-  /** What was looked at. */
+  /** Name of the item that was checked. */
   readonly name: string;
-  /**
-   * `ok`; `poor`: works, and less well than it could; `missing`: something does not work; `note`: only to know.
-   */
+  /** `poor`: works, but worse than it could. `missing`: does not work. `note`: for information only. */
   readonly state: 'ok' | 'poor' | 'missing' | 'note';
-  /** What it is like, with figures. */
+  /** Description of the result, with measurements. */
   readonly found: string;
-  /** How to make it better, where it is not well. */
+  /** How to fix the problem, if there is one. */
   readonly hint?: string;
-  /** A host does not work without it. */
+  /** Whether a host requires this item. */
   readonly needed?: boolean;
 }
 
-/** Looks at one thing, or at a few that belong together. Never rejects: what it could not see, it says. */
+/** Checks one item or a few related items. Problems should be reported as findings, not by rejecting. */
 export type Look = () => Promise<readonly Finding[]>;
 
 export interface Section {
@@ -22,7 +20,7 @@ export interface Section {
   readonly findings: readonly Finding[];
 }
 
-/** A look that fails is a finding like another; where a host depends on it, one that keeps it from working. */
+/** Runs a check and converts a thrown error to a finding, which is `missing` if `needed` and otherwise `poor`. */
 export async function looked(name: string, look: Look, needed: boolean): Promise<readonly Finding[]> {
   try {
     return await look();

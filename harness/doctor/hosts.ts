@@ -1,7 +1,4 @@
-/**
- * The hosts, tried: the same small cluster is run on each, with a pause and a crash, to a verdict. What works
- * here works; what does not says why.
- */
+/** Tests each host by running a small plan with faults to a verdict, and reports the reason for any failure. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -12,7 +9,7 @@ import { runPlan } from '../runner/run.ts';
 import type { Finding } from './finding.ts';
 import { programs } from './programs.ts';
 
-/** Two seconds on real processes. */
+/** Trial plan that takes two seconds on real processes. */
 const TRIAL = `
 name: doctor
 system: { name: raft-kv, nodes: 3 }
@@ -24,7 +21,7 @@ time: 2s
 seed: 1
 `;
 
-/** The same for a program, which only takes a client that is cut off and a pause. */
+/** Trial plan for an external program, with only a client partition and a pause. */
 const PROGRAM = `
 name: doctor
 system:
@@ -43,7 +40,7 @@ time: 2s
 seed: 1
 `;
 
-/** A node that says what it hears, in Maelstrom's protocol. */
+/** An echo node that speaks Maelstrom's protocol. */
 const ECHO = `require('readline').createInterface({ input: process.stdin }).on('line', (line) => {
   const { src, dest, body: { type, msg_id, echo } } = JSON.parse(line);
   const body = { type: type + '_ok', in_reply_to: msg_id, echo };
@@ -64,7 +61,7 @@ export async function hosts(): Promise<readonly Finding[]> {
     const title = `host ${name}`;
     if (name === 'netns') findings.push({ name: title, ...(await programs()) });
     else if (!host.available) findings.push({ name: title, state: 'note', found: host.why });
-    // The catalogue's keys are these names.
+    // The catalogue's keys are host names.
     else findings.push({ name: title, ...(await tried(name as HostName, host.faults)) });
   }
   return findings;
@@ -78,7 +75,7 @@ async function tried(host: HostName, faults: readonly string[]): Promise<Omit<Fi
   const ran = isForPrograms
     ? 'a run of one program, cut off and paused,'
     : 'a run of three nodes, paused and crashed,';
-  // Programs have the better host as well, or they have none.
+  // This host is optional for programs, which can also use the better `netns` host.
   const needed = !isForPrograms;
   try {
     const loaded = resolvePlan(trial, resolve('doctor.yaml'), { host }, await loadCatalogue());
@@ -99,7 +96,7 @@ async function tried(host: HostName, faults: readonly string[]): Promise<Omit<Fi
     }
     const wrong = verdict.checks.find((check) => check.verdict === verdict.verdict);
     const found = `${ran} is ${verdict.verdict}: ${wrong?.checker}: ${wrong?.summary}`;
-    // Where it only proves too little the machine is busy, and the host works.
+    // An `unknown` verdict means that the host works but the machine is busy.
     if (verdict.verdict === 'unknown')
       return { state: 'poor', found, hint: 'try again when the machine is less busy' };
     return { state: 'missing', found, hint, needed };

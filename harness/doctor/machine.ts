@@ -1,18 +1,18 @@
-/** The machine: Node, processors, memory and their limits, the clock, open files, /proc. */
+/** Checks the Node.js version, processors, memory and their limits, the clock, the open file limit and /proc. */
 import { existsSync, readFileSync } from 'node:fs';
 import { availableParallelism, cpus, freemem, loadavg, totalmem } from 'node:os';
 import { execa } from 'execa';
 import type { Finding } from './finding.ts';
 
 const NEEDED = [20, 19] as const;
-/** Node strips types from here on, so that a system may be TypeScript. */
+/** First Node.js version that strips types, so that a system can be written in TypeScript. */
 const STRIPS = [22, 18] as const;
 const GIB = 2 ** 30;
 /** A run of five nodes needs about this much. */
 const LITTLE_MEMORY = GIB;
-/** Each node and each link between two takes a few. */
+/** Open file limits below this are reported. Each node and each link uses a few file descriptors. */
 const FEW_FILES = 1024;
-/** Those that are read without a call into the kernel. */
+/** Clock sources that can be read without a system call. */
 const FAST_CLOCKS = ['tsc', 'kvm-clock', 'arch_sys_counter', 'hyperv_clocksource_tsc_page'];
 
 export async function machine(): Promise<readonly Finding[]> {
@@ -54,7 +54,7 @@ function processors(): Finding {
   return { name, state: 'ok', found };
 }
 
-/** How many processors a cgroup (version 2, or 1) allows; undefined where it sets no limit. */
+/** Returns the CPU quota of the cgroup (v2 or v1) in processors, or undefined if there is no limit. */
 function cpuQuota(): number | undefined {
   const [quota, period] = read('/sys/fs/cgroup/cpu.max')?.split(/\s+/) ?? [
     read('/sys/fs/cgroup/cpu/cpu.cfs_quota_us')?.trim(),
@@ -131,7 +131,7 @@ function proc(): Finding {
   return { name, state: 'poor', found: 'not on this system', hint };
 }
 
-/** Undefined where there is no such file, or where it can't be read. */
+/** Returns a file's contents, or undefined if the file is missing or unreadable. */
 function read(file: string): string | undefined {
   try {
     return readFileSync(file, 'utf8');

@@ -1,11 +1,11 @@
-/** The loopback network that nodes talk over, and what a host of network namespaces would find here. */
+/** Checks the loopback network that nodes use, and the support for network namespaces. */
 import { execa } from 'execa';
 import { accessSync, constants, readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { delimiter, join } from 'node:path';
 import type { Finding } from './finding.ts';
 
-/** What kernel faults are made with. */
+/** Tools used for kernel-level network faults. */
 const TOOLS = ['ip', 'nft', 'tc'];
 const FEW_PORTS = 5000;
 
@@ -13,7 +13,7 @@ export async function network(): Promise<readonly Finding[]> {
   return [await loopback(), ports(), await namespaces()];
 }
 
-/** As the process host wants them: an address of its own for each node, of each harness on the machine. */
+/** Checks that each node of each harness on the machine can have its own address, as the process host prefers. */
 async function loopback(): Promise<Finding> {
   const name = 'loopback addresses';
   const refused = await listen('127.0.0.1');
@@ -29,7 +29,7 @@ async function loopback(): Promise<Finding> {
   return { name, state: 'poor', found: `127.0.0.1 only (${other})`, hint };
 }
 
-/** Why not; undefined where it went well. */
+/** Tries to listen on `host`. Resolves with the error message, or with undefined on success. */
 function listen(host: string): Promise<string | undefined> {
   return new Promise((resolve) => {
     const server = createServer();
@@ -57,7 +57,7 @@ function ports(): Finding {
   }
 }
 
-/** What host `netns` is made of; whether it works is tried with the hosts. */
+/** Checks the prerequisites of the `netns` host. The host itself is tested in `programs.ts`. */
 async function namespaces(): Promise<Finding> {
   const name = 'network namespaces';
   if (process.platform !== 'linux')

@@ -1,4 +1,4 @@
-/** Host netns, tried: whether this machine can run an existing program, and with which faults. */
+/** Tests the `netns` host: whether this machine can run an external program, and with which faults. */
 import { tryStage, type Trial } from '../hosts/netns/trial.ts';
 import type { Finding } from './finding.ts';
 

@@ -1,4 +1,4 @@
-/** The place that results go to: nodes keep their data there, so its disk is the disk under test. */
+/** Checks the results directory. Nodes store their data there, so its disk is the disk under test. */
 import {
   closeSync,
   existsSync,
@@ -16,10 +16,10 @@ const SYNCS = 20;
 const BLOCK = Buffer.alloc(4096, 1);
 const SLOW_MS = 20;
 const LITTLE_SPACE = 2 ** 30;
-/** File systems in memory, by their numbers in Linux's `statfs`: tmpfs, ramfs. */
+/** Linux `statfs` type numbers of the in-memory file systems tmpfs and ramfs. */
 const IN_MEMORY = [0x01021994, 0x858458f6];
 
-/** `out`: the folder; where it is not there yet, the nearest above it that is. */
+/** Checks the directory `out`, or its nearest existing ancestor if `out` does not exist yet. */
 export async function results(out: string): Promise<readonly Finding[]> {
   const folder = existing(resolve(out));
   const name = 'results';

@@ -1,7 +1,7 @@
-/** What the terminal can show. Nothing depends on it: elsewhere there are plain lines. */
+/** Checks the terminal's capabilities. None is required, because the output falls back to plain lines. */
 import type { Finding } from './finding.ts';
 
-/** Smaller than this the dashboard has no room. */
+/** Minimum terminal size for the dashboard. */
 const LEAST = { columns: 80, rows: 24 };
 
 export async function terminal(): Promise<readonly Finding[]> {

@@ -1,4 +1,4 @@
-/** The smallest program that can be tested: one value a key, over HTTP, at the address and port that it is given. */
+/** A minimal program to test: an HTTP key-value store that listens on the address and port in its arguments. */
 import { createServer } from 'node:http';
 
 const [host, port] = process.argv.slice(2);

@@ -1,21 +1,24 @@
-/** What an explanation may need to know besides the operations on the object that broke. */
+/** Context that an explanation may need in addition to the operations on the violated object. */
 import type { Json } from '../../history/op.ts';
 import type { Act } from './act.ts';
 
 export interface About {
-  /** What the object held at first, as its model says it; undefined where that is no value that is read back. */
+  /** The object's initial value according to its model. Undefined if the initial state is not a readable value. */
   readonly initial: Json | undefined;
-  /** Our own runs know what their systems start with, so that needs no hint. */
+  /** Whether Faultline recorded the history. If so, the initial value is known and no `--init` hint is needed. */
   readonly isOurs: boolean;
-  /** Index of the mark behind which the runner reads what everything led to. */
+  /** Index of the `final-reads` entry, after which the runner reads the final state. */
   readonly finalReads: number | undefined;
   /** Returns the op index of a crash of the node that acknowledged `write`, if one happened before `read` ended. */
   crashBetween(write: Act, read: Act): number | undefined;
-  /** A key to which a value was written, other than that of the violation. */
+  /** Returns another key to which `value` was written, if any. */
   elsewhere(value: Json): string | undefined;
 }
 
-/** Why the answer of `last` can't be right, by all `acts` on its object, `last` among them. */
+/**
+ * Input of an explanation: the operation `last` with the impossible result, and all `acts` on its object, including
+ * `last`.
+ */
 export interface Subject {
   readonly last: Act;
   readonly acts: readonly Act[];

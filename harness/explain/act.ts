@@ -1,21 +1,21 @@
-/** An operation on the object that broke, as explanations look at it: what was asked, what came back, and when. */
+/** An operation on the violated object, with its invocation and completion combined. */
 import { MISMATCH, type Json, type ProcessId } from '../../history/op.ts';
 import type { Happening } from './scene.ts';
 
 export interface Act {
-  /** Index of its invocation, by which people find it. */
+  /** Index of the invocation, which identifies the operation in explanations. */
   readonly op: number;
-  /** Index of its completion; Infinity where it may take effect at any later time. */
+  /** Index of the completion, or Infinity if the operation may take effect at any later time. */
   readonly end: number;
   readonly process: ProcessId;
   readonly node: string | undefined;
   readonly f: string;
   readonly key: string | undefined;
-  /** Its argument; null where it has none. */
+  /** The argument, or null if there is none. */
   readonly value: Json;
-  /** What came back; null where nothing did. */
+  /** The returned value, or null if there is none. */
   readonly result: Json;
-  /** `refused`: it was reported that it did not take effect; `mismatch`: a compare-and-set found another value. */
+  /** `refused`: reported as not having taken effect. `mismatch`: a compare-and-set found another value. */
   readonly outcome: 'ok' | 'refused' | 'mismatch' | 'unknown';
   readonly error: string | undefined;
   /** Nanoseconds. */
@@ -50,22 +50,22 @@ export function actOf({ invocation, completion }: Happening): Act {
   };
 }
 
-/** Was `a` over when `b` began? */
+/** Returns whether `a` completed before `b` was invoked. */
 export function isBefore(a: Act, b: Act): boolean {
   return a.end < b.op;
 }
 
-/** Whether it did what it was asked to, or may have, or still may. */
+/** Returns whether the operation took effect, may have done so, or still may. */
 export function mayCount({ outcome }: Act): boolean {
   return outcome === 'ok' || outcome === 'unknown';
 }
 
-/** When the last of them was over; Infinity where one may still take effect, -1 where there is none. */
+/** Returns the highest completion index: Infinity if an operation may still take effect, -1 if `acts` is empty. */
 export function endOf(acts: readonly Act[]): number {
   return acts.reduce((last, { end }) => Math.max(last, end), -1);
 }
 
-/** Of those that may have taken effect, whether any could do so after `from` began and before `until` ended. */
+/** Returns whether any other of `acts` could take effect between the start of `from` and the end of `until`. */
 export function isUnderWay(acts: readonly Act[], from: Act, until: Act): boolean {
   return acts.some(
     (act) => act !== from && act !== until && mayCount(act) && act.end >= from.op && act.op <= until.end,

@@ -1,4 +1,4 @@
-/** Why a counter can't have had the value that was read. */
+/** Explains why a counter cannot have had the value that was read. */
 import type { Json } from '../../history/op.ts';
 import type { Subject } from './about.ts';
 import { isBefore, mayCount, type Act } from './act.ts';
@@ -78,7 +78,7 @@ function outside(
   };
 }
 
-/** From one read to the next it changed by more than anything that may have happened in between. */
+/** Detects a change between two reads that the updates in between cannot account for. */
 function jumped(read: number, last: Act, acts: readonly Act[], changes: readonly Act[]): Finding | undefined {
   for (const act of acts.toReversed()) {
     const before: Json = act.result;

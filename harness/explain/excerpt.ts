@@ -106,7 +106,7 @@ export class Excerpt {
     this.#unknown = this.#unknown.slice(-EARLIER);
   }
 
-  /** A text that was built by appends contains the argument of each. */
+  /** Matches substrings too, because a string built by appends contains the argument of each append. */
   #mayHaveWritten(invocation: Op): boolean {
     const written = invocation.f === 'delete' ? null : writtenBy(invocation);
     if (written === undefined) return false;

@@ -1,4 +1,4 @@
-/** Which explanations there are for which model, and how each says what the last operation was answered. */
+/** Maps each model to its explanations and to a description of the violating operation's result. */
 import { isList } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
 import type { Subject } from './about.ts';
@@ -17,9 +17,9 @@ import { shown } from './value.ts';
 import { seenBy, versionsOf } from './versions.ts';
 
 interface Family {
-  /** What was answered: `read 7 from n2`. `at` says from whom and when. */
+  /** Describes the result, such as `read 7 from n2`. `at` is the phrase that gives the node and time. */
   did(last: Act, at: string): string | undefined;
-  /** Undefined where none of its explanations fits. */
+  /** Returns the first explanation that applies, or undefined. */
   find(subject: Subject): Finding | undefined;
 }
 
@@ -140,7 +140,7 @@ const FAMILIES: { readonly [model: string]: Family } = {
   semaphore: permits,
 };
 
-/** One of a person's own has what is said of any. */
+/** Returns undefined for a user-defined model, which gets the generic explanation. */
 export function familyOf(model: string): Family | undefined {
   return Object.hasOwn(FAMILIES, model) ? FAMILIES[model] : undefined;
 }
@@ -154,7 +154,7 @@ function expectedBy({ value }: Act): Json {
   return isList(value) ? value[0]! : value;
 }
 
-/** A register that is not named held nothing; without any names that are known, nothing is known. */
+/** Returns a register's initial value: null if `initial` does not list it, undefined if `initial` is not an object. */
 function memberOf(initial: Json | undefined, register: string): Json | undefined {
   if (typeof initial !== 'object' || initial === null || isList(initial)) return undefined;
   return Object.hasOwn(initial, register) ? initial[register] : null;

@@ -1,4 +1,4 @@
-/** Why a generator can't have given an id. */
+/** Explains a duplicate id from an id generator. */
 import type { Subject } from './about.ts';
 import { who, type Finding } from './say.ts';
 import { isSame, shown } from './value.ts';

@@ -1,8 +1,8 @@
 /**
- * The explanation of a violation, from the checker's findings and the history they were made from.
+ * Explains a violation, using the checker's result and the history.
  *
- * Each sentence follows from the recorded operations on the object that broke: what an explanation says of
- * them is looked up in all of them, not in the few of the counterexample. `checks/` explains the other checkers.
+ * Each sentence follows from the recorded operations on the violated object. Claims are checked against all of those
+ * operations, not just the few in the counterexample. `checks/` covers checkers other than linearizability.
  */
 import type { KeyDetails, LinearizableDetails } from '../../checkers/linearizable/linearizable.ts';
 import { stopBetween } from '../../checkers/run/fault-sentences.ts';
@@ -25,13 +25,13 @@ import { surroundingsOf } from './surroundings.ts';
 import { shown } from './value.ts';
 
 export interface Explanation {
-  /** `stale read`, `lost write`, …; `split brain` where besides two nodes led. */
+  /** `stale read`, `lost write`, …, prefixed with `split brain` if there were also two leaders. */
   readonly pattern: string;
   readonly sentences: readonly string[];
 }
 
 export interface ExplainOptions {
-  /** `NodeStatus.role` of a node that leads. */
+  /** The `NodeStatus.role` of a leader. */
   readonly leaderRole?: string;
 }
 
@@ -42,10 +42,10 @@ const GENERAL: Finding = {
   ],
 };
 
-/** Its registers are one object, whatever key an op names. */
+/** The model whose registers form one object, regardless of an op's key. */
 const WITHOUT_KEYS = 'multi-register';
 
-/** Takes the history once more, op by op. */
+/** Explains a linearizability violation in a second pass over the history. */
 export class Explainer {
   readonly #scene: Scene;
   readonly #details: LinearizableDetails;
@@ -59,10 +59,10 @@ export class Explainer {
     this.#options = options;
   }
 
-  /** Undefined where there is nothing to explain. */
+  /** Returns undefined if there is no linearizability counterexample. */
   static of(checks: readonly CheckResult[], options: ExplainOptions = {}): Explainer | undefined {
     const found = checks.find(({ checker, verdict }) => checker === 'linearizable' && verdict === 'invalid');
-    // The checker documents its details so.
+    // The checker documents this type for its details.
     const details = found?.details as unknown as LinearizableDetails | undefined;
     const key = details?.keys?.[0];
     return key?.counterexample == null ? undefined : new Explainer(details!, key, options);
@@ -101,14 +101,14 @@ export class Explainer {
   }
 }
 
-/** The key that operations name: elements and ids are objects of their own, under the same key. */
+/** Returns the key as operations name it. The checker may treat elements or ids under one key as separate objects. */
 function objectOf({ key, counterexample }: KeyDetails): string {
   const { operations, blocked } = counterexample!;
   const last = operations.find(({ invoke }) => invoke === blocked)!;
   return last.key === undefined ? key : (last.key ?? '');
 }
 
-/** As models write their first state: `null`, `"a"`, `1 left`, `{x:0}`. */
+/** Parses an initial state as models print it: `null`, `"a"`, `1 left`, `{x:0}`. */
 function initialOf(state: string | undefined): Json | undefined {
   if (state === undefined) return undefined;
   const named = state.replace(/^(-?\d+) left$/, '$1').replaceAll(/([{,])([^"{},:[\]]+):/g, '$1"$2":');
@@ -130,7 +130,7 @@ export async function explainFile(
   );
 }
 
-/** Reads the history as it was read to be judged. */
+/** Rereads the history with the options that the judge used, and explains the violation. */
 async function explainViolation(
   file: string,
   checks: readonly CheckResult[],

@@ -1,7 +1,8 @@
 /**
- * Two values that can't both have been there. A value that was written once is there for one stretch of time: at some
- * moment of each operation that wrote or found it. So between the first of these to end and the last to begin it was
- * there all along; or, where that last one began before, at some moment in between.
+ * Detects two values whose lifetimes would have to overlap. A value that was written once is present during a single
+ * interval, which includes some moment of each operation that wrote or observed the value. The value is therefore
+ * present throughout the time from the earliest completion to the latest invocation of those operations. If that
+ * invocation precedes that completion, the value is present at some moment between the two.
  */
 import type { Json } from '../../history/op.ts';
 import { mayCount, type Act } from './act.ts';
@@ -9,7 +10,7 @@ import { whose, type Finding } from './say.ts';
 import { isSame, shown, textOf } from './value.ts';
 import { makersOf, type Sight, type Versions } from './versions.ts';
 
-/** The operations that bound when a value was there. */
+/** The operations that bound the interval in which a value was present. */
 interface Lifetime {
   readonly value: Json;
   readonly firstOver: Act;
@@ -17,10 +18,10 @@ interface Lifetime {
 }
 
 export function overlapping({ act: last }: Sight, versions: Versions): Finding | undefined {
-  // An append leaves more than it says.
+  // The value after an append is not just its argument, so this analysis does not apply.
   if (versions.changes.some(({ act }) => act.f === 'append')) return undefined;
   const lives = lifetimes(last, versions);
-  // All along, the one that ended the history first.
+  // Values known to be present throughout an interval, starting with the one whose interval ends at `last`.
   const whole = lives
     .filter(({ firstOver, lastBegun }) => firstOver.end < lastBegun.op)
     .sort((a, b) => Number(b.lastBegun === last) - Number(a.lastBegun === last));
@@ -53,7 +54,7 @@ function finding(all: Lifetime, other: Lifetime): Finding {
   };
 }
 
-/** Of every value that one operation wrote. */
+/** Returns the lifetime of each value that exactly one operation wrote. */
 function lifetimes(last: Act, versions: Versions): readonly Lifetime[] {
   const { changes, sights, initial } = versions;
   const by = new Map<string, { value: Json; acts: Act[] }>();
@@ -74,7 +75,7 @@ function lifetimes(last: Act, versions: Versions): readonly Lifetime[] {
   });
 }
 
-/** `makersOf` leaves out the last one, which may be a compare-and-set. */
+/** Counts the possible writers of `value`, including `last`, which `makersOf` omits but may be a compare-and-set. */
 function writersOf(value: Json, versions: Versions, last: Act): number {
   const own = versions.changes.some(({ act, to }) => act === last && mayCount(act) && isSame(to, value));
   return makersOf(value, versions, last).length + (own ? 1 : 0);

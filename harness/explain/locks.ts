@@ -1,4 +1,4 @@
-/** Why a lock or a permit can't have been given, or given back. */
+/** Explains why a lock or permit cannot have been acquired or released. */
 import type { Subject } from './about.ts';
 import { endOf, isBefore, latest, mayCount, type Act } from './act.ts';
 import { since, times, who, whose, type Finding } from './say.ts';
@@ -26,7 +26,7 @@ export function mutexIn({ last, acts }: Subject): Finding | undefined {
   return { pattern: 'release of a free lock', sentences: [sentence] };
 }
 
-/** A lock that only its holder may release, and may acquire again only where that is `reentrant`. */
+/** A lock that only its holder may release. The holder may acquire the lock again only if `isReentrant`. */
 export function ownedIn({ last, acts }: Subject, isReentrant: boolean): Finding | undefined {
   const { gains, drops } = movesOf(acts, last);
   const counts = new Map<Act['process'], number>();
@@ -69,7 +69,7 @@ export function ownedIn({ last, acts }: Subject, isReentrant: boolean): Finding 
   };
 }
 
-/** A lock whose tokens grow. */
+/** A lock with increasing fencing tokens. */
 export function fencedIn(subject: Subject): Finding | undefined {
   const { last, acts } = subject;
   const found = ownedIn(subject, false);
@@ -91,7 +91,7 @@ export function fencedIn(subject: Subject): Finding | undefined {
   return { pattern: 'token went back', sentences: [sentence] };
 }
 
-/** `permits`: how many there are. */
+/** A semaphore with `permits` permits in total. */
 export function permitsIn({ last, acts }: Subject, permits: number): Finding | undefined {
   const { gains, drops } = movesOf(acts, last);
   const [sureOut, mayBack] = [sum(gains.filter((act) => isSure(act, last))), sum(drops)];
@@ -122,7 +122,7 @@ function held(holder: Act, last: Act, still: string): Finding {
   };
 }
 
-/** Acquires and releases that may have taken effect by the time that the last one ended, without that. */
+/** Returns the other acquires and releases that may have taken effect by the time `last` ended. */
 function movesOf(
   acts: readonly Act[],
   last: Act,
@@ -134,7 +134,7 @@ function movesOf(
   };
 }
 
-/** It had taken effect by the time that the last one ended. */
+/** Returns whether `act` had certainly taken effect by the time `last` ended. */
 function isSure(act: Act, last: Act): boolean {
   return act.outcome === 'ok' && act.end < last.end;
 }

@@ -1,4 +1,4 @@
-/** Why a log can't have given an offset, or held the entries that were read. */
+/** Explains why a log cannot have returned an offset or contained the entries that were read. */
 import { isList } from '../../history/json.ts';
 import type { Subject } from './about.ts';
 import { isBefore, latest, mayCount, type Act } from './act.ts';
@@ -23,7 +23,7 @@ export function logIn({ last, acts }: Subject): Finding | undefined {
   });
 }
 
-/** An answer that repeats what was appended tells none. */
+/** Returns the offset that an append returned. A result that equals the appended value is not treated as an offset. */
 function offsetOf({ outcome, value, result }: Act): number | undefined {
   return outcome === 'ok' && typeof result === 'number' && !isSame(value, result) ? result : undefined;
 }

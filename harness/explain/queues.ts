@@ -1,4 +1,4 @@
-/** Why an element can't have come out of a queue or a stack, or why that can't have been empty. */
+/** Explains why a queue or stack cannot have returned an element, or cannot have been empty. */
 import type { Json } from '../../history/op.ts';
 import type { Subject } from './about.ts';
 import { isBefore, latest, mayCount, type Act } from './act.ts';
@@ -11,9 +11,9 @@ export type Order = 'fifo' | 'lifo' | 'least' | 'any';
 interface Moves {
   readonly last: Act;
   readonly puts: readonly Act[];
-  /** Of a known element. */
+  /** Dequeues or pops that returned an element. */
   readonly takes: readonly Act[];
-  /** What they took, if anything, the history does not say. */
+  /** Dequeues or pops with an unknown outcome, which may have removed any element. */
   readonly blind: readonly Act[];
 }
 
@@ -73,7 +73,7 @@ interface Surplus {
   readonly taken: number;
 }
 
-/** Returns the values that were certainly inside throughout the last operation, counting only the puts that `counts`. */
+/** Returns the values that were certainly present throughout `last`, using only the puts that `counts` accepts. */
 function insideOf(
   { last, puts, takes, blind }: Moves,
   counts: (put: Act) => boolean = () => true,

@@ -1,8 +1,8 @@
 /**
- * Why a value that was seen in a register or under a key can't have been there.
+ * Explains why a register or key cannot have held the value that was observed.
  *
- * The words are those of the field: a stale read got what had surely been replaced; a lost write is one
- * that is still missing when all is over; a dirty read saw what a refused operation wrote.
+ * The terms are the standard ones. A stale read returns a value that had certainly been overwritten. A lost write is
+ * still missing at the end. A dirty read returns a value that a failed operation wrote.
  */
 import { formatValue } from '../../history/notation.ts';
 import type { Json } from '../../history/op.ts';
@@ -70,13 +70,13 @@ function outOfNowhere(
   return { pattern: 'dirty read', sentences: refused(inTime[0]!, only) };
 }
 
-/** As a shell takes it. */
+/** Formats a value as a shell argument. */
 function argument(value: Json): string {
   const text = formatValue(value);
   return /^[\w.-]+$/.test(text) ? text : `'${text.replaceAll("'", String.raw`'\''`)}'`;
 }
 
-/** Something else was written after it, and acknowledged before this began. */
+/** Detects that a later write, acknowledged before `last` began, had overwritten the observed value. */
 function replaced(last: Sight, versions: Versions, about: About): Finding | undefined {
   const { act, saw } = last;
   const makers = makersOf(saw, versions, act).map((maker) => maker.act);
@@ -136,7 +136,7 @@ function lossOf(
   return lostWriteSentence({ write: over, last: last.act, sights, hasWrite, lacksWrite }, about);
 }
 
-/** Another value was seen when nothing could write this one any more. */
+/** Detects a value that reappeared: another value was observed after all possible writes of this one had ended. */
 function comeBack({ act: last, saw }: Sight, versions: Versions): Finding | undefined {
   const makers = makersOf(saw, versions, last).map(({ act }) => act);
   const made = endOf(makers);
@@ -145,7 +145,7 @@ function comeBack({ act: last, saw }: Sight, versions: Versions): Finding | unde
   for (const sight of versions.sights) {
     const { act } = sight;
     if (act === last || !isBefore(act, last) || isSame(sight.saw, saw)) continue;
-    // It was seen after all that wrote the other value, or written after that.
+    // The other value was observed, or first written, after all writes of `saw` had ended.
     const isLater = made < act.op || made < (begun.get(textOf(sight.saw)) ?? -1);
     if (isLater && (first === undefined || act.end > first.act.end)) first = sight;
   }
@@ -186,7 +186,7 @@ function comeBack({ act: last, saw }: Sight, versions: Versions): Finding | unde
 
 const NO_WRITE = 'No write was under way between the two.';
 
-/** By each value: when the first that wrote it began; not of what was there at first. */
+/** Maps each value except the initial one to its first write's invocation index. Empty if `initial` is unknown. */
 function beginnings({ changes, initial }: Versions, last: Act): ReadonlyMap<string, number> {
   const begun = new Map<string, number>();
   for (const { act, to } of changes) {
@@ -198,7 +198,7 @@ function beginnings({ changes, initial }: Versions, last: Act): ReadonlyMap<stri
   return begun;
 }
 
-/** Compare-and-sets found a value that was there once, and one of them replaced it. */
+/** Detects that a compare-and-set had already replaced the observed value, which was present only once. */
 function usedTwice({ act: last, saw }: Sight, versions: Versions): Finding | undefined {
   if (!isMadeOnce(saw, versions, last)) return undefined;
   const other = versions.sights.find(
@@ -231,15 +231,15 @@ function leftBy(act: Act, { changes }: Versions): Json {
   return changes.find((change) => change.act === act)!.to;
 }
 
-/** Written by one operation and not there at first, or there at first and never written. */
+/** Returns whether `value` has exactly one origin: a single write, or the initial state. */
 function isMadeOnce(value: Json, versions: Versions, last: Act): boolean {
   if (versions.initial === undefined) return false;
   return makersOf(value, versions, last).length === (isSame(value, versions.initial) ? 0 : 1);
 }
 
-/** Two values were seen in one order, and in the other. */
+/** Detects two values that were observed in both orders. */
 function disagreement({ act: last }: Sight, versions: Versions): Finding | undefined {
-  // Enough to show it, and few enough to compare each with each.
+  // Limit the search to recent observations, because all pairs are compared.
   const some = versions.sights
     .filter(({ act }) => act.end <= last.end)
     .slice(-MAX_SIGHTS)
@@ -272,7 +272,7 @@ function ordersText(one: readonly [Sight, Sight], other: readonly [Sight, Sight]
   return `Two orders were seen that can't both be: ${text(one)}, and ${text(other)}. Neither value was there more than once.`;
 }
 
-/** Why a compare-and-set can't have found another value than it expected. */
+/** Explains why a compare-and-set cannot have found a value other than the expected one. */
 export function mismatchIn(last: Act, expected: Json, versions: Versions): Finding | undefined {
   const others = versions.changes.filter(
     ({ to, act }) => !isSame(to, expected) && mayCount(act) && act !== last,

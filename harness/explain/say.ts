@@ -1,4 +1,4 @@
-/** The parts that sentences of explanations are made of. */
+/** Phrases from which explanations are built. */
 import type { Json } from '../../history/op.ts';
 import { milliseconds } from '../words/text.ts';
 import type { Act } from './act.ts';
@@ -7,13 +7,13 @@ import { isAlike, kindOf, shown } from './value.ts';
 export interface Finding {
   /** `stale read`, `lost write`, … */
   readonly pattern: string;
-  /** Why what was answered can't be right. */
+  /** Sentences that explain why the result is impossible. */
   readonly sentences: readonly string[];
 }
 
 export const seconds = (ns: number): string => `${(ns / 1e9).toFixed(3)} s`;
 
-/** Whether its history says when it happened: one that doesn't has all ops at time 0. */
+/** Returns whether the operation has timestamps. In a history without timestamps, all ops are at time 0. */
 const isTimed = ({ invoked, completed = 0 }: Act): boolean => invoked > 0 || completed > 0;
 
 /** `, invoked at 0.030 s` */
@@ -56,8 +56,8 @@ function nounOf({ f }: Act): string {
 }
 
 /**
- * What was reported as refused and shows all the same. Often the client did not know: an error such as a
- * timeout leaves open whether the operation took effect.
+ * Describes an operation that was reported as failed but took effect. Often the client could not know the outcome: an
+ * error such as a timeout leaves open whether the operation took effect.
  */
 export function refused(act: Act, effect: string): readonly string[] {
   const error = act.error === undefined ? '' : ` (${act.error})`;
@@ -67,11 +67,11 @@ export function refused(act: Act, effect: string): readonly string[] {
   return [`${effect}, ${whose(act)}, was reported as \`fail\`${error}.`, hint];
 }
 
-/** Errors after which it is open what became of a request. */
+/** Matches errors that leave the outcome of a request unknown. */
 const OPEN =
   /time.?d?.?out|deadline|timeout|connection|socket|reset|closed|hang.?up|broken.?pipe|\beof\b|unavailable|unknown|indeterminate|interrupt|cancel|lost/i;
 
-/** Where what was asked for and what came back differ in type alone. */
+/** Returns a hint if the observed value differs from a written value only in its type. */
 export function typeHint(saw: Json, asked: readonly Json[]): readonly string[] {
   const twin = asked.find((value) => isAlike(value, saw));
   if (twin === undefined) return [];

@@ -1,20 +1,19 @@
 /**
- * What surrounded a violation: everything that happened to its key, the faults, what the nodes said of
- * themselves. Takes all ops of the history once more, in order; only an invalid run is explained, so only
- * an invalid run pays for it.
+ * Collects the context of a violation: all operations on its key, the faults and the nodes' statuses. This takes a
+ * second pass over the history, which only invalid runs pay for.
  */
 import { memberOf } from '../../history/json.ts';
 import { FaultLog, isOurs, type Fault } from '../../checkers/run/faults.ts';
 import { isClientOp, type Json, type Op, type ProcessId } from '../../history/op.ts';
 import { textOf } from './value.ts';
 
-/** An operation on the key: as it was invoked, and as it ended, if it did. */
+/** An operation on the key: its invocation and its completion, if any. */
 export interface Happening {
   readonly invocation: Op;
   completion: Op | undefined;
 }
 
-/** What a node said of itself, and when; ns. */
+/** The role and term that a node reported at `time` (ns). */
 export interface Belief {
   readonly time: number;
   readonly role: string;
@@ -23,7 +22,7 @@ export interface Belief {
 
 export class Scene {
   readonly happenings: Happening[] = [];
-  /** Index of the mark behind which the runner reads what everything led to. */
+  /** Index of the `final-reads` entry, after which the runner reads the final state. */
   finalReads: number | undefined;
   /** Whether our harness wrote the history. */
   isOurs = false;
@@ -31,10 +30,10 @@ export class Scene {
   readonly #open = new Map<ProcessId, Happening>();
   readonly #faults = new FaultLog();
   readonly #beliefs = new Map<string, Belief[]>();
-  /** Of what was written to other keys: the first of them. */
+  /** Maps each value written to other keys to the first such key. */
   readonly #elsewhere = new Map<string, string>();
 
-  /** `key`: that of the violation; '' where ops have none, undefined where all keys are one object. */
+  /** `key` is the violated key: '' if ops have no keys, undefined if all keys form one object. */
   constructor(key: string | undefined) {
     this.#key = key;
   }
@@ -51,7 +50,7 @@ export class Scene {
     return this.#faults.faults;
   }
 
-  /** What nodes last said of themselves by `time`, if that is no longer than `within` ago; ns. */
+  /** Returns each node's latest status at `time`, unless that status is older than `within`. Both are in ns. */
   beliefsAt(time: number, within: number): ReadonlyMap<string, Belief> {
     const last = new Map<string, Belief>();
     for (const [node, beliefs] of this.#beliefs) {
@@ -61,7 +60,7 @@ export class Scene {
     return last;
   }
 
-  /** A key to which `value` was written, other than that of the violation. */
+  /** Returns another key to which `value` was written, if any. */
   elsewhere(value: Json): string | undefined {
     return this.#elsewhere.get(textOf(value));
   }

@@ -1,4 +1,4 @@
-/** Why what was read of something that only grows at its end (a log, an appended text) can't be right. */
+/** Explains impossible reads of an append-only sequence, such as a log or an appended string. */
 import type { Json } from '../../history/op.ts';
 import { isBefore, latest, mayCount, type Act } from './act.ts';
 import { impossibleOrigin } from './origin.ts';
@@ -6,22 +6,22 @@ import { since, times, typeHint, who, whose, type Finding } from './say.ts';
 import { isSame, shown, textOf } from './value.ts';
 
 export interface Sequence {
-  /** What a read saw, piece by piece. */
+  /** The elements that a read returned. */
   readonly pieces: readonly Json[];
-  /** Position of the first of them. */
+  /** Position of the first element. */
   readonly from: number;
 }
 
 export interface Growth {
   readonly last: Act;
-  /** All that were asked to add a piece, which is their value. */
+  /** All append operations. The `value` of each is the appended element. */
   readonly adders: readonly Act[];
-  /** All that may have replaced the whole. */
+  /** All operations that may have replaced the whole sequence. */
   readonly resets: readonly Act[];
-  /** Undefined for an act that did not read. */
+  /** Returns the sequence that `act` read, or undefined if `act` is not a read. */
   seen(act: Act): Sequence | undefined;
   readonly acts: readonly Act[];
-  /** Where a piece was put, if that was told. */
+  /** Returns the position of an appended element, if the append reported one. */
   positionOf?(adder: Act): number | undefined;
   /** Returns a sentence if an append that the last read lacks is lost and not only late. */
   lossOf?(adder: Act): string | undefined;
@@ -39,7 +39,7 @@ export function sequenceIn(growth: Growth): Finding | undefined {
   );
 }
 
-/** Pieces that were never added, or only later, or whose addition was refused. */
+/** Detects an element that was never appended, was appended only later, or whose append failed. */
 function unasked({ pieces }: Sequence, { last, adders }: Growth): Finding | undefined {
   const byPiece = grouped(adders);
   for (const piece of pieces) {
@@ -76,11 +76,11 @@ function repeated({ pieces }: Sequence, { last, adders }: Growth): Finding | und
   return undefined;
 }
 
-/** Acknowledged before the read began, and not there. */
+/** Detects a missing element whose append was acknowledged before the read began. */
 function missing({ pieces, from }: Sequence, growth: Growth): Finding | undefined {
   const { last, adders } = growth;
   const held = new Set(pieces.map(textOf));
-  // Of a read from the middle it is not known what came before, unless the append said so.
+  // A read from an offset need not contain an element, unless the append reported a position in that range.
   const isAsked = (act: Act): boolean => from === 0 || (growth.positionOf?.(act) ?? -1) >= from;
   const lost = latest(
     adders.filter(
@@ -117,19 +117,19 @@ function holds(seen: Sequence | undefined, piece: Json): boolean {
   return seen?.pieces.some((held) => isSame(held, piece)) === true;
 }
 
-/** Could nothing replace the whole after this, before the last read ended? */
+/** Returns whether no operation can have replaced the sequence between `act` and the end of the last read. */
 function isKeptSince(act: Act, { last, resets }: Growth): boolean {
   return resets.every(
     (reset) => reset === act || !mayCount(reset) || isBefore(reset, act) || reset.op > last.end,
   );
 }
 
-/** One stands before another that was there first. */
+/** Detects an element that precedes another element that was appended earlier. */
 function turned({ pieces }: Sequence, { adders }: Growth): Finding | undefined {
   const once = new Map(
     [...grouped(adders)].flatMap(([text, all]) => (all.length === 1 ? [[text, all[0]!] as const] : [])),
   );
-  // The one that began last of those before: whatever ended before it began should have come sooner.
+  // The latest-invoked append among the preceding elements. An append that ended before it began must come earlier.
   let newest: Act | undefined;
   for (const piece of pieces) {
     const act = once.get(textOf(piece));
@@ -147,7 +147,7 @@ function turned({ pieces }: Sequence, { adders }: Growth): Finding | undefined {
   return undefined;
 }
 
-/** Two reads of which neither continues the other. */
+/** Detects two reads that disagree at a position, or a later read that is shorter than an earlier one. */
 function differing(seen: Sequence, growth: Growth): Finding | undefined {
   const { last, acts, resets } = growth;
   if (resets.some(mayCount)) return undefined;

@@ -1,4 +1,4 @@
-/** Why a set can't have had, or lacked, an element that an answer says it did. */
+/** Explains why a set cannot have contained, or lacked, an element as a result claims. */
 import { isList } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
 import type { Subject } from './about.ts';
@@ -34,7 +34,7 @@ function namedTwice(elements: readonly Json[]): Finding | undefined {
   return { pattern: 'duplicate element', sentences: [sentence] };
 }
 
-/** An element that is there and can't be. */
+/** Detects an element that is present but cannot be. */
 function wronglyHeld(elements: readonly Json[], last: Act, acts: readonly Act[]): Finding | undefined {
   const byElement = changesOf(acts);
   const added = acts.filter((act) => act.f === 'add' && mayCount(act)).map(({ value }) => value);
@@ -67,7 +67,7 @@ function wronglyHeld(elements: readonly Json[], last: Act, acts: readonly Act[])
   return undefined;
 }
 
-/** Elements that are not there and must be: of all, or of those that were asked for. */
+/** Detects elements that are missing but must be present. If `asked` is given, only those elements are checked. */
 function wronglyMissing(
   held: ReadonlySet<string>,
   last: Act,
@@ -117,7 +117,7 @@ function wronglyMissing(
   return vanished(held, last, acts, asked);
 }
 
-/** Seen before, and not removed since. */
+/** Detects a missing element that was observed earlier and not removed since. */
 function vanished(
   held: ReadonlySet<string>,
   last: Act,
@@ -146,7 +146,7 @@ function vanished(
   return undefined;
 }
 
-/** Each of two reads has an element that the other lacks, and nothing was removed. */
+/** Detects two reads that each have an element the other lacks, although nothing was removed. */
 function crossed(held: ReadonlySet<string>, last: Act, acts: readonly Act[]): Finding | undefined {
   if (acts.some((act) => act.f === 'remove' && mayCount(act))) return undefined;
   for (const act of acts.toReversed()) {

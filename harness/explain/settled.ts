@@ -1,4 +1,4 @@
-/** Why a text can't be what was read: by the last operation that could have changed it, or by an earlier read. */
+/** Explains an impossible read of a string by the last operation that could have changed it, or by an earlier read. */
 import type { Json } from '../../history/op.ts';
 import type { Subject } from './about.ts';
 import { isBefore, latest, mayCount, type Act } from './act.ts';
@@ -6,7 +6,7 @@ import { since, who, whose, type Finding } from './say.ts';
 import { isSame, shown } from './value.ts';
 import { seenBy } from './versions.ts';
 
-/** `changes`: all operations that may have changed it; of these `resets` replaced the whole. */
+/** `changes` are all operations that may have changed the string. `resets` are those that replace the whole string. */
 export function settledIn(
   saw: Json,
   { last, acts }: Subject,
@@ -20,7 +20,7 @@ export function settledIn(
   );
 }
 
-/** Nothing could take effect after these but before `last` ended. */
+/** Returns the successful operations that began after all others in `all` had ended, and ended before `last` began. */
 function settled(all: readonly Act[], last: Act): readonly Act[] {
   const some = all.filter((act) => act !== last && mayCount(act) && act.op < last.end);
   return some.filter(

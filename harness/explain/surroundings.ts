@@ -1,19 +1,19 @@
 /**
- * What was broken around a violation, as far as it touches the nodes that answered: faults that were on
- * for them between the operations of the counterexample, and nodes that believed to lead though another
- * did. What happened at the same time is no proof that it was the cause, and the words do not claim it.
+ * Describes the circumstances of a violation on the nodes that responded: faults that were active during the
+ * counterexample, and nodes that still considered themselves leader after being replaced. Coincidence does not prove
+ * causation, and the sentences do not claim a cause.
  */
 import type { CounterexampleDetails } from '../../checkers/linearizable/linearizable.ts';
 import { faultSentences } from '../../checkers/run/fault-sentences.ts';
 import type { Scene } from './scene.ts';
 import { seconds } from './say.ts';
 
-/** A node that was asked longer ago may believe something else by now; ns. */
+/** Maximum age of a node status that is still considered current, in ns. */
 const RECENT = 1e9;
 
 export interface Surroundings {
   readonly sentences: readonly string[];
-  /** Two of the nodes that answered led at the same time, by their own words. */
+  /** Whether a node that responded claimed to be leader while another node claimed to lead a later term. */
   readonly isSplit: boolean;
 }
 
@@ -35,7 +35,7 @@ export function surroundingsOf(
   return { sentences: [...faults, ...(split === undefined ? [] : [split])], isSplit: split !== undefined };
 }
 
-/** Two that lead, of different terms: `n3 believed itself leader of term 4, while n1 led term 5.` */
+/** Describes two simultaneous leaders with different terms, if the stale leader is among `nodes`. */
 function splitAt(time: number, nodes: readonly string[], scene: Scene, role: string): string | undefined {
   const leading = [...scene.beliefsAt(time, RECENT)].filter(([, belief]) => belief.role === role);
   const [newest, ...older] = leading.sort(([, a], [, b]) => b.term - a.term);

@@ -1,4 +1,4 @@
-/** Texts that are appended to, in the pieces that the appends added. */
+/** Explains reads of appended strings by splitting them into the pieces that were appended. */
 import type { Json } from '../../history/op.ts';
 import { isBefore, latest, mayCount, type Act } from './act.ts';
 import { lostWriteSentence } from './lost-write.ts';
@@ -71,15 +71,15 @@ function unspelt(saw: string, from: number): Finding {
 
 type Parts =
   | { readonly only: readonly Json[] }
-  /** There are several ways. */
+  /** The string can be split in several ways. */
   | { readonly several: true }
-  /** There is none: up to here there is. */
+  /** The string cannot be split. `rest` is the length of the longest prefix that can. */
   | { readonly rest: number };
 
-/** A text in pieces that follow each other. */
+/** Splits `text` into consecutive members of `pieces`. */
 function partsOf(text: string, pieces: ReadonlySet<string>): Parts {
   const lengths = [...new Set([...pieces].map(({ length }) => length))];
-  /** By position: how many ways lead there, 2 for more; and the last piece of one. */
+  /** For each position: the number of ways to split the prefix, capped at 2, and the length of a last piece. */
   const ways = new Uint8Array(text.length + 1);
   const last = new Uint32Array(text.length + 1);
   ways[0] = 1;

@@ -1,4 +1,4 @@
-/** Why a transaction can't have read what it read from several registers: one by one, then together. */
+/** Explains a transaction's impossible reads, first for each register alone and then across registers. */
 import { formatValue } from '../../history/notation.ts';
 import { isObject } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
@@ -10,17 +10,17 @@ import { whose, type Finding } from './say.ts';
 import { isSame, shown } from './value.ts';
 import { makersOf, type Versions } from './versions.ts';
 
-/** What one did with each register. */
+/** A transaction's accesses, by register. */
 interface Accesses {
-  /** What it saw of others: not what it had written itself. */
+  /** External reads: the first value read from each register that the transaction had not yet written. */
   readonly reads: ReadonlyMap<string, Json>;
-  /** What it left. */
+  /** The last value written to each register. */
   readonly writes: ReadonlyMap<string, Json>;
-  /** A register that it read otherwise than it had written it. */
+  /** The first read that contradicts the transaction's own earlier write. */
   readonly broken: { readonly register: string; readonly wrote: Json; readonly saw: Json } | undefined;
 }
 
-/** `initialOf`: what a register held at first; undefined where that is not known. */
+/** `initialOf` returns a register's initial value, or undefined if that is unknown. */
 export function transactionIn(
   { last, acts, about }: Subject,
   initialOf: (register: string) => Json | undefined,
@@ -38,7 +38,7 @@ export function transactionIn(
     ),
     initial: initialOf(register),
   });
-  // What was seen as nothing may not have been looked at.
+  // Try null reads last, because null can also mean that the register was not read.
   const seen = [...reads].sort(([, a], [, b]) => Number(a === null) - Number(b === null));
   for (const [register, saw] of seen) {
     const finding = sightIn({ act: last, saw }, versionsOf(register), about);
@@ -52,7 +52,7 @@ export function transactionIn(
   return fractured(last, seen, versionsOf, all);
 }
 
-/** It saw one of a transaction's writes, and what another had replaced. */
+/** Detects a fractured read: `last` saw one write of a transaction, but an older value in place of another write. */
 function fractured(
   last: Act,
   seen: readonly (readonly [string, Json])[],
@@ -109,13 +109,13 @@ function accessesOf({ f, key, value, result, outcome }: Act): Accesses {
   return { reads, writes, broken };
 }
 
-/** Of a transaction that only reads and writes; undefined for any other value. */
+/** Returns the steps of a transaction that only reads and writes, or undefined for any other value. */
 function accessesIn(value: Json): readonly Step[] | undefined {
   const steps = stepsOf(value);
   return steps?.every(({ f }) => f === 'read' || f === 'write') ? steps : undefined;
 }
 
-/** Of an operation that reads or writes several registers at once: what it says of each. */
+/** Converts the value of a multi-register read or write to one step per register. */
 function entriesOf(f: string, value: Json): readonly Step[] {
   if (!isObject(value)) return [];
   const kind = f === 'write' ? 'write' : 'read';

@@ -1,11 +1,11 @@
-/** Values in explanations: compared by what they hold, and written as people write them. */
+/** Structural comparison and human-readable formatting of values in explanations. */
 import { formatValue } from '../../history/notation.ts';
 import { isList, tagged } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
 
 const MAX_VALUE = 80;
 
-/** The same text for the same value, whatever the order of names. */
+/** Returns a canonical string for a value, independent of property order. */
 export function textOf(value: Json): string {
   if (typeof value !== 'object' || value === null) return JSON.stringify(value);
   if (Array.isArray(value)) return `[${(value as readonly Json[]).map(textOf).join(',')}]`;
@@ -19,7 +19,7 @@ export function isSame(a: Json, b: Json): boolean {
   return a === b || (typeof a === 'object' && typeof b === 'object' && textOf(a) === textOf(b));
 }
 
-/** The same but for its type: `5` and `"5"`, `:a` and `"a"`. */
+/** Returns whether two values differ only in type: `5` and `"5"`, `:a` and `"a"`. */
 export function isAlike(a: Json, b: Json): boolean {
   return !isSame(a, b) && a !== null && b !== null && bare(a) === bare(b);
 }
@@ -30,14 +30,14 @@ function bare(value: Json): string {
   return typeof word === 'object' ? textOf(word) : String(word).trim();
 }
 
-/** As it stands in a sentence; what EDN has and JSON has not, as EDN writes it. */
+/** Formats a value for a sentence, truncated if long. EDN values that JSON lacks use EDN syntax. */
 export function shown(value: Json): string {
   if (value === null) return 'nothing';
   const text = formatValue(value);
   return text.length > MAX_VALUE ? `${text.slice(0, MAX_VALUE)}…` : text;
 }
 
-/** `2, 3 and 4`; of many the first. */
+/** Formats a list as `2, 3 and 4`. Beyond three values, only the number of the others is given. */
 export function listed(values: readonly Json[]): string {
   const texts = values.slice(0, 3).map(shown);
   if (values.length > 3) return `${texts.join(', ')} and ${values.length - 3} more`;

@@ -1,16 +1,16 @@
-/** Operations on a value that is read and replaced: what each saw, and what each left. */
+/** The values that operations on a register observed and wrote. */
 import { isList } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
 import { mayCount, type Act } from './act.ts';
 import { isSame } from './value.ts';
 
-/** Made the object hold `to`, or was asked to. */
+/** An operation that set, or tried to set, the object to `to`. */
 export interface Change {
   readonly act: Act;
   readonly to: Json;
 }
 
-/** Found that the object held `saw`. */
+/** An operation that observed the value `saw`. */
 export interface Sight {
   readonly act: Act;
   readonly saw: Json;
@@ -36,7 +36,7 @@ export function versionsOf(acts: readonly Act[], initial: Json | undefined): Ver
   };
 }
 
-/** What an operation shows that the object was; undefined where it shows nothing. */
+/** Returns the value that an operation observed, or undefined if there is none. */
 export function seenBy({ f, value, result, outcome }: Act): Json | undefined {
   if (outcome !== 'ok') return undefined;
   if (f === 'read' || f === 'get') return result;
@@ -49,7 +49,7 @@ function leftBy({ f, value }: Act): Json | undefined {
   return f === 'delete' ? null : undefined;
 }
 
-/** All that may have left `value` by the time `last` ended. */
+/** Returns the other operations that may have written `value` by the time `last` ended. */
 export function makersOf(value: Json, { changes }: Versions, last: Act): readonly Change[] {
   return changes.filter(
     ({ act, to }) => isSame(to, value) && mayCount(act) && act.op < last.end && act !== last,

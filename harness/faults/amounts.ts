@@ -1,4 +1,4 @@
-/** Amounts as a plan writes them, asked whether they come to anything. */
+/** Validation helpers that detect amounts in a plan that would have no effect. */
 import { own, type Mistake } from '../plan/mistake.ts';
 import { parseDuration, parseShare, type Parsed } from '../plan/units.ts';
 import type { Around } from './face.ts';
@@ -8,7 +8,7 @@ export const asDuration: Parse = (value) =>
   parseDuration(value, { min: -Infinity, max: Infinity, negative: true });
 export const asShare: Parse = (value) => parseShare(value, { min: -Infinity, max: Infinity, such: '' });
 
-/** An amount, or the ends of a span: in order, and not nothing at all. */
+/** Reports an amount or range that is zero, or a range whose minimum exceeds its maximum. */
 export function checkDrawn(
   entry: object,
   { path }: Around,

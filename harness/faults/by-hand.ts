@@ -1,4 +1,4 @@
-/** What the dashboard offers to do to a running system: a kind of fault, then to which nodes or links. */
+/** The dashboard's menu of manual faults: first a kind of fault, then the nodes or links to affect. */
 import type { LinkSet, Target } from '../../nemesis/entry.ts';
 import type { NemesisEntry } from '../../nemesis/faults.ts';
 import type { NodeId } from '../../systems/contract.ts';
@@ -15,11 +15,11 @@ export interface HandKind {
 
 export interface Offer {
   readonly nodes: readonly NodeId[];
-  /** What the system calls the node that leads. */
+  /** The system's name for the leader role. */
   readonly leaderRole: string;
 }
 
-/** It is on until it is healed: of the timing nothing is used. */
+/** Placeholder timing. A manual fault lasts until it is healed. */
 export const BY_HAND = { kind: 'always' } as const;
 
 export function forTargets(

@@ -16,7 +16,7 @@ import { belongsTo, drawn, faultField, target, timing, when, WHO } from './field
 import { spanWords, targetWords } from './words.ts';
 
 const { defaults } = faults.clock;
-/** A clock still goes on, and no more than twice as fast. */
+/** Limited so that a clock keeps advancing, at no more than twice the real speed. */
 const drift = share({ min: -0.5, max: 1, such: 'a drift such as 2% or -0.5%' });
 const SPEED = 'a positive number: clock ms per real ms';
 
@@ -121,7 +121,7 @@ export const clock: FaultFace<'clock', z.output<typeof written>, z.output<typeof
     draw(drawing): DrawnFields {
       const { random } = drawing;
       const target = drawTarget(drawing);
-      // Off by tens of ms or by seconds, to both sides; a node's clock shows no other way in which it can be wrong.
+      // Cover all modes in both directions, with offsets from tens of ms to seconds.
       const mode = pick(CLOCK_MODES, random);
       const sign = chance(50, random) ? '-' : '';
       if (mode === 'drift')
@@ -155,7 +155,7 @@ function wrongness(entry: EntryOf<'clock'>): string {
   }
 }
 
-/** Which modes take a field. */
+/** The modes that accept each field. */
 const MODES_OF: { readonly [field: string]: readonly string[] } = {
   offset: ['bump', 'strobe'],
   drift: ['drift'],

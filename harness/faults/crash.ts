@@ -16,7 +16,7 @@ const written = fields({
 
 const scheduled = fields({ ...when('crash', false), nodes });
 
-/** Says which kind of crash it was and what was undone, on hosts that record it. */
+/** Describes the kind of crash and the data that was lost, on hosts that record this. */
 export function crashEvidence(evidence: Evidence): string {
   const losses = lossesIn(evidence);
   if (losses.length === 0) return '';

@@ -60,7 +60,7 @@ export const delay: FaultFace<'delay', z.output<typeof written>, z.output<typeof
     mayBeAlways: true,
     draw(drawing) {
       const { scene, always, random } = drawing;
-      // One that is always on must leave the system able to serve.
+      // A permanent delay must be short enough for the system to keep serving requests.
       const most = always ? Math.min(20, longestDelay(scene)) : longestDelay(scene);
       return {
         links: drawLinks(drawing),

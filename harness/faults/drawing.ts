@@ -1,4 +1,4 @@
-/** What exploration draws the parameters of faults with. */
+/** Helpers that generate random fault parameters for exploration. */
 import {
   LINK_SETS,
   NAMED_TARGETS,
@@ -12,7 +12,7 @@ import type { Random } from '../../nemesis/random.ts';
 import { chance, pick, threeDigits } from '../explore/draw.ts';
 import { formatDuration } from '../plan/units.ts';
 
-/** What faults are drawn for. */
+/** The run for which faults are generated. */
 export interface Scene {
   readonly nodes: number;
   /** The run's length, ms. */
@@ -29,14 +29,14 @@ export interface FaultSpace {
 export interface Drawing {
   readonly space: FaultSpace;
   readonly scene: Scene;
-  /** It waits for a mark. */
+  /** Whether a mark triggers the fault. */
   readonly triggered: boolean;
-  /** It is on during the whole run. */
+  /** Whether the fault is active during the whole run. */
   readonly always: boolean;
   readonly random: Random;
 }
 
-/** Fields of an entry as a plan has them. */
+/** Generated fields of an entry, in plan syntax. */
 export type DrawnFields = {
   readonly [field: string]: string | boolean | { readonly min: string; readonly max: string };
 };
@@ -53,7 +53,7 @@ export function drawLinks({ random }: Drawing): LinkSet {
   return pick<LinkSet>(LINK_SETS, random);
 }
 
-/** The longest delay to draw, ms. */
+/** Returns the longest delay to generate, in ms. */
 export function longestDelay({ time }: Scene): number {
   return Math.min(75, time / 32);
 }

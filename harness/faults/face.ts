@@ -1,6 +1,6 @@
 /**
- * All that the harness says of one fault, in a file of its own: its fields in a plan and in a schedule, its mistakes,
- * its words, what exploration draws of it, and what the dashboard offers. What a fault does is in `nemesis/`.
+ * The harness's definition of a fault, one file per fault: plan and schedule fields, validation, descriptions, random
+ * generation for exploration, and dashboard options. The fault itself is implemented in `nemesis/`.
  */
 import type { z } from 'zod';
 import type { Timing } from '../../nemesis/entry.ts';
@@ -12,34 +12,34 @@ import type { Mistake, Path } from '../plan/mistake.ts';
 import type { HandKind, Offer } from './by-hand.ts';
 import type { DrawnFields, Drawing } from './drawing.ts';
 
-/** `Written`, `Scheduled`: an entry of a plan's `nemesis` and one of its `schedule`, as parsed. */
+/** `Written` is a parsed entry of a plan's `nemesis`, and `Scheduled` a parsed entry of its `schedule`. */
 export interface FaultFace<N extends FaultName, Written, Scheduled> {
-  /** Those that can do it. */
+  /** The hosts that support the fault. */
   readonly hosts: readonly HostName[];
 
-  /** In `nemesis`. */
+  /** Schema of an entry in `nemesis`. */
   readonly written: Fields<Written>;
-  /** With every default filled in. */
+  /** Converts a parsed entry to a nemesis entry with all defaults filled in. */
   toEntry(written: Written, timing: Timing): EntryOf<N>;
-  /** The fields that say the same, but for the times. */
+  /** The inverse of `toEntry`, without the timing fields. */
   toWritten(entry: EntryOf<N>): Omit<Written, 'every' | 'for' | 'after' | 'always' | 'on'>;
-  /** Fields that don't go together or would do nothing. `entry` is as the user wrote it. */
+  /** Reports fields that conflict or would have no effect. `entry` is the raw user input. */
   mistakes(entry: object, around: Around): readonly Mistake[];
 
-  /** In `schedule`, where nothing is drawn. */
+  /** Schema of an entry in `schedule`, which has no random values. */
   readonly scheduled: Fields<Scheduled>;
   /** Like `mistakes`, for an entry of `schedule`. */
   scheduledMistakes?(entry: object, around: Around): readonly Mistake[];
   toEffect(scheduled: Omit<Scheduled, 'at' | 'for'>): EffectOf<N>;
   toScheduled(effect: EffectOf<N>): Omit<Scheduled, 'at' | 'for'>;
 
-  /** An entry but its timing: `pause the leader`. */
+  /** Describes an entry without its timing: `pause the leader`. */
   describe(entry: EntryOf<N>): string;
-  /** The numbers that show that it took effect, in brackets after a space; empty where there are none. */
+  /** Formats the evidence that the fault took effect, in parentheses after a space. Empty if there is none. */
   evidence(shown: Evidence): string;
 
   readonly exploration: Exploration;
-  /** What a person may start from the dashboard. */
+  /** Returns the manual faults that the dashboard offers. */
   byHand(offer: Offer): readonly HandKind[];
 }
 
@@ -47,29 +47,29 @@ type Fields<Parsed> = z.core.$ZodTypeDiscriminable & z.ZodType<Parsed>;
 
 export type Evidence = { readonly [name: string]: Json };
 
-/** What an entry of a plan is checked against. */
+/** Context for validating a plan entry. */
 export interface Around {
   readonly path: Path;
-  /** Undefined where the plan names no system that exists. */
+  /** Number of nodes, or undefined if the plan names an unknown system. */
   readonly nodes: number | undefined;
   readonly shapes: Catalogue['shapes'];
-  /** Of the program that is run. */
+  /** The actions that the program under test defines. */
   readonly actions: readonly string[];
 }
 
 interface Exploration {
-  /** Parameters of an entry, as a plan has them; what is left out is the default. */
+  /** Generates random parameters in plan syntax. Omitted fields take their defaults. */
   draw(drawing: Drawing): DrawnFields;
-  /** It has taken effect as soon as it is on; others need some traffic to show it. */
+  /** The fault takes effect as soon as it starts. Other faults need traffic to be observed. */
   readonly isAtOnce?: true;
-  /** It may also be on during the whole run. */
+  /** The fault may be generated as active during the whole run. */
   readonly mayBeAlways?: true;
-  /** It may also be over as soon as it began. */
+  /** The fault may be generated with a duration of zero. */
   readonly mayBeInstant?: true;
-  /** It takes away what a node was right to rely on: drawn only where a plan asks for it. */
+  /** Generated only if the plan asks for the fault, because it breaks a guarantee that nodes may rely on. */
   readonly onlyIfAsked?: true;
-  /** What it does only a plan can say. */
+  /** Never generated, because only a plan can supply the parameters. */
   readonly isNeverDrawn?: true;
-  /** How many nodes it needs; 1 unless told. */
+  /** Minimum number of nodes. Defaults to 1. */
   readonly leastNodes?: number;
 }

@@ -1,4 +1,4 @@
-/** Fields that several faults have in a plan. */
+/** Plan field schemas that several faults share. */
 import { z } from 'zod';
 import { NAMED_TARGETS, type NamedTarget, type Target } from '../../nemesis/entry.ts';
 import { faults, type FaultName } from '../../nemesis/faults.ts';
@@ -7,7 +7,7 @@ import { own, type Mistake } from '../plan/mistake.ts';
 import { formatDuration, type DurationLimits } from '../plan/units.ts';
 import type { Around } from './face.ts';
 
-/** A fixed amount, or one drawn anew each time. */
+/** Schema of a fixed amount or a `{ min, max }` range that is sampled each time. */
 export function drawn<Amount extends ReturnType<typeof duration>>(amount: Amount) {
   return z.union([amount, fields({ min: amount, max: amount }).describe('Sampled uniformly each time.')]);
 }
@@ -16,7 +16,7 @@ function span(limits: DurationLimits) {
   return drawn(duration(limits));
 }
 
-/** Which nodes, as an entry names them. */
+/** Description of the `target` field. */
 export const WHO =
   'The nodes to affect: a named set that is chosen each time, a node such as n1, or a role. `trigger` is the node that reached the `on` mark.';
 
@@ -34,7 +34,7 @@ export const target = z.codec(
       const named = NAMED_TARGETS.find((name): name is NamedTarget => name === input);
       if (named !== undefined) return named;
       if (typeof input === 'string' && NODE_ID.test(input)) return { node: input };
-      // Whether the system has such a role, the second pass knows.
+      // The second validation pass checks that the system has this role.
       if (typeof input === 'string' && ROLE.test(input)) return { role: input };
       issues.push({
         code: 'custom',
@@ -52,7 +52,7 @@ export function faultField<Name extends FaultName>(fault: Name) {
   return z.literal(fault).describe(faults[fault].about);
 }
 
-/** When a fault is on: by the clock (`every`, `for`, `after`), on a mark (`on`, `for`, `every`), or `always`. */
+/** Timing fields: periodic (`every`, `for`, `after`), triggered by a mark (`on`, `for`, `every`), or `always`. */
 export function timing(fault: FaultName, lasts: DurationLimits = { positive: true }) {
   const { every, for: length } = faults[fault].defaults;
   return {
@@ -81,7 +81,7 @@ export function timing(fault: FaultName, lasts: DurationLimits = { positive: tru
   };
 }
 
-/** In a schedule: when exactly. */
+/** Common fields of a schedule entry: start time, duration and fault name. */
 export function when<Name extends FaultName>(fault: Name, positive = true) {
   return {
     at: duration().describe('Start time.'),
@@ -90,13 +90,13 @@ export function when<Name extends FaultName>(fault: Name, positive = true) {
   };
 }
 
-/** In a schedule: the nodes by name. */
+/** The node names of a schedule entry. */
 export const nodes = z
   .array(z.string().regex(NODE_ID, { error: 'a node such as n1' }), { error: 'a list of nodes' })
   .min(1, { error: 'at least one node' })
   .describe('The nodes to affect.');
 
-/** A field that only another mode takes. */
+/** Reports `field` if it is present, for a field that only another mode accepts. */
 export function belongsTo(
   entry: object,
   { path }: Around,

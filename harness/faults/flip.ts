@@ -10,7 +10,7 @@ import { faultField, nodes, target, timing, when, WHO } from './fields.ts';
 import { targetWords } from './words.ts';
 
 const PLACE = 'a number from 0 (inclusive) to 1 (exclusive)';
-/** A node whose data is damaged may be lost for good: there must be one to spare. */
+/** A node with corrupt data may be lost permanently, so the cluster must tolerate losing one. */
 const LEAST_NODES = 3;
 
 const written = fields({
@@ -60,7 +60,7 @@ export const flip: FaultFace<'flip', z.output<typeof written>, z.output<typeof s
   },
 
   exploration: { onlyIfAsked: true, leastNodes: LEAST_NODES, draw: () => ({}) },
-  // It can't be undone.
+  // Not offered as a manual fault, because a flip cannot be undone.
   byHand: () => [],
 };
 

@@ -1,4 +1,4 @@
-/** What the harness says of each fault. */
+/** The definitions of all faults, by name. */
 import { z } from 'zod';
 import type { FaultName } from '../../nemesis/faults.ts';
 import { clock } from './clock.ts';
@@ -48,7 +48,7 @@ export const writtenSchema: z.ZodType<WrittenEntry> = union(
   'a mapping such as { fault: pause, target: one, every: 5s, for: 1s }',
 );
 
-/** One of its `schedule`. */
+/** An entry of a plan's `schedule`. */
 export const scheduledSchema: z.ZodType<ScheduledEntry> = union(
   all.map(({ scheduled }) => scheduled),
   'a mapping such as { at: 1s, for: 300ms, fault: pause, nodes: [n1] }',

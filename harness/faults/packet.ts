@@ -87,7 +87,7 @@ export const packet: FaultFace<'packet', z.output<typeof written>, z.output<type
   exploration: {
     draw(drawing) {
       const { random } = drawing;
-      // One of the three at least; without any the default would stand in.
+      // Set at least one of the three probabilities, or the default would apply.
       const kinds = CHANCES.filter(() => chance(50, random));
       const drawn = kinds.length > 0 ? kinds : (['loss'] as const);
       return {

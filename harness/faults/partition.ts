@@ -39,7 +39,7 @@ const scheduled = fields({
   mode: z.enum(MODES).prefault(defaults.mode).describe(MODE),
 });
 
-/** Shapes to draw twice as often: they split what must agree. */
+/** Shapes that are generated twice as often, because they separate nodes that must agree. */
 const TELLING: readonly PartitionShape[] = ['isolate-leader', 'majority-minority', 'one'];
 
 export const partition: FaultFace<'partition', z.output<typeof written>, z.output<typeof scheduled>> = {
@@ -73,7 +73,7 @@ export const partition: FaultFace<'partition', z.output<typeof written>, z.outpu
   exploration: {
     isAtOnce: true,
     draw({ space, scene, triggered, random }) {
-      // Only the node that reached the mark, most of the time: that is what there is a moment for.
+      // Usually isolate just the node that reached the mark, since that node is at the critical moment.
       const lone = triggered && shapes.one.minNodes <= scene.nodes && chance(60, random);
       const shape = lone
         ? 'one'

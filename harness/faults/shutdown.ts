@@ -16,7 +16,7 @@ const scheduled = fields({ ...when('shutdown', false), nodes });
 
 export const shutdown: FaultFace<'shutdown', z.output<typeof written>, z.output<typeof scheduled>> = {
   ...struck,
-  // Nodes that are written for Faultline have no end but a crash.
+  // Nodes written for Faultline have no graceful shutdown.
   hosts: ['netns', 'proxies'],
 
   written,

@@ -1,4 +1,4 @@
-/** What faults have in common that strike whole nodes and take nothing but which ones. */
+/** Shared definition of faults that hit whole nodes and have no parameter except the target. */
 import { drawTarget, type Drawing, type DrawnFields } from './drawing.ts';
 
 interface Struck<Name> {

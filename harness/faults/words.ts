@@ -1,4 +1,4 @@
-/** Targets and spans as people read them. */
+/** Human-readable descriptions of targets and spans. */
 import type { Span, Target } from '../../nemesis/entry.ts';
 
 export function targetWords(target: Target): string {

@@ -1,4 +1,4 @@
-/** Finds operations in a history by the number of either of their ops. */
+/** Finds operations in a history by the index of their invocation or completion. */
 import { isClientOp, type Op, type ProcessId } from '../../history/op.ts';
 import type { Asked } from './way.ts';
 
@@ -24,7 +24,7 @@ export class AskedOps {
     if (wanted !== undefined) this.#found.set(wanted, { invocation, completion: op });
   }
 
-  /** In the order in which they were asked for. */
+  /** The operations found, in the requested order. */
   get found(): readonly Asked[] {
     for (const invocation of this.#open.values())
       if (this.#wanted.includes(invocation.index))

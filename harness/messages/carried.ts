@@ -1,6 +1,6 @@
 /**
- * Which elements of a set a message carries, whatever protocol the nodes have between them: those that stand in it
- * anywhere, but for members that also hold what never was an element, as a round's or a message's number does.
+ * Finds the set elements that a message carries, without knowing the nodes' protocol. An element counts anywhere in the
+ * message, except in fields that sometimes hold non-elements, such as a round number or message id.
  */
 import { isList } from '../../history/json.ts';
 import { identity } from '../../checkers/identity.ts';
@@ -8,26 +8,26 @@ import type { Json } from '../../history/op.ts';
 
 type Id = number | string;
 
-/** They name messages, in every node's protocol. */
+/** Fields that hold message ids in every protocol. */
 const NUMBERS = ['msg_id', 'in_reply_to'];
 
 export class Carried {
   readonly #elements: ReadonlySet<Id>;
-  /** Members that hold something else at times. */
+  /** Fields that sometimes hold non-elements. */
   readonly #others = new Set<string>(NUMBERS);
 
   constructor(elements: ReadonlySet<Id>) {
     this.#elements = elements;
   }
 
-  /** Call it with every message first. */
+  /** Learns which fields hold non-elements. Call this for every message before calling `in`. */
   learn(body: Json): void {
     for (const [member, value] of leaves(body, '')) {
       if (typeof value === 'number' && !this.#elements.has(value)) this.#others.add(member);
     }
   }
 
-  /** What of the elements is in it. */
+  /** Returns the elements that `body` carries. */
   in(body: Json): ReadonlySet<Id> {
     const found = new Set<Id>();
     for (const [member, value] of leaves(body, '')) {
@@ -37,7 +37,7 @@ export class Carried {
   }
 }
 
-/** Each value that holds no other, with the nearest member that it is in. Names of members count as values too. */
+/** Yields each primitive value with the name of its nearest enclosing field. Numeric keys count as values too. */
 export function* leaves(value: Json, member: string): Generator<readonly [string, Json]> {
   if (isList(value)) for (const inner of value) yield* leaves(inner, member);
   else if (typeof value === 'object' && value !== null) {

@@ -1,4 +1,6 @@
-/** The way of an operation as a sequence diagram in characters: a lane for each that took part, a line for each message. */
+/**
+ * Renders an operation's message trace as a text sequence diagram, with a lane per participant and a line per message.
+ */
 import { identity } from '../../checkers/identity.ts';
 import { isObject } from '../../history/json.ts';
 import { jsonText } from '../../history/numbers.ts';
@@ -15,9 +17,9 @@ export interface DrawnLine {
 
 const MOST = 40;
 const TIME = 10;
-/** What a message says has at least so much room, or there are no lanes. */
+/** Minimum width for the message text. Lanes are omitted if they would leave less. */
 const WORDS = 32;
-/** A message that took less came at once; ms. */
+/** Transit times below this are not shown, in ms. */
 const NOTICED = 5;
 
 export function drawnWay(way: Way, width: number): readonly DrawnLine[] {
@@ -49,7 +51,7 @@ export function drawnWay(way: Way, width: number): readonly DrawnLine[] {
 class Lanes {
   readonly width: number;
   readonly #names: readonly string[];
-  /** Undefined where there is no room for lanes. */
+  /** Width of one lane, or undefined if there is no room for lanes. */
   readonly #lane: number | undefined;
 
   constructor(hops: readonly Hop[], room: number) {
@@ -88,7 +90,7 @@ class Lanes {
   }
 }
 
-/** A client first, services last. */
+/** Sort key: the client first, services last. */
 function rank(name: string): number {
   return name === CLIENT ? 0 : isService(name) ? 2 : 1;
 }
@@ -103,7 +105,7 @@ function isOfClient({ message }: Hop): boolean {
   return isClient(message.src) || isClient(message.dest);
 }
 
-/** What it says, cut where there is no room, and what became of it, which never is. */
+/** Formats a message body, truncated to fit, followed by the delivery outcome, which is never truncated. */
 function sayingOf(hop: Hop, words: ReadonlySet<number | string>, room: number): string {
   const end = endOf(hop);
   const text = bodyText(hop.message.body, words);
@@ -119,7 +121,7 @@ function endOf({ sent, at, fate, again, message }: Hop): string {
   return ` ✗ ${how}${more}`;
 }
 
-/** Of what kind it is, then what has to do with the operation, then the rest. */
+/** Formats a message body: first its type, then the fields that relate to the operation, then the other fields. */
 export function bodyText(body: Json, words: ReadonlySet<number | string> = new Set()): string {
   if (!isObject(body)) return jsonText(body);
   const { msg_id: _, in_reply_to: __, ...said } = body;

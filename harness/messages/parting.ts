@@ -1,12 +1,12 @@
-/** Where two runs in lock step, which should be the same, part: the first message that only one of them has. */
+/** The first message that differs between two lockstep runs that should be identical. */
 import { GREETER } from '../hosts/stdio/network.ts';
 import { isObject } from '../../history/json.ts';
 import { isClient, readMessages, type RecordedMessage } from './recorded.ts';
 
 export interface Parting {
-  /** How many messages are the same, from the first request on. */
+  /** Number of identical messages, counted from the first request. */
   readonly same: number;
-  /** Undefined where one has ended; both where the runs are the same. */
+  /** The message in each run, or undefined if that run had ended. Both are undefined if the runs are identical. */
   readonly recorded: RecordedMessage | undefined;
   readonly now: RecordedMessage | undefined;
 }
@@ -24,7 +24,7 @@ export async function partingOf(recorded: string, now: string): Promise<Parting>
   }
 }
 
-/** From the first request on: nodes start in real time, each as fast as it can. */
+/** Yields the messages from the first client request on. Startup is skipped, because nodes start in real time. */
 async function* sinceStart(file: string): AsyncGenerator<RecordedMessage, undefined> {
   let isOn = false;
   for await (const one of readMessages(file)) {
@@ -36,7 +36,7 @@ async function* sinceStart(file: string): AsyncGenerator<RecordedMessage, undefi
   return undefined;
 }
 
-/** Threads of a node may number what they send in any order. */
+/** Returns a comparison key without message ids, because a node's threads may assign ids in any order. */
 function textOf({ message, ...rest }: RecordedMessage): string {
   const { body } = message;
   const { msg_id: _, in_reply_to: __, ...said } = isObject(body) ? body : { body };

@@ -1,4 +1,4 @@
-/** What nodes of a run said to each other and to clients, from the folder that its history is in (`harness/runner`). */
+/** Reads the messages between nodes and clients that `harness/runner` recorded next to a run's history. */
 import { createReadStream } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -8,16 +8,16 @@ import { isSafeFile } from '../store/run-files.ts';
 import { MESSAGES } from '../store/run-folder.ts';
 
 export interface RecordedMessage {
-  /** ns since the start of the run: when it was sent, and when it arrived or was lost. */
+  /** Send time in ns since the start of the run. `at` is the time the message arrived or was lost. */
   readonly sent: number;
   readonly at: number;
   readonly fate: 'ok' | 'cut' | 'lost' | 'down';
-  /** Of the client that it is from or to, as the history has it; not every host knows it. */
+  /** The sending or receiving client's process in the history. Not all hosts record this. */
   readonly process?: number;
   readonly message: { readonly src: string; readonly dest: string; readonly body: Json };
 }
 
-/** Where they are; undefined where none were kept. */
+/** Returns the path of the message log next to `history`, or undefined if there is none. */
 export function messagesBeside(history: string): string | undefined {
   const file = join(dirname(history), MESSAGES);
   return isSafeFile(dirname(history), file) ? file : undefined;
@@ -26,8 +26,8 @@ export function messagesBeside(history: string): string | undefined {
 const SENT = /^\{"sent":(\d+)/;
 
 /**
- * In the order in which they arrived, those that were sent from `from` to `until` (ns). The last line says so where more
- * was not kept.
+ * Yields the messages sent between `from` and `until` (ns), in order of arrival. Stops at the first line that is not
+ * JSON, such as the truncation notice.
  */
 export async function* readMessages(
   file: string,
@@ -40,7 +40,7 @@ export async function* readMessages(
     try {
       yield parseExact(line) as unknown as RecordedMessage;
     } catch {
-      return; // half a line, of a harness that was killed
+      return; // a truncation notice, or a partial line left by a killed harness
     }
   }
 }

@@ -1,8 +1,10 @@
 /**
- * The way of one operation through a system: of all that was said, the messages from the client's request to its answer,
- * and those that took it to nodes that had not heard of it. It knows nothing of the nodes' protocol: a message belongs to
- * an operation if its sender can have known of the request, and if it carries what was asked for. Where none does, as with
- * reads, it belongs if the answer can depend on it.
+ * Traces one operation through a system: selects the messages from the client's request to its response, and those that
+ * carried the operation to nodes that had not seen it.
+ *
+ * The nodes' protocol is unknown. A message belongs to the operation if its sender could have known of the request and
+ * the message carries the request's value. If no message does, as with reads, the trace contains the messages on which
+ * the response could depend.
  */
 import { identity } from '../../checkers/identity.ts';
 import { isObject } from '../../history/json.ts';
@@ -12,32 +14,32 @@ import { isClient, isService, readMessages, type RecordedMessage } from './recor
 
 export interface Asked {
   readonly invocation: Op;
-  /** Undefined where nothing says how it ended. */
+  /** Undefined if the history has no completion. */
   readonly completion: Op | undefined;
 }
 
 export interface Hop extends RecordedMessage {
-  /** How often it was sent and lost again on the same way, and when last (ns). */
+  /** How many more times the message was lost on the same link, and when it was last sent (ns). */
   readonly again: { readonly times: number; readonly last: number } | undefined;
 }
 
 export interface Way {
-  /** In the order in which they were sent. */
+  /** The messages, in send order. */
   readonly hops: readonly Hop[];
-  /** What was asked for, as it stands in messages that carry it. */
+  /** The operation's key and values, used to recognize the messages that carry the operation. */
   readonly words: ReadonlySet<number | string>;
-  /** False: they can have mattered to the answer, and may have been about something else. */
+  /** If false, the messages could have affected the response but may be unrelated to the operation. */
   readonly isSure: boolean;
-  /** Nodes that it never got to; empty where they need not have it. */
+  /** Nodes that the operation never reached. Empty if the operation need not reach all nodes. */
   readonly missing: readonly string[];
 }
 
-/** What went on without an answer is followed for so long, ns. */
+/** How long an operation without a completion is traced, in ns. */
 const UNANSWERED = 10e9;
-/** Messages that are looked at, of a system that says very much. */
+/** Maximum number of messages to examine. */
 const MOST = 100_000;
 
-/** Undefined where no message of the operation was kept. */
+/** Traces an operation. Returns undefined if none of its messages were recorded. */
 export async function wayOf(file: string, { invocation, completion }: Asked): Promise<Way | undefined> {
   const until = completion?.time ?? invocation.time + UNANSWERED;
   const meanwhile = await gathered(readMessages(file, invocation.time, until));
@@ -51,7 +53,7 @@ export async function wayOf(file: string, { invocation, completion }: Asked): Pr
   const spread = await spreadOf(file, request, value);
   if (spread !== undefined) {
     const ofClient = meanwhile.filter(({ message }) => message.src === client || message.dest === client);
-    // Who was asked has it.
+    // The node that received the request already has the value.
     const toOthers = ({ message }: RecordedMessage): boolean => message.dest !== request.message.dest;
     const { hops, informed } = carrying([...ofClient, ...spread.messages], client, toOthers, answered);
     const missing = spread.nodes.filter((node) => !informed.has(node) && node !== request.message.dest);
@@ -77,14 +79,14 @@ async function gathered(messages: AsyncIterable<RecordedMessage>): Promise<Recor
   return all.sort((a, b) => a.sent - b.sent || a.at - b.at);
 }
 
-/** The name of the operation's client, where messages say of which process they are. */
+/** Returns the name of the operation's client, if the messages record their process. */
 function namedBy(messages: readonly RecordedMessage[], { process }: Op): string | undefined {
   return messages.find((one) => one.process === process && isClient(one.message.src))?.message.src;
 }
 
 /**
- * The name by which the operation's client went, where only its times say it. It is who asked first after the invocation
- * and was answered last before the completion.
+ * Infers the name of the operation's client from timing: the client whose first request is closest to the invocation
+ * and whose last response is closest to the completion.
  */
 function clientOf(messages: readonly RecordedMessage[], { time }: Op, until: number): string | undefined {
   const spans = new Map<string, { readonly from: number; until: number | undefined }>();
@@ -99,7 +101,7 @@ function clientOf(messages: readonly RecordedMessage[], { time }: Op, until: num
   return [...spans].sort(([, one], [, other]) => distance(one) - distance(other))[0]?.[0];
 }
 
-/** All that messages say as numbers and texts, but for their own numbers. */
+/** Returns the primitive values in a message body, except null and message ids. */
 function wordsIn(body: Json): ReadonlySet<number | string> {
   const words = new Set<number | string>();
   for (const [member, value] of leaves(body, ''))
@@ -109,13 +111,13 @@ function wordsIn(body: Json): ReadonlySet<number | string> {
 
 interface Spread {
   readonly messages: readonly RecordedMessage[];
-  /** All that clients ever asked. */
+  /** All nodes that received a client request. */
   readonly nodes: readonly string[];
 }
 
 /**
- * Where a request gives all nodes a value that no other request has: the messages between them that have it, however
- * late. Undefined where it is no such request.
+ * For a request that broadcasts a value that no other request has, returns the messages between nodes that carry the
+ * value, however late. Returns undefined for any other request.
  */
 async function spreadOf(file: string, request: RecordedMessage, value: Json): Promise<Spread | undefined> {
   const { body } = request.message;
@@ -147,8 +149,8 @@ async function spreadOf(file: string, request: RecordedMessage, value: Json): Pr
 }
 
 /**
- * Messages that take the request to who had not heard of it, and the answers to them that were sent before the client's:
- * by `until`, ns.
+ * Selects the messages that carry the request to nodes that had not seen it, and the replies to those messages that
+ * were sent by `until` (ns), the time of the response to the client.
  */
 function carrying(
   messages: readonly RecordedMessage[],
@@ -156,12 +158,12 @@ function carrying(
   carries: (message: RecordedMessage) => boolean,
   until: number,
 ): { readonly hops: readonly Hop[]; readonly informed: ReadonlyMap<string, number> } {
-  /** From when on they can have known of it; and when others first told them. */
+  /** `aware`: when each node could first know of the request. `informed`: when another node first delivered it. */
   const aware = new Map<string, number>();
   const informed = new Map<string, number>();
   const hops: Hop[] = [];
   const lost = new Map<string, number>();
-  /** By who should answer whom. */
+  /** Messages that await a reply, keyed by the link on which the reply would travel. */
   const open = new Map<string, RecordedMessage>();
   for (const one of [...messages].sort((a, b) => a.sent - b.sent || a.at - b.at)) {
     const { sent, at, fate, message } = one;
@@ -185,7 +187,7 @@ function carrying(
       continue;
     }
     if ((aware.get(src) ?? Infinity) > sent || !carries(one)) continue;
-    // What a partition holds back arrives after what was sent later by others.
+    // Compare arrival times, because a partition can hold a message back until later messages have arrived.
     if ((informed.get(dest) ?? Infinity) <= at && !isService(dest)) continue;
     if (fate === 'ok') {
       informed.set(dest, Math.min(at, informed.get(dest) ?? Infinity));
@@ -205,13 +207,13 @@ function carrying(
   return { hops, informed };
 }
 
-/** Of nodes that number their messages it is known; of others the next message back is taken for it. */
+/** Matches a reply by `in_reply_to`. If the request has no `msg_id`, any message counts as the reply. */
 function isAnswer(body: Json, request: Json): boolean {
   const number = isObject(request) ? request['msg_id'] : undefined;
   return number === undefined || (isObject(body) && body['in_reply_to'] === number);
 }
 
-/** What can have been caused by the request, and can have mattered to the answer, if there was one. */
+/** Returns the messages that the request could have caused and that could have affected the response, if any. */
 function mattering(messages: readonly RecordedMessage[], client: string): readonly Hop[] {
   const informed = new Map<string, number>();
   const caused = messages.filter(({ sent, at, fate, message: { src, dest } }) => {

@@ -1,8 +1,7 @@
 /**
- * A host in memory that means what it says: it knows which links are cut and in what state each node
- * is, refuses what can't be done in that state, every link carries a byte each millisecond, and every
- * node that is up syncs its disk each millisecond. Each change takes a millisecond; any can be made to
- * fail.
+ * An in-memory host for tests. It tracks cut links and node states, and rejects changes that are invalid in the current
+ * state. Every link carries one byte per ms, and every running node syncs its disk once per ms. Each change takes 1 ms
+ * and can be made to fail.
  */
 import type { NodeId, NodeStatus } from '../../systems/contract.ts';
 import {
@@ -38,18 +37,18 @@ type Change =
 
 interface LinkState {
   cut: CutMode | undefined;
-  /** Since when, ms. */
+  /** Start time of the current cut, in ms. */
   cutSince: number;
   cutFor: number;
   shape: Shape | null;
-  /** Since when it mangles messages, undefined while it does not; and for how long before that, ms. */
+  /** Start time of the current packet fault, if any. `mangledFor` is the total duration of earlier ones. In ms. */
   mangledSince: number | undefined;
   mangledFor: number;
 }
 
 interface DiskState {
   trouble: DiskTrouble | null;
-  /** Up to when the counters are. */
+  /** The time up to which the counters have been updated. */
   counted: number;
   counters: DiskCounters;
   damaged: boolean;
@@ -57,23 +56,23 @@ interface DiskState {
 
 export class MemoryHost implements NemesisHost {
   readonly nodes: readonly NodeId[];
-  /** Every change as it was made, `12 crash n1`. */
+  /** Log of all changes, such as `12 crash n1`. */
   readonly log: string[] = [];
-  /** Changes that are refused, as `crash` or `crash n1`, so many times. */
+  /** How many more times to reject a change, keyed by `crash` or `crash n1`, for example. */
   readonly failing = new Map<string, number>();
-  /** Changes that never end. */
+  /** Changes that never settle. */
   readonly hanging = new Set<string>();
-  /** Cut links that carry bytes all the same. */
+  /** If true, cut links still deliver bytes. */
   leaky = false;
-  /** Paused nodes that answer all the same. */
+  /** If true, paused nodes still respond. */
   undead = false;
-  /** Clocks that stay right, and disks that stay well, whatever is asked. */
+  /** If true, clock, disk and packet faults have no effect. */
   incorruptible = false;
-  /** Nodes go on when their disk fails, and on damaged data. */
+  /** If true, nodes keep running despite a failing disk or corrupt data. */
   careless = false;
-  /** Nodes that are asked to end go on until they are killed. */
+  /** If true, nodes ignore a graceful shutdown and have to be killed. */
   stubborn = false;
-  /** No disk is used. */
+  /** If true, nodes do not use their disks. */
   quiet = false;
   /** Nodes that have stored nothing. */
   readonly empty = new Set<NodeId>();
@@ -264,17 +263,17 @@ export class MemoryHost implements NemesisHost {
     });
   }
 
-  /** A node reaches a mark. */
+  /** Simulates a node reaching a mark. */
   mark(mark: string, node: NodeId): void {
     for (const listener of [...(this.#listeners.get(mark) ?? [])]) listener(node);
   }
 
-  /** A node ends by itself. */
+  /** Simulates a node halting by itself. */
   halt(node: NodeId): void {
     this.#states.set(node, 'halted');
   }
 
-  /** What is broken now: `n1→n2 stall`, `n3 paused`; empty when all is whole. */
+  /** Lists the current faults, such as `n1→n2 stall` or `n3 paused`. Empty if everything is healed. */
   broken(): string[] {
     const broken: string[] = [];
     for (const [link, { cut, shape }] of this.#links) {
@@ -286,7 +285,7 @@ export class MemoryHost implements NemesisHost {
     for (const [node, { trouble }] of this.#disks)
       if (trouble !== null) broken.push(`${node} ${trouble.kind}`);
     for (const [node, state] of this.#states) {
-      // What a node's data was can't be given back, and without it the node is right to stay down.
+      // Corrupt data cannot be restored, so a node that halted on it may stay down.
       const isLost = state === 'halted' && this.#disks.get(node)!.damaged;
       if (state !== 'up' && !isLost) broken.push(`${node} ${state}`);
     }
@@ -306,7 +305,7 @@ export class MemoryHost implements NemesisHost {
     });
   }
 
-  /** Counts the syncs of a node up to now, in the state that it was in. */
+  /** Adds the syncs since the last update. Call this before changing the node's state. */
   #count(node: NodeId): void {
     const disk = this.#disks.get(node)!;
     const passed = this.state(node) === 'up' && !this.quiet ? this.#clock.now() - disk.counted : 0;
@@ -314,7 +313,7 @@ export class MemoryHost implements NemesisHost {
     this.#add(disk, passed);
   }
 
-  /** A sync, after a change: a node whose disk fails ends itself. */
+  /** Simulates one sync after a change. The node halts if its disk fails. */
   #sync(node: NodeId): void {
     const disk = this.#disks.get(node)!;
     if (this.state(node) !== 'up' || this.quiet) return;

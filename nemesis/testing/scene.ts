@@ -1,4 +1,4 @@
-/** A run for tests: the host in memory, the clock that jumps, and what was recorded. */
+/** Test fixture for a nemesis run: an in-memory host, a virtual clock and the recorded entries. */
 import type { NemesisEntry } from '../faults.ts';
 import { expect } from 'vitest';
 import type { Json } from '../../systems/contract.ts';
@@ -81,7 +81,7 @@ export class Scene {
     return this.clock.run(runSchedule({ ...this.setting, schedule }));
   }
 
-  /** One line a record: `1000 nemesis-0 ok pause.start {"about":"n1", …}`. */
+  /** Returns one line per record: `1000 nemesis-0 ok pause.start {"about":"n1", …}`. */
   transcript(): string[] {
     return this.records.map(({ at, process, type, f, value, error }) =>
       [at, process, type, f, value === undefined ? '' : JSON.stringify(value), error ?? ''].join(' ').trim(),
@@ -92,7 +92,7 @@ export class Scene {
     return this.records.filter((record) => record.type === type && record.f === f);
   }
 
-  /** All is whole, it said so, and nothing is waited for any more. */
+  /** Asserts that all faults are healed, the heal was recorded and no timer is pending. */
   expectHealed(): void {
     expect(this.host.broken(), this.transcript().join('\n')).toEqual([]);
     expect(this.records.at(-1)).toMatchObject({

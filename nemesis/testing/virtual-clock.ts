@@ -33,12 +33,12 @@ export class VirtualClock implements Clock {
     return this.sleepUntil(this.#now + ms, new AbortController().signal);
   }
 
-  /** How many sleep now: none is left when a run is over. */
+  /** Number of pending sleeps. Should be 0 after a run. */
   get sleepers(): number {
     return this.#sleepers.size;
   }
 
-  /** Lets time pass until `work` has ended. */
+  /** Advances time until `work` settles. */
   async run<T>(work: Promise<T>): Promise<T> {
     const end = { reached: false };
     const done = (): void => void (end.reached = true);

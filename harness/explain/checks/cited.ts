@@ -51,7 +51,7 @@ export function citedTopic(check: CheckResult): Topic {
   };
 }
 
-/** `op 3`, `ops 3, 7` and `ops 3 and 7`. */
+/** Extracts op indices from phrases such as `op 3`, `ops 3, 7` and `ops 3 and 7`. */
 function indicesInText(text: string): readonly number[] {
   return [...text.matchAll(/\bops? (\d+(?:(?:, | and )\d+(?=[,)]| and))*)/g)].flatMap(([, list]) =>
     list!.split(/\D+/).map(Number),

@@ -19,7 +19,7 @@ const TOPICS: { readonly [checker: string]: (check: CheckResult) => Topic } = {
 
 /** Takes all ops of the history in order. */
 export class CheckExplainer {
-  /** The most specific first. The last one always has an account. */
+  /** Ordered from most to least specific. The last topic always produces an explanation. */
   readonly #topics: readonly { readonly topic: Topic; readonly acts: Act[] }[];
   readonly #open = new Map<ProcessId, Op>();
   readonly #faults = new FaultLog();

@@ -13,7 +13,7 @@ export interface Account extends Finding {
 }
 
 export interface Topic {
-  /** Sees every operation as it ends. Returns the operation to retain, if any. `completion` is an op index. */
+  /** Called as each operation ends. Returns the operation to retain, if any. `completion` is an op index. */
   keep(act: Act, completion: number | undefined): Act | undefined;
   /** `acts`: the retained operations, in the order of their invocations. */
   explain(acts: readonly Act[]): Account | undefined;

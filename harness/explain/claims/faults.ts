@@ -46,7 +46,7 @@ export interface FaultContext {
   readonly revealed: number;
 }
 
-/** Was such a fault on `node` complete at `from` and before the violation, and was its stop invoked at `until`? */
+/** Returns whether this fault on `node` became active at `from`, before the violation, and was stopped at `until`. */
 function wasActive(
   name: string,
   node: string,

@@ -1,6 +1,6 @@
 /**
- * Why a counter lacks what was added, where nodes keep it in a service: two read the same, and the second to write
- * replaced what the first had written.
+ * Explains lost updates of a counter that nodes store in a service: two nodes read the same value, and the second write
+ * overwrote the first.
  */
 import type { CheckResult } from '../../../checkers/types.ts';
 import { isObject } from '../../../history/json.ts';
@@ -9,7 +9,7 @@ import { isService, messagesBeside, readMessages } from '../../messages/recorded
 import { seconds, type Finding } from '../say.ts';
 import { shown } from '../value.ts';
 
-/** As many are told. */
+/** Maximum number of lost updates to describe. */
 const MOST = 3;
 
 interface Access {
@@ -18,7 +18,7 @@ interface Access {
   readonly key: Json;
   readonly isWrite: boolean;
   readonly at: number;
-  /** What was read or written; undefined while a read has no answer. */
+  /** The value read or written. Undefined for a read without a response. */
   value: Json | undefined;
 }
 
@@ -28,7 +28,7 @@ export class LostUpdates {
     return isWrong ? new LostUpdates() : undefined;
   }
 
-  /** `history`: the file, beside which the messages are. Undefined where no update was lost in a service. */
+  /** `history` is the history file, next to the message log. Returns undefined if no service lost an update. */
   async finish(history: string): Promise<Finding | undefined> {
     const file = messagesBeside(history);
     const lost = file === undefined ? [] : lostIn(await accessesIn(file));
@@ -44,13 +44,13 @@ export class LostUpdates {
   }
 }
 
-/** A key in a service: what each node read last, and the last write. */
+/** State of a key in a service: each node's last read, and the last write. */
 interface Place {
   readonly reads: Map<string, Access>;
   last: Access | undefined;
 }
 
-/** What nodes read and wrote in services, in the order in which those did it. */
+/** Returns the nodes' reads and writes of services, in the order in which the services received them. */
 async function accessesIn(file: string): Promise<readonly Access[]> {
   const accesses: Access[] = [];
   const answers = new Map<string, Json>();

@@ -1,4 +1,4 @@
-/** Small histories of every model, as a run records them: of a correct object, with some answers changed. */
+/** Generates small histories for each model by simulating a correct object and altering some results. */
 import { ILLEGAL, models } from 'porcupine-ts';
 import { MISMATCH, type Op } from '../../../history/op.ts';
 import { randomOf } from '../../../nemesis/random.ts';
@@ -13,7 +13,7 @@ interface Doing {
   answer: Answer | undefined;
 }
 
-/** The same for the same seed. */
+/** Returns a random history, determined by `seed`. */
 export function randomOps(name: string, seed: number): readonly Op[] {
   const { int } = randomOf(seed);
   const world = worlds[name]!;
@@ -26,7 +26,7 @@ export function randomOps(name: string, seed: number): readonly Op[] {
   const record = (process: number, op: Omit<Op, 'index' | 'time' | 'process'>): void => {
     ops.push({ index: ops.length, time: ops.length * 1e7, process, ...op });
   };
-  /** With an answer that a correct object can give now. */
+  /** Applies an operation with a result that a correct object could return now. */
   const apply = (process: number, one: Doing): void => {
     const asked = { ...one.input, process };
     const legal = answers(one.input).filter((answer) => model.step(state, asked, answer) !== ILLEGAL);

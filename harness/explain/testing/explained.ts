@@ -1,4 +1,4 @@
-/** What an explanation says of a small history, judged by the checker that judges all others. */
+/** Test helpers that check a small history with the real checker and return the explanation. */
 import type { ModelOptions } from 'porcupine-ts';
 import { Linearizable } from '../../../checkers/linearizable/linearizable.ts';
 import { modelNamed } from '../../../checkers/linearizable/models.ts';
@@ -6,8 +6,8 @@ import type { Json, Op, OpType } from '../../../history/op.ts';
 import { Explainer, type Explanation } from '../index.ts';
 
 /**
- * One op a line, 10 ms apart: `0 enqueue 7` invokes, and `0 ok`, `0 fail timeout` and `0 info` complete what
- * process 0 does; after `ok` stands what came back, as JSON. A key stands after the function, as `@x`.
+ * Parses one op per line, 10 ms apart. `0 enqueue 7` is an invocation by process 0, and `0 ok`, `0 fail timeout` or `0
+ * info` is its completion. A result follows `ok` as JSON. A key follows the function name, as `@x`.
  */
 export function historyOf(lines: readonly string[]): Op[] {
   const doing = new Map<number, { readonly f: string; readonly key?: string; readonly value?: Json }>();
@@ -30,7 +30,7 @@ export function historyOf(lines: readonly string[]): Op[] {
   });
 }
 
-/** Undefined where the history is valid. */
+/** Returns undefined if the history is valid. */
 export async function explain(
   model: string,
   ops: readonly Op[],

@@ -1,4 +1,4 @@
-/** For each model a few steps, and answers to them of which many are wrong: so that much goes wrong with little. */
+/** A few operations and possible results for each model. Many results are wrong, so short histories have violations. */
 import type { Json } from '../../../history/op.ts';
 
 export interface Step {
@@ -13,7 +13,7 @@ export interface Answer {
 
 interface World {
   readonly steps: readonly Step[];
-  /** What may come back of a function; of any other, that it was done. */
+  /** Possible results of each function. Functions that are not listed return no value. */
   readonly answers: { readonly [f: string]: readonly Answer[] };
 }
 
