@@ -1,19 +1,19 @@
-/** Records of shards, put together by the campaign that they belong to; and all that is wrong with them. */
+/** Groups shard records by campaign, and detects missing, duplicate and mismatched shards. */
 import { differenceOf, isSameCampaign, type Campaign, type FoundRecord } from './shard-record.ts';
 
 export interface Merged {
   readonly campaign: Campaign;
-  /** In the order of the shards. */
+  /** Sorted by shard number. */
   readonly records: readonly FoundRecord[];
-  /** From 1. */
+  /** Numbers of the missing shards, counted from 1. */
   readonly missing: readonly number[];
-  /** Of a campaign that lacks shards, where there is another: in what they differ. */
+  /** How an incomplete campaign differs from the campaign with the most shards, if that is another one. */
   readonly differs: string | undefined;
 }
 
 export type Merging = { readonly campaigns: readonly Merged[] } | { readonly problem: string };
 
-/** The campaign with the most shards first. */
+/** Returns the campaigns by descending number of shards found. */
 export function mergeShards(found: readonly FoundRecord[]): Merging {
   const groups: FoundRecord[][] = [];
   for (const one of found) {

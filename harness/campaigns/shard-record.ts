@@ -1,6 +1,6 @@
 /**
- * What a shard leaves for `faultline merge`: `<out>/shards/<campaign>-3-of-8.json`, written when the shard is over. Paths in
- * it are taken from `<out>`, so that the folder can be moved or uploaded as a whole.
+ * The record that a finished shard writes for `faultline merge`: `<out>/shards/<campaign>-3-of-8.json`. Its paths are
+ * relative to `<out>`, so that the folder can be moved or uploaded as a whole.
  */
 import { createHash } from 'node:crypto';
 import { readFileSync, readdirSync } from 'node:fs';
@@ -48,18 +48,18 @@ const recordSchema = z.object({
   exploration: explorationReportSchema.optional(),
 });
 
-/** All that must be the same for shards to be of one campaign. */
+/** Everything that must match for shards to belong to the same campaign. */
 export type Campaign = z.infer<typeof campaignSchema>;
 export type ShardRecord = z.infer<typeof recordSchema>;
 
 export interface FoundRecord {
   readonly file: string;
-  /** The `<out>` of the shard, where it is now. */
+  /** Current location of the shard's `<out>` folder. */
   readonly out: string;
   readonly record: ShardRecord;
 }
 
-/** `folder`: of the plan's file, which names a system of the user's from there. */
+/** `folder` contains the plan file. The path of a user's system is relative to that folder. */
 export function campaignPlan(plan: Plan, folder: string): Campaign['plans'][number] {
   return { name: plan.name, seed: plan.seed, text: digest(stringifyPlan(plan, folder)) };
 }
@@ -68,7 +68,7 @@ export function campaignOf(campaign: Omit<Campaign, 'faultline'>): Campaign {
   return { ...campaign, faultline: version() };
 }
 
-/** Gives the file. Throws the system's error, e.g. on a full disk. */
+/** Returns the file's path. Throws file system errors, e.g. on a full disk. */
 export function saveShard(out: string, record: Omit<ShardRecord, 'format'>): string {
   const { campaign, shard } = record;
   makeFolder(join(out, FOLDER));
@@ -78,12 +78,12 @@ export function saveShard(out: string, record: Omit<ShardRecord, 'format'>): str
   return file;
 }
 
-/** How far below a folder shards are looked for: a CI server unpacks each artifact into a folder of its own. */
+/** Search depth for shard records. CI servers unpack each artifact into its own folder. */
 const DEPTH = 3;
 
 export type Found = FoundRecord | { readonly file: string; readonly problem: string };
 
-/** The records in a folder and in those below it. Throws the system's error where there is no such folder. */
+/** Finds shard records in a folder and its subfolders. Throws if the folder does not exist. */
 export function findShards(folder: string, depth = DEPTH): readonly Found[] {
   const entries = readdirSync(folder, { withFileTypes: true });
   return entries
@@ -115,7 +115,7 @@ export function isSameCampaign(a: Campaign, b: Campaign): boolean {
   return isDeepStrictEqual(a, b);
 }
 
-/** In what one campaign is another than `other`, for people: `seed 2 instead of 1`. */
+/** Describes how `campaign` differs from `other`, such as `seed 2 instead of 1`. */
 export function differenceOf(campaign: Campaign, other: Campaign): string {
   const instead = (what: string, mine: unknown, theirs: unknown): readonly string[] =>
     isDeepStrictEqual(mine, theirs) ? [] : [`${what} ${shown(mine)} instead of ${shown(theirs)}`];
@@ -133,7 +133,7 @@ export function differenceOf(campaign: Campaign, other: Campaign): string {
   const ofPlans = campaign.plans.flatMap((plan, at) => {
     const theirs = other.plans[at]!;
     const seeds = instead('seed', plan.seed, theirs.seed);
-    // A seed is in the text too.
+    // The text includes the seed, so report a changed text only if the seeds match.
     return seeds.length > 0 || plan.text === theirs.text ? seeds : [`another text of the plan ${plan.name}`];
   });
   return [...differences, ...new Set(ofPlans)].join(', ');

@@ -2,7 +2,7 @@
 
 export interface MarkCoverage {
   readonly mark: string;
-  /** Undefined where the system does not declare it. */
+  /** Description of the mark. Undefined if the system does not declare the mark. */
   readonly about?: string | undefined;
   readonly hits: number;
   readonly seeds: number;
@@ -12,14 +12,14 @@ export function rarestFirst(a: MarkCoverage, b: MarkCoverage): number {
   return a.seeds - b.seeds || a.hits - b.hits || (a.mark < b.mark ? -1 : 1);
 }
 
-/** Names come from node code; beyond so many different ones they are no names of states. */
+/** Limit on distinct marks. Node code chooses the names, and more than this many cannot be state names. */
 const MAX_MARKS = 1000;
 
 export class Coverage {
   readonly #known: { readonly [mark: string]: string };
   readonly #marks = new Map<string, { hits: number; seeds: number }>();
 
-  /** `known`: the marks that the system declares, with what they mean. */
+  /** `known` maps the marks that the system declares to their descriptions. */
   constructor(known: { readonly [mark: string]: string }) {
     this.#known = known;
     for (const mark of Object.keys(known)) this.#marks.set(mark, { hits: 0, seeds: 0 });
@@ -38,12 +38,12 @@ export class Coverage {
     }
   }
 
-  /** In how many seeds a mark was reached. */
+  /** Returns the number of seeds that reached a mark. */
   seeds(mark: string): number {
     return this.#marks.get(mark)?.seeds ?? 0;
   }
 
-  /** Declared ones and those that were reached, the rarest first. */
+  /** All declared or reached marks, rarest first. */
   get marks(): readonly MarkCoverage[] {
     return [...this.#marks]
       .map(([mark, { hits, seeds }]) => ({ mark, about: this.#known[mark], hits, seeds }))

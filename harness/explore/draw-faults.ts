@@ -1,10 +1,9 @@
 /**
- * Faults for one variation. First a subset of the families: what goes wrong together matters, and a run
- * with everything at once is mostly a run where nothing works. Then lanes, each of a family of that subset
- * with its own parameters, how often and how long.
+ * Generates the faults of one variation. First picks a subset of the fault families: combinations matter, and with
+ * every fault at once the system rarely works at all. Then generates lanes (nemesis entries), each with a family from
+ * that subset and its own parameters, frequency and duration.
  *
- * An entry is made as a plan's text would have it and goes through the plan's own parser, so it is what a
- * plan may hold. A family that has no parameters of its own here comes with its defaults.
+ * Entries go through the plan parser, so they are valid in a plan. Parameters not generated keep their defaults.
  */
 import { NODES_FOR_TARGET, type Timing } from '../../nemesis/entry.ts';
 import type { FaultName, NemesisEntry } from '../../nemesis/faults.ts';
@@ -15,7 +14,7 @@ import { faces } from '../faults/index.ts';
 import { nemesisEntry } from '../plan/index.ts';
 import { chance, magnitude, pick, wholeMagnitude } from './draw.ts';
 
-/** `lanes` entries from the stream of `seed`. */
+/** Generates up to `lanes` nemesis entries from `seed`. */
 export function drawFaults(seed: number, lanes: number, space: FaultSpace, scene: Scene): NemesisEntry[] {
   const random = stream(seed, 'explore', 'families');
   const drawn = space.families.filter(() => chance(50, random));
@@ -26,8 +25,8 @@ export function drawFaults(seed: number, lanes: number, space: FaultSpace, scene
 }
 
 /**
- * One entry, or none where no family can be had with so few nodes. `on`: the mark that it is to wait for;
- * where there is none, it may draw one of the space's triggers.
+ * Returns one entry, or none if there are too few nodes for every family. `on` is the mark that triggers the fault.
+ * Without `on`, one of the space's triggers may be chosen at random.
  */
 export function drawLane(
   families: readonly FaultName[],
@@ -44,7 +43,7 @@ export function drawLane(
   const { mayBeAlways, mayBeInstant, isAtOnce, draw } = faces[fault].exploration;
   const always = mayBeAlways === true && trigger === undefined && chance(25, random);
   const triggered = trigger !== undefined;
-  // What only shows in traffic must be on long enough to meet some.
+  // A fault that only affects traffic must last long enough to affect a message.
   const least = isAtOnce ? 1 : longestDelay(scene) * 4;
   const timing = always
     ? { always }
@@ -52,12 +51,12 @@ export function drawLane(
       ? onMark(trigger, least, scene, random)
       : byClock(least, scene, random);
   const parameters = draw({ space, scene, triggered, always, random });
-  // Down and up again at once: what was not on the disk is gone before anyone noticed.
+  // An instant restart loses unsynced data before the other nodes notice.
   const isInstant = mayBeInstant === true && chance(25, random);
   return [nemesisEntry({ fault, ...parameters, ...timing, ...(isInstant && { for: '0s' }) })];
 }
 
-/** Whether an entry can happen in such a run: its shape and target want nodes, its first start comes in time. */
+/** Returns whether the scene has enough nodes for the entry's shape and target, and enough time for it to start. */
 export function fits({ timing, ...entry }: NemesisEntry, scene: Scene): boolean {
   const { nodes, time } = scene;
   if (!isPossible(entry.fault, scene)) return false;
@@ -76,11 +75,14 @@ function latestStart({ after, every }: Extract<Timing, { kind: 'clock' }>): numb
   return after ?? every.max;
 }
 
-/** From many short ones to a few long ones, each for `least` ms or more; the first surely within the run. */
+/**
+ * Generates periodic timing, from frequent short faults to rare long ones of at least `least` ms. The first fault
+ * always starts within the run.
+ */
 function byClock(least: number, { time }: Scene, random: Random): DrawnFields {
   const rarest = time / 3;
   const every = wholeMagnitude(Math.min(rarest, Math.max(20, time / 40, 2 * least)), rarest, random);
-  // A little to each side, so that lanes do not keep step.
+  // Add jitter, so that lanes do not stay synchronized.
   const [shortest, most] = [Math.max(2, Math.floor(every * 0.7)), Math.max(3, Math.ceil(every * 1.3))];
   return {
     every: { min: duration(shortest), max: duration(most) },

@@ -1,4 +1,4 @@
-/** Draws that variations are made of. Every use has a stream of its own, so one draw more leaves all others. */
+/** Random helpers for variations. Each use has its own stream, so an extra random number does not affect the others. */
 import type { Random } from '../../nemesis/random.ts';
 import type { OptionValue } from '../../systems/contract.ts';
 import type { Choice } from '../plan/plan.ts';
@@ -9,15 +9,14 @@ export function pick<T>(items: readonly T[], random: Random): T {
   return items[random.int(items.length)]!;
 }
 
-/** True in `percent` of all cases. */
+/** Returns true with a probability of `percent`. */
 export function chance(percent: number, random: Random): boolean {
   return random.int(100) < percent;
 }
 
 /**
- * Uniform in the order of magnitude: as often from 1 to 10 as from 10 to 100. What matters about rates,
- * sizes and times is how many times larger one is than another. A range from 0 has 0 itself, one time in
- * eight, and else a thousand times what its end allows.
+ * Returns a log-uniform number (1 to 10 is as likely as 10 to 100), since ratios are what matters for rates, sizes and
+ * times. If `min` is 0, returns 0 one time in eight and otherwise a number from `max / 1000` to `max`.
  */
 export function magnitude(min: number, max: number, random: Random): number {
   if (min >= max) return min;
@@ -26,12 +25,12 @@ export function magnitude(min: number, max: number, random: Random): number {
   return least * (max / least) ** (random.int(GRID) / (GRID - 1));
 }
 
-/** A whole number, both ends included. */
+/** Returns a log-uniform integer from `min` to `max`, inclusive. */
 export function wholeMagnitude(min: number, max: number, random: Random): number {
   return clamp(Math.round(magnitude(min, max, random)), min, max);
 }
 
-/** One of a choice; of a range by orders of magnitude, `round`ed. */
+/** Picks an item from a list, or a log-uniform number from a range, rounded with `round`. */
 export function choose<T extends OptionValue>(
   choice: Choice<T>,
   random: Random,
@@ -46,7 +45,7 @@ export function isRange<T>(choice: Choice<T>): choice is { readonly min: T; read
   return 'min' in choice;
 }
 
-/** Three digits say enough of a rate or a time, and are short to read. */
+/** Rounds to three significant digits, which is precise enough for a rate or time and easy to read. */
 export function threeDigits(value: number): number {
   return Number(value.toPrecision(3));
 }

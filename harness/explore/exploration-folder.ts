@@ -1,6 +1,6 @@
 /**
- * Where an exploration leaves what it found: `<out>/<plan>/explored-<time>-<seed>/`, with the plan of each
- * failing seed (a file to run) and `report.json`. Made when there is something to put into it.
+ * Output folder of an exploration, `<out>/<plan>/explored-<time>-<seed>/`. Contains `report.json` and a runnable plan
+ * for each failing seed. Created on first use.
  */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -22,19 +22,19 @@ export class ExplorationFolder {
     this.#name = `explored-${stamp}-${first}`;
   }
 
-  /** One that an exploration goes on with. */
+  /** Opens an existing folder, to resume an exploration. */
   static at(path: string): ExplorationFolder {
     const folder = new ExplorationFolder('', '', 0, new Date());
     folder.#made = path;
     return folder;
   }
 
-  /** Undefined while nothing was put into it. */
+  /** Undefined until the folder is created. */
   get path(): string | undefined {
     return this.#made;
   }
 
-  /** Gives the file. Throws the system's error, e.g. on a full disk. */
+  /** Returns the file's path. Throws file system errors, e.g. on a full disk. */
   savePlan(plan: Plan): string {
     return this.#write(`${plan.seed}.yaml`, (folder) => stringifyPlan(plan, folder));
   }
@@ -43,7 +43,7 @@ export class ExplorationFolder {
     return this.#write('report.json', () => `${JSON.stringify(report, null, 2)}\n`);
   }
 
-  /** Its path, once it is there. Throws the system's error. */
+  /** Creates the folder if necessary and returns its path. Throws file system errors. */
   make(): string {
     return (this.#made ??= this.#make());
   }
@@ -55,7 +55,7 @@ export class ExplorationFolder {
     return file;
   }
 
-  /** Two explorations in the same second get folders of their own. */
+  /** Adds a numeric suffix if another exploration started in the same second. */
   #make(): string {
     makeFolder(this.#parent);
     for (let n = 1; ; n++) {

@@ -1,12 +1,10 @@
 /**
- * Many seeds of one plan, each with a variation of its own: handed to a runner, so many at a time, until
- * there are enough, the time is over, something failed or the user ended it.
+ * Runs many seeds of one plan concurrently, each with its own variation, until the seed or time limit is reached, a
+ * seed fails or the user interrupts.
  *
- * Steering learns in the order of the seeds: seed n is drawn when all seeds up to n - `AHEAD` are over, and
- * knows what came of these and of no others. So what a seed draws does not depend on which thread was
- * faster; and threads have enough to do meanwhile. Nor does it decide which failure ends an exploration: seeds
- * before the one that failed are run to their end, and the first of those that failed is told, as if none had
- * run after it.
+ * Results do not depend on thread timing. Steering learns in seed order: seed n is generated from the outcomes of
+ * exactly the seeds up to n - `AHEAD`, a lag that keeps the threads busy. After a failure, earlier seeds still run to
+ * completion, and only the earliest failing seed is reported.
  */
 import { AHEAD } from './ahead.ts';
 import { WHOLE, type Shard } from '../campaigns/shard.ts';
@@ -21,56 +19,56 @@ import { counted, NOTHING, type Tally } from './tally.ts';
 import { drawVariation, planOf, type Variation } from './variation.ts';
 
 const SEEDS = 2 ** 32;
-/** Beyond this many failures nothing is learned from one more. */
+/** The exploration stops after this many failures, since more add no information. */
 const MAX_FAILURES = 10_000;
 
-/** Of the seeds that were unknown for one reason only so many are told. */
+/** Maximum number of seeds listed per reason for an `unknown` verdict. */
 const MAX_UNKNOWN = 10;
 
-/** Runs the plan of one seed somewhere. Never rejects. */
+/** Runs the plan of one seed, locally or remotely. Never rejects. */
 export interface SeedRunner {
   run(plan: Plan, signal: AbortSignal): Promise<SeedOutcome>;
 }
 
 export interface ExploreOptions {
   readonly runner: SeedRunner;
-  /** The first seed; the others follow it. */
+  /** The first of the consecutive seeds. */
   readonly first: number;
-  /** How many seeds at most, of all shards together. */
+  /** Maximum number of seeds across all shards. */
   readonly seeds: number;
-  /** Whose seeds are run here; all of them unless told. */
+  /** The shard to run. Defaults to all seeds. */
   readonly shard?: Shard;
-  /** No seed is begun after so much wall time, ms. */
+  /** Wall time in ms after which no new seed starts. */
   readonly duration: number;
-  /** How many run at once. */
+  /** Number of seeds that run concurrently. */
   readonly jobs: number;
   readonly steer: boolean;
-  /** Go on after a failure. */
+  /** Continue after a failure. */
   readonly keepGoing: boolean;
   readonly signal: AbortSignal;
-  /** Marks that the system declares, with what they mean. */
+  /** Marks that the system declares, with their descriptions. */
   readonly marks: { readonly [mark: string]: string };
-  /** Hears of each seed that is over. */
+  /** Called after each finished seed. */
   readonly onSeed?: (progress: Explored) => void;
-  /** A seed failed: saves its plan, and gives the file. */
+  /** Saves the plan of a failing seed and returns the file's path. */
   readonly save: (plan: Plan) => string;
-  /** Now, ms. */
+  /** Returns the current time in ms. */
   readonly now?: () => number;
 }
 
-/** What is known, now or in the end. */
+/** Intermediate or final results of an exploration. */
 export interface Explored {
   readonly tally: Tally;
   readonly coverage: Coverage;
   readonly meetings: Meetings;
   readonly failures: Failures;
-  /** Why seeds were unknown. */
+  /** Seeds with an `unknown` verdict, grouped by reason. */
   readonly unknowns: Failures;
 }
 
 type Over = Exclude<SeedOutcome, { kind: 'aborted' }>;
 
-/** A seed that fails and so ends the exploration. */
+/** A failing seed that ends the exploration. */
 interface Ending {
   readonly place: number;
   readonly plan: Plan;
@@ -79,7 +77,7 @@ interface Ending {
 
 interface Begun {
   readonly variation: Variation;
-  /** Undefined while it runs. */
+  /** Undefined while the seed is running. */
   outcome: SeedOutcome | undefined;
 }
 
@@ -93,14 +91,14 @@ export async function explore(space: Space, options: ExploreOptions): Promise<Ex
   const steering = new Steering(space);
   const stop = new AbortController();
   const signal = AbortSignal.any([options.signal, stop.signal]);
-  /** What is under way, by its place among all seeds. */
+  /** Running seeds, keyed by their index among all seeds. */
   const running = new Map<number, AbortController>();
   const endings: Ending[] = [];
   const deadline = now() + duration;
   let tally: Tally = NOTHING;
-  /** Its place among all seeds. */
+  /** Index of the next seed among all seeds. */
   let next = index - 1;
-  /** Begun and not yet learned from, in the order of the seeds. */
+  /** Started seeds that steering has not learned from yet, in seed order. */
   const begun: Begun[] = [];
   let waiting: (() => void)[] = [];
   const wake = (): void => {
@@ -109,7 +107,7 @@ export async function explore(space: Space, options: ExploreOptions): Promise<Ex
     for (const go of woken) go();
   };
   signal.addEventListener('abort', wake, { once: true });
-  // Not `AbortSignal.any` for each seed: in Node 20 a signal keeps an entry for each one derived from it, 2^24 at most.
+  // Avoid `AbortSignal.any` per seed: in Node 20 a signal keeps an entry for each derived signal, up to 2^24.
   const abortRunning = (): void => running.forEach((own) => own.abort());
   options.signal.addEventListener('abort', abortRunning, { once: true });
 
@@ -148,7 +146,7 @@ export async function explore(space: Space, options: ExploreOptions): Promise<Ex
 
   function take(place: number, plan: Plan, outcome: Over): void {
     const failed = hasFailed(outcome);
-    // A seed that takes too long shows nothing yet; another may show what it is.
+    // A timeout proves nothing, so continue: another seed may reveal the cause.
     if (failed && !keepGoing && outcome.kind !== 'hung') {
       endings.push({ place, plan, outcome });
       end(place);
@@ -160,7 +158,7 @@ export async function explore(space: Space, options: ExploreOptions): Promise<Ex
     options.onSeed?.(known());
   }
 
-  /** No seed is begun any more, and those after this one are given up. */
+  /** Stops starting seeds and aborts the running seeds after `place`. */
   function end(place: number): void {
     stop.abort();
     for (const [other, own] of running) if (other > place) own.abort();
@@ -187,7 +185,7 @@ export async function explore(space: Space, options: ExploreOptions): Promise<Ex
   }
 }
 
-/** Found by a checker, or a failure of the harness itself: none may pass unseen. */
+/** Returns true for a violation and for a seed without a verdict. Both must be reported. */
 function hasFailed(outcome: SeedOutcome): boolean {
   return outcome.kind !== 'judged' || outcome.verdict === 'invalid';
 }

@@ -1,23 +1,23 @@
-/** Seeds that failed, or that proved nothing, grouped by what says so: checker and kind. */
+/** Groups failing or inconclusive seeds by checker and kind of failure. */
 import { kindOf, type Judged, type Problem, type SeedOutcome } from './outcome.ts';
 
 export interface Failure {
   readonly seed: number;
-  /** Its plan, saved: a file to run. Undefined where it was not saved. */
+  /** Path of the seed's runnable plan. Undefined if the plan was not saved. */
   readonly plan?: string | undefined;
 }
 
 export interface FailureGroup {
   readonly checker: string;
   readonly kind: string;
-  /** As the first of them says it. */
+  /** Summary of the group's first seed. */
   readonly summary: string;
-  /** How many seeds; of them `failures` has the first ones. */
+  /** Total number of seeds. `failures` may list only the first few. */
   readonly count: number;
   readonly failures: readonly Failure[];
 }
 
-/** More kinds than this are no kinds: their texts differ in what `kindOf` does not know. */
+/** Limit on groups. More than this means that summaries vary in a way that `kindOf` does not normalize. */
 const MAX_KINDS = 500;
 
 /** The `checker` of seeds that ended with an error in the user's own code. */
@@ -38,7 +38,7 @@ export class Failures {
   readonly #keep: number;
   #count = 0;
 
-  /** `keep`: of how many seeds of each kind to keep their numbers. */
+  /** `keep` is the maximum number of seeds to list per group. */
   constructor(keep = Infinity) {
     this.#keep = keep;
   }
@@ -47,7 +47,7 @@ export class Failures {
     return this.#count;
   }
 
-  /** Largest first; of equals the one found first. */
+  /** Groups by descending size, with ties in order of discovery. */
   get groups(): readonly FailureGroup[] {
     return [...this.#groups.values()].sort((a, b) => b.count - a.count);
   }
@@ -64,7 +64,7 @@ export class Failures {
   }
 }
 
-/** The first check that found a violation; what the harness says of itself where it failed. */
+/** Returns the first check that found a violation or other problem, or the error of a seed without a verdict. */
 function causeOf(outcome: SeedOutcome): Pick<Problem, 'checker' | 'summary'> {
   switch (outcome.kind) {
     case 'judged':

@@ -1,8 +1,8 @@
 /**
- * What became of every seed, a line each, as it is known: `campaign.jsonl` of the exploration's folder. An exploration
- * draws the same whenever it gets the same answers, so one that was killed goes on from its journal as if nothing had been.
- * A night's campaign writes gigabytes, so the journal is read a chunk at a time, as its seeds are asked for.
- * Where a seed failed on real processes, `SEED.run` beside the journal names its run folder.
+ * Journal of seed outcomes: `campaign.jsonl` in the exploration's folder, with one line appended per finished seed. An
+ * exploration is deterministic given the same outcomes, so a killed one resumes by replaying its journal. An overnight
+ * campaign writes gigabytes, so the journal is read in chunks as seeds are requested. If a seed failed on real
+ * processes, the file `SEED.run` next to the journal names its run folder.
  */
 import { appendFileSync, existsSync, readFileSync, readdirSync, statSync, truncateSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
@@ -31,18 +31,18 @@ const headSchema = z.object({
 
 export type JournalHead = z.infer<typeof headSchema>;
 
-/** `elapsed`: wall ms that the campaign had run by then, over all its starts. */
+/** `elapsed` is the campaign's wall time so far in ms, summed across resumes. */
 type Entry = readonly [seed: number, outcome: SeedOutcome, elapsed?: number];
 
 export class Journal {
   readonly folder: string;
   readonly head: JournalHead;
-  /** How many seeds were known when it was opened. */
+  /** Number of seeds in the journal when it was opened. */
   readonly size: number;
   /** Wall ms that those seeds took. */
   readonly elapsed: number;
   readonly #unread: Iterator<Entry>;
-  /** Read and not yet asked for: lines are in the order in which seeds ended. */
+  /** Outcomes read but not yet requested. Lines are in completion order, not seed order. */
   readonly #ahead = new Map<number, SeedOutcome>();
 
   private constructor(folder: string, head: JournalHead, size: number, elapsed: number) {
@@ -58,7 +58,7 @@ export class Journal {
     return new Journal(folder, head, 0, 0);
   }
 
-  /** The newest of a plan that did not come to its end; undefined where there is none. */
+  /** Opens the newest unfinished journal under `parent`. Returns undefined if there is none. */
   static unfinished(parent: string): Journal | undefined {
     if (!existsSync(parent)) return undefined;
     const folders = readdirSync(parent)
@@ -70,13 +70,13 @@ export class Journal {
     return folder === undefined ? undefined : Journal.#read(folder);
   }
 
-  /** Answers each known seed once, and writes down what is not as soon as it is. */
+  /** Wraps `runner` to replay each journaled outcome once, and to append new outcomes as they arrive. */
   recording(runner: SeedRunner, now: () => number = () => performance.now()): SeedRunner {
     const begin = now() - this.elapsed;
     return {
       run: async (plan, signal) => {
         const known = this.#take(plan.seed);
-        // Through the event loop, so that Ctrl-C and Redis are heard while a long journal is replayed.
+        // Yield to the event loop, so that Ctrl-C and Redis are handled while a long journal is replayed.
         if (known !== undefined) return setImmediate(known);
         const outcome = await runner.run(plan, signal);
         const entry: Entry = [plan.seed, outcome, Math.round(now() - begin)];
@@ -86,12 +86,12 @@ export class Journal {
     };
   }
 
-  /** Notes where a seed's run on real processes is saved: unlike a simulation, it can't be made again. */
+  /** Records the folder of a seed's run on real processes, which unlike a simulation cannot be reproduced. */
   keepRun(seed: number, run: string): void {
     replaceFile(join(this.folder, `${seed}.run`), relative(this.folder, run));
   }
 
-  /** The folder that `keepRun` noted, in this start or an earlier one, if it is still there. */
+  /** Returns the folder recorded by `keepRun`, even before a resume, if the folder still exists. */
   keptRun(seed: number): string | undefined {
     const note = join(this.folder, `${seed}.run`);
     const run = isSafeFile(this.folder, note) ? resolve(this.folder, readFileSync(note, 'utf8')) : undefined;
@@ -121,7 +121,7 @@ export class Journal {
       lines++;
       bytes += Buffer.byteLength(line) + 1;
     }
-    // A line that was being written when it was killed is of a seed that is run again.
+    // Drop a partial last line left by a kill. Its seed runs again.
     if (bytes < statSync(file).size) truncateSync(file, bytes);
     const head = headSchema.safeParse(first ? JSON.parse(first) : undefined);
     if (!head.success) return undefined;
@@ -130,7 +130,7 @@ export class Journal {
   }
 }
 
-/** The first `count` entries after the head; later ones are being appended. */
+/** Yields the first `count` entries after the header, ignoring those appended since. */
 function* entriesOf(file: string, count: number): Generator<Entry> {
   let index = 0;
   for (const line of wholeLines(file)) {

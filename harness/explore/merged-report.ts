@@ -1,4 +1,4 @@
-/** The reports of several explorations of disjoint seeds, as the report of one. */
+/** Merges the reports of explorations with disjoint seeds. */
 import { rarestFirst, type MarkCoverage } from './coverage.ts';
 import type { FailureGroup } from './failures.ts';
 import type { Met } from './met.ts';
@@ -6,7 +6,7 @@ import type { Reach } from './reach.ts';
 import { speedOf, type ExplorationReport } from './report.ts';
 import type { Tally } from './tally.ts';
 
-/** Of at least one report. They ran side by side, so it took as long as the longest. */
+/** Requires at least one report. The explorations ran in parallel, so the elapsed time is the maximum. */
 export function mergedReport(reports: readonly ExplorationReport[]): ExplorationReport {
   const tally = reports.map((report) => report.tally).reduce(sumOf);
   const elapsed = Math.max(...reports.map((report) => report.elapsed));
@@ -43,7 +43,7 @@ function mergedMarks(marks: readonly MarkCoverage[]): readonly MarkCoverage[] {
   return [...sums.values()].sort(rarestFirst);
 }
 
-/** For each mark that no shard reached, the best way to it that any of them found. */
+/** Returns, for each mark that no shard reached, the most successful options that any shard found. */
 function mergedReach(
   reports: readonly ExplorationReport[],
   marks: readonly MarkCoverage[],

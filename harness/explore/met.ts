@@ -1,6 +1,6 @@
 /**
- * What a campaign met besides marks: families of faults, pairs of them that were on at one time, and values of the plan.
- * Each has the options that make it happen, so that what was never met is one command away.
+ * Coverage other than marks: fault families, pairs of overlapping faults, and plan values. Each item includes the
+ * command-line options that produce it, so that a gap can be covered with one command.
  */
 import type { RecordedFault } from '../../nemesis/index.ts';
 import type { OptionValue } from '../../systems/contract.ts';
@@ -11,14 +11,14 @@ import type { Space } from './space.ts';
 
 export interface Met {
   readonly kind: 'fault' | 'faults' | 'value';
-  /** As people read it: `crash`, `crash with disk`, `keys 2 to 12`. */
+  /** Display name, such as `crash`, `crash with disk` or `keys 2 to 12`. */
   readonly name: string;
   readonly seeds: number;
-  /** Options of `faultline explore` that make it happen. */
+  /** Options of `faultline explore` that produce this case. */
   readonly reach: string;
 }
 
-/** `crash`, and `crash+disk` for two that were on at one time; each once, in order. */
+/** Returns the sorted, distinct names of faults (`crash`) and of overlapping pairs (`crash+disk`). */
 export function faultsIn(schedule: readonly RecordedFault[]): readonly string[] {
   const found = new Set<string>(schedule.map(({ effect }) => effect.fault));
   for (const [at, one] of schedule.entries())
@@ -34,7 +34,7 @@ interface Part {
   readonly has: (plan: Plan) => boolean;
 }
 
-/** Of a range, as many parts as seeds are expected to meet; equal by orders of magnitude, as they are drawn. */
+/** Number of buckets per range. Buckets are equal on a log scale, which matches how values are generated. */
 const PARTS = 3;
 
 export class Meetings {
@@ -69,7 +69,7 @@ export class Meetings {
     }
   }
 
-  /** The rarest first. */
+  /** All coverage items, rarest first. */
   get all(): readonly Met[] {
     const values = this.#values.map(({ name, seeds, reach }): Met => ({ kind: 'value', name, seeds, reach }));
     return [...this.#faults.values(), ...values].sort((a, b) => a.seeds - b.seeds);
@@ -83,7 +83,7 @@ interface Field {
   readonly choice: Choice<OptionValue>;
   readonly of: (plan: Plan) => OptionValue | undefined;
   readonly show?: Show;
-  /** Drawn as a whole number. */
+  /** Whether generated values are integers. */
   readonly isWhole?: boolean;
 }
 
@@ -118,7 +118,7 @@ function partsOf(space: Space): readonly Part[] {
 
 function values({ name, of, show = String }: Field, choice: readonly OptionValue[]): readonly Part[] {
   const all = [...new Set(choice)];
-  if (all.length === 1) return []; // every seed has it
+  if (all.length === 1) return []; // every seed has the same value
   return all.map((value) => ({
     name: `${name} ${show(value)}`,
     reach: `--set explore.${name}=${show(value)}`,
@@ -131,7 +131,7 @@ function ranges(
   choice: { readonly min: OptionValue; readonly max: OptionValue },
 ): readonly Part[] {
   const [min, max] = [Number(choice.min), Number(choice.max)];
-  // From 0 most of what is drawn lies far above it.
+  // For a range from 0, `magnitude` generates nonzero values from `max / 1000` up.
   const least = min > 0 ? min : max / 1000;
   if (!(max > least) || max === Infinity) return [];
   const between = Array.from({ length: PARTS - 1 }, (_, at) => least * (max / least) ** ((at + 1) / PARTS));

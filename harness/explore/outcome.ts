@@ -1,4 +1,4 @@
-/** What became of one seed: small, so that a thread hands it over and ten thousand of them weigh nothing. */
+/** Outcome of one seed. Kept small, so that it is cheap to send between threads and to store by the thousand. */
 import type { RecordedFault } from '../../nemesis/index.ts';
 import type { Verdict } from '../../checkers/types.ts';
 import { faultsIn } from './met.ts';
@@ -10,9 +10,9 @@ export type SeedOutcome =
   | Judged
   /** The run threw or its thread died, so there is no verdict. `isUsers`: the user's own code caused the error. */
   | { readonly kind: 'crashed'; readonly error: string; readonly isUsers?: true }
-  /** Not over after this much wall time, ms; its thread was ended. */
+  /** The run exceeded `limit` ms of wall time, and its thread was terminated. */
   | { readonly kind: 'hung'; readonly limit: number }
-  /** Ended from outside: it does not count. */
+  /** The run was aborted and is not counted. */
   | { readonly kind: 'aborted' };
 
 export interface Judged {
@@ -22,9 +22,9 @@ export interface Judged {
   readonly problems: readonly Problem[];
   readonly ops: number;
   readonly marks: { readonly [mark: string]: number };
-  /** As `faultsIn` has them. */
+  /** Faults and overlapping pairs, as returned by `faultsIn`. */
   readonly faults?: readonly string[];
-  /** Virtual ms, and events in it. */
+  /** Virtual time in ms, and the number of simulated events. */
   readonly virtual: number;
   readonly events: number;
 }
@@ -44,7 +44,7 @@ export function outcomeOf(run: Simulated): SeedOutcome {
     .map(({ checker, verdict, summary }) => ({ checker, verdict, summary }));
   const judged = { kind: 'judged', ops, marks, virtual, events, faults: faultsIn(run.schedule) } as const;
   if (seen === undefined || verdict === 'invalid') return { ...judged, verdict, problems };
-  // As in a run that is recorded: one of two checkers is wrong, so nothing is proven.
+  // As in a recorded run: the online and full checks disagree, so nothing is proven.
   const summary = `op ${seen.index} was taken for a violation while the run went on, and the whole history does not confirm it: a fault of Faultline's, please report it`;
   return {
     ...judged,
@@ -53,7 +53,7 @@ export function outcomeOf(run: Simulated): SeedOutcome {
   };
 }
 
-/** Of a run on real processes, which took `elapsed` ms. Nodes tell of their marks in simulation only. */
+/** Returns the outcome of a run on real processes that took `elapsed` ms. Only simulated nodes report marks. */
 export function outcomeOfRun(
   { verdict, checks, ops }: RunVerdict,
   schedule: readonly RecordedFault[],
@@ -68,7 +68,7 @@ export function outcomeOfRun(
   return { kind: 'judged', verdict, problems, ops, marks: {}, faults, virtual: elapsed, events: 0 };
 }
 
-/** What failed, without what differs from seed to seed: values, ids, counts, times. */
+/** Normalizes a failure summary by removing what varies between seeds: values, ids, counts and times. */
 export function kindOf(summary: string): string {
   return summary
     .replaceAll(/"(?:[^"\\]|\\.)*"/g, '…')

@@ -1,8 +1,8 @@
-/** An exploration's report whose files are elsewhere. */
+/** Rewrites the paths in an exploration report. */
 import type { FailureGroup } from './failures.ts';
 import type { ExplorationReport } from './report.ts';
 
-/** `place`: where the plan of a failing seed, or the folder of a recorded run, is. */
+/** `place` maps the path of a failing seed's plan, or of a recorded run's folder, to its new path. */
 export function placed(report: ExplorationReport, place: (path: string) => string): ExplorationReport {
   const moved = (group: FailureGroup): FailureGroup => ({
     ...group,

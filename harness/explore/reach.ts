@@ -1,6 +1,6 @@
 /**
- * What reaches a mark that no seed reached: found by trying. Each option of the system that the plan leaves as it is, and
- * each family of faults that it leaves out, is changed alone, for a few seeds each; then what helped, with all faults.
+ * Searches for options that reach marks that no seed reached. Tries a few seeds with all faults enabled, and with each
+ * system option that the plan does not vary changed on its own. Then combines the changes that helped with all faults.
  */
 import type { OptionSpec, OptionValue } from '../../systems/contract.ts';
 import { formatDuration, type Catalogue, type Plan } from '../plan/index.ts';
@@ -10,20 +10,20 @@ import { drawVariation, planOf } from './variation.ts';
 
 export interface Reach {
   readonly mark: string;
-  /** Options of `faultline explore` with which it was reached; undefined where nothing that was tried reaches it. */
+  /** Options of `faultline explore` that reached the mark. Undefined if no attempt reached it. */
   readonly by?: string | undefined;
-  /** In how many of the seeds that were tried with them. */
+  /** Number of seeds that reached the mark with these options. */
   readonly seeds: number;
   readonly tried: number;
 }
 
 interface Change {
   readonly words: string;
-  /** With what it changes. */
+  /** The plan with the change applied. */
   readonly plan: Plan;
 }
 
-/** Of each change so many seeds are tried: what is reached in one of five is worth to know. */
+/** Seeds tried per change, enough to find a mark that about one seed in five reaches. */
 const SEEDS = 6;
 
 export interface ReachOptions {
@@ -32,7 +32,7 @@ export interface ReachOptions {
   readonly catalogue: Catalogue;
 }
 
-/** `plan`: as it was explored; `marks`: those that were never reached. */
+/** `marks` are the marks that were never reached when `plan` was explored. */
 export async function whatReaches(
   marks: readonly string[],
   plan: Plan,
@@ -45,7 +45,7 @@ export async function whatReaches(
   });
   const changes = [everyFault({ words: '', plan }), ...changesOf(plan, catalogue)];
   for (const change of changes) await attempt(change);
-  // What one option makes possible at all may need a fault to happen.
+  // A state that an option enables may also need a fault to occur.
   const helpful = new Set([...found.values()].map(({ by }) => by));
   for (const change of changes.slice(1)) if (helpful.has(change.words)) await attempt(everyFault(change));
   return marks.map((mark) => found.get(mark) ?? { mark, by: undefined, seeds: 0, tried: 0 });
@@ -82,7 +82,7 @@ function changesOf(plan: Plan, catalogue: Catalogue): readonly Change[] {
     );
 }
 
-/** Much less and much more than it is, within what the option may be; of a few values all others. */
+/** Returns values to try: much smaller and larger numbers within the limits, or all other values of a choice. */
 function othersOf(spec: OptionSpec, now: OptionValue): readonly OptionValue[] {
   switch (spec.kind) {
     case 'flag':

@@ -1,6 +1,6 @@
 /**
- * What was found, run again and recorded: the first seed of each kind of violation gets a run folder like
- * any other run. A simulation repeats exactly, so one that does not fail again is a fault of Faultline's.
+ * Reruns the first seed of each kind of violation and records it in a normal run folder. Simulation is deterministic,
+ * so a seed that does not fail again indicates a bug in Faultline.
  */
 import type { RunEvent } from '../runner/events.ts';
 import type { RunOutcome } from '../runner/run.ts';
@@ -9,17 +9,17 @@ import type { Plan } from '../plan/index.ts';
 import { hasVerdict, type FailureGroup } from './failures.ts';
 import type { Recorded } from './report.ts';
 
-/** Of many kinds of violations only so many are recorded: a run folder may be large. */
+/** Maximum number of violation kinds to record, since run folders can be large. */
 const MAX_RECORDED = 5;
 
 export interface RecordOptions {
   readonly out: string;
   readonly signal: AbortSignal;
   readonly onEvent: (event: RunEvent) => void;
-  /** The plan of a failing seed, as saved. */
+  /** Loads the saved plan of a failing seed. */
   readonly planOf: (file: string) => Plan;
   readonly run: (plan: Plan, options: RunOptions) => Promise<RunOutcome>;
-  /** Commands that show the run again. */
+  /** Returns the commands that reproduce the run. */
   readonly reproduce: (folder: string, planFile: string) => readonly string[];
 }
 

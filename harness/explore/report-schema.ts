@@ -1,4 +1,4 @@
-/** An exploration's report as it is read back from a file. */
+/** Schema for reading an exploration report from a file. */
 import { z } from 'zod';
 import type { ExplorationReport } from './report.ts';
 

@@ -1,4 +1,4 @@
-/** An exploration as a run of its plan, for reports that have a line for each plan. */
+/** Presents an exploration as a single run of its plan, for reports with one line per plan. */
 import type { ReportedRun } from '../report/outcome.ts';
 import { environment } from '../runner/environment.ts';
 import type { RunVerdict } from '../store/verdict.ts';
@@ -6,7 +6,7 @@ import { shellWord } from '../words/shell-words.ts';
 import { plural } from '../words/text.ts';
 import type { ExplorationReport } from './report.ts';
 
-/** Of many ways to fail, and of the commands that show one again, so many are told. */
+/** Maximum number of failure groups, and of reproduction commands, to report. */
 const MAX_TOLD = 10;
 
 export function explorationVerdict(report: ExplorationReport, started: string): ReportedRun {

@@ -1,4 +1,4 @@
-/** What an exploration found, as data: the answer of `--json`, and what the lines for people are a view of. */
+/** Exploration report: the output of `--json`, and the source of the human-readable output. */
 import type { Plan } from '../plan/index.ts';
 import type { MarkCoverage } from './coverage.ts';
 import type { Explored } from './explore.ts';
@@ -13,7 +13,7 @@ export interface Recorded {
   readonly seed: number;
   readonly folder: string;
   readonly verdict: Plan['expect'] | 'unknown';
-  /** Whether it failed as it did in the exploration. It always should: a simulation repeats exactly. */
+  /** Whether the rerun also failed. Should always be true, since simulation is deterministic. */
   readonly confirmed: boolean;
 }
 
@@ -22,7 +22,7 @@ export interface ExplorationReport {
   readonly file: string;
   readonly expect: Plan['expect'];
   readonly host: ExploredHost;
-  /** The seeds that were begun are `first` and those that follow it. */
+  /** The first of the consecutive seeds. */
   readonly first: number;
   readonly steered: boolean;
   readonly interrupted: boolean;
@@ -31,17 +31,17 @@ export interface ExplorationReport {
   /** Wall ms. */
   readonly elapsed: number;
   readonly seedsPerSecond: number;
-  /** Virtual time for each wall time, all threads together. */
+  /** Ratio of virtual time, summed over all threads, to wall time. */
   readonly virtualPerWall: number;
-  /** The most memory that the process held when it was asked, bytes. */
+  /** Highest sampled memory use of the process, in bytes. */
   readonly peakMemory: number;
-  /** The rarest first. */
+  /** Mark coverage, rarest first. */
   readonly marks: readonly MarkCoverage[];
-  /** Faults, pairs of them and values of the plan, the rarest first. */
+  /** Coverage of faults, fault pairs and plan values, rarest first. */
   readonly met: readonly Met[];
-  /** What was found to reach marks that no seed reached; only where it was looked for. */
+  /** Options that reach the marks that no seed reached. Present only if that search ran. */
   readonly reach?: readonly Reach[] | undefined;
-  /** Why seeds were unknown. */
+  /** Seeds with an `unknown` verdict, grouped by reason. */
   readonly unknowns: readonly FailureGroup[];
   readonly failures: readonly FailureGroup[];
   readonly recorded: readonly Recorded[];
@@ -71,7 +71,7 @@ export function reportOf(
     plan: plan.name,
     expect: plan.expect,
     ...rest,
-    // To the microsecond: the last digits of the sum depend on which thread ended first.
+    // Round to microseconds: the last digits of the sum depend on the order in which threads finish.
     tally: { ...tally, virtual: Math.round(tally.virtual * 1000) / 1000 },
     elapsed,
     ...speedOf(tally, elapsed),

@@ -1,10 +1,10 @@
-/** What a thread does with the plan of one seed: simulate it, and hand over only what became of it. */
+/** Worker thread that simulates the plan of one seed and returns only the outcome. */
 import type { Plan } from '../plan/index.ts';
 import { simulate } from '../runner/run-in-memory.ts';
 import { userErrorText } from '../user-error.ts';
 import { outcomeOf, type SeedOutcome } from './outcome.ts';
 
-/** ms; a history that takes longer is `unknown`: another seed shows more in that time. */
+/** A slower check yields `unknown`, since the time is better spent on another seed. */
 const CHECK_TIMEOUT_MS = 10_000;
 
 export default async function run(plan: Plan): Promise<SeedOutcome> {

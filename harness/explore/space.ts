@@ -1,8 +1,7 @@
 /**
- * What an exploration of a plan varies: the plan's own section `explore`, and defaults for what it leaves
- * out. A default must never make a correct system look wrong, so of the system's options only those vary
- * that the plan names: a heartbeat longer than an election timeout, or leases where clocks go wrong, are no
- * bugs of a system.
+ * The parameter space of an exploration: the plan's `explore` section plus defaults. A default must never make a
+ * correct system fail, so system options vary only if the plan names them. For example, a heartbeat longer than the
+ * election timeout, or leases with faulty clocks, are not bugs in the system.
  */
 import type { FaultName } from '../../nemesis/faults.ts';
 import { misfits } from '../../checkers/catalogue.ts';
@@ -26,30 +25,30 @@ export interface Space {
   readonly opTimeout: Choice<number>;
   readonly time: Choice<number>;
   readonly options: { readonly [option: string]: Choice<OptionValue> };
-  /** Options that are whole numbers of something; the others that are numbers are durations. */
+  /** Names of the integer options. Other numeric options are durations. */
   readonly counts: readonly string[];
   readonly ops: { readonly [f: string]: Choice<number> };
   readonly sim: Required<NonNullable<Exploration['sim']>>;
   readonly lanes: Choice<number>;
-  /** Undefined: every seed has the plan's own faults. */
+  /** Undefined if every seed uses the plan's own faults. */
   readonly faults: FaultSpace | undefined;
 }
 
-/** Sizes that differ in what a majority is, an even one among them. */
+/** Cluster sizes with different majorities, including an even size. */
 const NODES = [3, 4, 5] as const;
 const LANES: Choice<number> = [1, 2, 3, 4, 5];
-/** Of messages lost, duplicated, reordered: mostly few, so that the system goes on. */
+/** Probabilities of message loss, duplication and reordering. Mostly low, so that the system makes progress. */
 const SHARES = [0, 0, 0.001, 0.01, 0.05] as const;
-/** Of a function that only reads, and of one that may be missing. */
+/** Weights for read operations, and below for operations that may be omitted. */
 const READ_WEIGHTS: Choice<number> = [1, 3, 10];
 const WEIGHTS: Choice<number> = [0, 0, 1, 3, 10];
 
-/** A plan whose own faults can't happen in all that it asks to explore. */
+/** Thrown if the plan's own faults are impossible in part of the space to explore. */
 export class Unexplorable extends Error {
   override readonly name = 'Unexplorable';
 }
 
-/** Thousands of seeds are simulated; workers also run some on real processes. */
+/** Seeds are normally simulated. Queue workers can also run them on real processes. */
 export type ExploredHost = 'sim' | 'process';
 
 /** Throws `Unexplorable`. */
@@ -92,12 +91,12 @@ export function spaceOf(plan: Plan, catalogue: Catalogue, host: ExploredHost = '
   };
 }
 
-/** From a quarter of the least to four times the greatest. */
+/** Widens a span to a quarter of its minimum and four times its maximum. */
 function around({ min, max }: Span): Span {
   return { min: threeDigits(min / 4), max: threeDigits(max * 4) };
 }
 
-/** The plan's own faults stay where there are any, unless it says to draw. */
+/** Returns the faults to generate from. A plan with its own faults keeps them unless `explore.faults` is set. */
 function faultSpaceOf(plan: Plan, host: Catalogue['hosts'][ExploredHost]): FaultSpace | undefined {
   const asked = plan.explore?.faults;
   if (asked === undefined && plan.nemesis.length > 0) return undefined;
@@ -112,7 +111,7 @@ function faultSpaceOf(plan: Plan, host: Catalogue['hosts'][ExploredHost]): Fault
   return { families, modes: host.modes, triggers: plan.explore?.triggers ?? [] };
 }
 
-/** With fewer nodes or less time than they need, the plan's own faults would be mistakes. */
+/** Throws if the smallest node count or time in the space is too small for the plan's own faults. */
 function checkKept({ nemesis, explore, system, time }: Plan): void {
   const least = (choice: Choice<number> | undefined, own: number): number =>
     choice === undefined ? own : isRange(choice) ? choice.min : Math.min(...choice);
@@ -124,7 +123,7 @@ function checkKept({ nemesis, explore, system, time }: Plan): void {
   );
 }
 
-/** Where the plan's own faults are kept, only sizes that all of them can happen with. */
+/** Filters cluster sizes to those that support all of the plan's own faults. */
 function sizesFor(plan: Plan, sizes: readonly number[]): readonly number[] {
   const able = sizes.filter((nodes) =>
     plan.nemesis.every((entry) => fits(entry, { nodes, time: plan.time })),
@@ -133,9 +132,9 @@ function sizesFor(plan: Plan, sizes: readonly number[]): readonly number[] {
 }
 
 /**
- * The functions to which the plan gives a weight. Where it leaves them to the workload, also those that the
- * system offers by the same name and the plan's checks have a word for. Reads always keep some weight: what
- * is never read is never found wrong.
+ * Returns weight choices for the operations that the plan uses. If the plan has the workload's default weights, adds
+ * the operations that the system offers and all checks support. Reads never get weight 0, since an error in data that
+ * is never read goes undetected.
  */
 function opsOf(
   { workload: { ops }, checks }: Plan,

@@ -1,17 +1,16 @@
 /**
- * Coverage that steers: variations that reached a rare mark are kept in a small pool, and half of the
- * seeds that follow are mutations of one of them. The other half is drawn from the whole space, so that
- * no corner is left out.
+ * Coverage-guided exploration. Variations that reached a rare mark are kept in a small pool, and half of the later
+ * seeds mutate one of them. The other half sample the whole space, so that no region is neglected.
  *
- * It learns in the order of the seeds, whatever the order in which they were run; so what a seed draws
- * depends on the plan, the first seed and what came of the seeds before, and not on the number of threads.
+ * Steering learns in seed order, not completion order. A seed's variation therefore depends on the plan, the first seed
+ * and earlier outcomes, but not on the number of threads.
  */
 import { stream } from '../../nemesis/random.ts';
 import { pick, chance } from './draw.ts';
 import type { Space } from './space.ts';
 import { drawVariation, mutate, type Variation } from './variation.ts';
 
-/** A mark is rare when fewer seeds than this share of all reached it. */
+/** A mark is rare if at most this fraction of seeds reached it. */
 const RARE = 0.2;
 const MAX_POOL = 48;
 const MAX_A_MARK = 4;
@@ -19,7 +18,7 @@ const MAX_A_MARK = 4;
 export class Steering {
   readonly #space: Space;
   readonly #seeds = new Map<string, number>();
-  /** By mark, the newest last. */
+  /** Variations by the mark that they reached, newest last. */
   readonly #pool = new Map<string, Variation[]>();
   #learned = 0;
 
@@ -32,7 +31,7 @@ export class Steering {
     return [...this.#pool.keys()].filter((mark) => this.#isRare(mark));
   }
 
-  /** The variation of `seed`, by what is known now. */
+  /** Returns the variation for `seed`, based on the outcomes learned so far. */
   variationFor(seed: number): Variation {
     const random = stream(seed, 'explore', 'steer');
     const rare = this.rare;
@@ -41,7 +40,7 @@ export class Steering {
     return mutate(this.#space, pick(this.#pool.get(mark)!, random), seed, mark);
   }
 
-  /** What came of a seed; to be called in the order of the seeds. */
+  /** Records the marks that a seed reached. Must be called in seed order. */
   learn(variation: Variation, marks: { readonly [mark: string]: number }): void {
     this.#learned++;
     const reached = Object.keys(marks)
@@ -56,13 +55,13 @@ export class Steering {
     this.#bound();
   }
 
-  /** The first to reach a mark always is rare. */
+  /** A mark that only one seed reached is always rare. */
   #isRare(mark: string): boolean {
     const seeds = this.#seeds.get(mark) ?? 0;
     return seeds <= Math.max(1, RARE * this.#learned);
   }
 
-  /** The marks that most seeds reach go first. */
+  /** Limits the pool's size by evicting the most frequently reached marks. */
   #bound(): void {
     while (this.#pool.size * MAX_A_MARK > MAX_POOL) {
       const often = [...this.#pool.keys()].reduce((a, b) =>

@@ -1,8 +1,8 @@
-/** What an exploration has seen so far, as numbers. */
+/** Running totals of an exploration. */
 import type { SeedOutcome } from './outcome.ts';
 
 export interface Tally {
-  /** Seeds that are over, of whatever kind. */
+  /** Number of finished seeds, with any outcome. */
   readonly seeds: number;
   readonly valid: number;
   readonly invalid: number;

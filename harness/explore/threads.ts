@@ -1,6 +1,6 @@
 /**
- * Seeds on worker threads. A thread that dies or is ended takes its seed with it and nothing else: the seed
- * is told what became of it, and the next one gets a new thread.
+ * Runs seeds on worker threads. If a thread dies or is terminated, only its seed is affected: the seed's outcome
+ * reports the cause, and the next seed gets a new thread.
  */
 import { availableParallelism } from 'node:os';
 import { setFlagsFromString } from 'node:v8';
@@ -13,28 +13,28 @@ import type { SeedOutcome } from './outcome.ts';
 
 const WORKER = builtModule(import.meta.url, 'seed-worker');
 
-/** What a thread that simulates may hold, bytes: far more than any run in memory needs. */
+/** Memory limit of a simulation thread in bytes, far more than any in-memory run needs. */
 export const THREAD_MEMORY = 2 ** 31;
 
 export interface ThreadsOptions {
   readonly threads: number;
-  /** Wall time that one seed may take once it has a thread, ms. */
+  /** Timeout per seed in ms of wall time, excluding the wait for a thread. */
   readonly limit: number;
-  /** How much a thread may hold, bytes. */
+  /** Memory limit per thread, in bytes. */
   readonly memory: number;
-  /** A built module that takes a plan and gives a `Judged`. */
+  /** URL of a built module that takes a plan and returns a `Judged`. */
   readonly worker?: URL;
 }
 
 export interface Threads extends SeedRunner {
-  /** Ends every thread at once. */
+  /** Terminates all threads immediately. */
   close(): Promise<void>;
 }
 
 export function seedThreads({ threads, limit, memory, worker = WORKER }: ThreadsOptions): Threads {
   tuneCollector(threads);
   const pool = threadPool(worker, threads, memory);
-  // Seeds wait here and not in the pool, so that waiting does not count against their limit.
+  // Queue seeds here rather than in the pool, so that waiting does not count against their timeout.
   const whenFree = pLimit(threads);
   let isClosed = false;
   return {
@@ -65,17 +65,17 @@ export function seedThreads({ threads, limit, memory, worker = WORKER }: Threads
   }
 }
 
-/** V8 has these settings only for the whole process; a thread can't be started with its own. */
+/** Tunes the garbage collector. V8 supports these flags only per process, not per thread. */
 function tuneCollector(threads: number): void {
-  // A history looks long-lived to V8, which then allocates it among the old objects; but it dies with its seed.
+  // V8 takes a history for long-lived and allocates it in the old generation, but it is garbage after its seed.
   setFlagsFromString('--no-allocation-site-pretenuring');
-  // A full collection drops the compiled code of a seed's closures, which V8 leaves out of the cost: left to itself, it
-  // starts one every few seconds.
+  // A full collection discards the compiled code of a seed's closures. V8 ignores that cost, and by default runs one
+  // every few seconds.
   setFlagsFromString('--heap-growing-percent=300');
   // The code of a rare fault is needed again in a later seed.
   setFlagsFromString('--no-flush-bytecode');
   if (threads < availableParallelism()) return;
-  // The collector's helper threads are a gain only where a core is free.
+  // The collector's helper threads only help if a core is free.
   setFlagsFromString('--no-parallel-scavenge');
   setFlagsFromString('--no-concurrent-array-buffer-sweeping');
 }

@@ -1,4 +1,4 @@
-/** How coverage goes on from campaign to campaign: a JSON line each, in a file that can be committed. */
+/** Tracks coverage across campaigns, with one JSON line per campaign in a file that can be committed. */
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { z } from 'zod';
 import { version } from '../runner/environment.ts';
@@ -9,7 +9,7 @@ const lineSchema = z.object({
   plan: z.string(),
   /** Only for real processes, whose nodes report no marks. */
   host: z.string().optional(),
-  /** Only where the line covers one shard and not the whole campaign: `3/8`. */
+  /** The shard, such as `3/8`. Absent if the line covers the whole campaign. */
   shard: z.string().optional(),
   faultline: z.string(),
   seeds: z.number(),
@@ -23,9 +23,9 @@ export interface Trend {
   readonly line: TrendLine;
   /** The last line of the same plan, host and shard; undefined for the first. */
   readonly before: TrendLine | undefined;
-  /** Met in this campaign and not in the one before. */
+  /** Items covered in this campaign that the previous campaign missed. */
   readonly gained: readonly string[];
-  /** Not met in this campaign, though the one before did not miss it. */
+  /** Items missed in this campaign that the previous campaign did not miss. */
   readonly lost: readonly string[];
 }
 
@@ -33,7 +33,7 @@ class NoTrend extends Error {
   override readonly name = 'NoTrend';
 }
 
-/** Adds a line. Throws `NoTrend` for a file that holds anything else, and leaves it as it was. */
+/** Appends a line. Throws `NoTrend`, leaving the file unchanged, if it is not a trend file. */
 export function addToTrend(file: string, report: ExplorationReport, now: Date, shard?: string): Trend {
   const { plan, tally, marks } = report;
   const host = report.host === 'sim' ? undefined : report.host;

@@ -1,9 +1,8 @@
 /**
- * The side that asks: seeds go into BullMQ in batches, and what became of them comes back, each seed once.
+ * Queue client: submits seeds to BullMQ in batches and returns each seed's outcome once.
  *
- * BullMQ gives a batch to another worker when the first one is gone, so a batch may be worked on twice. What counts
- * is the first answer for a batch that is still waited for. A server that lost its last second, as one with a log may,
- * has batches that are not there any more: they are put in again.
+ * BullMQ reassigns a batch if its worker disappears, so a batch may run twice. The first result for a pending batch is
+ * used. A Redis server with an append-only log can lose its last second of writes, so missing batches are resubmitted.
  */
 import type { Job, Queue } from 'bullmq';
 import { createHash } from 'node:crypto';
@@ -29,17 +28,17 @@ import {
 export interface AskerOptions {
   readonly server: Server;
   readonly campaign: CampaignNotice;
-  /** A worker that can't take part, and why. */
+  /** Called when a worker refuses the campaign. */
   readonly onRefusal: (worker: string, why: string) => void;
-  /** A run on real processes failed: it came back whole. */
+  /** Called with the packed folder of a failed run on real processes. */
   readonly onRun: (plan: Plan, run: PackedRun) => void;
 }
 
-/** How often it is looked for what is done, ms: far less than a batch takes. */
+/** Polling interval for finished jobs, far shorter than a batch takes. */
 const LOOK_MS = 50;
-/** How long a batch may be out before it is asked where it is, and between two such questions, ms. */
+/** Interval at which to verify that a pending job still exists. */
 const ASK_MS = 5000;
-/** How long a full server is given to have room again, ms. */
+/** How long to retry adding a job while the server is full or busy. */
 const FULL_MS = 15_000;
 
 type Answer = Result | Error | { readonly kind: 'aborted' };
@@ -77,10 +76,10 @@ export class Asker implements SeedRunner {
     this.#queue = new server.bull.Queue(queueOf(campaign.id), {
       connection: server.client,
       skipVersionCheck: true,
-      // An answer stays until it was fetched.
+      // Keep results until they are fetched.
       defaultJobOptions: { removeOnComplete: false, removeOnFail: false, attempts: 3 },
     });
-    this.#queue.on('error', () => undefined); // each command says it too
+    this.#queue.on('error', () => undefined); // commands report the same errors
     server.lost.addEventListener('abort', () => this.#break(server.lost.reason), { once: true });
     this.#board = new Board(server.client, 'workers');
     const notices = new Board<CampaignNotice>(server.client, 'campaigns');
@@ -91,17 +90,17 @@ export class Asker implements SeedRunner {
     ];
   }
 
-  /** Aborts, with the reason, when the queue can't be used any more. */
+  /** Aborts, with the reason, when the queue becomes unusable. */
   get broken(): AbortSignal {
     return this.#broken.signal;
   }
 
-  /** The most cores that took part at one time. */
+  /** Peak number of worker cores serving the campaign. */
   get cores(): number {
     return this.#most;
   }
 
-  /** Of those that take part. */
+  /** Number of workers and cores currently serving the campaign. */
   get workers(): { readonly count: number; readonly cores: number } {
     return { count: this.#workers, cores: this.#cores };
   }
@@ -114,13 +113,13 @@ export class Asker implements SeedRunner {
         resolve(outcome);
       };
       const abort = (): void => done({ kind: 'aborted' });
-      setMaxListeners(0, signal); // as many as there are seeds under way
+      setMaxListeners(0, signal); // one listener per pending seed
       signal.addEventListener('abort', abort, { once: true });
       if (this.#waiting.push({ plan, done }) === 1) setImmediate(() => this.#send());
     });
   }
 
-  /** A run's folder as a worker made it; undefined where it made none. */
+  /** Has a worker record or shrink a plan. Returns the run folder, or undefined if none was produced. */
   async folder(kind: 'record' | 'shrink', plan: Plan, signal: AbortSignal): Promise<PackedRun | undefined> {
     const request = this.#ask(`${kind}-${plan.name}-${plan.seed}`, { kind, plan: packedPlan(plan) }, true);
     const result = await unlessAborted(request, AbortSignal.any([signal, this.broken]));
@@ -128,12 +127,12 @@ export class Asker implements SeedRunner {
     return result?.kind === 'run' ? result.run : undefined;
   }
 
-  /** Gives up the seeds asked for so far, except those that a worker is running or has finished. */
+  /** Cancels the seeds requested so far, except those that a worker is running or has finished. */
   withdraw(): void {
     for (const out of this.#out.values()) out.isWithdrawn = out.work.kind === 'seeds';
   }
 
-  /** `isOver`: takes away what is left in Redis; else it stays for who goes on. */
+  /** If `isOver`, deletes the queue from Redis. Otherwise keeps it for a resume. */
   async close(isOver: boolean): Promise<void> {
     this.#end.abort();
     if (this.#broken.signal.aborted) return;
@@ -151,7 +150,7 @@ export class Asker implements SeedRunner {
 
   async #sendBatch(batch: readonly Waiting[]): Promise<void> {
     const plans = batch.map(({ plan }) => packedPlan(plan));
-    // The same batch after a new start is the same job, which may be done by now.
+    // Derive the id from the plans, so that a resumed campaign reuses a job that may already have finished.
     const id = createHash('sha256').update(plans.join()).digest('hex').slice(0, 16);
     const result = await this.#ask(`seeds-${id}`, { kind: 'seeds', plans });
     for (const [at, { plan, done }] of batch.entries()) done(this.#taken(plan, result, at));
@@ -173,7 +172,7 @@ export class Asker implements SeedRunner {
     });
   }
 
-  /** Without effect where the job is there already. */
+  /** Adds a job. Has no effect if the job already exists. */
   async #add(jobId: string, work: Work, lifo: boolean): Promise<void> {
     const begin = performance.now();
     while (!this.#end.signal.aborted) {
@@ -193,7 +192,7 @@ export class Asker implements SeedRunner {
     while (!signal.aborted) {
       try {
         const done = await this.#queue.getRanges(['completed', 'failed'], 0, -1, true);
-        // Any other answer stays: after --resume its seed may not have been asked for again yet.
+        // Keep other results: after --resume, their seeds may not have been requested again yet.
         const awaited = done.filter((id) => this.#out.has(id));
         if ((await Promise.all(awaited.map((id) => this.#fetch(id)))).includes(true)) continue;
         await this.#removeWithdrawn();
@@ -205,7 +204,7 @@ export class Asker implements SeedRunner {
     }
   }
 
-  /** False where the server has no answer after all: it was restarted meanwhile, and lost its last second. */
+  /** Fetches a job's result. Returns false if the result is missing because the server lost it in a restart. */
   async #fetch(id: string): Promise<boolean> {
     const job = (await this.#queue.getJob(id)) as Job<Work, Result | null> | undefined;
     if (job?.finishedOn === undefined) return false;
@@ -213,7 +212,7 @@ export class Asker implements SeedRunner {
     this.#out.delete(id);
     // BullMQ keeps the reason of a failed attempt even when a later one succeeds.
     out?.settle(job.returnvalue ?? new Error(`a worker failed: ${job.failedReason}`));
-    // Only once it is in the campaign's own file, where a new start finds it.
+    // Remove the job only after its result is in the journal, from which a resume reads it.
     await new Promise((resolve) => setImmediate(resolve));
     await job.remove();
     return true;
@@ -233,7 +232,7 @@ export class Asker implements SeedRunner {
     }
   }
 
-  /** Puts in again what the server does not know any more. */
+  /** Resubmits pending jobs that the server has lost. */
   async #askWhere(): Promise<void> {
     const now = performance.now();
     for (const [id, out] of this.#out) {
@@ -260,7 +259,7 @@ export class Asker implements SeedRunner {
           onRefusal(name, why);
         }
       } catch {
-        // The loop that fetches answers says what is wrong.
+        // `#fetchAnswers` reports the error.
       }
       await pause(1000, this.#end.signal);
     }

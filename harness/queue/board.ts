@@ -1,10 +1,10 @@
 /**
- * Who is there: campaigns and workers, each with a notice that is renewed while it lives. BullMQ knows of jobs only,
- * and a worker must know what a campaign needs before it takes any.
+ * Registry of live campaigns and workers, each with a periodically renewed notice. BullMQ only tracks jobs, but a
+ * worker must know a campaign's requirements before taking one.
  */
 import type { Redis } from 'ioredis';
 
-/** A campaign or worker whose notice was not renewed for so long is gone, ms. */
+/** A notice expires if it is not renewed for this long. */
 const GONE_MS = 10_000;
 const RENEW_MS = 2000;
 
@@ -19,7 +19,7 @@ export class Board<Notice> {
     this.#key = `faultline:${kind}`;
   }
 
-  /** By their ids; times are those of the server, as clocks of machines differ. */
+  /** Returns the live notices by id. Uses the server's clock, since the machines' clocks differ. */
   async read(): Promise<ReadonlyMap<string, Notice>> {
     const [now, all] = await Promise.all([this.#now(), this.#client.hgetall(this.#key)]);
     const there = new Map<string, Notice>();
@@ -31,13 +31,13 @@ export class Board<Notice> {
     return there;
   }
 
-  /** Keeps `notice()` up until the signal is aborted; then takes it away. */
+  /** Renews `notice()` until the signal aborts, then deletes the notice. */
   async keep(id: string, notice: () => Notice, signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       try {
         await this.post(id, notice());
       } catch {
-        // Away or full: the next command on the queue fails too, and says so.
+        // The server is unreachable or full. The next queue command reports the error.
       }
       await pause(RENEW_MS, signal);
     }
@@ -54,7 +54,7 @@ export class Board<Notice> {
   }
 }
 
-/** Over after `ms`, or as soon as the signal is aborted. */
+/** Resolves after `ms`, or as soon as the signal aborts. */
 export async function pause(ms: number, signal: AbortSignal): Promise<void> {
   if (signal.aborted) return;
   await new Promise<void>((resolve) => {

@@ -1,4 +1,4 @@
-/** A run that a worker made, saved here as if it had been made here. */
+/** Saves a worker's run as if it had run locally. */
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { isSystemPath, shownSystem, writtenSystem } from '../hosts/system.ts';
@@ -15,9 +15,9 @@ import { unpackedPlan, type PackedRun } from './wire.ts';
 export interface FetchedOptions {
   /** Where run folders go. */
   readonly out: string;
-  /** The plan's `system.name` here; the worker's own copy of a module is elsewhere. */
+  /** The local `system.name` of the plan. The worker's copy of a module has a different path. */
   readonly system: string;
-  /** Commands that show it again, given its folder. */
+  /** Returns the commands that reproduce the run in `folder`. */
   readonly reproduce: (folder: string) => readonly string[];
 }
 
@@ -25,7 +25,7 @@ export interface FetchedRun extends RunOutcome {
   readonly plan: Plan;
 }
 
-/** Throws what the file system throws, and for a run without a verdict. */
+/** Throws on file system errors, and if the run has no verdict. */
 export function fetchedRun(run: PackedRun, { out, system: name, reproduce }: FetchedOptions): FetchedRun {
   const made = unpackedPlan(run.plan);
   const plan: Plan = { ...made, system: { ...made.system, name } };
@@ -45,14 +45,14 @@ export function verdictIn(folder: RunFolder): RunOutcome['verdict'] {
   return runVerdictSchema.parse(JSON.parse(readFileSync(folder.verdict, 'utf8')));
 }
 
-/** The verdict of a run that came back, without saving it. */
+/** Reads the verdict of a packed run without saving the run. */
 export function packedVerdict({ folder: { files } }: PackedRun): RunOutcome['verdict'] | undefined {
   const packed = files['verdict.json'];
   if (packed === undefined) return undefined;
   return runVerdictSchema.parse(JSON.parse(gunzipSync(Buffer.from(packed, 'base64')).toString()));
 }
 
-/** Why a run failed, in words. */
+/** Returns the lines that explain why a run failed. */
 export function explanationOf({ explanation, checks }: RunOutcome['verdict']): readonly string[] {
   const [first] = checks.filter(({ verdict }) => verdict === 'invalid');
   if (explanation === null) return first === undefined ? [] : [`${first.checker}: ${first.summary}`];

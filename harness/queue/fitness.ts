@@ -1,4 +1,4 @@
-/** Whether a worker can take part in a campaign: the same program, and the same files of the user's own system. */
+/** Checks that a worker can serve a campaign: both need the same Faultline build and the same user system files. */
 import { existsSync, realpathSync } from 'node:fs';
 import { resolve, sep } from 'node:path';
 import { systems } from '../../systems/index.ts';
@@ -9,13 +9,13 @@ import type { CampaignNotice } from './wire.ts';
 
 export interface Able {
   readonly faultline: string;
-  /** The folder whose modules may be run; undefined where none may. */
+  /** Folder from which user modules may be run. Undefined if none are allowed. */
   readonly modules: string | undefined;
 }
 
 const ENDINGS = ['', '.js', '.mjs', '.ts'];
 
-/** Why not; undefined where it can. */
+/** Returns why the worker cannot serve the campaign, or undefined if it can. */
 export function whyUnfit({ faultline, module }: CampaignNotice, able: Able): string | undefined {
   if (faultline !== able.faultline)
     return `the campaign is of Faultline ${faultline}, and the worker runs ${able.faultline}; install the same on both`;
@@ -30,7 +30,7 @@ export function whyUnfit({ faultline, module }: CampaignNotice, able: Able): str
     : `${module.path} is ${module.digest} where the campaign was started and ${digest} on the worker; copy the project again and restart the worker`;
 }
 
-/** A module that the plan names, below the folder that is allowed; links that lead out of it are none. */
+/** Resolves a module path in the allowed folder. Returns undefined if it is missing or leads outside that folder. */
 function placeOf(path: string, modules: string): string | undefined {
   const root = realpathSync(modules);
   const found = ENDINGS.map((ending) => resolve(root, path) + ending).find(existsSync);
@@ -38,8 +38,8 @@ function placeOf(path: string, modules: string): string | undefined {
 }
 
 /**
- * A plan from the queue, as it runs here. Anyone who can write to the server chooses what is in it, so nothing in it may
- * name a program, a module that is not allowed, or a folder. Throws where it does.
+ * Validates a plan from the queue and resolves its module locally. Anyone with write access to the server controls the
+ * plan, so this throws if the plan names a program, a disallowed module or a folder.
  */
 export function fittedPlan(plan: Plan, { module, host }: CampaignNotice, { modules }: Able): Plan {
   const { name, described, program, args } = plan.system;

@@ -1,4 +1,4 @@
-/** A thread that makes runs with all that a run's folder has, packed to be sent. */
+/** Worker thread that records or shrinks a run and packs its folder for transfer. */
 import { loadCatalogue, stringifyPlan, type Plan } from '../plan/index.ts';
 import { runPlan } from '../runner/run.ts';
 import { recordShrunk } from '../shrink/record.ts';
@@ -6,7 +6,7 @@ import { shrinkRun } from '../shrink/shrink.ts';
 import { packFolder } from './packed-folder.ts';
 import { packedPlan, type PackedRun } from './wire.ts';
 
-/** What each kind of violation that was found gets to become smaller, ms; as on one machine. */
+/** Time limit for shrinking each kind of violation, the same as in a local exploration. */
 const SHRINK_MS = 60_000;
 
 export interface FolderTask {
@@ -16,9 +16,9 @@ export interface FolderTask {
   readonly out: string;
 }
 
-/** Undefined where there is nothing to make smaller. */
+/** Returns undefined if there is no violation to shrink. */
 export default async function make({ kind, plan, out }: FolderTask): Promise<PackedRun | undefined> {
-  // The commands that show it again are of the machine that it goes to.
+  // The receiving machine adds its own reproduction commands.
   const reproduce = (): readonly string[] => [];
   if (kind === 'record') {
     const { signal } = new AbortController();

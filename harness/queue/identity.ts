@@ -1,6 +1,6 @@
 /**
- * What must be the same on both sides for a seed to be the same run: the program to the last byte, and the files of a
- * system of the user's own.
+ * Digests of what must match on client and worker for a seed to produce the same run: the exact Faultline build and the
+ * files of the user's system.
  */
 import { createHash } from 'node:crypto';
 import { readFileSync, readdirSync, statSync } from 'node:fs';
@@ -10,18 +10,18 @@ import { builtModule } from '../built.ts';
 import { stringifyPlan, type Plan } from '../plan/index.ts';
 import { version } from '../runner/environment.ts';
 
-/** Not in the package, or of no weight in a run. */
+/** Files that are not published or do not affect a run. */
 const LEFT_OUT = /\.test\.|\.d\.[cm]?ts$|^(fixtures|testing|bench|node_modules)$/;
 
 let known: string | undefined;
 
-/** `0.1.0 (3f2a9c41)`: two builds of one version differ too. */
+/** Returns the version with a code digest, such as `0.1.0 (3f2a9c41)`, to distinguish builds of one version. */
 export function programVersion(): string {
   const folder = dirname(fileURLToPath(builtModule(import.meta.url, 'identity')));
   return (known ??= `${version()} (${digestOf(join(folder, '../..'))})`);
 }
 
-/** Of the code in a module's folder and below it; of a module that is a file, of that and the files beside it. */
+/** Hashes the code in a folder recursively. For a file, hashes the code files in the same folder. */
 export function digestOf(path: string): string {
   const isFolder = statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
   const hash = createHash('sha256');
@@ -38,7 +38,7 @@ export function digestOf(path: string): string {
   return hash.digest('hex').slice(0, 8);
 }
 
-/** Of a plan as it is resolved, whatever its text looks like. */
+/** Hashes the resolved plan, regardless of how its file is formatted. */
 export function digestOfPlan(plan: Plan): string {
   return createHash('sha256').update(stringifyPlan(plan, process.cwd())).digest('hex').slice(0, 8);
 }

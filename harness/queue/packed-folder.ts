@@ -1,4 +1,4 @@
-/** A run's folder as a value that fits into Redis, and back. */
+/** Packs a run folder into a value small enough for Redis, and unpacks it. */
 import { readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
@@ -7,21 +7,21 @@ import { printableLine } from '../words/printable.ts';
 import { plural } from '../words/text.ts';
 
 export interface PackedFolder {
-  /** In gzip and base64, by the path in the folder. */
+  /** Gzipped, base64-encoded contents by relative path. */
   readonly files: { readonly [path: string]: string };
-  /** Files that there was no room for, with their size in bytes. */
+  /** Sizes in bytes of the files omitted for lack of space. */
   readonly left: { readonly [path: string]: number };
 }
 
-/** Of all files together, packed. Redis holds every failing run until it is fetched. */
+/** Limit on the total packed size in bytes. Redis stores every failing run until it is fetched. */
 const MAX_PACKED = 16 * 2 ** 20;
-/** What takes minutes to pack would keep the worker from telling that it lives. */
+/** Size limit per file in bytes. Packing a larger file would block the worker's heartbeat. */
 const MAX_FILE = 256 * 2 ** 20;
 
-/** Of the files that were left out so many are named. */
+/** Maximum number of omitted files to name. */
 const MAX_NAMED = 5;
 
-/** The run's own files before those of its nodes, the smallest first: a node's log never displaces the history. */
+/** Packs top-level files before node files, smallest first, so that a node's log never displaces the history. */
 export function packFolder(folder: string, room = MAX_PACKED): PackedFolder {
   const paths = readdirSync(folder, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
@@ -43,7 +43,7 @@ export function packFolder(folder: string, room = MAX_PACKED): PackedFolder {
   return { files, left };
 }
 
-/** Which files the folder lacks and why; undefined where it is whole. */
+/** Returns a message about the omitted files, or undefined if the folder is complete. */
 export function leftOut({ left }: PackedFolder): string | undefined {
   const names = Object.keys(left);
   if (names.length === 0) return undefined;
@@ -52,7 +52,7 @@ export function leftOut({ left }: PackedFolder): string | undefined {
   return `came back without ${named}${more}, as a worker sends at most ${MAX_PACKED / 2 ** 20} MB of a run, compressed`;
 }
 
-/** Throws for a path that leads out of the folder, and what the file system throws. */
+/** Throws if a path leads outside the folder, and on file system errors. */
 export function unpackFolder({ files }: PackedFolder, folder: string): void {
   for (const [name, packed] of Object.entries(files)) {
     const path = resolve(folder, name);

@@ -1,4 +1,4 @@
-/** A seed on real processes. One that fails comes back whole, as it may not happen again. */
+/** Runs a seed on real processes. A failing run is returned with its folder, since it may not be reproducible. */
 import { readFileSync } from 'node:fs';
 import { parseSchedule } from '../../nemesis/index.ts';
 import { outcomeOfRun } from '../explore/outcome.ts';
@@ -8,7 +8,7 @@ import { RunFolder } from '../store/run-folder.ts';
 import { packFolder } from './packed-folder.ts';
 import { packedPlan, type SeedResult } from './wire.ts';
 
-/** Rejects where it was ended early: another worker runs it then. */
+/** Rejects if aborted, so that another worker runs the seed. */
 export async function runReally(plan: Plan, out: string, signal: AbortSignal): Promise<SeedResult> {
   const begin = performance.now();
   const { folder, verdict } = await runPlan(plan, {

@@ -69,7 +69,7 @@ export async function openServer(url: string, options: ServerOptions = {}): Prom
   try {
     info = await unlessAborted(connect(client), AbortSignal.any([signal, late.signal]));
   } catch (error) {
-    // A server without TLS takes a handshake for the start of a command, and waits for the rest.
+    // A server without TLS treats the handshake as the start of a command, and waits for the rest.
     if (client.options.tls && String(lastError).includes('ETIMEDOUT'))
       throw new QueueUnusable(
         `Redis at ${shown}: no TLS handshake in ${CONNECT_MS / 1000} s; if it speaks no TLS there, say redis:// instead of rediss://; else a firewall may be between`,

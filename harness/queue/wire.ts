@@ -1,42 +1,42 @@
-/** What goes through the queue: batches of seeds, and runs that come back whole. */
+/** Messages sent through the queue: batches of seeds and packed runs. */
 import type { SeedOutcome } from '../explore/outcome.ts';
 import type { Plan } from '../plan/index.ts';
 import type { PackedFolder } from './packed-folder.ts';
 
-/** Enough that a batch is worth its way, and few enough that no worker waits long for the last one. */
+/** Seeds per batch: enough to amortize the round trip, and few enough to keep the wait for the last batch short. */
 export const BATCH = 4;
 
-/** What workers must know of a campaign before they take any of it. */
+/** Campaign description that workers read before taking its jobs. */
 export interface CampaignNotice {
   readonly id: string;
   readonly plan: string;
   readonly seed: number;
-  /** As `programVersion` has it. */
+  /** The result of `programVersion`. */
   readonly faultline: string;
   readonly host: 'sim' | 'process';
-  /** A system of the user's own: where it is, from the project's folder, and what it consists of. */
+  /** The user's system module: its path relative to the project folder, and a digest of its files. */
   readonly module: { readonly path: string; readonly digest: string } | undefined;
-  /** Wall time that one seed may take, ms. */
+  /** Timeout per seed, in ms of wall time. */
   readonly limit: number;
 }
 
 export interface WorkerNotice {
   readonly name: string;
   readonly cores: number;
-  /** Ids of campaigns that it takes seeds of. */
+  /** Ids of the campaigns that the worker serves. */
   readonly serves: readonly string[];
-  /** Why it does not take others, by their id. */
+  /** Reasons for refusing other campaigns, by campaign id. */
   readonly refuses: { readonly [campaign: string]: string };
 }
 
-/** Plans as `packedPlan` has them. */
+/** A job's payload. Plans are serialized with `packedPlan`. */
 export type Work =
   | { readonly kind: 'seeds'; readonly plans: readonly string[] }
-  /** Runs it once more, with all that a run's folder has. */
+  /** Reruns the plan and records a full run folder. */
   | { readonly kind: 'record'; readonly plan: string }
   | { readonly kind: 'shrink'; readonly plan: string };
 
-/** A run's folder, and its plan as `packedPlan` has it. */
+/** A run folder, and its plan serialized with `packedPlan`. */
 export interface PackedRun {
   readonly folder: PackedFolder;
   readonly plan: string;
@@ -44,16 +44,16 @@ export interface PackedRun {
 
 export interface SeedResult {
   readonly outcome: SeedOutcome;
-  /** Of a run on real processes that failed: it can't be had again. */
+  /** Present for a failed run on real processes, which cannot be reproduced. */
   readonly run?: PackedRun;
 }
 
 export type Result =
   | { readonly kind: 'seeds'; readonly results: readonly SeedResult[] }
-  /** Undefined where there was nothing to make smaller. */
+  /** `run` is undefined if there was no violation to shrink. */
   | { readonly kind: 'run'; readonly run: PackedRun | undefined };
 
-/** JSON has no word for a rate without limit. */
+/** Placeholder for an unlimited rate, since JSON cannot represent `Infinity`. */
 const UNLIMITED = 'Infinity of a plan';
 
 export function packedPlan(plan: Plan): string {

@@ -1,6 +1,6 @@
 /**
- * The side that works: it looks which campaigns there are, and takes batches of those that it can take part in. Each
- * campaign has a queue of its own, so that a worker that can't serve one never holds any of its seeds.
+ * Queue worker: polls for campaigns and runs batches from those that it can serve. Each campaign has its own queue, so
+ * a worker never holds seeds of a campaign that it cannot serve.
  */
 import type { Job, Worker as BullWorker } from 'bullmq';
 import { setMaxListeners } from 'node:events';
@@ -32,15 +32,15 @@ import {
 
 export interface WorkerOptions {
   readonly server: Server;
-  /** Unique among workers, and for people: host and process. */
+  /** Unique, human-readable worker name: host and process. */
   readonly name: string;
   readonly able: Able;
   readonly threads: number;
-  /** Starts the threads for one campaign; `seedThreads` unless told. */
+  /** Starts the threads for one campaign. Defaults to `seedThreads`. */
   readonly startThreads?: typeof seedThreads;
-  /** What one thread may hold, bytes. */
+  /** Memory limit per thread, in bytes. */
   readonly memory: number;
-  /** Ends when nothing came for so long, ms. */
+  /** The worker exits after this many ms without a job. */
   readonly idle: number;
   readonly signal: AbortSignal;
   readonly onEvent: (event: WorkerEvent) => void;
@@ -51,10 +51,10 @@ export type WorkerEvent =
   | { readonly kind: 'refused'; readonly campaign: CampaignNotice; readonly why: string }
   | { readonly kind: 'done'; readonly seeds: number };
 
-/** A batch whose worker did not say for so long that it lives goes to another one, ms. */
+/** A batch is reassigned if its worker does not renew the lock for this long. */
 const LOCK_MS = 10_000;
 const STALLED_MS = 3000;
-/** A batch that ended as many workers is not given to one more. */
+/** Maximum number of times that a batch is reassigned after losing its worker. */
 const MAX_STALLED = 5;
 
 interface Served {
@@ -63,7 +63,7 @@ interface Served {
   readonly threads: Threads;
 }
 
-/** Over when it is idle for too long or ended; rejects with `QueueUnusable` where the server is gone. */
+/** Resolves when idle for too long or aborted. Rejects with `QueueUnusable` if the server is lost. */
 export async function work(options: WorkerOptions): Promise<void> {
   const { server, name, able, threads, idle, onEvent, startThreads = seedThreads } = options;
   const signal = AbortSignal.any([options.signal, server.lost]);
@@ -79,7 +79,7 @@ export async function work(options: WorkerOptions): Promise<void> {
   const posted = notices.keep(name, notice, here.signal);
   let busy = 0;
   let last = performance.now();
-  /** Real processes disturb each other's timing. */
+  /** Serializes runs on real processes, which would disturb each other's timing. */
   let alone: Promise<unknown> = Promise.resolve();
 
   while (!signal.aborted && (busy > 0 || performance.now() - last < idle)) {
@@ -100,7 +100,7 @@ export async function work(options: WorkerOptions): Promise<void> {
     }
     await pause(500, signal);
   }
-  // What is being worked on is finished and handed over.
+  // Finish the batches in progress and return their results.
   await Promise.all([...served.values()].map(leave));
   here.abort();
   await unlessAborted(posted, server.lost);
@@ -120,7 +120,7 @@ export async function work(options: WorkerOptions): Promise<void> {
           return await answer(job, campaign, pool);
         } catch (error) {
           if (!options.signal.aborted) throw error;
-          // Being stopped says nothing about the batch, so it uses none of its attempts.
+          // A shutdown is not the batch's fault, so requeue the batch without using up an attempt.
           await job.moveToWait(token);
           throw new server.bull.WaitingError();
         } finally {
@@ -140,7 +140,7 @@ export async function work(options: WorkerOptions): Promise<void> {
         maxStalledCount: MAX_STALLED,
       },
     );
-    worker.on('error', () => undefined); // it tries again; `lost` says when that is over
+    worker.on('error', () => undefined); // BullMQ retries; `lost` signals a permanent failure
     return { campaign, worker, threads: pool };
   }
 
@@ -155,7 +155,7 @@ export async function work(options: WorkerOptions): Promise<void> {
       try {
         return fittedPlan(unpackedPlan(text), campaign, able);
       } catch (error) {
-        // No other worker will like it better.
+        // Every other worker would reject the plan too, so do not retry.
         throw new server.bull.UnrecoverableError(error instanceof Error ? error.message : String(error));
       }
     };
@@ -177,7 +177,7 @@ export async function work(options: WorkerOptions): Promise<void> {
       const result = alone.then(() => inFolder((folder) => runReally(plan, folder, signal)));
       alone = result.catch(() => undefined);
       return result.catch((error: unknown) => {
-        signal.throwIfAborted(); // another worker runs it
+        signal.throwIfAborted(); // another worker will run the seed
         return { outcome: crashed(error) };
       });
     };
@@ -193,7 +193,7 @@ function crashed(error: unknown): SeedOutcome {
 
 const FOLDER_WORKER = builtModule(import.meta.url, 'folder-worker');
 
-/** Takes up to a minute, in which the worker must be able to say that it lives. */
+/** Runs the task on a thread. It can take a minute, during which the worker must keep renewing its lock. */
 async function inThread(
   task: FolderTask,
   memory: number,

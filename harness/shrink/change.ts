@@ -1,7 +1,4 @@
-/**
- * What can be taken out of a plan, and the rest renamed so that it is a plan again. Nothing here asks
- * whether it still fails.
- */
+/** Plan transformations that remove parts and rename the rest to keep the plan valid. They do not run the plan. */
 import type { Effect } from '../../nemesis/faults.ts';
 import type { Link } from '../../nemesis/host.ts';
 import { nanoseconds, nodeNames, scheduledFault, type Plan, type PlanOperation } from '../plan/index.ts';
@@ -16,7 +13,7 @@ export function withSchedule(plan: Plan, schedule: readonly Fault[]): Plan {
   return { ...plan, schedule };
 }
 
-/** Clients and keys that no operation names are left out, but for so many; the others move up. */
+/** Removes unused clients and keys, keeping at least the counts in `least`, and renumbers the rest. */
 export function renumbered(plan: Plan, least: { clients?: number; keys?: number } = {}): Plan {
   const { operations } = plan.workload;
   if (operations === undefined) return plan;
@@ -39,7 +36,7 @@ export function renumbered(plan: Plan, least: { clients?: number; keys?: number 
   };
 }
 
-/** Without these nodes; those behind them move up. What faults did to them alone is gone as well. */
+/** Removes nodes, and the faults that affect only those nodes, and renumbers the remaining nodes. */
 export function withoutNodes(plan: Plan, gone: readonly string[]): Plan {
   const all = nodeNames(plan);
   const kept = all.filter((node) => !gone.includes(node));
@@ -81,21 +78,21 @@ function renamed(fault: Fault, nameOf: (end: string) => string | undefined): Fau
   return [withEffect(fault, { ...effect, nodes, skews: Object.fromEntries(skews) })];
 }
 
-/** How a fault is told of follows from what it does. */
+/** Replaces a fault's effect and regenerates its description. */
 export function withEffect({ at, until }: Fault, effect: Effect): Fault {
   return scheduledFault({ at, until, effect });
 }
 
 /**
- * Everything from `from` on comes earlier, so that what was at `from` is at `to`; a fault that is on then becomes
- * shorter. Nothing comes before `to`: times have more digits than sums of them keep.
+ * Shifts all times from `from` onward so that `from` becomes `to`. A fault active at `from` gets shorter. Shifted times
+ * are clamped to `to`, to guard against rounding errors.
  */
 export function earlier(plan: Plan, from: number, to: number): Plan {
   const by = from - to;
   return withTimes(plan, (time) => (time >= from ? Math.max(to, nanoseconds(time - by)) : time));
 }
 
-/** Every time of a plan, and its length, by a function that keeps their order. */
+/** Maps every time in a plan, and its duration, with an order-preserving function. */
 export function withTimes(plan: Plan, moved: (time: number) => number): Plan {
   const { operations } = plan.workload;
   return {
@@ -109,12 +106,12 @@ export function withTimes(plan: Plan, moved: (time: number) => number): Plan {
         scheduledFault({ at: moved(at), until: moved(until), effect }),
       ),
     }),
-    // A run of no time is no plan.
+    // A plan's duration must not be zero.
     time: moved(plan.time) || plan.time,
   };
 }
 
-/** The moments at which something is listed to happen, each once, in order. */
+/** Returns the sorted, distinct times of the listed operations and of fault starts and ends. */
 export function momentsOf({ workload, schedule }: Plan): readonly number[] {
   const times = [
     ...(workload.operations ?? []).map(({ at }) => at),
@@ -123,7 +120,7 @@ export function momentsOf({ workload, schedule }: Plan): readonly number[] {
   return [...new Set(times)].sort((a, b) => a - b);
 }
 
-/** Nothing comes before the start or after the end, and nothing that lasts is over at once. */
+/** Returns whether all times are within the run, and every fault that needs a duration has one. */
 export function fits({ time, schedule = [], workload }: Plan): boolean {
   return (
     (workload.operations ?? []).every(({ at }) => at >= 0 && at < time) &&

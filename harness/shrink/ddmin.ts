@@ -1,11 +1,11 @@
 /**
- * Delta debugging (Zeller and Hildebrandt, "Simplifying and isolating failure-inducing input", 2002): the
- * items of a list without which something still fails, in large pieces first and one by one at last. The
- * result is minimal in that none of its items can be left out alone, as far as `fails` was honest.
+ * Delta debugging (Zeller and Hildebrandt, "Simplifying and isolating failure-inducing input", 2002). Removes items
+ * while `fails` stays true, first in large chunks and finally one by one. If `fails` is reliable, no single item can be
+ * removed from the result.
  *
- * With `finest` no smaller pieces are tried, and the result is minimal in no such sense.
+ * `finest` is the smallest chunk size to try. Above 1, the result need not be minimal.
  *
- * Pieces are tried from the end: what comes later in a run changes nothing of what came before it.
+ * Chunks are tried from the end, since later events in a run cannot affect earlier ones.
  */
 export async function ddmin<T>(
   items: readonly T[],
@@ -22,7 +22,7 @@ export async function ddmin<T>(
       kept = rest;
       removed = true;
     }
-    // What one removal made superfluous is only seen by going through the rest once more.
+    // A removal can make other items removable, so repeat at size 1 until nothing changes.
     if (size > 1 || !removed) size = Math.floor(size / 2);
   }
   return kept;

@@ -1,7 +1,7 @@
 /**
- * From a run that was drawn to a plan that lists the same: every operation with its time and client, every
- * fault with its time, nodes and links. Nothing else changes, so in simulation it mostly fails just as well,
- * and from then on single operations and faults can be left out.
+ * Converts a randomly generated run into a plan that lists every operation (time, client) and fault (time, nodes,
+ * links). Nothing else changes, so the plan usually still fails in simulation, and individual operations and faults can
+ * then be removed.
  */
 import { isClientOp, type Op } from '../../history/op.ts';
 import { keysOf } from '../plan/fill-in.ts';
@@ -17,7 +17,7 @@ export function explicitPlan({ plan, run }: Failing): Plan {
   const { clients, keys, operations = invocations(run.history, clients) } = plan.workload;
   return {
     ...plan,
-    // Some workloads take new keys as they go.
+    // Some workloads add keys during the run.
     workload: { ...plan.workload, keys: Math.max(keys, keysOf(operations)), operations },
     nemesis: [],
     schedule:
@@ -30,15 +30,12 @@ export function explicitPlan({ plan, run }: Failing): Plan {
   };
 }
 
-/**
- * The next whole nanosecond. A fault that waited for a mark came after the event that reached it; rounded down
- * it would come before.
- */
+/** Rounds up to a whole nanosecond. Rounding down would move a fault triggered by a mark before its trigger. */
 function after(ms: number): number {
   return Math.ceil(ms * 1e6) / 1e6;
 }
 
-/** What the generator drew, with the clients that invoked it; the final reads are not among it. */
+/** Returns the generated operations with their clients, excluding the final reads. */
 function invocations(history: readonly Op[], clients: number): readonly PlanOperation[] {
   const end = history.findIndex(({ process, f }) => process === 'runner' && f === 'final-reads');
   const drawn = history.slice(0, end < 0 ? undefined : end).filter(isClientOp);
@@ -48,14 +45,15 @@ function invocations(history: readonly Op[], clients: number): readonly PlanOper
   const free = new Map<number, number>();
   let next = clients;
   return drawn.flatMap(({ process, type, time, f, key, value }): PlanOperation[] => {
-    // A client goes on under the next number when it does not know how its operation ended.
+    // After an indeterminate operation, a client continues under the next process number.
     const client = clientOf.get(process) ?? Number(process);
     if (type === 'info') clientOf.set(next++, client);
     if (type !== 'invoke') {
       free.set(client, time);
       return [];
     }
-    // One that had waited for its client still does, so that it comes at that very moment and not about then.
+    // Schedule an operation that waited for its client slightly early, so that it waits again and starts at exactly the
+    // same time.
     const waited = free.get(client) === time;
     return [
       {

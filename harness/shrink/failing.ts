@@ -1,4 +1,4 @@
-/** A plan that fails in simulation, the run that shows it, and how much there is of it to read. */
+/** A plan that fails in simulation, with the failing run. */
 import { isClientOp } from '../../history/op.ts';
 import type { Plan } from '../plan/index.ts';
 import type { Simulated } from '../runner/run-in-memory.ts';
@@ -8,20 +8,20 @@ export interface Failing {
   readonly run: Simulated;
 }
 
-/** A moment of the run, as its plan lists times: ms, from when clients began. Undefined where none did. */
+/** Converts a history time to plan time (ms since the load started). Returns undefined if no client ran. */
 export function listedTime({ plan, run }: Failing, time: number): number | undefined {
   const first = run.history.find(isClientOp);
   return first && (time - first.time) / 1e6 + (plan.workload.operations?.[0]?.at ?? 0);
 }
 
-/** Runs a plan; gives it back, with its run, where it still fails, perhaps under another draw of the network. */
+/** Runs a candidate, possibly with other network seeds. Returns the plan and its run if it still fails. */
 export type Attempt = (candidate: Plan) => Promise<Failing | undefined>;
 
 /** One way to make a failing plan smaller. */
 export interface Pass {
-  /** What it removes, for the report: `fewer faults`. */
+  /** Name shown in the report, such as `fewer faults`. */
   readonly name: string;
-  /** The smallest it gets `from` to by attempts of its own; `from` itself where none failed. */
+  /** Returns the smallest failing plan found, or `from` if no candidate failed. */
   shrink(from: Failing, attempt: Attempt): Promise<Failing>;
 }
 
@@ -29,11 +29,11 @@ export interface Size {
   readonly nodes: number;
   readonly clients: number;
   readonly keys: number;
-  /** Faults that come about. */
+  /** Number of faults injected. */
   readonly faults: number;
-  /** Operations of clients; those that a plan lists, without the final reads, or else all that were drawn. */
+  /** Number of listed client operations (excluding final reads), or of all operations if the plan lists none. */
   readonly ops: number;
-  /** How long clients are driven, ms of virtual time. */
+  /** Duration of the load, in ms of virtual time. */
   readonly time: number;
 }
 

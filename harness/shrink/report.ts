@@ -1,4 +1,4 @@
-/** What shrinking did, as data: `shrink.json` of the run's folder. */
+/** Summary of shrinking, saved as `shrink.json` in the run folder. */
 import { sizeOf, type Size } from './failing.ts';
 import type { Step } from './search.ts';
 import type { Shrunk } from './shrink.ts';
@@ -6,17 +6,17 @@ import { violationText } from './violation.ts';
 
 export interface ShrinkReport {
   readonly format: 1;
-  /** What still shows, in the words of the checker. */
+  /** The preserved violation, as the checker names it. */
   readonly violation: string;
   readonly from: Size;
   readonly to: Size;
-  /** Whether nothing more can be taken away, as far as was tried; else the time was over. */
+  /** True if no pass could remove more, false if the search was stopped early. */
   readonly minimal: boolean;
-  /** Simulated runs. */
+  /** Number of simulated runs. */
   readonly tried: number;
   /** Wall time, ms. */
   readonly elapsed: number;
-  /** Those that got something, in order. */
+  /** The passes that made progress, in order. */
   readonly steps: readonly Step[];
 }
 

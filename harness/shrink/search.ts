@@ -1,13 +1,12 @@
 /**
- * The search for a smaller failing plan: greedy. Each pass in turn makes the plan smaller where it still
- * fails; the round starts again as long as any pass got something, since what one removes makes room for
- * another, until none does.
+ * Greedy search for a smaller failing plan. Runs the passes in rounds until none makes progress, since one pass's
+ * removal can enable another's.
  *
- * Whatever is left out shifts the draws of everything else: a message takes another way, and the failure is
- * missed though it is still there. So once nothing goes any more each candidate is tried again under a few
- * other draws, those of the network first, and then under a few more. A draw that fails is kept in the plan.
+ * Any removal shifts later random choices, so a candidate can miss a failure that is still possible. When progress
+ * stops, candidates are therefore retried with increasing numbers of other network seeds. A seed that fails is kept in
+ * the plan.
  *
- * The same plan gives the same result, but for where the time is over.
+ * The result is deterministic unless time runs out.
  */
 import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
@@ -17,15 +16,15 @@ import { userErrorText } from '../user-error.ts';
 import { sizeOf, type Failing, type Pass, type Size } from './failing.ts';
 import { crashesOf, shows, type Violation } from './violation.ts';
 
-/** So many other draws each candidate gets, in one stage after the other. */
+/** Number of extra network seeds per candidate in each stage. */
 const REDRAWS = [0, 2, 8, 24];
 
-/** One pass that got something. */
+/** A pass that made progress. */
 export interface Step {
   readonly pass: string;
   readonly from: Size;
   readonly to: Size;
-  /** Simulated runs it took, and how many of them failed as they should. */
+  /** Number of simulated runs, and how many of them reproduced the violation. */
   readonly tried: number;
   readonly failed: number;
 }
@@ -39,7 +38,7 @@ export interface Progress {
 export interface SearchOptions {
   readonly simulate: (plan: Plan, options: { signal: AbortSignal }) => Promise<Simulated>;
   readonly passes: readonly Pass[];
-  /** Only each candidate as it is, and not under other draws as well. */
+  /** Disables retries with other network seeds. */
   readonly isOneDraw?: boolean;
   /** Whether there is time for another attempt. */
   readonly goOn: () => boolean;
@@ -49,17 +48,17 @@ export interface SearchOptions {
 
 export interface Found {
   readonly smallest: Failing;
-  /** The smallest whose operations are still drawn; the start where there was none. */
+  /** The smallest failing plan whose operations are still generated. Defaults to the starting plan. */
   readonly drawn: Failing;
   readonly steps: readonly Step[];
   readonly tried: number;
-  /** Whether no pass gets any more, as opposed to that the time was over. */
+  /** True if no pass could remove more, false if the search was stopped early. */
   readonly minimal: boolean;
 }
 
 export async function search(start: Failing, violation: Violation, options: SearchOptions): Promise<Found> {
   const { simulate, passes, isOneDraw = false, signal, goOn, onProgress } = options;
-  /** Under how many draws a plan was tried and did not fail. */
+  /** Number of network seeds with which each candidate did not fail, by digest. */
   const missed = new Map<string, number>();
   /** A candidate whose nodes crash in a new way fails for another reason. */
   const crashes = crashesOf(start.run);
@@ -124,7 +123,7 @@ function redrawn(plan: Plan, draw: number): Plan {
   return { ...plan, seeds: { ...plan.seeds, network: draw } };
 }
 
-/** The draw of the network aside: candidates that differ in it only are the same to try. */
+/** Hashes a plan without its network seed, since candidates that differ only in that seed are equivalent. */
 function digest({ seeds, ...plan }: Plan): string {
   const { network: _, ...others } = seeds;
   return createHash('sha1')

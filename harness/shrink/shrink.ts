@@ -1,4 +1,4 @@
-/** From a plan that fails in simulation to the smallest that fails in the same way. */
+/** Shrinks a plan that fails in simulation to the smallest plan that fails in the same way. */
 import { MAX_CHARS, stringifyPlan, type Catalogue, type Plan } from '../plan/index.ts';
 import { isInLockstep, simulate, type Simulated } from '../runner/run-in-memory.ts';
 import type { Failing, Pass } from './failing.ts';
@@ -24,12 +24,12 @@ import { violationsOf, type Violation } from './violation.ts';
 
 export interface ShrinkOptions {
   readonly catalogue: Catalogue;
-  /** How long it may take, ms. */
+  /** Time limit in ms. */
   readonly budget: number;
-  /** Ends it early, with the smallest so far. */
+  /** Stops shrinking early. The result is the smallest plan so far. */
   readonly signal?: AbortSignal;
   readonly onProgress?: (progress: Progress) => void;
-  /** What runs a plan; the simulation unless told. */
+  /** Runs a plan. Defaults to the simulator. */
   readonly simulate?: (plan: Plan, options: { signal: AbortSignal }) => Promise<Simulated>;
 }
 
@@ -41,8 +41,8 @@ export interface Shrunk extends Found {
 }
 
 /**
- * Undefined where the plan shows no violation in simulation, or the run is ended before it does. What comes
- * out is a plan like any other: it lists its operations and faults, expects `invalid`, and fails by itself.
+ * Returns undefined if the plan shows no violation in simulation, or its first run is aborted. The shrunk plan is an
+ * ordinary standalone plan that normally lists its operations and faults, and expects `invalid`.
  */
 export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<Shrunk | undefined> {
   const { budget, onProgress = () => undefined, simulate: run = simulate } = options;
@@ -62,20 +62,20 @@ export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<Shr
     signal,
     onProgress,
   });
-  // A plan that lists thousands of operations may be longer than Faultline reads.
+  // A plan that lists thousands of operations may exceed the size limit for plan files.
   const isTooLong = stringifyPlan(found.smallest.plan).length > MAX_CHARS;
   const smallest = isTooLong ? found.drawn : found.smallest;
   return { ...found, smallest, start, violation, elapsed: elapsed() };
 }
 
-/** A gap of so much of the run is closed before anything else is tried one by one. */
+/** Gaps of at least this fraction of the run are closed before individual operations are removed. */
 const LARGE = 0.1;
 
-/** The large pieces first, so that the many small attempts after them are cheap. */
+/** Returns the passes, coarse ones first so that the many fine-grained attempts are cheap. */
 function passesFor(plan: Plan, { checker }: Violation, { systems }: Catalogue): readonly Pass[] {
   if (isInLockstep(plan)) return passesOnNodes(checker);
   const { nodes, options: all } = systems[plan.system.name]!;
-  // A text usually names the code or data under test, so another value would be another system.
+  // A string option usually names the code or data under test, so changing it would change the system.
   const options = Object.fromEntries(
     Object.entries(all).filter(([, { kind, fixed }]) => fixed !== true && kind !== 'text'),
   );
@@ -120,7 +120,7 @@ function passesFor(plan: Plan, { checker }: Violation, { systems }: Catalogue): 
   ];
 }
 
-/** Where nodes are processes a run takes a second: only what mostly gets something, and no search for other seeds. */
+/** Passes for nodes that are processes. A run takes about a second, so only productive passes and no seed search. */
 function passesOnNodes(checker: string): readonly Pass[] {
   return [
     onlyCheck(checker),
@@ -139,15 +139,15 @@ function passesOnNodes(checker: string): readonly Pass[] {
   ];
 }
 
-/** How long nodes that are processes may take to get everything everywhere in the end, which is real time; ms. */
+/** Maximum real time in ms for process nodes to converge at the end of a run. */
 const SETTLE = 1000;
 
-/** The name of a folder has its limits. */
+/** Leaves room for the suffix, since folder names have a length limit. */
 const LONGEST_NAME = 93;
 
 function toBeShrunk(plan: Plan): Plan {
   const name = /-shrunk$/.test(plan.name) ? plan.name : `${plan.name.slice(0, LONGEST_NAME)}-shrunk`;
-  // What an exploration may vary is fixed in what it found.
+  // Drop `explore`: a plan found by exploration already has concrete values.
   const { explore: _, ...fixed } = plan;
   const smaller: Plan = { ...fixed, name, expect: 'invalid', onViolation: 'stop', require: { okOps: 1 } };
   if (!isInLockstep(plan)) return { ...smaller, host: 'sim' };

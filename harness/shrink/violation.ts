@@ -1,10 +1,9 @@
 /**
- * What kind of violation a run shows. A failure may only be made smaller as the failure it is: a plan that
- * loses acknowledged writes must not end up as one that answers from nowhere, which another defect would
- * explain. So each candidate is held against the kind of the first: the checker that objects, and what it
- * objects to, as far as its findings tell.
+ * Classifies violations. Shrinking must preserve the kind of failure: a plan that loses acknowledged writes must not
+ * become one that reads unwritten values, which indicates a different bug. Each candidate is therefore compared with
+ * the original run by checker and, if the details allow, by kind of anomaly.
  *
- * `unknown` is none: a check that ran out of time, or a run without traffic, shows nothing.
+ * `unknown` is not a violation: a check that timed out, or a run without traffic, proves nothing.
  */
 import type { InvariantsDetails } from '../../checkers/invariants/invariants.ts';
 import type { LinearizableDetails, OperationDetails } from '../../checkers/linearizable/linearizable.ts';
@@ -14,14 +13,14 @@ import type { Simulated } from '../runner/run-in-memory.ts';
 
 export interface Violation {
   readonly checker: string;
-  /** In words of the checker's findings; sorted. Empty where they say no more than that it is one. */
+  /** Sorted anomaly names from the checker's details. Empty if the details do not name any. */
   readonly kinds: readonly string[];
 }
 
-/** What checkers of whole collections list as wrong, by the names of their findings. */
+/** Fields under which the collection checkers list anomalies in their details. */
 const WRONG = ['lost', 'unexpected', 'phantom', 'duplicated', 'refused', 'stale', 'early', 'order', 'errors'];
 
-/** One for each check that found the history invalid, in the order of the checks. */
+/** Returns one violation per check that found the history invalid, in check order. */
 export function violationsOf(run: Pick<Simulated, 'checks' | 'history'>): readonly Violation[] {
   return run.checks.flatMap(({ checker, verdict, details }) => {
     if (verdict !== 'invalid') return [];
@@ -29,7 +28,7 @@ export function violationsOf(run: Pick<Simulated, 'checks' | 'history'>): readon
   });
 }
 
-/** `linearizable` and `invariants` document their details so. */
+/** The casts follow the documented details of `linearizable` and `invariants`. */
 function kindsOf(checker: string, details: Json, history: readonly Op[]): readonly string[] {
   switch (checker) {
     case 'linearizable':
@@ -65,12 +64,9 @@ export function violationText({ checker, kinds }: Violation): string {
 }
 
 /**
- * Of keys without a linearization:
- *
- *  - `phantom`: an answer has what no client ever asked to write to that key;
- *  - `twice`: an answer has one append more than once;
- *  - `order`: all of it was written, but no order of the operations explains the answers: a lost write,
- *    a stale read, a cas that should have failed.
+ * Classifies the keys that are not linearizable. `phantom`: a result contains a value that no client tried to write to
+ * that key. `twice`: a result contains an append more than once. `order`: all values were written, but no order of the
+ * operations explains the results (a lost write, a stale read, a cas that should have failed).
  */
 function orderKinds(details: LinearizableDetails | null, history: readonly Op[]): string[] {
   const kinds = (details?.keys ?? []).flatMap(({ key, verdict, counterexample }) => {
@@ -78,7 +74,7 @@ function orderKinds(details: LinearizableDetails | null, history: readonly Op[])
     const blocked = counterexample.operations.find(({ invoke }) => invoke === counterexample.blocked);
     return blocked === undefined ? [] : [kindOf(blocked, key, history)];
   });
-  // A checker that gives no counterexample says no more than that there is none.
+  // Without a counterexample, all that is known is that no valid order exists.
   return kinds.length > 0 ? kinds : ['order'];
 }
 
@@ -94,7 +90,7 @@ function kindOf({ result }: OperationDetails, key: string, history: readonly Op[
   return [...seen].some(([token, times]) => times > asked.get(token)!) ? 'twice' : 'order';
 }
 
-/** The scalars in a value; of a text the words, as an append adds one to those that were there. */
+/** Returns the scalars in a value. Strings are split into words, since each append adds one word. */
 function tokens(value: Json | undefined): string[] {
   if (value === null || value === undefined) return [];
   if (typeof value === 'string') return value.split(' ').filter((word) => word !== '');
@@ -102,7 +98,7 @@ function tokens(value: Json | undefined): string[] {
   return Object.values(value).flatMap(tokens);
 }
 
-/** Whether something is listed under this name, in the findings or of one of the objects that they tell of. */
+/** Returns whether `details` has a non-empty field called `name`, at any depth. */
 function lists(details: Json, name: string): boolean {
   if (typeof details !== 'object' || details === null) return false;
   return Object.entries(details).some(
@@ -110,7 +106,7 @@ function lists(details: Json, name: string): boolean {
   );
 }
 
-/** Findings are listed with their count, or null where there are none. */
+/** Returns whether a field lists any anomaly. An empty field is null or has a `count` of 0. */
 function isSome(value: Json): boolean {
   if (typeof value !== 'object' || value === null) return false;
   return !('count' in value) || value.count !== 0;

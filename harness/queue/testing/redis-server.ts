@@ -1,4 +1,4 @@
-/** A Redis server of a test's own, on a loopback port of its own. */
+/** Starts a private Redis server for a test, on a free loopback port. */
 import { execa } from 'execa';
 import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -6,7 +6,7 @@ import { createServer, type AddressInfo } from 'node:net';
 import { createInterface } from 'node:readline';
 
 export const hasRedis = spawnSync('redis-server', ['--version']).status === 0;
-/** Part of the name of tests that need one. */
+/** Suffix for the names of tests that need Redis. */
 export const needsRedis = hasRedis
   ? 'on Redis'
   : 'left out: no redis-server here (apt-get install redis-server)';
@@ -18,7 +18,7 @@ export interface TestServer {
   end(): Promise<void>;
 }
 
-/** `folder`: for its files; it is the test's to remove. */
+/** `folder` holds the server's files. The test must remove it. */
 export async function startRedis(folder: string, ...settings: readonly string[]): Promise<TestServer> {
   const probe = createServer().listen(0, '127.0.0.1');
   await once(probe, 'listening');

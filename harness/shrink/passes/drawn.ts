@@ -1,25 +1,21 @@
-/**
- * For a failure that can't be listed operation by operation: less of what its operations and faults are
- * drawn from.
- */
+/** Passes for plans whose operations and faults are still generated: they reduce the generator's parameters. */
 import type { Plan } from '../../plan/index.ts';
 import { isExplicit, explicitPlan } from '../explicit.ts';
 import type { Pass } from '../failing.ts';
 import { fewer, firstOf } from './fewer.ts';
 
-/** Runs are tried that last as long as the violation took by this, the shortest first. */
+/** Divisors of the plan's duration to try, shortest run first. */
 const SHARES = [16, 8, 4];
-/** At each of these lengths this much of that time is spent, over several seeds. */
+/** Total time simulated per divisor across seeds, as a multiple of the plan's duration. */
 const SPENT = 2;
-/** A violation that shows as soon as this is not worth looking for again, ms. */
+/** Duration in ms below which no faster seed is searched for. */
 const SOON = 3000;
-/** A smaller load gets so many seeds. */
+/** Number of seeds to try for each smaller load. */
 const TRIES = 4;
 
 /**
- * What takes a minute to show in one run shows in a second of another: the same plan, for a shorter time,
- * under other seeds. A rare failure is about as likely in sixteen short runs as in one that lasts as long,
- * and everything after this is cheaper by as much.
+ * Tries shorter runs of the same plan with other seeds. A rare failure is about as likely in sixteen short runs as in
+ * one run of the same total length, and a shorter run makes all later passes cheaper.
  */
 export const sooner: Pass = {
   name: 'a seed that fails sooner',
@@ -38,7 +34,7 @@ export const sooner: Pass = {
   },
 };
 
-/** Every operation and fault with its time, as they were drawn. */
+/** Replaces generated operations and faults with explicit lists. */
 export const listedOneByOne: Pass = {
   name: 'listed one by one',
   async shrink(from, attempt) {
@@ -54,7 +50,7 @@ export const fewerLanes: Pass = {
       : fewer(from, from.plan.nemesis, attempt, (plan, nemesis) => ({ ...plan, nemesis })),
 };
 
-/** Fewer clients, fewer keys, and a lower rate, by halves; another draw each time, so a few of each. */
+/** Repeatedly halves the rate, clients and keys. Each change alters the generated load, so several seeds are tried. */
 export const lessLoad: Pass = {
   name: 'less load',
   async shrink(from, attempt) {
@@ -75,7 +71,7 @@ export const lessLoad: Pass = {
   },
 };
 
-/** As it is, and under the next seeds. */
+/** Returns `count` plans: the original, then copies with the following seeds. */
 function underSeeds(plan: Plan, count: number): Plan[] {
   return Array.from({ length: count }, (_, nth) =>
     nth === 0 ? plan : { ...plan, seed: (plan.seed + nth) % 2 ** 32, seeds: {} },

@@ -1,11 +1,11 @@
-/** Fewer faults, shorter ones, and such as hit fewer nodes and links. */
+/** Passes that remove faults, shorten them, and reduce the nodes and links that they affect. */
 import type { Link } from '../../../nemesis/host.ts';
 import { pairedLinks, type Plan } from '../../plan/index.ts';
 import { withEffect, withSchedule, type Fault } from '../change.ts';
 import type { Failing, Pass } from '../failing.ts';
 import { fewer, firstOf } from './fewer.ts';
 
-/** Below that a shorter fault is no easier to read, ms. */
+/** Duration in ms below which shortening a fault does not help the reader. */
 const SHORT = 10;
 
 const listed = ({ schedule }: Plan): readonly Fault[] => schedule ?? [];
@@ -34,7 +34,7 @@ export const shorterFaults: Pass = {
     }),
 };
 
-/** What is hit, as few of it as will do: both ways of a link at once, then nodes and links one by one. */
+/** Minimizes each fault's targets: nodes, or links (first in bidirectional pairs, then individually). */
 export const simplerFaults: Pass = {
   name: 'simpler faults',
   shrink: (from, attempt) =>
@@ -62,10 +62,10 @@ export const simplerFaults: Pass = {
     }),
 };
 
-/** A fault that hits nothing is none. */
+/** A fault needs at least one target. */
 const ONE = { atLeast: 1 };
 
-/** One fault after the other, from the last: what it gets is what became of those behind it. */
+/** Applies `shrink` to each fault from last to first, passing on the best result so far. */
 async function each(
   from: Failing,
   shrink: (best: Failing, index: number) => Promise<Failing>,

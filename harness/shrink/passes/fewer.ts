@@ -1,12 +1,12 @@
-/** The step that most passes share: a list in a plan, made shorter while the plan still fails. */
+/** Helpers shared by most passes: shorten a list in a plan while the plan still fails. */
 import type { Plan } from '../../plan/index.ts';
 import { ddmin } from '../ddmin.ts';
 import type { Attempt, Failing } from '../failing.ts';
 
-/** A coarse pass takes a list apart into so many pieces at most. */
+/** Maximum number of chunks into which a coarse pass splits a list. */
 const PIECES = 8;
 
-/** `put` puts what is kept of `items` into the plan as it is by then. */
+/** Minimizes `items` by delta debugging. `put` writes the kept items into the best plan so far. */
 export async function fewer<T>(
   from: Failing,
   items: readonly T[],
@@ -25,7 +25,7 @@ export async function fewer<T>(
   return best;
 }
 
-/** The first of these that still fails. */
+/** Returns the first candidate that still fails. */
 export async function firstOf(
   from: Failing,
   candidates: Iterable<Plan>,

@@ -1,10 +1,10 @@
-/** Fewer nodes. Two at a time first: of five a majority is three, of four as well, and of three it is two. */
+/** Removes nodes, trying pairs first: a majority is three for both five and four nodes, but two for three nodes. */
 import { nodeNames } from '../../plan/index.ts';
 import { withoutNodes } from '../change.ts';
 import type { Failing, Pass } from '../failing.ts';
 import { firstOf } from './fewer.ts';
 
-/** `least` nodes are what the system needs. */
+/** `least` is the system's minimum number of nodes. */
 export const fewerNodes = (least: number): Pass => ({
   name: 'fewer nodes',
   async shrink(from, attempt) {

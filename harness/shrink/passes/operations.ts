@@ -1,4 +1,4 @@
-/** Fewer operations, fewer clients that invoke them, fewer keys that they are on. */
+/** Passes that remove operations, clients and keys. */
 import type { LinearizableDetails } from '../../../checkers/linearizable/linearizable.ts';
 import type { EverywhereDetails } from '../../../checkers/objects/everywhere.ts';
 import type { Plan, PlanOperation } from '../../plan/index.ts';
@@ -9,7 +9,7 @@ import { fewer, firstOf } from './fewer.ts';
 
 const listed = ({ workload }: Plan): readonly PlanOperation[] => workload.operations ?? [];
 
-/** Nothing that comes after the violation has a part in it. */
+/** Removes the operations and faults after the violation, which cannot have caused it. */
 export const untilViolation: Pass = {
   name: 'what came after the violation',
   async shrink(from, attempt) {
@@ -27,7 +27,7 @@ export const untilViolation: Pass = {
   },
 };
 
-/** The counterexample names the few operations that prove it; at times they also bring it about. */
+/** Keeps only the counterexample's operations, or their keys. These sometimes suffice to cause the violation. */
 export const counterexample: Pass = {
   name: 'all but the counterexample',
   async shrink(from, attempt) {
@@ -45,11 +45,11 @@ export const counterexample: Pass = {
   },
 };
 
-/** With more operations than this a client or a key more or less is not worth an attempt. */
+/** Above this many operations, clients and keys are only removed in coarse chunks. */
 const MUCH = 200;
 const isMuch = (plan: Plan): boolean => listed(plan).length > MUCH;
 
-/** Every second one, and every second of those: the same things happen, with less going on between them. */
+/** Repeatedly removes every second operation, which thins the load but keeps its shape. */
 export const thinned: Pass = {
   name: 'every second operation',
   async shrink(from, attempt) {
@@ -105,7 +105,7 @@ export const fewerOperations: Pass = {
   shrink: (from, attempt) => fewer(from, listed(from.plan), attempt, withOperations),
 };
 
-/** What two clients did is done by one, each operation as soon as the one before it is over. */
+/** Merges clients, so that one client runs the operations of two in sequence. */
 export const mergedClients: Pass = {
   name: 'clients in one',
   async shrink(from, attempt) {
@@ -128,9 +128,9 @@ export const mergedClients: Pass = {
 };
 
 /**
- * Clients from 0 and keys from k1 on, without gaps: what is not used is not there. Every key is read in the
- * end, and every client starts with a node of its own, so at times they matter all the same: then one kind
- * alone, or half of the clients.
+ * Removes unused clients and keys, and renumbers from client 0 and key k1. Unused ones can still matter, since every
+ * key gets a final read and each client starts on its own node. The fallbacks therefore remove only keys, only clients,
+ * or only some of them.
  */
 export const noGaps: Pass = {
   name: 'unused clients and keys',
@@ -158,7 +158,7 @@ export const noGaps: Pass = {
   },
 };
 
-/** ms since the load started; undefined where the findings don't say when. */
+/** Returns the time of the violation in ms since the load started, or undefined if the check does not report it. */
 function violatedAt(failing: Failing): number | undefined {
   const broken = detailsOf(failing.run.checks)?.keys.find(({ verdict }) => verdict === 'invalid');
   const blocked = broken?.counterexample?.operations.find(
@@ -167,10 +167,10 @@ function violatedAt(failing: Failing): number | undefined {
   return blocked?.completed == null ? undefined : listedTime(failing, blocked.completed);
 }
 
-/** The listed operations that the first counterexample is made of, or the one of which the result was lost. */
+/** Returns the listed operations of the first counterexample, or the operation that added a lost element. */
 function provingOf({ plan, run }: Failing): readonly PlanOperation[] {
   const everywhere = run.checks.find(({ checker }) => checker === 'everywhere')?.details;
-  // This checker, too, documents its details so.
+  // The checker documents this type for its details.
   const lost = (everywhere as unknown as EverywhereDetails | null | undefined)?.lost.first[0];
   if (lost !== undefined)
     return listed(plan).filter(
@@ -186,7 +186,7 @@ function provingOf({ plan, run }: Failing): readonly PlanOperation[] {
   }
   const broken = detailsOf(run.checks)?.keys.find(({ verdict }) => verdict === 'invalid');
   const invocations = broken?.counterexample?.operations ?? [];
-  // A value is mostly written once; where it is not, one operation too many does no harm.
+  // Values are usually unique. If not, matching an extra operation is harmless.
   const isProving = ({ f, key, value }: PlanOperation): boolean =>
     (key ?? '') === broken?.key &&
     invocations.some(
@@ -197,7 +197,7 @@ function provingOf({ plan, run }: Failing): readonly PlanOperation[] {
 
 function detailsOf(checks: Failing['run']['checks']): LinearizableDetails | undefined {
   const found = checks.find(({ checker, verdict }) => checker === 'linearizable' && verdict === 'invalid');
-  // The checker documents its details so.
+  // The checker documents this type for its details.
   return (found?.details ?? undefined) as unknown as LinearizableDetails | undefined;
 }
 

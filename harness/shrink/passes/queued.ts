@@ -1,6 +1,6 @@
 /**
- * Operations that wait for one another: a client makes its next one when the one before is over. With one of them
- * gone those after it come sooner, and a fault at its old time misses what it hit. So the faults move up as well.
+ * Removes operations and moves the faults earlier to match. A client runs its operations in sequence, so removing one
+ * starts the later ones sooner, and a fault at its old time would miss them.
  */
 import { Pairing } from '../../../checkers/pairing.ts';
 import type { PlanOperation } from '../../plan/index.ts';
@@ -18,7 +18,7 @@ export const fewerQueued: Pass = {
     if (took.size === 0) return from;
     return fewer(from, plan.workload.operations, attempt, ({ seeds }, kept) => {
       const left = new Set(kept);
-      /** By client: how much sooner it is done. */
+      /** Time saved per client, in ms. */
       const spared = new Map<number, number>();
       for (const [operation, duration] of took)
         if (!left.has(operation))
@@ -29,7 +29,7 @@ export const fewerQueued: Pass = {
   },
 };
 
-/** Of the listed operations that were over by then, ms: how long each took. */
+/** Returns the durations in ms of the listed operations that completed by `moment`. */
 function durationsBefore(moment: number, failing: Failing): ReadonlyMap<PlanOperation, number> {
   const durations = new Map<PlanOperation, number>();
   const waiting = [...(failing.plan.workload.operations ?? [])];
@@ -39,7 +39,7 @@ function durationsBefore(moment: number, failing: Failing): ReadonlyMap<PlanOper
     if (paired?.kind !== 'completed') continue;
     const { invocation, completion } = paired;
     if (listedTime(failing, completion.time)! > moment) break;
-    // Which of several alike it was makes no difference.
+    // Identical operations are interchangeable, so take the first match.
     const at = waiting.findIndex(
       ({ f, key, value }) =>
         f === invocation.f &&

@@ -1,10 +1,10 @@
-/** Settings as plain as they can be: defaults, a network without surprises, only the checks that matter. */
+/** Passes that simplify settings: default options, a reliable network, and only the relevant check. */
 import type { OptionSpec } from '../../../systems/contract.ts';
 import type { CheckName, Plan } from '../../plan/index.ts';
 import type { Failing, Pass } from '../failing.ts';
 import { fewer, firstOf } from './fewer.ts';
 
-/** A message always takes this long, and an fsync too, ms. */
+/** Constant message latency and fsync time, in ms. */
 const STEADY = { min: 1, max: 1 };
 
 export const defaultOptions = (options: { readonly [name: string]: OptionSpec }): Pass => ({
@@ -30,7 +30,7 @@ export const defaultOptions = (options: { readonly [name: string]: OptionSpec })
 });
 
 /**
- * Counts that are not what they usually are, as low as they go: a snapshot every ten entries needs fewer
+ * Lowers count options that differ from their defaults. For example, a snapshot every ten entries needs fewer
  * operations than one every fifty.
  */
 export const lowCounts = (options: { readonly [name: string]: OptionSpec }): Pass => ({
@@ -60,7 +60,7 @@ function halves(value: number): number[] {
   return [8, 4, 2].map((share) => Math.floor(value / share));
 }
 
-/** A seeded bug that has no part in it. One always stays: without any the violation is another one. */
+/** Removes irrelevant seeded bugs. Keeps at least one, since a violation without any would be a different one. */
 export const fewerBugs: Pass = {
   name: 'fewer bugs',
   shrink: (from, attempt) =>
@@ -73,7 +73,7 @@ export const fewerBugs: Pass = {
     ),
 };
 
-/** All of it steady and whole, else as much of that as goes. */
+/** Makes the network reliable and latencies constant, all at once or else one setting at a time. */
 export const plainNetwork: Pass = {
   name: 'a plain network',
   async shrink(from, attempt) {
@@ -93,7 +93,7 @@ export const plainNetwork: Pass = {
   },
 };
 
-/** Only the check that objects, where the plan asks for it; the default wait for an answer. */
+/** Keeps only the failing check, if the plan lists it. */
 export const onlyCheck = (check: string): Pass => ({
   name: 'other checks',
   async shrink(from, attempt) {

@@ -1,4 +1,4 @@
-/** Transactions with fewer steps. */
+/** Removes steps from transactions. */
 import type { Json } from '../../../history/op.ts';
 import { withOperations } from '../change.ts';
 import type { Pass } from '../failing.ts';

@@ -1,17 +1,17 @@
-/** Less waiting: what happens comes as early as it may, at round times, and the run ends with it. */
+/** Passes that remove idle time: move events earlier, round their times, and end the run after the last event. */
 import { nanoseconds, type Plan } from '../../plan/index.ts';
 import { earlier, fits, momentsOf, withTimes } from '../change.ts';
 import type { Failing, Pass } from '../failing.ts';
 import { firstOf } from './fewer.ts';
 
-/** A gap that is not worth an attempt, ms. */
+/** Gaps shorter than this many ms are not worth an attempt. */
 const SMALL = 5;
-/** Times are rounded to so many ms, the coarsest first. */
+/** Rounding units in ms, coarsest first. */
 const GRIDS = [100, 50, 10, 1];
-/** How much longer a run lasts than the last that is listed, ms. */
+/** Margins to try between the last listed event and the end of the run, in ms. */
 const MARGINS = [1, 100, 1000];
 
-/** The run was ended for the violation, so what it would have lasted beyond that is for nothing. */
+/** Cuts the plan's duration to the time at which the violation stopped the run. */
 export const endsWithViolation: Pass = {
   name: 'what came after the violation',
   async shrink(from, attempt) {
@@ -22,8 +22,8 @@ export const endsWithViolation: Pass = {
 };
 
 /**
- * Between any two moments, and before the first: nothing if that fails, else half, and half of that. Only gaps
- * that are at least this share of the run.
+ * Closes the gaps between events and before the first event, or else removes a half, a quarter or an eighth of a gap.
+ * Skips reductions smaller than the fraction `least` of the run.
  */
 export const closedGaps = (least = 0): Pass => ({
   name: 'gaps',
@@ -42,7 +42,7 @@ export const closedGaps = (least = 0): Pass => ({
         const closer = fits(candidate) ? await attempt(candidate) : undefined;
         if (closer === undefined) share /= 2;
         else best = closer;
-        // Two moments that have become one are one: what follows has moved up.
+        // The two times have merged, so the next one now has this index.
         if (closer !== undefined && share === 1) {
           index--;
           break;
@@ -53,7 +53,7 @@ export const closedGaps = (least = 0): Pass => ({
   },
 });
 
-/** The run lasts as long as what is listed. */
+/** Ends the run as soon as possible after the last listed event. */
 export const shorterRun: Pass = {
   name: 'a shorter run',
   async shrink(from, attempt) {
@@ -74,7 +74,7 @@ export const shorterRun: Pass = {
   },
 };
 
-/** All of them at once on one grid, else each on the coarsest that it can be on. */
+/** Rounds all times down to one unit, then each time to the coarsest unit with which the plan still fails. */
 export const roundTimes: Pass = {
   name: 'round times',
   async shrink(from, attempt) {

@@ -1,4 +1,4 @@
-/** Plans and runs for the tests of shrinking: what fails is what a test says fails. */
+/** Plans and fake runs for shrinking tests. Each test decides which plans fail. */
 import type { Plan, PlanOperation } from '../../plan/index.ts';
 import { scheduledFault } from '../../plan/index.ts';
 import type { Simulated } from '../../runner/run-in-memory.ts';
@@ -14,7 +14,7 @@ export const operation = (at: number, client: number, key: string, value = `v${a
   value,
 });
 
-/** Both ways between each two of these. */
+/** Returns a partition that cuts both directions between each pair, such as `n1-n2`. */
 export function cut(at: number, until: number, ...pairs: string[]): Fault {
   const links = pairs.flatMap((pair) => {
     const [from, to] = pair.split('-');
@@ -78,7 +78,7 @@ export function planOf({
   };
 }
 
-/** What a run of a plan comes to, with a checker's word on it and no more. */
+/** Returns a fake run that contains only a checker's verdict. */
 export function runOf(
   plan: Plan,
   verdict: 'valid' | 'invalid' | 'unknown',
@@ -97,7 +97,7 @@ export function runOf(
   };
 }
 
-/** For a pass alone: an attempt that fails where the test says so, and all that was tried. */
+/** Returns an `Attempt` that fails according to `fails`, and the list of plans tried, for testing one pass. */
 export function attempts(fails: (plan: Plan) => boolean): { attempt: Attempt; tried: Plan[] } {
   const tried: Plan[] = [];
   return {
