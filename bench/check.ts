@@ -1,8 +1,6 @@
 /**
- * `npm run bench:check`: the checker's time and memory, case by case. Cases named `faultline check: …` are timed
- * from the command to the verdict; the others time the search alone. Figures are medians.
- *
- *     npm run bench:check -- --only '^faultline check' --peer ./my-checker
+ * `npm run bench:check`: the checker's time and memory, case by case. Cases named `faultline check: …` are timed from
+ * the command to the verdict; the others time the search alone. Figures are medians.
  */
 import { Command, InvalidArgumentError } from 'commander';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
@@ -54,7 +52,7 @@ await new Command('bench:check')
 
 async function bench(options: BenchOptions): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'bench-check-'));
-  // Whatever ends this process, an interrupt included: histories are large, and no program is left running.
+  // Clean up on any exit, including an interrupt: histories are large, and no child process may be left running.
   process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(130));
 

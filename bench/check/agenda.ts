@@ -1,6 +1,6 @@
 /**
- * What is still to happen in virtual time: a binary heap ordered by (time, insertion), so that the order
- * of what falls on one moment is that in which it was planned, the same in every run.
+ * Event queue for virtual time: a binary heap ordered by (time, insertion order), so that simultaneous events have a
+ * deterministic order.
  */
 interface Planned<T> {
   readonly at: number;
@@ -24,7 +24,7 @@ export class Agenda<T> {
     this.#heap[hole] = entry;
   }
 
-  /** What comes first, taken out; undefined when there is nothing left. */
+  /** Removes and returns the earliest event, or undefined if the queue is empty. */
   next(): Planned<T> | undefined {
     const first = this.#heap[0];
     const last = this.#heap.pop();

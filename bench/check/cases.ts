@@ -1,22 +1,19 @@
-/**
- * What is measured, and what each figure should be. Histories are fixed by their options: every
- * machine gets the same files.
- */
+/** Benchmark cases and their goals. Histories are deterministic, so every machine checks the same files. */
 import type { Traffic } from './simulate.ts';
 
-/** Every figure has a bound: at most, or, where it says so, at least. */
+/** Goals are upper bounds unless stated otherwise. */
 export interface Goals {
-  /** Warm. */
+  /** Time of a warm check. */
   readonly seconds?: number;
-  /** What the check adds to the size of the process that holds the history. */
+  /** Memory that the check adds to a process that already holds the history. */
   readonly megabytes?: number;
-  /** With its counterexample. */
+  /** Time including the counterexample. */
   readonly explainedSeconds?: number;
-  /** Operations of the counterexample. */
+  /** Number of operations in the counterexample. */
   readonly counterexample?: number;
-  /** At least this share of the histories decided, 0 to 1. */
+  /** Minimum fraction of histories decided, from 0 to 1. */
   readonly decided?: number;
-  /** At least; an operation is two. */
+  /** Minimum throughput. Each operation is two events. */
   readonly eventsPerSecond?: number;
 }
 
@@ -28,29 +25,29 @@ interface Named {
 export interface File {
   readonly model: 'register' | 'kv' | 'queue' | 'set';
   readonly traffic: Traffic;
-  /** Where in the history a read is spoilt, as a share of its length. */
+  /** Position of an injected stale read, as a fraction of the history's length. */
   readonly stale?: number;
 }
 
-/** One history, checked in one process again and again. */
+/** Checks one history repeatedly in one process. */
 export interface CheckCase extends Named {
   readonly kind: 'check';
   readonly file: File;
   readonly algorithm?: 'general';
-  /** Event by event. */
+  /** Use the online checker, one event at a time. */
   readonly online?: boolean;
-  /** From an array of operations: to read, validate and split them is timed as well. */
+  /** Check an array of operations, so that reading, validating and partitioning are timed too. */
   readonly plain?: boolean;
 }
 
-/** How many of several histories are decided in time. */
+/** Counts how many of several histories are decided within the time limit. */
 export interface ShareCase extends Named {
   readonly kind: 'share';
   readonly files: readonly File[];
   readonly seconds: number;
 }
 
-/** The command that users run, reading included. */
+/** Times the `faultline check` command, including reading the file. */
 export interface CommandCase extends Named {
   readonly kind: 'command';
   readonly file: File;
@@ -62,11 +59,11 @@ const MILLION = 1_000_000;
 const REGISTER = { read: 2, write: 1, cas: 1 };
 const KV = { get: 2, put: 1, cas: 1 };
 const APPENDS = { get: 5, put: 2, append: 2, cas: 1 };
-/** A key is overwritten so seldom that its value grows to dozens of appends. */
+/** Puts are so rare that a value grows to dozens of appends. */
 const LONG_APPENDS = { get: 50, put: 1, append: 49 };
 
 const QUEUE = { enqueue: 1, dequeue: 1 };
-/** A read shows all there is, so there are few. */
+/** Reads are rare, because each returns the whole set. */
 const SET = { add: 1999, read: 1 };
 
 type Store = Pick<Traffic, 'operations' | 'clients' | 'unknown'> & Partial<Traffic>;
@@ -194,7 +191,7 @@ export const cases: readonly Case[] = [
     check(collection(model, { clients: 20, unknown: 0, operations: 100_000 }), { seconds: 2 }),
   ),
 
-  // The second is ten times as long as the first: what an online check holds must not be.
+  // The second history is ten times as long, but the online check's memory must not grow with it.
   online(kv({ keys: 10, clients: 10, unknown: 0.01, operations: 10_000 }), {}),
   online(kv({ keys: 10, clients: 10, unknown: 0.01, operations: 100_000 })),
   online(kv({ keys: 100, clients: 50, unknown: 0, operations: 100_000 })),
@@ -211,12 +208,12 @@ export const cases: readonly Case[] = [
   command(kv({ keys: 10_000, clients: 10, unknown: 0, operations: 100_000 }), {}),
   command(kv({ keys: 100, clients: 10, unknown: 0, operations: 500_000 }), {}),
   command(kv({ keys: 100, clients: 10, unknown: 0, operations: MILLION }), { seconds: 4 }),
-  // Ten times as many take ten times as long, with one key or a key for every few operations.
+  // Time should scale linearly, with one key or with a key for every few operations.
   command(register({ clients: 20, unknown: 0, operations: 10 * MILLION, values: 'unique' }), { seconds: 40 }),
   ...[100, MILLION].map((keys) =>
     command(kv({ keys, clients: 20, unknown: 0, operations: 10 * MILLION }), { seconds: 150 }),
   ),
-  // A soak. Its history takes 6 GB of disk.
+  // A soak test. Its history takes 6 GB of disk.
   command(
     { ...kv({ keys: 5, clients: 10, unknown: 0.001, operations: 30 * MILLION }), stale: 0.99 },
     { megabytes: 1000 },

@@ -7,7 +7,7 @@ import type { Round } from './round.ts';
 
 const MAIN = fileURLToPath(new URL('../../harness/cli/main.js', import.meta.url));
 const LOOK_EVERY_MS = 20;
-/** By exit code. */
+/** Verdicts indexed by exit code. */
 const VERDICTS = ['valid', 'invalid'] as const;
 
 export function runCheckCommand(history: string, workload: string): Promise<Round> {

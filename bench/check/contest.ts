@@ -1,7 +1,6 @@
 /**
- * Runs one of the programs that are measured, alone, and reads what it says of itself (`round.ts`). It is
- * stopped, by its pid, when it says nothing for too long or grows too large: for some histories the
- * search would take all available memory.
+ * Runs a benchmarked program and reads its reports (see `round.ts`). Kills the program if it is silent for too long or
+ * uses too much memory, since the search would exhaust memory on some histories.
  */
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
@@ -9,7 +8,7 @@ import { memoryOf } from './proc.ts';
 import { line, type Loaded, type Round } from './round.ts';
 
 export interface Limits {
-  /** For one check. */
+  /** Time limit per check. */
   readonly seconds: number;
   readonly bytes: number;
 }
@@ -26,13 +25,13 @@ export interface Performance {
   readonly loaded: Loaded | undefined;
   readonly rounds: readonly Round[];
   readonly end: End;
-  /** The largest it was seen. */
+  /** Highest sampled resident memory. */
   readonly peakBytes: number;
 }
 
-/** Reading a large file on a busy machine takes its time. */
+/** Timeout for loading the history, generous for large files on a busy machine. */
 const LOAD_SECONDS = 120;
-/** A program that ends its checks by itself is given this much longer to say so. */
+/** Extra time for a program to report that its own timeout expired. */
 const GRACE_SECONDS = 3;
 const LOOK_EVERY_MS = 50;
 
@@ -85,7 +84,7 @@ function undecided({ reason }: Round, { seconds }: Limits): End {
   return reason === undefined ? { kind: 'timeout', seconds } : { kind: 'undecided', reason };
 }
 
-/** The line that names the error, or the last one. */
+/** Returns the line that names the error, or else the last line. */
 function problemIn(errors: string): string {
   const lines = errors.trim().split('\n');
   return lines.find((line) => /^\w*(Error|panic|fatal)/.test(line)) ?? lines.at(-1)!;

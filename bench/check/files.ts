@@ -1,4 +1,4 @@
-/** The histories as files, each written when it is needed and taken away afterwards, if not to be kept. */
+/** Writes each history to a file on demand, and deletes the file after use unless `keep` is set. */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { File } from './cases.ts';
@@ -20,7 +20,7 @@ export class Files {
     const path = join(this.#folder, `${slugOf(file)}.jsonl`);
     let spoilt = false;
     const history = simulate(file.traffic);
-    // Two ops an operation: its invocation and its completion.
+    // Each operation has two ops: its invocation and its completion.
     const from = Math.floor((file.stale ?? 0) * file.traffic.operations * 2);
     writeHistory(
       path,

@@ -16,41 +16,41 @@ import type { Round } from './round.ts';
 export interface Measured {
   readonly name: string;
   readonly goals: Goals;
-  /** The only one that was to be used. */
+  /** The algorithm that the case forces, if any. */
   readonly algorithm?: CheckCase['algorithm'];
   readonly ours: Figures;
   readonly peer?: Figures;
   /** The peer's wall time divided by Faultline's. */
   readonly times?: number;
-  /** Of several histories. */
+  /** Number of histories decided, for cases with several histories. */
   readonly decided?: { readonly count: number; readonly of: number };
-  /** A verdict that cannot be: the figures are of no interest then. */
+  /** Describes a wrong verdict or a failed run, which makes the measurements meaningless. */
   readonly wrong?: string;
 }
 
-/** Medians. What could not be measured is missing. */
+/** Median measurements. A field is absent if it could not be measured. */
 export interface Figures {
   readonly end: End;
   readonly verdict?: Round['verdict'];
   readonly algorithms?: readonly string[];
   readonly warm?: Figure;
   readonly cold?: Figure;
-  /** Verdict and counterexample, warm. */
+  /** A warm check that also builds the counterexample. */
   readonly explained?: Figure;
   readonly counterexample?: number;
   readonly loadMs?: number;
   readonly operations?: number;
-  /** The largest the process was seen, the history in it. */
+  /** Highest sampled memory of the process, including the history. */
   readonly peakBytes?: number;
-  /** By an online check, when it is through. */
+  /** Memory that an online check retains when it finishes. */
   readonly heldBytes?: number;
 }
 
 export interface Figure {
-  /** By the clock, and of the processors; see `timeOf`. */
+  /** Wall time and CPU time. See `timeOf`. */
   readonly ms: number;
   readonly cpuMs: number;
-  /** Added by the check, and the whole process at most. */
+  /** Memory added by the check, and peak memory of the whole process. */
   readonly addedBytes: number;
   readonly peakBytes: number;
 }
@@ -58,7 +58,7 @@ export interface Figure {
 export interface Means {
   readonly files: Files;
   readonly limits: Limits;
-  /** How often each figure is taken. */
+  /** Number of times to repeat each measurement. */
   readonly times: number;
   /** A shell command that checks a history. */
   readonly peer?: string | undefined;
@@ -66,9 +66,9 @@ export interface Means {
 
 type Command = readonly [string, ...string[]];
 
-/** A check that takes longer is not repeated: what it takes is plain from once. */
+/** A slower check is measured only once, which is accurate enough. */
 const REPEAT_BELOW_MS = 5000;
-/** By what names the package may export them. */
+/** Names under which the package may export each model. */
 const MODELS: Readonly<Record<File['model'], readonly string[]>> = {
   register: ['register'],
   kv: ['kv'],
@@ -106,7 +106,7 @@ function oursOn(
   return [process.execPath, '--expose-gc', OURS, path, JSON.stringify(options)];
 }
 
-/** Fresh processes for the cold figures; the first of them goes on for the warm ones. */
+/** Starts a fresh process for each cold measurement. The first process also takes the warm measurements. */
 async function figures(command: (rounds: number) => Command, { limits, times }: Means): Promise<Figures> {
   const performances: Performance[] = [];
   for (let i = 1; i <= times; i++) {
@@ -121,7 +121,7 @@ async function figures(command: (rounds: number) => Command, { limits, times }: 
   const figure = (phase: Round['phase']): Figure | undefined =>
     medians(all.filter((round) => round.phase === phase));
   return {
-    // One that came to no end says more than another that did.
+    // Report an unfinished run in preference to a finished one.
     end: performances.find(({ end }) => end.kind !== 'finished')?.end ?? { kind: 'finished' },
     verdict: all[0]?.verdict,
     algorithms: all[0]?.algorithms,
@@ -137,9 +137,8 @@ async function figures(command: (rounds: number) => Command, { limits, times }: 
 }
 
 /**
- * Milliseconds, as they would be on an idle machine, at most. On a busy one the clock also counts the work
- * of others, and processor time counts threads that help while the main one works: alone, a check takes
- * no longer than the smaller of the two.
+ * Returns an upper bound in ms for the time on an idle machine: the smaller of wall time, which includes other
+ * processes' work, and CPU time, which includes helper threads.
  */
 export function timeOf({ ms, cpuMs }: Figure): number {
   return Math.min(ms, cpuMs);
@@ -195,7 +194,7 @@ function commandFigures(runs: readonly Round[]): Figures {
   return { end: { kind: 'finished' }, verdict: runs[0]!.verdict, cold };
 }
 
-/** The simulated store is correct, and a spoilt read is a violation: there is no other verdict. */
+/** Verifies the verdicts. The simulated store is correct, so a history is invalid exactly if it has a stale read. */
 function wrongIn({ stale }: File, all: readonly Figures[]): Pick<Measured, 'wrong'> {
   const right = stale === undefined ? 'valid' : 'invalid';
   const other = all.find(({ verdict }) => verdict !== undefined && verdict !== right);

@@ -1,6 +1,5 @@
 /**
- * The objects whose histories are drawn, each in the words of its workload: what a client may ask for,
- * and what a correct object, asked one thing at a time, answers.
+ * Sequential reference implementations of the objects in generated histories, using each workload's operation names.
  */
 import { MISMATCH, type Json } from '../../history/op.ts';
 
@@ -13,18 +12,18 @@ export interface Answer {
 const DONE: Answer = { type: 'ok' };
 const REFUSED: Answer = { type: 'fail', error: MISMATCH };
 
-/** Something that holds a state; `value` is the argument. */
+/** A stateful object. `value` is the operation's argument. */
 export interface Simulated {
   apply(f: string, value: Json | undefined): Answer;
 }
 
-/** What can be asked for these functions. */
+/** Returns an object that supports these operations. */
 export function objectWith(functions: readonly string[]): Simulated {
   if (functions.includes('enqueue')) return new Queue();
   return functions.includes('add') ? new GrowingSet() : new Cell();
 }
 
-/** One key of a store; a register is a store's key in other words. */
+/** A register, or equivalently one key of a store. */
 class Cell implements Simulated {
   #held: Json = null;
 
@@ -53,7 +52,7 @@ class Cell implements Simulated {
   }
 }
 
-/** First in, first out; null is what an empty one answers. */
+/** A FIFO queue. Dequeuing from an empty queue returns null. */
 class Queue implements Simulated {
   readonly #elements: Json[] = [];
 
@@ -64,7 +63,7 @@ class Queue implements Simulated {
   }
 }
 
-/** Added to, and read as a whole. */
+/** A grow-only set. A read returns all elements. */
 class GrowingSet implements Simulated {
   readonly #elements = new Set<Json>();
 

@@ -1,10 +1,10 @@
 /**
- * One of several equal shares of a campaign: what a job of a CI matrix, of a Slurm array or of an indexed Kubernetes Job
- * runs. Shares take turns, so that each has some of every plan and none needs to know how many seeds there will be.
+ * One of several equal parts of a campaign, run by a job in a CI matrix, Slurm array or indexed Kubernetes Job. Work is
+ * assigned round-robin, so each shard gets some of every plan and none needs to know the total number of seeds.
  */
 
 export interface Shard {
-  /** From 1. */
+  /** Counted from 1. */
   readonly index: number;
   readonly of: number;
 }
@@ -12,7 +12,7 @@ export interface Shard {
 export const WHOLE: Shard = { index: 1, of: 1 };
 const MAX_SHARDS = 100_000;
 
-/** Whether a shard has the item at this place, from 0, of all that the campaign has. */
+/** Returns whether the campaign's item at the zero-based index `place` belongs to the shard. */
 export function has({ index, of }: Shard, place: number): boolean {
   return place % of === index - 1;
 }
@@ -25,8 +25,8 @@ type Read = Shard | { readonly problem: string };
 type Environment = { readonly [name: string]: string | undefined };
 
 /**
- * `3/8`; or `auto`, the share of the job that this runs in. Kubernetes does not tell a job how many there are, so there
- * it is `auto/8`.
+ * Parses `3/8`, or `auto`, which reads the shard from the job's environment. Kubernetes does not expose the number of
+ * jobs, so it needs the form `auto/8`.
  */
 export function readShard(text: string, env: Environment): Read {
   const [, index, of] = /^(auto|\d{1,6})(?:\/(\d{1,6}))?$/.exec(text) ?? [];
@@ -44,11 +44,11 @@ function checked(index: number, of: number): Read {
 }
 
 interface Job {
-  /** The variable that it comes from. */
+  /** Name of the environment variable that identifies the job. */
   readonly name: string;
-  /** From 1. */
+  /** Counted from 1. */
   readonly index: number;
-  /** Undefined where the job is not told. */
+  /** Total number of jobs. Undefined if the environment does not provide it. */
   readonly of: number | undefined;
 }
 
@@ -75,18 +75,18 @@ function ofJob(env: Environment, total: number | undefined): Read {
   return checked(job.index, job.of ?? total!);
 }
 
-/** `parallel`: counted from 1. A job without it has only a total, which is 1. */
+/** GitLab's `parallel` jobs count from 1. A job without `parallel` has only a total of 1. */
 function gitlab(env: Environment): Job | { readonly problem: string } | undefined {
   const of = numberIn(env, 'CI_NODE_TOTAL');
   const index = numberIn(env, 'CI_NODE_INDEX');
   if (index === undefined) return of === 1 ? { name: 'CI_NODE_TOTAL', index: 1, of } : undefined;
-  // Some servers use the names and count from 0: the others of their jobs would be shifted by one, unseen.
+  // Some CI servers use the same variables but count from 0, which would silently shift their other jobs by one.
   if (index === 0)
     return { problem: 'CI_NODE_INDEX is 0, and GitLab counts from 1; say which shard this is, as in 1/8' };
   return { name: 'CI_NODE_INDEX', index, of };
 }
 
-/** `--array=1-8`, `0-7` or `0-14:2`: ids start where the array does. */
+/** Supports arrays such as `--array=1-8`, `0-7` or `0-14:2`. Task ids start at the array's lower bound. */
 function slurm(env: Environment): Job | { readonly problem: string } | undefined {
   const name = 'SLURM_ARRAY_TASK_ID';
   const id = numberIn(env, name);
@@ -107,7 +107,7 @@ function slurm(env: Environment): Job | { readonly problem: string } | undefined
   return { name, index: (id - min) / step + 1, of: count };
 }
 
-/** Counted from 0; how many there are is `spec.completions`, which a pod is not told. */
+/** Kubernetes counts from 0, and does not expose the total (`spec.completions`) to the pod. */
 function kubernetes(env: Environment): Job | undefined {
   const name = 'JOB_COMPLETION_INDEX';
   const index = numberIn(env, name);

@@ -1,9 +1,9 @@
 /**
- * What a matrix has to find: every seeded bug of every system, each by its own plan and by a swarm that knows
- * nothing of it but that it is there.
+ * Lists what the matrix must find: every seeded bug of every system, both with the bug's own plan and with a swarm (an
+ * exploration that only has the bug enabled).
  *
- * A bug's own plan is `plans/bugs/<system>/<bug>.yaml`. Its swarm is that plan, where it has a section
- * `explore`; else the one in `plans/explore` whose `explore.finds` names it; else `plans/explore/<system>.yaml`.
+ * A bug's own plan is `plans/bugs/<system>/<bug>.yaml`. Its swarm is that plan if it has an `explore` section,
+ * otherwise the plan in `plans/explore` whose `explore.finds` names the bug, otherwise `plans/explore/<system>.yaml`.
  */
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,14 +13,14 @@ import { bugPlan } from '../plan/bug-plans.ts';
 export interface Aim {
   readonly system: string;
   readonly bug: string;
-  /** Plan files; undefined where there is none. */
+  /** Paths of the bug's own plan and its swarm plan. Undefined if the plan does not exist. */
   readonly own: string | undefined;
   readonly swarm: string | undefined;
-  /** The host that its own plan is for. */
+  /** The host of the bug's own plan. */
   readonly host: HostName | undefined;
 }
 
-/** A swarm over a system that is correct, with no bug switched on. */
+/** An exploration plan for a correct system, with no bug enabled. */
 export interface Swarm {
   readonly system: string;
   readonly file: string;
@@ -31,7 +31,7 @@ export interface Agenda {
   readonly swarms: readonly Swarm[];
 }
 
-/** A plan among those that are read does not hold what it should. */
+/** Thrown if a plan is missing or invalid. */
 export class BadPlan extends Error {
   override readonly name = 'BadPlan';
 }

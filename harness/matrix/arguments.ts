@@ -1,4 +1,4 @@
-/** What `npm run matrix` may be asked: parsed, checked, and with its defaults. */
+/** Parses and validates the options of `npm run matrix`, and applies defaults. */
 import { randomInt } from 'node:crypto';
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
@@ -31,7 +31,7 @@ export type Section = (typeof SECTIONS)[number];
 export interface Arguments {
   readonly help: boolean;
   readonly isAsked: (aim: Pick<Aim, 'system' | 'bug'>) => boolean;
-  /** None given: those of all bugs. */
+  /** Defaults to all systems. */
   readonly systems: readonly string[];
   readonly sections: readonly Section[];
   readonly correct: number;
@@ -45,7 +45,7 @@ export interface Arguments {
   readonly json: boolean;
 }
 
-/** The user's mistake, with what was expected. */
+/** A usage error. The message says what was expected. */
 export class BadArguments extends Error {
   override readonly name = 'BadArguments';
 }

@@ -1,4 +1,4 @@
-/** Many seeds of a correct system, by each of its swarms: none may violate anything or stand still. */
+/** Explores a correct system with one of its swarms. No seed may cause a violation or stall. */
 import { relative } from 'node:path';
 import { explore } from '../explore/explore.ts';
 import { spaceOf } from '../explore/space.ts';

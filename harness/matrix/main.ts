@@ -1,7 +1,7 @@
 /**
- * `npm run matrix`: every seeded bug of every system must be found, from seeds that were not chosen for it, and with
- * `--correct` many seeds of the correct systems must be clean. Leaves `results/matrix/<time>-<seed>.json` and
- * the same as a table in Markdown.
+ * `npm run matrix` verifies that every seeded bug of every system is found from arbitrary seeds and, with `--correct`,
+ * that the correct systems pass many seeds. Writes `results/matrix/<time>-<seed>.json` and a Markdown table of the same
+ * results.
  */
 import { writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
@@ -21,7 +21,7 @@ import { holds, isClean, type CorrectRow, type Matrix, type Row } from './rows.t
 import { look, type SearchOptions } from './search.ts';
 import { matrixTable } from './table.ts';
 
-/** Of one seed. */
+/** Timeout per seed. */
 const SEED_LIMIT_MS = 120_000;
 
 const WAYS: readonly (readonly [section: Section, way: Row['way'], host: Row['host']])[] = [
@@ -78,7 +78,7 @@ async function main(argv: readonly string[]): Promise<number> {
   }
 }
 
-/** Row by row, as asked; what an interruption left unfinished is no row. */
+/** Runs the requested searches in turn. An interrupted search produces no row. */
 async function work(
   { aims, swarms }: Agenda,
   { isAsked, sections, systems, correct }: Arguments,
@@ -131,7 +131,7 @@ function correctLine(row: CorrectRow): string {
   return `${system.padEnd(14)} ${plan}: ${count(seeds)} seeds in ${milliseconds(wall)}, ${count(valid)} valid, ${count(unknown)} proved too little, ${count(invalid)} violations, ${count(failed)} crashed or hung: ${said}`;
 }
 
-/** Gives the JSON file; the table is beside it. */
+/** Writes the JSON file and the Markdown table, and returns the path of the JSON file. */
 function write(matrix: Matrix, out: string, start: Date): string {
   const stamp = start
     .toISOString()
@@ -144,7 +144,7 @@ function write(matrix: Matrix, out: string, start: Date): string {
   return `${base}.json`;
 }
 
-/** A line that is written over; only on a terminal. */
+/** Returns a progress line that updates in place. Prints nothing unless the stream is a terminal outside CI. */
 function progressOf(stream: NodeJS.WriteStream): { tell(text: string): void; clear(): void } {
   const live = stream.isTTY && !process.env['CI'];
   const write = (text: string): void => {

@@ -1,47 +1,47 @@
-/** What a matrix comes to, as data; the table for people is a view of it. */
+/** Result types of the matrix, from which the table is rendered. */
 
-/** How it was looked for: seeds of its own plan, or a swarm that knows nothing of it. */
+/** Search method: seeds of the bug's own plan, or a swarm (exploration). */
 export type Way = 'plan' | 'swarm';
 
-/** How one bug was looked for in one way, and what became of it. */
+/** Result of searching for one bug with one method. */
 export interface Row {
   readonly system: string;
   readonly bug: string;
   readonly way: Way;
   readonly host: 'sim' | 'process';
-  /** The file; null where there is none to look by. */
+  /** Path of the plan used. Null if there is no plan for this method. */
   readonly plan: string | null;
   readonly found: boolean;
-  /** The first seed, and how many until it was found or until there were enough. */
+  /** The first seed, and the number of seeds run until the bug was found or a limit was reached. */
   readonly first: number;
   readonly seeds: number;
   /** Wall ms. */
   readonly wall: number;
-  /** Virtual ms; null where time was real. */
+  /** Virtual time in ms. Null for real processes. */
   readonly virtual: number | null;
-  /** The checks that found the run invalid, by the first such run. */
+  /** The checks that failed in the first invalid run. */
   readonly checkers: readonly string[];
   readonly summary: string | null;
-  /** The plan of the seed that found it. */
+  /** Path of the saved plan of the seed that found the bug. */
   readonly saved: string | null;
 }
 
-/** What became of many seeds of a correct system. */
+/** Result of exploring a correct system. */
 export interface CorrectRow {
   readonly system: string;
   readonly plan: string;
   readonly first: number;
   readonly seeds: number;
   readonly valid: number;
-  /** Proved too little. */
+  /** Seeds with an inconclusive verdict. */
   readonly unknown: number;
-  /** Violations and systems that stood still; each is a false alarm or a bug that was not seeded. */
+  /** Seeds with a violation or a stall. Each is a false positive or an unseeded bug. */
   readonly invalid: number;
-  /** Of the harness: crashed or hung. */
+  /** Seeds in which the harness crashed or hung. */
   readonly failed: number;
   readonly wall: number;
   readonly virtual: number;
-  /** Of those that failed, what the first of each kind says. */
+  /** Summary of the first failure of each kind. */
   readonly summaries: readonly string[];
 }
 
@@ -54,7 +54,7 @@ export interface Matrix {
   readonly correct: readonly CorrectRow[];
 }
 
-/** Everything that was looked for was found, and nothing that is not there. */
+/** Returns whether every bug was found and every correct system passed. */
 export function holds({ bugs, correct }: Pick<Matrix, 'bugs' | 'correct'>): boolean {
   return bugs.every(({ found }) => found) && correct.every(isClean);
 }

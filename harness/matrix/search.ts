@@ -1,6 +1,6 @@
 /**
- * The ways to look for a seeded bug: by seeds of its own plan, simulated on threads or on real processes one
- * by one, and by a swarm. Each ends at the first violation, or when there were enough seeds or time.
+ * Searches for a seeded bug with seeds of its own plan (simulated on threads, or sequentially on real processes) or
+ * with a swarm. A search ends at the first violation, or at the seed or time limit.
  */
 import { relative } from 'node:path';
 import { formatProblems, loadPlan, type Catalogue, type Plan } from '../plan/index.ts';
@@ -18,24 +18,24 @@ export interface SearchOptions {
   readonly catalogue: Catalogue;
   readonly threads: Threads;
   readonly jobs: number;
-  /** Each bug has a first seed of its own, drawn from this one. */
+  /** Base seed from which each search derives its first seed. */
   readonly seed: number;
-  /** At most so many seeds in a simulation, and so many runs on processes. */
+  /** `seeds` limits the simulated seeds, and `tries` the runs on real processes. */
   readonly seeds: number;
   readonly tries: number;
-  /** Nothing is begun after so much wall time for one row, ms. */
+  /** Wall time per row in ms, after which no new run starts. */
   readonly duration: number;
   readonly out: string;
-  /** Gets the plans that found something. */
+  /** Folder for the plans that found a bug. */
   readonly folder: ExplorationFolder;
   readonly signal: AbortSignal;
-  /** Hears how many seeds are over. */
+  /** Called with the number of finished seeds. */
   readonly onSeeds: (seeds: number) => void;
 }
 
 type Found = Pick<Row, 'found' | 'seeds' | 'virtual' | 'checkers' | 'summary' | 'saved'>;
 
-/** One row of the matrix. */
+/** Runs one search and returns its row of the matrix. */
 export async function look(aim: Aim, way: Way, host: Row['host'], options: SearchOptions): Promise<Row> {
   const { system, bug } = aim;
   const first = subSeed(options.seed, `${system}/${bug}/${way}/${host}`) >>> 0;
@@ -63,7 +63,7 @@ export async function look(aim: Aim, way: Way, host: Row['host'], options: Searc
 
 const NOT_FOUND: Found = { found: false, seeds: 0, virtual: 0, checkers: [], summary: null, saved: null };
 
-/** As the file has it, but for the bug, the host and the seed. */
+/** Loads a plan with the bug, host and seed overridden, set to expect a violation and stop at the first one. */
 function planWith(
   file: string,
   { system, bug }: Aim,
@@ -107,7 +107,7 @@ async function bySwarm(plan: Plan, first: number, options: SearchOptions): Promi
   };
 }
 
-/** The plan as it is, with one seed after the other, on all threads. */
+/** Simulates the unchanged plan with consecutive seeds, on all threads. */
 async function bySeeds(plan: Plan, first: number, options: SearchOptions): Promise<Found> {
   const { jobs, threads, signal, onSeeds } = options;
   const deadline = performance.now() + options.duration;
@@ -138,7 +138,7 @@ async function bySeeds(plan: Plan, first: number, options: SearchOptions): Promi
   return { found: true, seeds, virtual, saved, ...seenBy(violation.outcome.problems) };
 }
 
-/** Real processes, one run after the other: they have the machine to themselves. */
+/** Runs the plan on real processes, one run at a time so that runs do not compete for the machine. */
 async function onProcesses(plan: Plan, first: number, options: SearchOptions): Promise<Found> {
   const { signal, onSeeds, out, tries, duration } = options;
   const deadline = performance.now() + duration;
@@ -166,7 +166,7 @@ function seenBy(
   return { checkers: broken.map(({ checker }) => checker), summary: broken[0]?.summary ?? null };
 }
 
-/** Under a name that says which bug it has: one folder holds them all. */
+/** Saves a plan with the bug in its name, since the plans of all bugs share one folder. */
 function save(found: Plan, { name, system }: Plan, { folder }: SearchOptions): string {
   const bugs = system.bugs.filter((bug) => !name.includes(bug));
   const file = folder.savePlan({ ...found, name: [name, ...bugs].join('-').slice(0, 100) });

@@ -1,6 +1,6 @@
 /**
- * A matrix as Markdown, for a README: a table a system, a line a bug, and in each column how many seeds it
- * took to find it that way, how long on the wall's clock, and which checks saw it.
+ * Formats a matrix as Markdown for a README, with a table per system, a row per bug and a column per method. Each cell
+ * shows the number of seeds, the wall time and the checks that found the bug.
  */
 import { basename } from 'node:path';
 import { count, milliseconds } from '../words/text.ts';

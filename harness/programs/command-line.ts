@@ -1,9 +1,9 @@
-/** Words of a command line: split as a shell would, but nothing in them is run, filled in or looked up. */
+/** Splits a command line into words with shell quoting rules, without any expansion or execution. */
 import { z } from 'zod';
 
 const WORD = /[^\s'"\\]+|'[^']*'|"(?:[^"\\]|\\.)*"|\\./gsy;
 
-/** Undefined where a quote is not closed. */
+/** Returns undefined if a quote is not closed. */
 function splitWords(text: string): readonly string[] | undefined {
   const words: string[] = [];
   let at = 0;
@@ -34,7 +34,7 @@ function plain(part: string): string {
   return part.startsWith('\\') ? part.slice(1) : part;
 }
 
-/** The same words again when it is split. */
+/** Quotes and joins words. The inverse of `splitWords`. */
 function joinWords(words: readonly string[]): string {
   return words
     .map((word) => (/^[\w@%+=:,./{}-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`))
@@ -43,7 +43,7 @@ function joinWords(words: readonly string[]): string {
 
 const EXPECTED = 'a command line, or a list of its words';
 
-/** In a plan: one text, or a list of words. */
+/** Schema of a command in a plan: a string or a list of words. */
 export const commandLine = z.codec(
   z.union([z.string(), z.array(z.string())], { error: EXPECTED }),
   z.custom<readonly string[]>(),

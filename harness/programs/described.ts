@@ -1,4 +1,4 @@
-/** A system made of what a plan says of a program (`fields.ts`): the same to everything else as one that ships. */
+/** Builds a system from a plan's program fields (`fields.ts`), with the same interface as a built-in system. */
 import type { NodeId } from '../../systems/contract.ts';
 import type {
   Command,
@@ -21,7 +21,7 @@ const MAX_NODES = 250;
 
 export interface Described extends ProgramFields {
   readonly name: string;
-  /** Absolute. */
+  /** An absolute path. */
   readonly folder: string;
   readonly command: readonly string[];
 }
@@ -74,7 +74,7 @@ function programOf(described: Described): Program {
     const fillings = fillingsFor(node, described);
     return Object.fromEntries(Object.entries(given).map(([name, text]) => [name, fillIn(text, fillings)]));
   };
-  // What is run beside a node is filled in as the command that started it.
+  // Probe and action commands get the same placeholder values as the command that started their node.
   const started = new Map<NodeId, ProgramNode>();
   const beside =
     (runOn: RunOn): RunOn =>
@@ -120,7 +120,7 @@ function programOf(described: Described): Program {
   };
 }
 
-/** What the words in braces stand for, on one node. */
+/** Returns the placeholder values for one node. */
 function fillingsFor(node: ProgramNode, { lists = {}, folder }: Described): Fillings {
   const about = (id: NodeId): Fillings => {
     const host = node.at(id, 0).replace(/:0$/, '');

@@ -1,10 +1,10 @@
-/** Where the programs of a system are on this machine. */
+/** Locates the executables that a system needs. */
 import { accessSync, constants, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { Executable } from '../../systems/program.ts';
 import { Unprepared } from '../hosts/prepare.ts';
 
-/** The path of each, by name. Rejects with `Unprepared` that says how to get what is missing. */
+/** Returns each executable's path by name. Throws `Unprepared` with installation advice if any is missing. */
 export function locate(needs: readonly Executable[], path: string): ReadonlyMap<string, string> {
   const found = new Map<string, string>();
   const missing: Executable[] = [];

@@ -1,6 +1,6 @@
 /**
- * The fields of a plan's `system` that describe a program: how it is started, how to know that it serves and who
- * leads, and how clients talk to it. Their values are data and stay in the run's plan as they are written.
+ * Schema of the `system` fields that describe a program: how to start it, how to detect readiness and the leader, and
+ * how clients connect. The values are plain data and are kept as written in the run's plan.
  */
 import { z } from 'zod';
 import { duration, fields, text } from '../plan/fields.ts';
@@ -29,7 +29,7 @@ const METHODS = ['GET', 'PUT', 'POST', 'DELETE', 'PATCH', 'HEAD'];
 const ENDPOINT = new RegExp(`^(${METHODS.join('|')}) :(\\d{1,5})(/\\S*)$`);
 const REQUEST = new RegExp(`^(${METHODS.join('|')}) (/\\S*)$`);
 
-/** Also the name of a folder. Who begins with `c` is a client. */
+/** Node names are also folder names. `c` followed only by digits is reserved for clients. */
 const NODE_NAME = /^(?!c\d*$)[A-Za-z0-9][A-Za-z0-9_-]{0,31}$/;
 
 const port = z.codec(
@@ -75,7 +75,7 @@ const done = z.union([codes, z.record(z.string().regex(/^\d{3}$/), read)], {
   error: 'an HTTP status, a list of them, or a mapping such as { 200: text, 404: null }',
 });
 
-/** Any JSON, in whose texts fillings are filled in. */
+/** Any JSON value. Placeholders in its strings are expanded. */
 const json = z.json({ error: 'any JSON value' });
 const headers = z.record(z.string(), z.string({ error: 'a string' }), { error: 'a mapping of headers' });
 
@@ -154,7 +154,7 @@ const list = fields({
   join: z.string({ error: 'a string' }).prefault(',').describe('Separator between nodes.'),
 });
 
-/** Beside `name`, `nodes` and `options`, which every system has. */
+/** The fields in addition to `name`, `nodes` and `options`, which every system has. */
 export const programFields = {
   command: commandLine
     .optional()

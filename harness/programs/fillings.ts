@@ -1,11 +1,11 @@
-/** Texts with `{word}` in them, for which something else is put. `{{word}}` stands for `{word}` itself. */
+/** Expands `{word}` placeholders in strings. `{{word}}` yields a literal `{word}`. */
 const FILLING = /\{\{(\w+)\}\}|\{(\w+)\}/g;
 
 export type Fillings = { readonly [word: string]: string };
 
-/** What each node of a program's description can name. */
+/** Placeholders available in a node's description. */
 export const NODE_WORDS = ['node', 'number', 'ip', 'host', 'data', 'folder'] as const;
-/** What a request of a client can name. */
+/** Placeholders available in a client's request. */
 export const REQUEST_WORDS = ['key', 'value', 'old', 'new', 'from', 'to', 'amount'] as const;
 
 export function fillIn(text: string, fillings: Fillings, write = (value: string): string => value): string {
@@ -15,7 +15,7 @@ export function fillIn(text: string, fillings: Fillings, write = (value: string)
   });
 }
 
-/** The words in braces that `text` names. */
+/** Returns the names of the placeholders in `text`. */
 export function wordsIn(text: string): readonly string[] {
   return [...text.matchAll(FILLING)].flatMap(([, , word]) => word ?? []);
 }

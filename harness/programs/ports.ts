@@ -1,4 +1,4 @@
-/** At which ports a program is reached that a plan describes. */
+/** Determines the ports of a program that a plan describes. */
 import { memberOf } from '../../history/json.ts';
 import { programFields } from './fields.ts';
 
@@ -7,7 +7,10 @@ const NAMED = /\{(?:host|ip)\}:(\d{1,5})\b/g;
 /** `GET :8080/status`. */
 const ASKED = /^[A-Z]+ :(\d{1,5})\//;
 
-/** Those that the plan lists; else all that it tells a node, a probe or a client. `system`: also as it is written. */
+/**
+ * Returns the plan's `ports`, or else every port mentioned in its program fields, probes and client. `system` may be
+ * parsed or raw.
+ */
 export function portsOf(system: unknown): readonly number[] {
   if (typeof system !== 'object' || system === null) return [];
   const { ports, ready, client, ...rest } = system as { readonly [field: string]: unknown };

@@ -1,4 +1,4 @@
-/** The system that a plan names, or describes. */
+/** Resolves the system that a plan names or describes. */
 import type { SystemTraits } from '../../systems/contract.ts';
 import { systemNamed } from '../hosts/system.ts';
 import { describedSystem, type Described } from './described.ts';

@@ -1,6 +1,6 @@
 /**
- * The counterexample of a run as people look at it: its operations as intervals of time, and the orders that
- * explain all of them but one, step by step. The report's page and the inspector both draw this.
+ * Prepares a counterexample for the HTML report and the inspector: its operations as time intervals, and the steps of
+ * each order that linearizes all operations but one.
  */
 import type { Model } from 'porcupine-ts';
 import type { KeyDetails, LinearizableDetails } from '../../checkers/linearizable/linearizable.ts';
@@ -11,11 +11,11 @@ import type { RunVerdict } from '../store/verdict.ts';
 import type { Counterexample } from './page/data.ts';
 import { ordersOf } from './steps.ts';
 
-/** Of a large counterexample the last operations are shown, and of long texts the beginning. */
+/** Display limits: the last operations of a large counterexample, and the start of long strings. */
 const MAX_OPERATIONS = 60;
 const MAX_TEXT = 500;
 
-/** Of the key that broke first, or the nth (from 0); undefined where none could be built. Without a model no orders. */
+/** Returns the counterexample of the `nth` invalid key (from 0), if any. Orders are only computed with a `model`. */
 export function counterexampleOf(
   checks: RunVerdict['checks'],
   model: Model | undefined,
@@ -41,25 +41,25 @@ export function counterexampleOf(
       from: invoked / 1e6,
       until: completed === null || complete === null ? null : completed / 1e6,
     })),
-    // Of a part of the operations there is no order.
+    // Orders cannot be shown for a truncated list of operations.
     orders: model === undefined || kept.length < sorted.length ? [] : ordersOf(key.counterexample, model),
   };
 }
 
-/** In the order in which they broke. */
+/** Returns the keys that are not linearizable, in the order in which they failed. */
 export function invalidKeys(checks: RunVerdict['checks']): readonly KeyDetails[] {
   const found = checks.find(({ checker, verdict }) => checker === 'linearizable' && verdict === 'invalid');
-  // The checker documents its details so.
+  // The checker documents this type for its details.
   const keys = (found?.details as unknown as LinearizableDetails | undefined)?.keys ?? [];
   return keys.filter(({ verdict }) => verdict === 'invalid');
 }
 
-/** What the run's operations were held against, by its plan. */
+/** Returns the model that the run's operations were checked against, according to its plan. */
 export async function modelOf(folder: RunFolder): Promise<Model | undefined> {
   // Loaded on demand: `check` imports this module, and most histories have no plan.
   const { catalogueToRead, loadPlan } = await import('../plan/index.ts');
   const loaded = loadPlan(folder.plan, { set: [] }, await catalogueToRead(folder.plan));
-  // A module that a plan names is not loaded: that would run it.
+  // Do not load a workload module named by the plan, since that would execute its code.
   if (!('plan' in loaded) || isSystemPath(loaded.plan.workload.name)) return undefined;
   return workloadOf(loaded.plan.workload).model;
 }

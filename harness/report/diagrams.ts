@@ -1,4 +1,4 @@
-/** The messages of the operations that tell most of a violation, drawn for a report's page. */
+/** Draws message diagrams for the operations most relevant to a violation, for the HTML report. */
 import { formatValue } from '../../history/notation.ts';
 import { drawnWay } from '../messages/drawn.ts';
 import { messagesBeside } from '../messages/recorded.ts';
@@ -8,7 +8,7 @@ import type { Diagram } from './page/data.ts';
 
 const WIDTH = 130;
 
-/** Empty where the run kept no messages of them. */
+/** Returns no diagrams if the run recorded no messages for these operations. */
 export async function diagramsOf(history: string, operations: readonly Asked[]): Promise<readonly Diagram[]> {
   const file = messagesBeside(history);
   if (file === undefined) return [];

@@ -1,4 +1,4 @@
-/** The faults of a history as its report draws them, and what clients got meanwhile. */
+/** Extracts the fault windows for the report, with the client results during each fault. */
 import type { AvailabilityDetails } from '../../checkers/run/availability.ts';
 import { HAND } from '../../nemesis/index.ts';
 import type { Json } from '../../systems/contract.ts';
@@ -8,7 +8,7 @@ import type { FaultWindow } from './page/data.ts';
 
 export function faultsOf(checks: RunVerdict['checks']): readonly FaultWindow[] {
   const details = checks.find(({ checker }) => checker === 'availability')?.details;
-  // So does this one.
+  // The checker documents this type for its details.
   const windows = (details as unknown as AvailabilityDetails | null)?.windows ?? [];
   return windows.map(
     ({ fault, lane, targets, parameters, from, started, until, ok, fail, info, firstOk }) => {

@@ -1,6 +1,6 @@
 /**
- * Runs for GitHub Actions: an annotation for each plan that is not as expected, in the words that the
- * runner reads from a job's output; and a step summary in Markdown.
+ * GitHub Actions reporter: an error annotation (workflow command) for each run with an unexpected result, and a step
+ * summary in Markdown.
  */
 import { printable, printableLine } from '../words/printable.ts';
 import {
@@ -23,12 +23,12 @@ const MARKS: { readonly [standing in Standing]: string } = {
   'left out': '➖',
 };
 
-/** So many errors of a step are shown. */
+/** GitHub shows at most this many errors per step. */
 const MAX_ANNOTATIONS = 10;
-/** A longer summary is refused as a whole: 1 MiB. */
+/** GitHub rejects a summary larger than 1 MiB. */
 const MAX_SUMMARY_BYTES = 1_000_000;
 
-/** The workflow commands, a line each. */
+/** Returns the workflow commands, one per line. */
 export function annotations(runs: readonly ReportedRun[]): readonly string[] {
   const red = runs.filter((run) => isRed(standingOf(run)));
   const shown = red.length > MAX_ANNOTATIONS ? red.slice(0, MAX_ANNOTATIONS - 1) : red;
@@ -60,7 +60,7 @@ export function stepSummary(runs: readonly ReportedRun[]): string {
   return within(MAX_SUMMARY_BYTES, head, runs.filter((run) => isRed(standingOf(run))).map(storyText));
 }
 
-/** As many of the stories as there is room for, and how many are left out. */
+/** Appends to `head` as many failure descriptions as fit in `bytes`, and a count of those omitted. */
 function within(bytes: number, head: string, stories: readonly string[]): string {
   const texts = [head];
   let left = bytes - Buffer.byteLength(head);
@@ -88,7 +88,7 @@ function storyText(run: ReportedRun): string {
   ].join('\n');
 }
 
-/** Fences that nothing inside closes. */
+/** Wraps lines in a code fence longer than any run of backticks that they contain. */
 function fenced(lines: readonly string[]): readonly string[] {
   const fence = '`'.repeat(Math.max(3, 1 + longestTicks(lines.join('\n'))));
   return [fence, ...lines.map(printableLine), fence];
@@ -104,7 +104,7 @@ function longestTicks(value: string): number {
   return Math.max(0, ...(value.match(/`+/g) ?? []).map(({ length }) => length));
 }
 
-/** Of a workflow command: its message, and a value among its properties. */
+/** Escapes the message of a workflow command. `property` escapes a property value. */
 function data(value: string): string {
   return value.replaceAll('%', '%25').replaceAll('\r', '%0D').replaceAll('\n', '%0A');
 }
@@ -113,7 +113,7 @@ function property(value: string): string {
   return data(value).replaceAll(':', '%3A').replaceAll(',', '%2C');
 }
 
-/** Text that stays text in a table of Markdown: no markup, no links, no HTML, on one line. */
+/** Escapes a string for a Markdown table cell: one line, without markup, links or HTML. */
 function cell(value: string): string {
   return value
     .replace(/[\u0000-\u001f\u007f-\u009f\u2028\u2029]+/g, ' ')

@@ -1,4 +1,4 @@
-/** The report of a history that was judged just now: no run's folder says more of it than its ops do. */
+/** Checks a standalone history and builds its HTML report, without a run folder. */
 import type { CheckResult } from '../../checkers/types.ts';
 import type { Op } from '../../history/op.ts';
 import type { Progress } from '../judge/check-progress.ts';
@@ -18,12 +18,12 @@ import { reportHtml } from './html.ts';
 import { Series } from './series.ts';
 
 export interface HistoryReport {
-  /** The history that was found at the path. */
+  /** Path of the history file that was checked. */
   readonly history: string;
   readonly html: string;
 }
 
-/** `typed`: the wishes as options of `check`. Throws `HistoryFormatError` and `Unclear`. */
+/** `typed` is `wishes` as command-line options of `check`. Throws `HistoryFormatError` and `Unclear`. */
 export async function reportOfHistory(
   path: string,
   wishes: Wishes,

@@ -1,7 +1,6 @@
 /**
- * A report as one HTML file that needs nothing else: style, script and data are in it, and its policy lets
- * nothing else run or load. What comes from a run is escaped here, or reaches the page as text through
- * `page/main.ts`.
+ * Renders a report as a self-contained HTML file. Style, script and data are inline, and the Content Security Policy
+ * blocks everything else. Run data is either escaped here or inserted as text by `page/main.ts`.
  */
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
@@ -42,7 +41,7 @@ export function reportHtml(data: ReportData): string {
   ].join('\n');
 }
 
-/** Modules of the page, each after those that it imports; as one script, since a page alone can't import any. */
+/** The page's modules in dependency order. They are concatenated, since a standalone page cannot import. */
 const SCRIPTS = ['dom', 'ticks', 'charts', 'history', 'main'];
 
 function scriptOf(name: string): string {
@@ -182,7 +181,7 @@ function rest({ planText, environment }: ReportData): string {
 <h2>Environment</h2><div class="scroll"><table>${rows.join('')}</table></div>`;
 }
 
-/** JSON that nothing in it can end early. */
+/** Escapes JSON so that it cannot close its `<script>` element. */
 function inScript(json: string): string {
   return json.replaceAll('<', '\\u003c').replaceAll('\u2028', '\\u2028').replaceAll('\u2029', '\\u2029');
 }

@@ -1,11 +1,10 @@
 /**
- * Runs as JUnit XML, which every CI server reads: a test suite for each plan, a test case for each run of
- * it. What is not as expected is a failure, what could not be judged or was not run an error: none of
- * these is ever green.
+ * JUnit XML reporter, with a test suite per plan and a test case per run. An unexpected verdict is a failure, and a run
+ * that has no verdict or never ran is an error, so neither counts as passed.
  */
 import { headlineOf, standingOf, storyLines, type ReportedRun } from './outcome.ts';
 
-/** `started`: when the first run began. */
+/** `started` is the start time of the first run. */
 export function junitXml(runs: readonly ReportedRun[], started: Date): string {
   const suites = [...new Set(runs.map(({ file }) => file))].map((file) =>
     suite(
@@ -47,7 +46,7 @@ function testcase(run: ReportedRun, file: string): readonly string[] {
   ];
 }
 
-/** Servers take what follows a dot for a class in a package. */
+/** Removes the extension, since CI servers treat a dot as the separator between package and class. */
 function className(file: string): string {
   return file.replace(/\.ya?ml$/i, '');
 }
@@ -69,7 +68,7 @@ function attribute(value: string): string {
   return text(value).replaceAll('"', '&quot;').replaceAll('\n', '&#10;').replaceAll('\t', '&#9;');
 }
 
-/** XML has no way to write most control characters, nor half a surrogate pair (XML 1.0, §2.2). */
+/** Replaces what XML cannot represent: most control characters and lone surrogates (XML 1.0, §2.2). */
 function allowed(value: string): string {
   return value.replace(/[^\t\n\u0020-\ud7ff\ue000-\ufffd\u{10000}-\u{10ffff}]/gu, '\ufffd');
 }

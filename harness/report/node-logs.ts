@@ -1,19 +1,19 @@
-/** What nodes logged around a moment, from the logs in a run's folder. A log that can't be read is left out. */
+/** Reads the node logs of a run folder for a time range. Skips missing or unsafe files. */
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { nodesIn, timedLogIn } from '../store/node-logs.ts';
 import { isSafeFile } from '../store/run-files.ts';
 import type { LogLine } from './page/data.ts';
 
-/** Lines of one node, and characters of one line. */
+/** Limits on lines per node and characters per line. */
 const MAX_LINES = 200;
 const MAX_LINE = 400;
-/** Of a very long log only so many bytes are looked at, from its end. */
+/** Maximum number of bytes to read from the end of a log. */
 const MAX_READ = 16 * 1024 * 1024;
 
 /**
- * `from`, `until`: ms since the run began. `epoch`: what logs of real processes count from, ms; undefined for
- * a simulation, whose logs count as the run does.
+ * `from` and `until` are ms since the start of the run. `epoch` is the start of the run in Unix ms, for the logs of
+ * real processes. Pass undefined for a simulation, whose log times are already relative.
  */
 export function logsAround(
   folder: string,

@@ -1,4 +1,4 @@
-/** What reports of several runs are made from: one of these for each run that was asked for. */
+/** Input of the multi-run reporters, with one entry per requested run. */
 import { stripVTControlCharacters } from 'node:util';
 import type { CheckResult } from '../../checkers/types.ts';
 import type { Explanation } from '../explain/index.ts';
@@ -7,24 +7,24 @@ import { repeatsProof } from './proofs.ts';
 import { proofLines } from './terminal/verdict.ts';
 
 export interface ReportedRun {
-  /** The plan's file, as it was given. */
+  /** Path of the plan file, as the user gave it. */
   readonly file: string;
   readonly plan: string;
   readonly seed: number;
-  /** Of several runs of one plan, which; from 0. */
+  /** Zero-based repetition number of the plan. */
   readonly round: number;
   readonly wasRun: boolean;
   /** Wall time, s. */
   readonly seconds: number;
   readonly folder: string | undefined;
   readonly verdict: RunVerdict | undefined;
-  /** Why there is no verdict: the harness failed, or it was not run. */
+  /** Why there is no verdict: a harness failure, or the run was skipped. */
   readonly failure: string | undefined;
 }
 
 /**
- * How a run counts. Only `met` is green; `allowed` is an unknown that its plan lets pass, and `left out` is a repetition there was no time for, of a plan that
- * was run before: both neither green nor red.
+ * Status of a run. Only `met` counts as passed. Two statuses count as neither passed nor failed: `allowed`, an unknown
+ * verdict that the plan accepts, and `left out`, a repetition skipped for lack of time.
  */
 export type Standing = 'met' | 'allowed' | 'violated' | 'unknown' | 'failed' | 'not run' | 'left out';
 
@@ -39,7 +39,7 @@ export function isRed(standing: Standing): boolean {
   return standing !== 'met' && standing !== 'allowed' && standing !== 'left out';
 }
 
-/** One line on how it ended: `invalid, expected valid: stale read`. */
+/** Returns a one-line result, such as `invalid, expected valid: stale read`. */
 export function headlineOf(run: ReportedRun): string {
   const { verdict, failure } = run;
   if (verdict === undefined) return failure ?? 'no verdict';
@@ -49,13 +49,13 @@ export function headlineOf(run: ReportedRun): string {
   return pattern === undefined ? said : `${said}: ${pattern}`;
 }
 
-/** What a reader needs who sees nothing else. */
+/** Self-contained description of a failure. */
 export interface Story {
-  /** The checks that are not valid, and the violation in words. */
+  /** Summaries of the checks that did not pass, and the explanation of the violation. */
   readonly reasons: readonly string[];
-  /** The few operations that prove it, as a table of plain text. */
+  /** The operations that prove the violation, as a plain-text table. */
   readonly proof: readonly string[];
-  /** What shows it again. */
+  /** Commands that reproduce the run. */
   readonly commands: readonly string[];
   readonly folder: string | undefined;
 }
@@ -75,7 +75,7 @@ export function storyOf({ verdict, failure, folder }: ReportedRun): Story {
   };
 }
 
-/** As plain text, a line each. */
+/** Formats the failure description as lines of plain text. */
 export function storyLines(run: ReportedRun): readonly string[] {
   const { reasons, proof, commands, folder } = storyOf(run);
   return [

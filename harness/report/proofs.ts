@@ -1,4 +1,4 @@
-/** Why transactions are not as isolated as they should be, of a run's checks: a proof for each weakest level that is broken. */
+/** Extracts proofs of isolation violations from a run's checks, one for each of the weakest violated levels. */
 import { originOf, titleOf } from '../../checkers/transactions/explain.ts';
 import type { TransactionsDetails } from '../../checkers/transactions/transactions.ts';
 import type { CheckResult } from '../../checkers/types.ts';
@@ -8,7 +8,7 @@ import type { TransactionProof } from './page/data.ts';
 
 export type Proof = TransactionsDetails['broken'][number];
 
-/** ` · 3 more like it`; nothing where there are none. */
+/** Returns a suffix such as ` · 3 more like it`, or '' if `more` is 0. */
 export function moreLikeIt(more = 0): string {
   return more === 0 ? '' : ` · ${count(more)} more like it`;
 }
@@ -27,7 +27,7 @@ export function repeatsProof(
   return proof?.sentences.every((sentence, at) => sentence === sentences[at]) === true;
 }
 
-/** For a report's page. */
+/** Converts the proofs for the HTML report. */
 export function drawnProofs(checks: Parameters<typeof proofsIn>[0]): readonly TransactionProof[] {
   return proofsIn(checks).map((proof) => ({
     name: headingOf(proof),
@@ -42,10 +42,10 @@ export function drawnProofs(checks: Parameters<typeof proofsIn>[0]): readonly Tr
   }));
 }
 
-/** Empty where the check `transactions` found nothing, or was not asked. */
+/** Returns no proofs if the `transactions` check found nothing or did not run. */
 export function proofsIn(checks: readonly Pick<CheckResult, 'checker' | 'details'>[]): readonly Proof[] {
   const found = checks.find(({ checker }) => checker === 'transactions')?.details;
-  // The checker documents its details so; one that crashed has others.
+  // The checker documents this type for its details, but a crashed checker has different ones.
   const { broken = [], others = [] } = (found ?? {}) as Partial<TransactionsDetails>;
   return [...broken, ...others];
 }

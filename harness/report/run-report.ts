@@ -1,4 +1,4 @@
-/** The report of a run, from its folder: its verdict, its plan, its history once more, its nodes' logs. */
+/** Builds a run's HTML report from the verdict, plan, history and node logs in its folder. */
 import { readFileSync } from 'node:fs';
 import { isClientOp } from '../../history/op.ts';
 import { readOps } from '../../history/reader.ts';
@@ -21,15 +21,15 @@ import { Series } from './series.ts';
 import { shorterThan } from './shorter.ts';
 import { tellingOps } from './telling-ops.ts';
 
-/** Around the counterexample, ms. */
+/** Time in ms before and after the violation for which logs are included. */
 const LOG_MARGIN = 500;
 
-/** A folder that holds no finished run, or not one of this version. */
+/** Thrown if a folder has no finished run, or one in an unsupported format. */
 export class NoRunError extends Error {
   override readonly name = 'NoRunError';
 }
 
-/** Throws `NoRunError`, `HistoryFormatError`, or what the file system throws. */
+/** Throws `NoRunError`, `HistoryFormatError` and file system errors. */
 export async function reportOf(folder: RunFolder): Promise<string> {
   return reportHtml(await reportData(folder));
 }

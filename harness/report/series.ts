@@ -1,11 +1,11 @@
-/** How many operations completed and how fast, in a few hundred equal pieces of a run's time. */
+/** Aggregates operation counts and latencies into at most a few hundred equal time buckets. */
 import { isClientOp, type Op, type ProcessId } from '../../history/op.ts';
 import type { Bucket } from './page/data.ts';
 
-/** So many pieces at most, of so many ms at least: more could not be told apart on a screen. */
+/** Maximum number of buckets, and their minimum width in ms. A screen could not show more detail. */
 const PIECES = 300;
 const LEAST = 12.5;
-/** Of a piece's latencies so many are kept, every second one dropped when there are more. */
+/** Limit on latency samples per bucket. At the limit, every second sample is dropped. */
 const KEPT = 2000;
 
 interface Piece {
@@ -13,7 +13,7 @@ interface Piece {
   fail: number;
   info: number;
   latencies: number[];
-  /** Every so manieth latency is kept. */
+  /** Sampling interval: one latency in `stride` is kept. */
   stride: number;
   seen: number;
 }
@@ -63,7 +63,7 @@ export class Series {
     return this.#pieces[index]!;
   }
 
-  /** Two pieces become one. */
+  /** Merges adjacent buckets in pairs, doubling their width. */
   #halve(): void {
     this.#width *= 2;
     const joined: Piece[] = [];

@@ -1,17 +1,17 @@
 /**
- * A counterexample's orders, step by step: what the object is after each operation, and why each of the
- * others can't come next: because it began after another one had ended that is still to come, or because
- * the model does not allow it what it answered. Beside them what could be reached in as many steps by any order.
+ * Replays a counterexample's orders step by step. Each step has the object's state, the states that any order could
+ * reach in as many steps, and why each remaining operation can or cannot come next. An operation is blocked if another
+ * remaining one completed before it began, or if the model rejects its result.
  */
 import { ILLEGAL, type Model } from 'porcupine-ts';
 import { withoutTags } from '../../history/notation.ts';
 import type { CounterexampleDetails, OperationDetails } from '../../checkers/linearizable/linearizable.ts';
 import type { Order, Step } from './page/data.ts';
 
-/** Of these even nothing is an answer. */
+/** Operations for which null is a result. */
 const READS = ['read', 'get'];
 const MAX_ORDERS = 4;
-/** Of all orders so many beginnings are followed side by side, and so many states are named. */
+/** Limits on the order prefixes searched per step, and on the states listed. */
 const MAX_BEGINNINGS = 500;
 const MAX_STATES = 8;
 
@@ -75,7 +75,7 @@ function stepOf(
   };
 }
 
-/** Of those left, one that had ended before this began. */
+/** Returns an operation in `left` that completed before `one` was invoked, if any. */
 function mustComeBefore(
   one: OperationDetails,
   left: readonly OperationDetails[],
@@ -87,8 +87,8 @@ function mustComeBefore(
 }
 
 /**
- * By how many operations are in order, from none on: each state that some order leads to. Two beginnings that
- * leave the same operations and the same state go on alike, and count once.
+ * Returns the reachable states for each number of linearized operations, from 0. Prefixes with the same state and the
+ * same remaining operations are equivalent and are searched once.
  */
 function reachableStates(
   operations: readonly OperationDetails[],
@@ -133,7 +133,7 @@ function described(model: Model, state: unknown): string {
   return withoutTags(model.describeState?.(state) ?? String(state));
 }
 
-/** As `checkers/linearizable/operations.ts` puts operations to a model. */
+/** Applies an operation to the model in the same way as `checkers/linearizable/operations.ts`. */
 function apply(model: Model, state: unknown, op: OperationDetails): unknown {
   const { f, value, result, outcome, process } = op;
   const input = { f, process, ...(value !== null && { value }) };

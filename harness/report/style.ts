@@ -1,4 +1,4 @@
-/** How a report looks: light and dark, on a phone too; colours that colour-blind eyes can tell apart (Okabe and Ito's). */
+/** The report's stylesheet: light and dark themes, responsive, with the colour-blind-safe Okabe-Ito palette. */
 export const STYLE = `
 :root { color-scheme: light dark; --ink: #1b1b1f; --soft: #5b5b66; --paper: #fff; --card: #f4f4f7; --line: #d5d5de;
   --good: #007a5a; --bad: #c8451b; --doubt: #8a6500; --blue: #0072b2; --shade: #e69f0033; }

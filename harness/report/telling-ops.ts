@@ -1,16 +1,16 @@
-/** Which operations tell most of why a run is invalid: their messages are worth a look. */
+/** Selects the operations most relevant to a violation, whose messages are worth showing. */
 import type { EverywhereDetails } from '../../checkers/objects/everywhere.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 import { invalidKeys } from './counterexample.ts';
 
 const MOST = 6;
 
-/** Numbers of ops, the most telling first: the one that nothing explains; what was lost. */
+/** Returns op indexes by relevance: the blocked operation, the rest of the counterexample, then lost elements. */
 export function tellingOps(checks: RunVerdict['checks']): readonly number[] {
   const { operations = [], blocked } = invalidKeys(checks)[0]?.counterexample ?? {};
   const others = operations.filter(({ invoke, needed }) => invoke !== blocked && needed !== false);
   const everywhere = checks.find(({ checker, verdict }) => checker === 'everywhere' && verdict === 'invalid');
-  // The checker documents its details so.
+  // The checker documents this type for its details.
   const details = everywhere?.details as unknown as EverywhereDetails | null | undefined;
   return (
     [

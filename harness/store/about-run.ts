@@ -1,6 +1,6 @@
 /**
- * `run.json`: the version of a run folder's format, and where its system is. Written first, so that a run that
- * came to no verdict has it too. Folders of release 0.1.0 have none, and are read as format 1.
+ * `run.json` records the format version of a run folder and the location of its system. It is written first, so even a
+ * run without a verdict has one. Folders from release 0.1.0 lack the file and are read as format 1.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -8,14 +8,14 @@ import { z } from 'zod';
 import { Unprepared } from '../hosts/prepare.ts';
 import { isSafeFile } from './run-files.ts';
 
-/** Raised when a reader of the older format would misread the folder; what is only added does not count. */
+/** Increment if an older reader would misread the folder. Additions alone do not need a new version. */
 const FORMAT = 1;
 export const ABOUT = 'run.json';
 const ENDINGS = ['', '.js', '.mjs', '.ts'];
 
 const aboutSchema = z.looseObject({
   format: z.number().int().min(1),
-  /** Only of a system of the user's own: its module, from the run's folder and from where the harness ran. */
+  /** Path of the user's system module, if any, relative to the run folder and to the working directory. */
   module: z.object({ fromFolder: z.string(), fromProject: z.string() }).optional(),
 });
 type About = z.infer<typeof aboutSchema>;
@@ -24,7 +24,7 @@ export function aboutText(faultline: string, module: About['module']): string {
   return `${JSON.stringify({ format: FORMAT, faultline, module }, null, 2)}\n`;
 }
 
-/** Throws `Unprepared` for a folder that a newer version made. */
+/** Throws `Unprepared` if the folder has a newer format. */
 export function refuseNewer(folder: string): void {
   const format = aboutOf(folder)?.format ?? FORMAT;
   if (format <= FORMAT) return;
@@ -34,8 +34,8 @@ export function refuseNewer(folder: string): void {
 }
 
 /**
- * The module of a run's system, where the plan in the folder does not lead to it any more: the folder was moved,
- * and the project is here. `missing` where neither does.
+ * Locates the system module of a moved run folder, relative to the working directory. Returns undefined if the run has
+ * no module or its recorded path still works, and `missing` if the module is in neither place.
  */
 export function movedModule(folder: string): string | 'missing' | undefined {
   const module = aboutOf(folder)?.module;
@@ -53,6 +53,6 @@ function aboutOf(folder: string): About | undefined {
   try {
     return aboutSchema.safeParse(JSON.parse(readFileSync(join(folder, ABOUT), 'utf8'))).data;
   } catch {
-    return undefined; // an older run, or one that was cut off at its first moment
+    return undefined; // unreadable, e.g. truncated at the start of the run
   }
 }

@@ -1,11 +1,11 @@
 /**
- * `mkdir -p`, one folder after the other. Node's own tries for ever where a folder can't be made although its
- * parent is there: in `/proc`, or behind a link that leads nowhere.
+ * `mkdir -p`, one level at a time. Node's recursive `mkdir` loops forever if a folder cannot be created although its
+ * parent exists, as in `/proc` or behind a dangling link.
  */
 import { mkdirSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 
-/** Throws what the file system throws. */
+/** Throws file system errors. */
 export function makeFolder(path: string): void {
   const missing: string[] = [];
   for (let at = resolve(path); !isFolder(at); at = dirname(at)) missing.push(at);
@@ -13,7 +13,7 @@ export function makeFolder(path: string): void {
     try {
       mkdirSync(folder);
     } catch (error) {
-      // Made by another run meanwhile.
+      // Another run may have created the folder concurrently.
       if (!isFolder(folder)) throw error;
     }
   }

@@ -1,4 +1,4 @@
-/** `verdict.json` of a run, read and checked. */
+/** Reads and validates a run's `verdict.json`. */
 import { readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { z } from 'zod';
@@ -9,10 +9,10 @@ import { runVerdictSchema, type RunVerdict } from './verdict.ts';
 
 export type ReadVerdict =
   | { readonly verdict: RunVerdict }
-  /** One line on why there is none. `missing`: the run did not come to its end. */
+  /** `problem` is a one-line error message. `missing` means that the run did not finish. */
   | { readonly problem: string; readonly missing: boolean };
 
-/** Details may be megabytes, and what `JSON.parse` gave is JSON: they are not gone through once more. */
+/** Skips validation of `details`, which can be megabytes and is known to be JSON after `JSON.parse`. */
 const { checks } = runVerdictSchema.shape;
 const readSchema = runVerdictSchema.extend({
   checks: z.array(checks.element.extend({ details: z.unknown() })),

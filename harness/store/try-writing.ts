@@ -1,9 +1,9 @@
-/** Whether a file can be written later, found out now. */
+/** Checks in advance that a file is writable. */
 import { closeSync, existsSync, openSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { makeFolder } from './make-folder.ts';
 
-/** Makes the file's folder, and leaves the file as it was. Throws what the file system throws. */
+/** Creates the file's folder but leaves the file unchanged. Throws file system errors. */
 export function tryWriting(file: string): void {
   makeFolder(dirname(file));
   const isNew = !existsSync(file);

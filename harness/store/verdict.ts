@@ -1,7 +1,4 @@
-/**
- * `verdict.json`: what was decided of a run and why, as data. Everything that shows a verdict is a view
- * of this.
- */
+/** Schema of `verdict.json`: a run's verdict and the reasons for it. Every display of a verdict uses this data. */
 import { z } from 'zod';
 
 const verdictWord = z.enum(['valid', 'invalid', 'unknown']);

@@ -1,4 +1,4 @@
-/** What the operations of custom clients return, and whether a history can record it. */
+/** Classifies and validates the results of custom clients' operations. */
 import type { Invocation } from '../../../systems/contract.ts';
 
 const WITHOUT_RESULT = ['put', 'append', 'delete', 'add', 'enqueue', 'transfer'];

@@ -1,4 +1,4 @@
-/** A system whose nodes speak Maelstrom's protocol: a command, and clients that are the same for all. */
+/** Builds a system from a command that speaks Maelstrom's protocol. All such systems use the same client. */
 import { accessSync, closeSync, constants, existsSync, openSync, readSync, statSync } from 'node:fs';
 import { relative } from 'node:path';
 import type { SystemTraits } from '../../../systems/contract.ts';
@@ -34,12 +34,12 @@ export function maelstromSystem(described: Described): SystemTraits {
   };
 }
 
-/** What starts each node, wherever it runs. */
+/** Returns the command that starts each node, on any host. */
 export function commandOf({ command, folder, env = {} }: Described): Command {
   return { argv: placed(command, folder), env };
 }
 
-/** Throws `Unprepared` with what to do about a file that can't be started. */
+/** Throws `Unprepared` with advice if the file cannot be executed. */
 function checkExecutable(path: string): void {
   const shown = relative(process.cwd(), path);
   const name = shown.startsWith('..') ? path : `./${shown}`;
@@ -56,7 +56,7 @@ function checkExecutable(path: string): void {
   const length = readSync(fd, start, 0, start.length, 0);
   closeSync(fd);
   const text = start.toString('latin1', 0, length);
-  // Programs begin with bytes that no text has.
+  // A binary has non-printable bytes in its header, and needs no `#!` line.
   if (!/^[\t-~]{1,4}$/.test(text.slice(0, 4))) return;
   const [, interpreter] = /^#! *(\S+)/.exec(text) ?? [];
   if (interpreter === undefined) {

@@ -1,15 +1,15 @@
-/** Operations and latencies over time, with the faults behind them; a moment's values by pointer and by keys. */
+/** Charts of throughput and latency over time, with faults shaded. The pointer or keyboard selects a time. */
 import { at, data, seconds, svg } from './dom.ts';
 import { ticks, tickSeconds, tickStep } from './ticks.ts';
 
 interface Line {
   readonly name: string;
-  /** By piece of the run's time; null where there is none. */
+  /** One value per time bucket, or null if the bucket has none. */
   readonly values: readonly (number | null)[];
 }
 
 const HEIGHT = 194;
-/** Where the time axis is. */
+/** The y coordinate of the time axis. */
 const BASE = 150;
 const LEFT = 60;
 const RIGHT = 24;
@@ -23,7 +23,7 @@ class Chart {
   readonly #lines: readonly Line[];
   readonly #bucket = data.series.width;
   readonly #end: number;
-  /** The piece whose values are shown. */
+  /** Index of the bucket whose values are shown. */
   #shown: number | undefined;
 
   constructor(id: string, unit: string, lines: readonly Line[]) {
@@ -124,7 +124,7 @@ class Chart {
     at(this.#id).replaceChildren(picture);
   }
 
-  /** A value without neighbours is as wide as its piece: in a short run there may be only one. */
+  /** Builds the SVG path. An isolated value is drawn across its bucket, since a short run may have only one. */
   #path(values: Line['values'], y: (value: number) => number): string {
     const x = (place: number): string => this.#x(place * this.#bucket).toFixed(1);
     return values

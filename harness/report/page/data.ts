@@ -1,9 +1,9 @@
-/** What a report's page is drawn from: JSON inside the page. Times in ms since the run began. */
+/** Data for the report page, embedded as JSON. Times are in ms since the start of the run. */
 
 export interface ReportData {
-  /** The plan's name; of a bare history where it is. */
+  /** The plan's name, or the path of a standalone history. */
   readonly plan: string;
-  /** What was judged, when and where, on a line. */
+  /** One-line description of what was checked, when and where. */
   readonly about: string;
   readonly verdict: Verdict;
   readonly explanation: { readonly pattern: string; readonly sentences: readonly string[] } | null;
@@ -15,18 +15,18 @@ export interface ReportData {
   readonly counterexample: Counterexample | null;
   /** Null unless the verdict is invalid. */
   readonly history: HistoryExcerpt | null;
-  /** Why transactions are not as isolated as they should be. */
+  /** Proofs of transaction isolation violations. */
   readonly proofs: readonly TransactionProof[];
-  /** What was said for the operations that tell most; empty where no messages were kept. */
+  /** Message diagrams of the most relevant operations. Empty if no messages were recorded. */
   readonly diagrams: readonly Diagram[];
-  /** `[]` where nothing was recorded. */
+  /** `buckets` is empty if nothing was recorded. */
   readonly series: { readonly width: number; readonly buckets: readonly Bucket[] };
   readonly faults: readonly FaultWindow[];
-  /** Null of a bare history. */
+  /** Null for a standalone history. */
   readonly planText: string | null;
   readonly environment: { readonly [name: string]: string };
   readonly reproduce: readonly string[];
-  /** Of each node, what it logged around the counterexample. */
+  /** Each node's log lines from around the violation. */
   readonly logs: { readonly [node: string]: readonly LogLine[] };
 }
 
@@ -60,9 +60,9 @@ export type Verdict = 'valid' | 'invalid' | 'unknown';
 
 export interface TransactionProof {
   readonly name: string;
-  /** The weakest level that it rules out. */
+  /** The weakest isolation level that the anomaly violates. */
   readonly level: string;
-  /** Of which the sentences speak as T1, T2, …. */
+  /** The transactions that `sentences` calls T1, T2, …. */
   readonly transactions: readonly {
     readonly process: number;
     readonly steps: string;
@@ -70,7 +70,7 @@ export interface TransactionProof {
     readonly origin: string;
   }[];
   readonly sentences: readonly string[];
-  /** The circle in which they go, drawn in characters; empty where there is none. */
+  /** The dependency cycle as a text drawing. Empty if there is no cycle. */
   readonly picture: readonly string[];
 }
 
@@ -84,40 +84,40 @@ export interface Diagram {
 
 export interface Counterexample {
   readonly key: string;
-  /** How many operations the key had in all. */
+  /** Total number of operations on the key. */
   readonly of: number;
   readonly minimal: boolean;
   readonly blocked: number;
-  /** By when they were invoked. */
+  /** Sorted by invocation. */
   readonly operations: readonly Operation[];
-  /** Each way in which all before the blocked one can be put in order. */
+  /** Possible linearizations of the operations before the blocked one. */
   readonly orders: readonly Order[];
 }
 
 export interface Operation {
-  /** Index of its invocation, and of its completion, if that is known. */
+  /** `id` is the index of the invocation, and `end` the index of the completion, if known. */
   readonly id: number;
   readonly end: number | null;
   readonly process: string;
   readonly text: string;
-  /** False: the violation shows without it too; it tells what went before. */
+  /** False if the operation only gives context and is not needed for the proof. */
   readonly needed?: boolean;
   readonly node: string | null;
   readonly from: number;
-  /** Null: never completed, or with an unknown outcome. */
+  /** Null if the operation never completed or its outcome is unknown. */
   readonly until: number | null;
 }
 
-/** One after another; the first step is before any. */
+/** A linearization. The first step is the initial state. */
 export interface Order {
   readonly steps: readonly Step[];
 }
 
 export interface Step {
-  /** Undefined in the first. */
+  /** The operation applied in this step. Undefined in the first step. */
   readonly operation?: number;
   readonly state: string;
-  /** All that the object could be once so many operations are in order, whichever they are; this order is one way. */
+  /** States that any valid order can reach with this many operations. `more` is true if the list is truncated. */
   readonly reachable: { readonly states: readonly string[]; readonly more: boolean };
   readonly remaining: readonly {
     readonly operation: number;
@@ -130,7 +130,7 @@ export interface Bucket {
   readonly ok: number;
   readonly fail: number;
   readonly info: number;
-  /** ms; null where nothing succeeded. */
+  /** Latency in ms. Null if no operation succeeded. */
   readonly p50: number | null;
   readonly p99: number | null;
 }
@@ -144,7 +144,7 @@ export interface FaultWindow {
   readonly ok: number;
   readonly fail: number;
   readonly info: number;
-  /** ms until the first ok of an operation invoked after its start; null: none. */
+  /** Time in ms until the first success of an operation invoked after the fault started. Null if there was none. */
   readonly firstOk: number | null;
 }
 

@@ -1,4 +1,4 @@
-/** What the parts of the page have in common. What comes from a run becomes text and attributes, never markup. */
+/** DOM helpers for the page. Run data is only inserted as text and attributes, never as markup. */
 import type { ReportData } from './data.ts';
 
 export const data = JSON.parse(document.getElementById('data')!.textContent) as ReportData;

@@ -1,22 +1,22 @@
-/** The page of a report: draws the data that is in it. */
+/** Entry point of the report page: renders the embedded data. */
 import { charts } from './charts.ts';
 import type { Counterexample, Operation, Order } from './data.ts';
 import { at, data, element, seconds, svg } from './dom.ts';
 import { HistoryView } from './history.ts';
 import { ticks, tickSeconds } from './ticks.ts';
 
-/** Of a text that may be long, enough to recognise it. */
+/** Truncates a string to `length` characters, with an ellipsis. */
 function short(text: string, length: number): string {
   return text.length > length ? `${text.slice(0, length - 1)}…` : text;
 }
 
-/** The operations of the counterexample, a row a process, and its orders step by step. */
+/** Timeline of the counterexample, with a row per process and controls to step through its orders. */
 class Timeline {
   readonly #counterexample: Counterexample;
   readonly #rows: readonly string[];
   readonly #from: number;
   readonly #until: number;
-  /** Places on the time axis by order instead of by time: operations microseconds apart can be told apart. */
+  /** If false, events are evenly spaced by order, which separates operations that are microseconds apart. */
   #isByTime = false;
   #zoom = 1;
   #order = 0;
@@ -84,7 +84,7 @@ class Timeline {
     this.#draw();
   }
 
-  /** From a moment to where it is drawn. */
+  /** Returns a function that maps a time to an x offset. */
   #scale(width: number): (ms: number) => number {
     if (this.#isByTime) {
       const length = Math.max(1e-6, this.#until - this.#from);
@@ -242,7 +242,7 @@ class Timeline {
   }
 }
 
-/** What the operation's node logged while it went on, or everyone around the counterexample. */
+/** Shows the log of the operation's node during the operation, or without an operation the logs of all nodes. */
 function logs(operation: Operation | undefined): void {
   const margin = 50;
   const nodes = Object.entries(data.logs).filter(
