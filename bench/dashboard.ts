@@ -1,6 +1,6 @@
 /**
- * `npm run bench:dashboard`: what the dashboard costs, and how soon it shows a violation. Every figure is of
- * the built program in a real pseudo-terminal. `--only cost|run|violation` runs one part.
+ * `npm run bench:dashboard`: the dashboard's CPU cost, and how soon it shows a violation. Measures the built program in
+ * a real pseudo-terminal. `--only cost|run|violation` runs one part.
  */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -18,7 +18,7 @@ const percent = (share: number): string => `${(share * 100).toFixed(1)} %`;
 const median = (values: readonly number[]): number => [...values].sort((a, b) => a - b)[values.length >> 1]!;
 const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 
-/** Clock ticks of /proc a second. */
+/** Clock ticks per second in /proc. */
 const TICKS = 100;
 const SECONDS = 10;
 
@@ -35,7 +35,7 @@ try {
   rmSync(folder, { recursive: true, force: true });
 }
 
-/** The dashboard alone, told what a run of 5,000 ops/s tells, in a process of its own. */
+/** Measures the dashboard alone in a separate process, fed with the events of a run at 5,000 ops/s. */
 async function cost(columns: number, rows: number): Promise<void> {
   const stage = built('../harness/tui/dashboard/fixtures/stage.js');
   const terminal = new Terminal(process.execPath, [stage, 'storm', folder, String(SECONDS)], {
@@ -44,7 +44,7 @@ async function cost(columns: number, rows: number): Promise<void> {
   });
   const screen = await terminal.until('over {', (SECONDS + 30) * 1000);
   terminal.close();
-  // What the stage prints.
+  // Parse the fixture's output.
   const { share, fps } = JSON.parse(/over (\{.*\})/.exec(screen)![1]!) as { share: number; fps: number };
   line(
     `dashboard alone, ${columns}×${rows}, ${fps.toFixed(1)} frames/s`,
@@ -53,7 +53,7 @@ async function cost(columns: number, rows: number): Promise<void> {
   );
 }
 
-/** The whole harness with 5,000 ops/s asked for, as a dashboard and as plain lines. */
+/** Measures the whole harness at a requested 5,000 ops/s, with the dashboard and with plain output. */
 async function besideARun(): Promise<void> {
   const shares: Record<'dashboard' | 'plain', number[]> = { dashboard: [], plain: [] };
   for (let round = 0; round < 2; round++) {
@@ -83,7 +83,7 @@ async function besideARun(): Promise<void> {
   );
 }
 
-/** From the completion that proves it to the banner on the screen, by the wall clock. */
+/** Measures the wall time from the completion that proves a violation to the banner on the screen. */
 async function violation(): Promise<void> {
   const delays: number[] = [];
   for (let round = 0; round < 5; round++) {
@@ -98,7 +98,7 @@ async function violation(): Promise<void> {
       JSON.parse(readFileSync(join(run, 'verdict.json'), 'utf8')),
     );
     const lines = readFileSync(join(run, 'history.jsonl'), 'utf8').split('\n').slice(0, -1);
-    // The harness wrote it.
+    // The cast is safe, since the harness wrote the file.
     const ops = lines.map((text) => JSON.parse(text) as Op);
     const { process, index } = ops[seen!.index]!;
     const proof = ops.find((op) => op.process === process && op.index > index)!;

@@ -1,6 +1,6 @@
 /**
- * A three-node etcd 3.4 (Debian's `etcd-server`), as a system that the harness's own client loop can
- * drive through its JSON gateway. The yardstick for `raft-kv`.
+ * An etcd 3.4 cluster (Debian's `etcd-server`) that the harness's client loop drives through the JSON gateway. The
+ * baseline for `raft-kv`.
  */
 import { execa } from 'execa';
 import { Agent, request } from 'node:http';
@@ -13,7 +13,7 @@ export interface Etcd {
   stop(): Promise<void>;
 }
 
-/** Undefined where etcd is not installed. */
+/** Returns undefined if etcd is not installed. */
 export async function startEtcd(folder: string, nodes: number): Promise<Etcd | undefined> {
   const version = await execa('etcd', ['--version'], { reject: false });
   if (version.failed) return undefined;
@@ -111,7 +111,7 @@ function post(
   });
 }
 
-/** The client address of the leader, once there is one. */
+/** Waits for a leader and returns its client address. */
 async function leaderOf(agent: Agent, clients: readonly string[]): Promise<string> {
   const deadline = performance.now() + 20_000;
   while (performance.now() < deadline) {

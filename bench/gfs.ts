@@ -1,9 +1,9 @@
 /**
- * `npm run bench:gfs`: a file's bytes streamed through gfs, a master and three chunkservers that each sync every
- * mutation, against a plain copy of the same bytes through one loopback socket into one file, synced once. In
- * turns, in one run, on the same disk; what counts is the ratio. What is read back is compared.
+ * `npm run bench:gfs`: streams a file through gfs (a master and three chunkservers that sync every mutation), and
+ * compares that with a plain copy through a loopback socket into a file that is synced once. The two alternate on the
+ * same disk, and the result is their ratio. The data read back is verified.
  *
- * `--mb N` and `--rounds N` make it smaller or more certain.
+ * `--mb N` sets the size and `--rounds N` the number of repetitions.
  */
 import {
   closeSync,
@@ -30,10 +30,10 @@ import { settingsFrom } from '../systems/gfs/settings.ts';
 
 const PATH = '/stream';
 const TIMEOUT = 120_000;
-/** Bytes that a client asks for at once, as an application would. */
+/** Bytes per client request, typical for an application. */
 const REQUEST = 4 * 1024 * 1024;
 
-/** Chunks as in the paper, and patience with a busy machine: what is late is not lost. */
+/** The chunk size from the GFS paper, and timeouts generous enough for a busy machine. */
 const OPTIONS = {
   chunkSize: 67_108_864,
   compactAfter: 268_435_456,
@@ -51,7 +51,7 @@ const [megabytes, rounds] = [Number(values.mb), Number(values.rounds)];
 const median = (rates: readonly number[]): number => [...rates].sort((a, b) => a - b)[rates.length >> 1]!;
 const rateSince = (start: number): number => megabytes / ((performance.now() - start) / 1000);
 
-/** On the disk that results go to, not in a temporary folder that may live in memory. */
+/** Use the results disk, since the temporary folder may be in memory. */
 mkdirSync('results', { recursive: true });
 const folder = mkdtempSync(join('results', 'bench-gfs-'));
 try {
@@ -101,7 +101,7 @@ async function copied(bytes: Buffer, path: string): Promise<number> {
   return rateSince(start);
 }
 
-/** MB/s of the same through gfs: written as one stream, and read back as one. */
+/** Returns the MB/s of writing the bytes sequentially through gfs, and of reading them back. */
 async function streamed(
   bytes: Buffer,
   directory: string,
@@ -144,7 +144,7 @@ async function streamed(
   }
 }
 
-/** One operation of a client, to its good end. */
+/** Runs one client operation. Rejects unless it succeeds. */
 function ended(operation: (done: (completion: Completion) => void) => void): Promise<void> {
   return new Promise((resolve, reject) => {
     operation((completion) => {

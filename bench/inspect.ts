@@ -1,8 +1,7 @@
 /**
- * `npm run bench:inspect [RUN]`: a run of a million operations in the inspector, in a real pseudo-terminal: until
- * the first screen, until all of it is indexed, from a key to the screen that it leads to (while the index is
- * made, after it, and while a filter searches), how long a filter takes, and how much memory. Without RUN a run is
- * simulated first, which takes a minute or two.
+ * `npm run bench:inspect [RUN]`: opens a run of a million operations in the inspector, in a real pseudo-terminal.
+ * Measures the time to the first screen, indexing time, key latency (during and after indexing, and while filtering),
+ * filter time and memory. Without RUN, first simulates a run, which takes a minute or two.
  */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -95,7 +94,7 @@ function inspect(run: string): Terminal {
   return new Terminal(process.execPath, [PROGRAM, 'inspect', run], SIZE);
 }
 
-/** From each key to its screen, ms; the cursor moves by `by`. `from`: where the first key leads. */
+/** Returns the latency in ms of each key press. The first moves the cursor to `from`, and each later one by `by`. */
 async function steps(
   terminal: Terminal,
   key: string,
@@ -136,7 +135,7 @@ async function timed(work: () => Promise<void>): Promise<number> {
   return performance.now() - begin;
 }
 
-/** Median and worst. */
+/** Formats the median and the maximum. */
 function text(times: readonly number[]): string {
   const sorted = [...times].sort((a, b) => a - b);
   return `${sorted[sorted.length >> 1]!.toFixed(0).padStart(5)} ms   worst ${sorted.at(-1)!.toFixed(0)} ms`;

@@ -1,6 +1,6 @@
 /**
- * `npm run bench:logs -- CHECKOUT`: how long the checker takes for the histories that come with a checkout of
- * Porcupine, the logs of etcd and those of a key-value store: warm, the verdict alone, without parsing.
+ * `npm run bench:logs -- CHECKOUT`: times the checker on the etcd and key-value histories in a checkout of Porcupine.
+ * Measures warm checks of the verdict only, excluding parsing.
  */
 import { Command } from 'commander';
 import { readdirSync } from 'node:fs';
@@ -23,7 +23,7 @@ async function bench(checkout: string): Promise<void> {
     files(logs, '.log').map((file) => record(join(logs, file), register() as Model)),
   );
   const stores = join(checkout, 'test_data', 'kv');
-  // Its keys hold an empty text at first.
+  // The store's keys start as empty strings.
   const store = modelNamed('kv', { initial: '' })!;
   for (const file of files(stores, '.txt')) await measure(file, [record(join(stores, file), store)]);
 }
@@ -40,7 +40,7 @@ async function record(file: string, model: Model): Promise<Recording<unknown, ne
   return pairing.finish().recording as Recording<unknown, never, never>;
 }
 
-/** The sum of the medians of all files, and how many are valid. Each in turn, so that all are as warm. */
+/** Prints the sum of the files' median times, and how many are valid. Interleaves the files to warm them equally. */
 async function measure(name: string, loading: readonly ReturnType<typeof record>[]): Promise<void> {
   const recordings = await Promise.all(loading);
   const times = recordings.map((): number[] => []);

@@ -1,9 +1,9 @@
 /**
- * `npm run bench:mapreduce`: word count of 100 MB by a coordinator and two workers, each a process, against
- * the sequential run in one process. In turns, in one run, on the same files; what counts is the ratio.
+ * `npm run bench:mapreduce`: compares a 100 MB word count by a coordinator and two worker processes with a sequential
+ * run in one process. The two alternate on the same files, and the result is their ratio.
  *
- * The input lies on every worker's disk before anything starts, as it would in a shared file system. The
- * outputs are compared. `--mb N` and `--rounds N` make it smaller or more certain.
+ * The input is on every worker's disk beforehand, as in a shared file system. The outputs are compared. `--mb N` sets
+ * the size and `--rounds N` the number of repetitions.
  */
 import { execa } from 'execa';
 import { linkSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -29,7 +29,7 @@ const { values } = parseArgs({
 const [megabytes, rounds] = [Number(values.mb), Number(values.rounds)];
 const median = (times: readonly number[]): number => [...times].sort((a, b) => a - b)[times.length >> 1]!;
 
-/** On the disk that results go to, not in a temporary folder that may live in memory. */
+/** Use the results disk, since the temporary folder may be in memory. */
 mkdirSync('results', { recursive: true });
 const folder = mkdtempSync(join('results', 'bench-mapreduce-'));
 try {
@@ -60,9 +60,9 @@ try {
 }
 
 interface Run {
-  /** From the first byte read to the output on disk. */
+  /** Wall time from the first byte read until the output is on disk. */
   readonly ms: number;
-  /** Processor time of the process, start included; of the worker that needed most. */
+  /** CPU time in ms, including startup. With several workers, the maximum. */
   readonly processor: number;
   /** Lengths and checksums of the partitions. */
   readonly output: string;
@@ -109,7 +109,7 @@ async function runOnWorkers(directory: string, input: string, names: readonly st
   }
 }
 
-/** On a machine with other work the processor time says more. */
+/** Formats wall time and CPU time. CPU time is more reliable on a busy machine. */
 function shown({ ms, processor }: Run): string {
   return `${seconds(ms)} (processor ${seconds(processor)})`;
 }

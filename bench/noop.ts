@@ -1,8 +1,8 @@
 /**
- * The harness alone: generator, clients, recorder and counting, driving an in-memory system that answers
- * at once. Run as its own process, pinned to one core by `run.ts`; prints one JSON line.
+ * Measures the harness alone (generator, clients, recorder and statistics) with an in-memory system that responds
+ * immediately. `run.ts` runs this file as a process pinned to one core. Prints one JSON line.
  *
- * `node noop.js OPS FOLDER`
+ * Usage: `node noop.js OPS FOLDER`
  */
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -19,7 +19,7 @@ import { workloads } from '../workloads/index.ts';
 
 const [ops, folder] = [Number(process.argv[2]), process.argv[3]!];
 
-/** A key-value map in this process: as fast as a system can be. */
+/** An in-process key-value map, the fastest possible system. */
 const store = new Map<string, string>();
 const noop: System = {
   name: 'noop',
@@ -74,7 +74,7 @@ const load = new Load({
   opTimeout: 1000,
   timeline: new RealTime(),
   history,
-  clientEnv: () => ({}) as ClientEnv, // the no-op client asks nothing of its env
+  clientEnv: () => ({}) as ClientEnv, // the no-op client does not use its env
   onCompletion: (completion, latency) => {
     seconds.add(completion, latency);
     if (++completed === ops) done();
@@ -88,7 +88,7 @@ const elapsed = (performance.now() - start) / 1000;
 const rss = process.resourceUsage().maxRSS * 1024;
 load.close();
 
-// Counting what is on the disk, not what we believe to have written.
+// Count the ops in the file rather than trusting the in-memory count.
 const stats = new Stats();
 let lines = 0;
 for (const op of readHistory(join(folder, 'history.jsonl'))) {

@@ -1,6 +1,6 @@
 /**
- * `npm run pictures`: the pictures in `docs/pictures/`, each of what a person sees: the dashboard while a run
- * goes on and when it finds a violation, in a real terminal; the report in a real browser.
+ * `npm run pictures`: regenerates the screenshots in `docs/pictures/`. Captures the dashboard (during a run and at a
+ * violation) and the inspector in a real terminal, and the report in a real browser.
  */
 import { execaSync } from 'execa';
 import { readdirSync, rmSync, writeFileSync } from 'node:fs';
@@ -14,12 +14,12 @@ const FAULTLINE = fileURLToPath(new URL('../harness/cli/main.js', import.meta.ur
 const PICTURES = join('docs', 'pictures');
 const SIZE = { columns: 110, rows: 32 };
 
-// Where a person's runs are: the place is in the picture.
+// Use a typical results folder, since its path appears in the pictures.
 const out = join('results', 'pictures');
 rmSync(out, { recursive: true, force: true });
 try {
   const plan = ['run', 'plans/raft-kv.yaml', '--time', '20s', '--out', out];
-  // Half-way, with a fault on.
+  // Capture the second half of the run, while a fault is active.
   const isBroken = (screen: string): boolean => / 1\d\.\d of 20\.0 s/.test(screen) && / ✗ /.test(screen);
   await picture('dashboard', plan, [{ shows: isBroken, keys: '\x03' }]);
   const bug = ['run', 'plans/bugs/raft-kv/stale-read.yaml', '--out', out];
@@ -42,11 +42,11 @@ try {
 
 interface Step {
   readonly shows: string | ((screen: string) => boolean);
-  /** What is typed then. */
+  /** Keys to type once the screen matches `shows`. */
   readonly keys: string;
 }
 
-/** The screen of a command when the last step is reached; its keys end the command. */
+/** Runs a command and captures its screen at the last step, whose keys must end the command. */
 async function picture(name: string, args: readonly string[], steps: readonly Step[]): Promise<void> {
   const terminal = new Terminal(process.execPath, [FAULTLINE, ...args], SIZE);
   try {
@@ -68,7 +68,7 @@ async function picture(name: string, args: readonly string[], steps: readonly St
   }
 }
 
-/** The report of a run, as a browser shows it. */
+/** Captures a run's report in a browser. */
 async function report(run: string): Promise<void> {
   const executablePath = execaSync('which', ['chromium'], { reject: false }).stdout;
   if (executablePath === '') {

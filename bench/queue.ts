@@ -1,9 +1,10 @@
 /**
- * `npm run bench:queue`: how many cores one `faultline explore --queue` keeps busy.
+ * `npm run bench:queue`: how many cores one `faultline explore --queue` can keep busy.
  *
- * Real Redis, real `explore` and the workers' real queue code, but stand-ins for their cores: each waits as long as a real
- * seed took here and answers with that seed's outcome. So two cores can stand for a hundred. `--cores 8,16,32,128` are
- * spread over workers of 8; each count runs for `--for 30s`, asked by `--shards 1` commands side by side.
+ * Redis, `explore` and the workers' queue code are real, but the threads are stubs: each waits as long as a sampled
+ * real seed took and returns that seed's outcome. Two cores can thus emulate a hundred. Each count in `--cores
+ * 8,16,32,128` is split into workers of 8 cores and runs for `--for 30s`, with `--shards 1` concurrent `explore`
+ * commands.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -57,7 +58,7 @@ try {
   rmSync(out, { recursive: true, force: true });
 }
 
-/** Timed after as many for warming up. */
+/** Times `SAMPLES` real seeds, after the same number of warm-up seeds. */
 async function realSeeds(): Promise<readonly Sample[]> {
   const { plans, catalogue } = (await loadPlans([PLAN], {}))!;
   const space = spaceOf(plans[0]!.plan, catalogue);
@@ -73,7 +74,7 @@ async function realSeeds(): Promise<readonly Sample[]> {
   return timed.slice(SAMPLES);
 }
 
-/** One worker's cores, which all its campaigns share. */
+/** Returns stub threads for one worker, shared by all its campaigns. */
 function standIns(cores: number): Threads {
   const whenFree = pLimit(cores);
   return {

@@ -1,6 +1,6 @@
 /**
- * `npm run bench:real`: what the harness costs a user who tests etcd with it. How long it takes from the command to the
- * first operation, and how many puts a second come through it, against the same client in a bare loop.
+ * `npm run bench:real`: the harness's overhead when testing etcd. Measures the time from the command to the first
+ * operation, and puts per second compared with the same client in a bare loop.
  */
 import { execa } from 'execa';
 import { spawn } from 'node:child_process';
@@ -49,7 +49,7 @@ try {
   rmSync(folder, { recursive: true, force: true });
 }
 
-/** From the command to the first operation answered, three nodes. */
+/** Measures the time from the command to the first completed operation, with three nodes. */
 async function start(): Promise<void> {
   const main = fileURLToPath(new URL('../harness/cli/main.js', import.meta.url));
   const settings = ['nemesis=[]', 'require.okOps=1'].flatMap((setting) => ['--set', setting]);
@@ -71,7 +71,7 @@ async function start(): Promise<void> {
   );
 }
 
-/** In a stage: the harness's load and the bare loop in turns, on the same cluster. */
+/** Runs in the sandbox. Alternates between the harness's load and the bare loop on the same cluster. */
 async function puts(directory: string): Promise<void> {
   const nodes = ['n1', 'n2', 'n3'];
   const needed = [directory, process.cwd(), process.execPath];
@@ -93,7 +93,7 @@ async function puts(directory: string): Promise<void> {
   console.log(`  ratio ${median(ratios).toFixed(2)} (${shown(ratios, 2)}); goal: at least 0.9`);
 }
 
-/** Nothing is drawn, recorded or counted but the answers. */
+/** Returns the puts per second of a loop without generator or history, which only counts successes. */
 async function barePuts(env: (seed: number) => ClientEnv): Promise<number> {
   let [ok, isOver] = [0, false];
   const clients = Array.from({ length: CLIENTS }, async (_, seed) => {

@@ -1,6 +1,6 @@
 /**
- * `npm run bench:report`: the report of a run of 100,000 operations: how long it takes to write, how large it
- * is, and when a browser first shows something of it, where there is a browser.
+ * `npm run bench:report`: measures the report of a run of 100,000 operations: time to write, size and, if a browser is
+ * installed, time to first paint.
  */
 import { execa } from 'execa';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
@@ -14,7 +14,7 @@ import { RunFolder } from '../harness/store/run-folder.ts';
 
 const PLAN = 'plans/bugs/raft-kv/stale-read.yaml';
 const ROUNDS = 5;
-/** Waited for by the page itself: its policy allows no code that is made from text, as a poll would be. */
+/** Waits inside the page, since polling would evaluate strings, which the Content Security Policy forbids. */
 const FIRST_PAINT = `new Promise((resolve) =>
   new PerformanceObserver((list) => {
     const [entry] = list.getEntriesByName('first-contentful-paint');
@@ -63,7 +63,7 @@ try {
   rmSync(out, { recursive: true, force: true });
 }
 
-/** ms from the navigation on; undefined where there is no browser. */
+/** Returns the median time in ms from navigation to first paint, or undefined if no browser is installed. */
 async function firstPaint(file: string): Promise<number | undefined> {
   const { stdout } = await execa('which', ['chromium', 'chromium-browser', 'google-chrome'], {
     reject: false,

@@ -1,6 +1,6 @@
 /**
- * `npm run bench:run`: the figures that the harness promises, as ratios taken in one run.
- * `--only noop|puts|start|small` runs one part.
+ * `npm run bench:run`: measures the harness against its performance goals, using baselines from the same run. `--only
+ * noop|puts|start|small` runs one part.
  */
 import { execa } from 'execa';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
@@ -18,7 +18,7 @@ const line = (name: string, figure: string, goal: string): void =>
   console.log(`${name.padEnd(44)} ${figure.padEnd(34)} ${goal}`);
 const median = (values: readonly number[]): number => [...values].sort((a, b) => a - b)[values.length >> 1]!;
 
-// On the disk that results go to, not in a temporary folder that may live in memory.
+// Use the results disk, since the temporary folder may be in memory.
 mkdirSync('results', { recursive: true });
 const folder = mkdtempSync(join('results', 'bench-'));
 try {
@@ -50,7 +50,7 @@ async function noop(): Promise<void> {
   line(`  memory for ${result.ops} ops recorded`, `${Math.round(result.peakRssMB)} MB`, 'goal: under 300 MB');
 }
 
-/** raft-kv against etcd, three nodes each, in turns on the same machine and disk. */
+/** Compares raft-kv with etcd, three nodes each, alternating on the same machine and disk. */
 async function puts(): Promise<void> {
   const rates: { raft: number[]; etcd: number[] } = { raft: [], etcd: [] };
   for (let round = 0; round < 3; round++) {
@@ -96,7 +96,7 @@ async function raftPuts(directory: string): Promise<number> {
   }
 }
 
-/** From the command to the first operation answered, five nodes. */
+/** Measures the time from the command to the first completed operation, with five nodes. */
 async function start(): Promise<void> {
   const main = fileURLToPath(new URL('../harness/cli/main.js', import.meta.url));
   const times: number[] = [];
@@ -131,7 +131,7 @@ async function start(): Promise<void> {
   );
 }
 
-/** What is asked for all the time, and does next to nothing: processor time, beside that of Node alone. */
+/** Measures the CPU time of frequent, trivial commands, compared with starting Node alone. */
 async function small(): Promise<void> {
   const main = fileURLToPath(new URL('../harness/cli/main.js', import.meta.url));
   const commands = {
@@ -149,7 +149,7 @@ async function small(): Promise<void> {
   }
 }
 
-/** Of Node with these arguments, seconds; only a shell tells that of a process that is over. */
+/** Returns the CPU seconds of Node with these arguments. Uses a shell, which can time an exited child process. */
 async function processorTime(args: readonly string[]): Promise<number> {
   const timed = 'TIMEFORMAT="%U %S"; time "$0" "$@" >/dev/null';
   const { stderr } = await execa('bash', ['-c', timed, process.execPath, ...args]);

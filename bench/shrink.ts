@@ -1,7 +1,7 @@
 /**
- * Every seeded bug that has a plan: how small does its failure become? Each plan is simulated under the seeds
- * from 1 on, until one fails; that run is shrunk. `npm run bench:shrink -- NAME...`
- * for some of them, `--budget 60s` for the time that each may take, `--system txn-kv` for another system than raft-kv.
+ * `npm run bench:shrink`: how far the failure of each seeded bug with a plan shrinks. Simulates each plan with seeds
+ * from 1 until one fails, then shrinks that run. `-- NAME...` selects bugs, `--budget 60s` sets the time limit per bug,
+ * and `--system txn-kv` selects a system other than raft-kv.
  */
 import { readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';

@@ -1,10 +1,9 @@
 /**
- * `npm run bench:sim`: how fast and how large simulations are, checking included, on one core.
+ * `npm run bench:sim`: speed and memory use of simulations on one core, including checking.
  *
- * Five nodes, ten clients, 100 operations a second, all fault families that the simulated host offers, each
- * in a lane of its own. `--seeds N` seeds are measured after as many for warming up (40 by default), then
- * memory is watched over `--memory N` shorter ones (1000 by default). `--beside FOLDER` measures the build of another
- * release, checked out in there, in turns with this one instead.
+ * Uses five nodes, ten clients, 100 operations per second, and one lane per fault family of the simulated host.
+ * Measures `--seeds N` seeds (default 40) after an equally long warm-up, then tracks memory over `--memory N` shorter
+ * seeds (default 1000). `--beside FOLDER` instead compares this build with another release built in FOLDER.
  */
 import { execa } from 'execa';
 import { fileURLToPath } from 'node:url';
@@ -31,8 +30,7 @@ if (values.serve) {
   process.exit();
 }
 
-// One core: the same program again, where it can be tied to one, with the garbage collector set as in the threads of
-// `explore`.
+// Restart this program pinned to one core if possible, with the garbage collector settings of `explore`'s threads.
 const collector = ['--max-semi-space-size=64', '--no-allocation-site-pretenuring'];
 const file = fileURLToPath(import.meta.url);
 if (!values.pinned) {
@@ -83,7 +81,7 @@ line(
 );
 
 interface Measured {
-  /** Virtual s for each second, and for each second that a core was given: on a busy machine they differ. */
+  /** Virtual seconds per wall second (`speed`) and per CPU second (`cpu`). They differ on a busy machine. */
   readonly speed: number;
   readonly cpu: number;
   readonly events: number;
@@ -108,7 +106,7 @@ async function measure(count: number, first: number): Promise<Measured[]> {
   return measured;
 }
 
-/** What is held after each tenth of the seeds, once garbage is collected. */
+/** Measures the heap in MB after each tenth of the seeds, following a garbage collection if `gc` is exposed. */
 async function watchMemory(count: number): Promise<{ seeds: number; figures: readonly number[] }> {
   const short = await seedsOf(2);
   const figures: number[] = [];

@@ -1,6 +1,6 @@
 /**
- * `npm run bench:stdio`: what it takes to carry messages between nodes that speak over stdin and stdout: how many a second,
- * and how much of a core. The nodes, which only pass on what they get, have the rest of the machine.
+ * `npm run bench:stdio`: throughput and CPU cost of routing messages between nodes that use stdin and stdout. The nodes
+ * only forward messages, and use the rest of the machine.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -13,7 +13,7 @@ import { LineFile } from '../harness/runner/line-file.ts';
 import { messageLine } from '../harness/runner/message-line.ts';
 
 const NODES = 25;
-/** Messages that are under way at any time, of each node. */
+/** Messages in flight per node. */
 const BALLS = 100;
 const WARM_UP_MS = 2000;
 const MEASURED_MS = 5000;
@@ -21,7 +21,7 @@ const ROUNDS = 3;
 
 const node = fileURLToPath(new URL('stdio/node.js', import.meta.url));
 
-/** `isRecorded`: all of them go to a file, as in a run. */
+/** If `isRecorded`, also writes every message to a file, as a run does. */
 async function measure(isRecorded: boolean): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'faultline-bench-stdio-'));
   const file = new LineFile(join(folder, 'messages.jsonl'), 256 * 1024 * 1024, (error) => {

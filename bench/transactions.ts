@@ -1,7 +1,7 @@
 /**
- * `npm run bench:transactions`: processor time of judging the isolation of transactions, reading excluded, and the memory that it
- * takes; then how long files take to be read and judged, in processor time too. Each figure is from a process of its own, the best of
- * several rounds.
+ * `npm run bench:transactions`: CPU time and memory of checking transaction isolation, first excluding and then
+ * including reading the file. Each measurement uses a separate process. Times without reading are the best of several
+ * rounds.
  */
 import { execa } from 'execa';
 import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, writeSync } from 'node:fs';
@@ -79,8 +79,8 @@ async function measureAll(only: string): Promise<void> {
 }
 
 /**
- * Of a history's text a piece at a time is read, uncounted. A million transactions as objects would be looked through by each garbage
- * collection of the judgement.
+ * Parses the history in chunks, outside the timed sections. Keeping a million transactions as objects would slow down
+ * every garbage collection during the check.
  */
 function measure(file: string): Figures {
   const text = readFileSync(file);
@@ -156,7 +156,7 @@ function writePieces(file: string, ops: readonly Op[], textOf: (ops: readonly Op
   closeSync(fd);
 }
 
-/** As Jepsen writes them. */
+/** Formats an op as EDN, as Jepsen does. */
 function ednOf({ index, time, process, type, f, value }: Op): string {
   const steps = (value as readonly (readonly [string, string, Json])[]).map(
     ([f, key, value]) => `[:${f} ${JSON.stringify(key)} ${ednValue(value)}]`,

@@ -1,9 +1,9 @@
 /**
  * `npm run bench:workers`: how much sooner workers find a rare bug than a single thread.
  *
- * The bug is raft-kv's `vote-not-persisted`, in the general swarm and without invariants: only the clients' history can
- * show it. One thread and `--workers N` (2 by default, one thread each, on a Redis server of their own) search from
- * `--seed N`, twice each. Fails unless all stop at the same seed and `faultline run` repeats its history byte for byte.
+ * The bug is raft-kv's `vote-not-persisted`, in the general swarm and without invariants, so only the client history
+ * can reveal it. One thread and `--workers N` (default 2, one thread each, on a private Redis server) each search twice
+ * from `--seed N`. Fails unless all stop at the same seed and `faultline run` reproduces its history byte for byte.
  */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,8 +1,6 @@
 /**
- * A history as the online check sees it: events one by one, in order, outcomes when the clients learned
- * them or gave up.
- *
- * The online check may be missing from the package that is measured: `onlineIn` looks.
+ * Converts a history to events for the online checker, in the order in which clients saw outcomes or timed out. The
+ * package under test may lack the online checker, which `onlineIn` detects.
  */
 import { kv, type Model, type Verdict } from 'porcupine-ts';
 import { OperationPairing, type Input, type Output } from '../../checkers/linearizable/operations.ts';
@@ -29,7 +27,7 @@ function isMaker(value: unknown): value is MakeOnline {
   return typeof value === 'function';
 }
 
-/** Ids are indices of invocations, as in the operations of `OperationPairing`, which says what came back. */
+/** Event ids are invocation indexes, as in `OperationPairing`, which also supplies the outputs. */
 export function eventsOf(history: readonly Op[]): OnlineEvent[] {
   const pairing = new OperationPairing(kv() as Model);
   for (const op of history) pairing.push(op);
@@ -51,7 +49,7 @@ export function eventsOf(history: readonly Op[]): OnlineEvent[] {
   });
 }
 
-/** The events are all pushed before the verdict is asked for; the checker is given back to be weighed. */
+/** Pushes all events, then requests the verdict. Also returns the checker, so that its memory can be measured. */
 export function pushAll(
   make: MakeOnline,
   model: Model,

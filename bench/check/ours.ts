@@ -1,8 +1,8 @@
 /**
- * How long porcupine-ts takes for one history, and how much memory. Run as a process of its own by
- * `contest.ts`; prints the lines of `round.ts`.
+ * Measures the time and memory that porcupine-ts needs for one history. `contest.ts` runs this file as a separate
+ * process, which prints the lines defined in `round.ts`.
  *
- * `node --expose-gc ours.js HISTORY OPTIONS`, options as JSON (`Options`).
+ * Usage: `node --expose-gc ours.js HISTORY OPTIONS`, with `Options` as JSON.
  */
 import * as porcupine from 'porcupine-ts';
 import {
@@ -21,23 +21,23 @@ import { forgetPeak, memoryOf } from './proc.ts';
 import type { Line, Round } from './round.ts';
 
 const Options = z.object({
-  /** What the model may be called by the package; the first that is there. */
+  /** Possible export names of the model. The first that exists is used. */
   models: z.array(z.string()),
-  /** Event by event instead of as a whole. */
+  /** Use the online checker, one event at a time. */
   online: z.boolean().optional(),
-  /** As an array of operations, instead of written down before as the harness does. */
+  /** Check an array of operations instead of a prebuilt recording, which the harness uses. */
   plain: z.boolean().optional(),
   algorithm: z.enum(['general', 'jit', 'zones', 'distinct']).optional(),
-  /** Warm rounds, after warming up. */
+  /** Number of measured rounds after the warm-up. */
   rounds: z.number(),
   /** Also look for the counterexample. */
   explain: z.boolean(),
   seconds: z.number(),
 });
 
-/** Warming up ends after so many rounds or milliseconds. */
+/** The warm-up ends at whichever limit is reached first. */
 const WARM_UP = { rounds: 40, ms: 2000 };
-/** A check that takes longer is not repeated: it is as warm as it gets. */
+/** A slower check is not repeated, since it warms up during its first run. */
 const REPEAT_BELOW_MS = 5000;
 
 const [file, json] = process.argv.slice(2);
@@ -67,11 +67,11 @@ function main(): void {
   if (options.explain) round('explained', subject);
 }
 
-/** What is timed. */
+/** The function to time. */
 type Subject = (phase: Round['phase']) => Outcome;
 
 type Outcome = Pick<Round, 'verdict' | 'algorithms' | 'counterexample' | 'reason'> & {
-  /** What is still held when the verdict is there. */
+  /** The object retained after the verdict, for measuring its memory. */
   readonly held?: unknown;
 };
 
@@ -80,7 +80,7 @@ interface Loaded {
   readonly operations: number;
 }
 
-/** Operations as the harness pairs and records them; as an array they are in order of their calls. */
+/** Pairs and records operations as the harness does. With `plain`, uses an array sorted by call time. */
 function checking(model: Model, file: string): Loaded {
   const pairing = new OperationPairing(model);
   for (const op of readHistory(file)) pairing.push(op);
@@ -112,11 +112,11 @@ function pushing(model: Model, file: string): Loaded | undefined {
 }
 
 function round(phase: Round['phase'], subject: Subject): Round {
-  // Only once: collecting everything also throws away what is compiled, and no round would be warm.
+  // Only before the cold round: a full collection discards compiled code, so no round would be warm.
   if (phase === 'cold') collectGarbage();
   forgetPeak();
   const { rss, heapTotal, heapUsed } = process.memoryUsage();
-  // Reading the file left free pages in the heap: a check that fills them needs that memory all the same.
+  // Exclude free heap pages left from reading the file, since a check that fills them still needs that memory.
   const baseBytes = rss - (heapTotal - heapUsed);
   const before = process.cpuUsage();
   const start = performance.now();
@@ -148,7 +148,7 @@ function outcomeOf(checked: CheckedHistory): Outcome {
 function wanted(phase: Round['phase']): CheckOptions {
   const { algorithm, seconds } = options;
   const counterexample = phase === 'explained';
-  // As Porcupine does: the verdict alone.
+  // Like Porcupine, compute only the verdict, unless this round measures the counterexample.
   return {
     timeout: seconds * 1000,
     counterexample,
@@ -167,7 +167,7 @@ function isModelMaker(value: unknown): value is () => Model {
   return typeof value === 'function';
 }
 
-/** One that lets the algorithm be chosen says which it chose. */
+/** Detects support for the `algorithm` option: such a version reports the algorithm that it used. */
 function choosesAlgorithms(): boolean {
   const write = {
     id: 0,
@@ -182,13 +182,13 @@ function choosesAlgorithms(): boolean {
 
 const Chosen = z.object({ algorithm: z.object({ name: z.string() }) });
 
-/** Names of what decided the partitions; none from a checker that does not say. */
+/** Returns the names of the algorithms that decided the partitions, if the checker reports them. */
 function algorithmsOf({ partitions }: CheckedHistory): string[] {
   const names = partitions.map((partition) => Chosen.safeParse(partition).data?.algorithm.name);
   return [...new Set(names.filter((name) => name !== undefined))];
 }
 
-/** Twice, and with a pause for the pages to go back, so that the next peak is that of the next check. */
+/** Collects twice and waits for pages to be released, so that the next peak reflects only the next check. */
 function collectGarbage(): void {
   globalThis.gc?.();
   globalThis.gc?.();

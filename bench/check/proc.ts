@@ -1,9 +1,9 @@
-/** What Linux counts of a process, in `/proc`; undefined where there is none, or the process has ended. */
+/** Reads process statistics from Linux's `/proc`. They are undefined without `/proc` or if the process has exited. */
 import { readFileSync, writeFileSync } from 'node:fs';
 
 type Field = 'VmRSS' | 'VmHWM';
 
-/** Bytes in memory now (`VmRSS`) or at most so far (`VmHWM`). */
+/** Returns the current (`VmRSS`) or peak (`VmHWM`) resident memory in bytes. */
 export function memoryOf(pid: number | 'self', field: Field): number | undefined {
   try {
     const kilobytes = new RegExp(`${field}:\\s+(\\d+) kB`).exec(readFileSync(`/proc/${pid}/status`, 'utf8'));
@@ -13,7 +13,7 @@ export function memoryOf(pid: number | 'self', field: Field): number | undefined
   }
 }
 
-/** The process and those that it started, which a command does its work in where it needs more memory. */
+/** Returns the pids of a process and its descendants. A command may work in a child process to get more memory. */
 export function familyOf(pid: number): readonly number[] {
   try {
     const children = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').split(' ').filter(Boolean);
@@ -23,23 +23,23 @@ export function familyOf(pid: number): readonly number[] {
   }
 }
 
-/** Makes this process forget its peak. Where that fails the next peak is too high, never too low. */
+/** Resets this process's peak memory. If that fails, the next peak is too high, never too low. */
 export function forgetPeak(): void {
   try {
     writeFileSync('/proc/self/clear_refs', '5');
   } catch {
-    // The peak of the whole life stays.
+    // The lifetime peak remains.
   }
 }
 
-/** Linux shows processor time to programs in hundredths of a second, on every machine. */
+/** Linux always reports CPU time to programs in hundredths of a second. */
 const TICK_MS = 10;
 
-/** Milliseconds of all its threads so far. */
+/** Returns the CPU time of all the process's threads, in ms. */
 export function processorTimeOf(pid: number): number | undefined {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
-    // The second field is the program's name in brackets, which may hold blanks and brackets.
+    // The second field is the program's name in parentheses, which may itself contain spaces and parentheses.
     const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
     return (Number(fields[11]) + Number(fields[12])) * TICK_MS;
   } catch {

@@ -5,22 +5,22 @@ const loaded = z.object({ event: z.literal('loaded'), operations: z.number(), ms
 
 const checked = z.object({
   event: z.literal('checked'),
-  /** `cold`: the first in a fresh process. `warm-up`: not to be counted. */
+  /** `cold` is the first check in a fresh process. `warm-up` rounds are not counted. */
   phase: z.enum(['cold', 'warm-up', 'warm', 'explained']),
   verdict: z.enum(['valid', 'invalid', 'unknown']),
-  /** By the clock; and of all threads, which a busy machine changes less. */
+  /** Wall time, and CPU time of all threads, which machine load affects less. */
   ms: z.number(),
   cpuMs: z.number(),
-  /** Size of the process before the check, the history in it but no garbage, and at most during it. */
+  /** Process memory before the check (with the history, without garbage), and the peak during the check. */
   baseBytes: z.number(),
   peakBytes: z.number(),
-  /** What decided its parts, where the program says so. */
+  /** Algorithms that decided the partitions, if reported. */
   algorithms: z.array(z.string()).optional(),
-  /** Operations of the counterexample. */
+  /** Number of operations in the counterexample. */
   counterexample: z.number().optional(),
-  /** In use when the verdict is there, where that is not the history: by an online check. */
+  /** Memory that an online check retains after the verdict, excluding the history. */
   heldBytes: z.number().optional(),
-  /** Why it is unknown. */
+  /** Reason for an unknown verdict. */
   reason: z.string().optional(),
 });
 

@@ -1,11 +1,10 @@
 /**
- * Histories of a correct store, as its clients record them: drawn in virtual time, op by op, so that a
- * million operations need no memory. Deterministic in its options.
+ * Generates histories of a correct store in virtual time. Ops are streamed, so even a million need little memory. The
+ * same options always produce the same history.
  *
- * Each operation takes effect at one moment between its invocation and its completion, and answers what
- * the store held at that moment: the order of those moments is a linearization, so every history is
- * valid. A client that waits too long gives up; of what it gave up, half takes effect, some of it long
- * afterwards, and half never does.
+ * Each operation takes effect atomically between its invocation and its completion, so the order of those instants is a
+ * linearization and every history is valid. Of the operations that time out, half take effect, some much later, and
+ * half never do.
  */
 import { xoroshiro128plus } from 'pure-rand/generator/xoroshiro128plus';
 import { opOf } from '../../history/formats/op-of.ts';
@@ -17,13 +16,13 @@ export interface Traffic {
   readonly seed: number;
   readonly operations: number;
   readonly clients: number;
-  /** With one, ops name no key. */
+  /** Number of keys. With a single key, ops have no `key` field. */
   readonly keys: number;
-  /** By weight, in the words of a workload: `register`, `kv`, `queue` or `set`. */
+  /** Weights by operation name, as in the `register`, `kv`, `queue` or `set` workload. */
   readonly weights: { readonly [f: string]: number };
-  /** How many different values are written, or every one but once. */
+  /** Number of distinct values written, or `unique` to write each value only once. */
   readonly values: number | 'unique';
-  /** The share of operations whose outcome the client never learns. */
+  /** Fraction of operations whose outcome the client never learns. */
   readonly unknown: number;
 }
 
@@ -32,12 +31,12 @@ const UNIT = 100_000;
 const GIVE_UP = 20;
 const PAUSE = 0.5;
 const SLOW = { share: 0.05, factor: 4 };
-/** Of what takes effect although the client gave up. */
+/** Fraction of timed-out operations that take effect much later, and their delay factor. */
 const LATE = { share: 0.1, factor: 20 };
 
 interface Client {
   process: number;
-  /** What it last saw or wrote, by key: what it expects of a cas. */
+  /** The last value that the client read or wrote, by key. Used as the expected value of a cas. */
   readonly seen: Map<number, Json>;
 }
 
@@ -54,7 +53,7 @@ type Step =
   | { readonly kind: 'invoke'; readonly client: Client }
   | { readonly kind: 'apply' | 'complete' | 'give-up'; readonly open: Open };
 
-/** `applied` is told the index of each invocation at the moment when it takes effect. */
+/** `applied` is called with the index of each invocation when it takes effect. */
 export function* simulate(traffic: Traffic, applied: (index: number) => void = () => {}): Generator<Op> {
   const { operations, clients, keys, unknown } = traffic;
   const draw = new Draw(traffic);
@@ -113,19 +112,19 @@ export function* simulate(traffic: Traffic, applied: (index: number) => void = (
   }
 }
 
-/** What the key certainly held after this took effect. */
+/** Returns the key's value after the operation took effect, or undefined if it depends on the previous value. */
 function written(f: string, value: Json | undefined): Json | undefined {
   if (f === 'cas') return Array.isArray(value) ? value[1] : undefined;
   return f === 'append' ? undefined : value;
 }
 
-/** Everything that is left to chance. */
+/** Source of all random choices. */
 class Draw {
   readonly #generator;
   readonly #traffic: Traffic;
   readonly #functions: readonly string[];
   readonly #limits: readonly number[];
-  /** The workload `kv` holds texts, the workload `register` numbers. */
+  /** The `kv` workload stores strings, and `register` stores numbers. */
   readonly #isText: boolean;
   #fresh = 0;
 
@@ -151,7 +150,9 @@ class Draw {
     return this.real() < SLOW.share ? usual * SLOW.factor : usual;
   }
 
-  /** With few values a cas guesses; with many it would never be right, and expects what was seen. */
+  /**
+   * With few values, a cas guesses the expected value. With unique values a guess would never match, so it uses `seen`.
+   */
   invocation(seen: Json): { readonly f: string; readonly value?: Json } {
     const at = this.real() * this.#limits.at(-1)!;
     const f = this.#functions[this.#limits.findIndex((limit) => at < limit)]!;

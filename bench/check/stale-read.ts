@@ -1,36 +1,36 @@
 /**
- * Spoils a valid history by one stale read.
+ * Injects one stale read into a valid history.
  *
- * Why the result is certainly not linearizable, whatever else was going on: every value is written at
- * most once, and one was read or written by an operation A that had ended when a write B of another value
- * began, and B had ended when the spoilt read began. So the one write of the old value is before A's end,
- * B after it, and nothing can bring the old value back before the read.
+ * The result is never linearizable, regardless of concurrent operations. Every value is written at most once. Operation
+ * A read or wrote the old value and completed before write B of another value began, and B completed before the stale
+ * read began. The only write of the old value thus precedes A's end, B follows it, and nothing can restore the old
+ * value before the read.
  *
  *     A: read → 1 |---|
  *     B: write 2        |---|
  *     read → 1                |---|
  *
- * Appends keep that: a value begins with what the last write put there. Deletes would too, but for null,
- * which is never chosen.
+ * The argument also holds with appends, since a value starts with what the last write stored. It would hold with
+ * deletes except for null, which is never chosen as the stale value.
  */
 import type { Json, Op } from '../../history/op.ts';
 
 interface Known {
-  /** By the last operation on this key that ended. */
+  /** The value read or written by the last completed operation on this key. */
   seen?: Json;
-  /** A value that a write which ended has certainly replaced. */
+  /** A value that a completed write has definitely overwritten. */
   replaced?: Json;
 }
 
 interface Open {
   readonly invocation: Op;
-  /** `seen` and `replaced` of its key at its invocation. */
+  /** Snapshot of the key's `seen` and `replaced` at the time of the invocation. */
   readonly known: Known;
 }
 
 /**
- * The same history, but one of the reads invoked from index `from` on answers what had been replaced.
- * `spoilt` is told the index of its completion; it never hears of one where there was no occasion.
+ * Yields the history with one read, invoked at index `from` or later, changed to return an overwritten value. Calls
+ * `spoilt` with the index of that read's completion, or not at all if no read qualifies.
  */
 export function* withStaleRead(
   history: Iterable<Op>,
@@ -72,7 +72,7 @@ export function* withStaleRead(
   }
 }
 
-/** Undefined where the value depends on what was there before. */
+/** Returns the value written, or undefined if it depends on the previous value. */
 function writtenBy({ f, value }: Op): Json | undefined {
   if (f === 'cas') return Array.isArray(value) ? value[1] : undefined;
   return f === 'append' ? undefined : value;

@@ -1,4 +1,4 @@
-/** Figures as lines of text: the table, and what falls short of its goals. */
+/** Formats the benchmark results: the table, and the list of missed goals. */
 import { timeOf, type Figure, type Figures, type Measured } from './measure.ts';
 
 const COLUMNS = [74, 10, 10, 10, 18, 14, 10, 10] as const;
@@ -31,7 +31,7 @@ export function lineOf(measured: Measured): string {
   return [line, ...(wrong === undefined ? [] : [`WRONG: ${wrong}`]), notes.join(', ')].join(' ').trimEnd();
 }
 
-/** The cases that miss a goal, the farthest first. */
+/** Lists the cases that miss a goal, worst first. */
 export function byDistance(all: readonly Measured[]): readonly string[] {
   const missed = all
     .flatMap((measured) => distances(measured).map((distance) => ({ name: measured.name, ...distance })))
@@ -50,7 +50,7 @@ export function byDistance(all: readonly Measured[]): readonly string[] {
 
 interface Distance {
   readonly what: string;
-  /** Above 1: so many times too much. Infinite where there is no figure. */
+  /** Factor by which the goal is missed, if above 1. Infinite if there is no measurement. */
   readonly distance: number;
 }
 
@@ -83,7 +83,7 @@ function columns(...cells: string[]): string {
     .trimEnd();
 }
 
-/** With its counterexample; or what an online check gets through, and holds at the end. */
+/** Formats the counterexample's time and size, or an online check's throughput and retained memory. */
 function noteOf({ explained, counterexample, heldBytes, ...rest }: Figures): string {
   if (explained) return `${timeText(timeOf(explained))}, ${counterexample ?? 'no'} ops`;
   const rate = eventsPerSecond(rest);
@@ -91,7 +91,7 @@ function noteOf({ explained, counterexample, heldBytes, ...rest }: Figures): str
   return `${Math.round(rate / 1000)}k/s, ${(heldBytes / 1e6).toFixed(1)} MB`;
 }
 
-/** Calls and returns. */
+/** Counts calls and returns as separate events. */
 function eventsPerSecond({ warm, cold, operations }: Figures): number | undefined {
   const figure = warm ?? cold;
   return figure && operations !== undefined ? (2 * operations * 1000) / timeOf(figure) : undefined;
@@ -106,7 +106,7 @@ function timeText(ms: number): string {
   return ms < 1000 ? `${Math.round(ms)} ms` : `${(ms / 1000).toFixed(1)} s`;
 }
 
-/** Added by the check; where it came to no end, the whole process. */
+/** Formats the memory added by the check or, if the check did not finish, the peak of the whole process. */
 function memory({ cold, end, peakBytes }: Figures): string {
   if (cold) return `${Math.round(cold.addedBytes / 1e6)} MB`;
   return end.kind === 'timeout' || end.kind === 'undecided'

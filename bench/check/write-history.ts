@@ -1,4 +1,4 @@
-/** Histories as files: one op a line, as the harness records them, written in large pieces. */
+/** Writes a history file in the harness's format, one op per line, in large chunks. */
 import { closeSync, openSync, writeSync } from 'node:fs';
 import type { Op } from '../../history/op.ts';
 

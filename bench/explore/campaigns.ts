@@ -14,7 +14,7 @@ export interface Campaign {
   start(): readonly [explore: ResultPromise, ...workers: ResultPromise[]];
 }
 
-/** `cores`: a list as `taskset` takes it. */
+/** Starts the CLI. `cores` is a CPU list in `taskset` format. */
 export function faultline(args: readonly string[], cores?: string): ResultPromise {
   const pinned = cores === undefined ? [] : ['taskset', '-c', cores];
   const run = execa({ cancelSignal, env: { FAULTLINE_QUEUE: '' } });

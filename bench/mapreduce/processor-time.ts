@@ -1,14 +1,14 @@
-/** Processor time of a node's process, which is known by the folder of its data; Linux only. */
+/** Reads the CPU time of a node's process, identified by its data folder. Linux only. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { processorTimeOf } from '../check/proc.ts';
 
-/** Milliseconds since the process was started; undefined where that can't be told. */
+/** Returns the process's total CPU time in ms, or undefined if it is unavailable. */
 export function processorTimeAt(directory: string): number | undefined {
   for (const pid of processes()) {
     try {
       if (readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes(`${directory}"`)) return processorTimeOf(pid);
     } catch {
-      // Gone in the meantime, or not ours to look at.
+      // The process has exited or is not accessible.
     }
   }
   return undefined;

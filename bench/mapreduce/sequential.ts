@@ -1,4 +1,4 @@
-/** The sequential run, in a process of its own: `sequential.js INPUT REDUCERS FILE...`, told as JSON. */
+/** The sequential baseline, run as `sequential.js INPUT REDUCERS FILE...`. Prints its results as JSON. */
 import { closeSync, fsyncSync, openSync, readFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { encode, sumOf } from '../../systems/mapreduce/files.ts';

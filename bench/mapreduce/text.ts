@@ -1,4 +1,4 @@
-/** Text of words of which few are frequent and most are rare, as in a natural language. */
+/** Generates text with a few frequent and many rare words, as in natural language. */
 const WORDS = 50_000;
 
 export function makeText(seed: number, size: number): string {

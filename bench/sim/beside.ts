@@ -1,11 +1,11 @@
 /**
- * Two builds, seed by seed in turns. On a busy machine two runs one after the other say more of the machine than of the
- * builds; here both have the same neighbours, and of each seed the least of several times counts.
+ * Compares two builds by alternating seed by seed, so that both run under the same machine load. Consecutive runs would
+ * mostly measure changes in that load. Each seed counts with its best time over several rounds.
  */
 import { execaNode, getEachMessage, sendMessage } from 'execa';
 import { buildIn, seedsOf } from './build.ts';
 
-/** So many pairs of processes: what the engine makes of a program differs from one to the next. */
+/** Number of process pairs, since JIT compilation varies between processes. */
 const PAIRS = 3;
 const WARM = 60;
 const SEEDS = 10;
@@ -13,14 +13,14 @@ const ROUNDS = 10;
 const SECONDS = 20;
 
 export interface Beside {
-  /** Virtual s a second. */
+  /** Virtual seconds per wall second. */
   readonly ours: number;
   readonly theirs: number;
-  /** How many times as fast, in each pair of processes. */
+  /** Speed of this build divided by that of the other, for each pair of processes. */
   readonly ratios: readonly number[];
 }
 
-/** `program` serves seeds where it is called with `--serve`, and with the folder of a build that is not its own. */
+/** `program` must serve seeds if called with `--serve`, using the build in FOLDER if given `--beside FOLDER`. */
 export async function measureBeside(
   folder: string,
   program: string,
@@ -51,7 +51,7 @@ export async function measureBeside(
 }
 
 interface Server {
-  /** Resolves with the ms that it took. */
+  /** Resolves with the elapsed time in ms. */
   run(seed: number): Promise<number>;
   end(): void;
 }
@@ -71,7 +71,7 @@ async function server(
     const message = await child.getOneMessage();
     return Number(message);
   };
-  await next(); // it is ready
+  await next(); // wait for the ready message
   return {
     async run(seed) {
       const took = next();
@@ -82,7 +82,7 @@ async function server(
   };
 }
 
-/** In a process of its own: simulates each seed that it is sent, and answers how long it took. */
+/** Runs in a child process. Simulates each seed received and replies with the elapsed time. */
 export async function serve(folder: string | undefined): Promise<void> {
   const seeds = await seedsOf(SECONDS, folder === undefined ? undefined : await buildIn(folder));
   const messages = getEachMessage();

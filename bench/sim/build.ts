@@ -1,4 +1,4 @@
-/** The simulations that are measured, in this build or in that of another release. */
+/** Sets up the benchmarked simulations, using this build or that of another release. */
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -9,22 +9,22 @@ import { simulate } from '../../harness/runner/run-in-memory.ts';
 const ours = { formatProblems, loadCatalogue, nemesisEntry, resolvePlan, simulate };
 type Build = typeof ours;
 
-/** What `explore` asks of a seed. */
+/** The options with which `explore` simulates a seed. */
 const AS_EXPLORED = { watched: false, explained: false, measured: false };
 
-/** Where releases have had `simulate`. */
+/** Names of the module that exports `simulate` in different releases. */
 const SIMULATE = ['run-in-memory', 'simulate'];
 
 function moduleIn(folder: string, ...path: readonly string[]): string {
   return join(resolve(folder), 'dist', 'harness', ...path);
 }
 
-/** The module of a build that has `simulate`; undefined where there is no build. */
+/** Returns the path of the module that exports `simulate`, or undefined if the folder has no build. */
 export function runnerIn(folder: string): string | undefined {
   return SIMULATE.map((name) => moduleIn(folder, 'runner', `${name}.js`)).find((file) => existsSync(file));
 }
 
-/** The build in a folder that another release was checked out and built in. */
+/** Loads the build of another release from its checkout. */
 export async function buildIn(folder: string): Promise<Build> {
   const files = [
     moduleIn(folder, 'plan', 'index.js'),
@@ -35,7 +35,7 @@ export async function buildIn(folder: string): Promise<Build> {
   return Object.assign({}, ...modules) as Build;
 }
 
-/** Simulates a seed of a run that lasts so long, as `explore` does. */
+/** Returns a runner that simulates seeds of `seconds` virtual seconds, as `explore` does. */
 export async function seedsOf(
   seconds: number,
   build: Build = ours,
@@ -47,7 +47,7 @@ export async function seedsOf(
   };
 }
 
-/** Every family that has defaults, a few seconds apart. */
+/** Builds a plan with every fault family that has defaults, with staggered starts. */
 async function planOf(seconds: number, build: Build): Promise<Plan> {
   const catalogue = await build.loadCatalogue();
   const text = `

@@ -1,4 +1,4 @@
-/** A node that does next to nothing: whatever message it gets goes on to the next of the others, so that only the way counts. */
+/** A minimal node that sends one message to the next peer for each one received, so that only routing is measured. */
 import { createInterface } from 'node:readline';
 
 interface Init {
