@@ -22,9 +22,9 @@ export function faultline(args: readonly string[], cores?: string): ResultPromis
 }
 
 /**
- * Runs fast, slow, slow, fast, so that a steady drift of the machine's speed cancels out; prints the times and their ratio,
- * and gives the four reports. Pausing one campaign for the other would distort both: V8 shrinks the heap of a paused
- * process, and a core that was idle is slow at first.
+ * Runs fast, slow, slow, fast, so that a steady drift of the machine's speed cancels out; prints the times and their
+ * ratio, and gives the four reports. Pausing one campaign for the other would distort both: V8 shrinks the heap of a
+ * paused process, and a core that was idle is slow at first.
  */
 export async function compare(slow: Campaign, fast: Campaign): Promise<readonly ExplorationReport[]> {
   const runs: { campaign: Campaign; seconds: number; report: ExplorationReport }[] = [];

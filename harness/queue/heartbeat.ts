@@ -1,4 +1,7 @@
-/** Detects a server that has stopped responding while its connection stays open, as after a lost route or a frozen machine. */
+/**
+ * Detects a server that has stopped responding while its connection stays open, as after a lost route or a frozen
+ * machine.
+ */
 
 const TICK_MS = 250;
 const TICKS_PER_PING = 4;

@@ -1,8 +1,8 @@
 /**
  * Connects to a Redis server and loads BullMQ. Both packages are optional peer dependencies, loaded only here.
  *
- * As BullMQ requires, commands wait for a lost connection to return (`maxRetriesPerRequest: null`). A heartbeat limits that
- * wait, whether the connection is closed or the server is silent.
+ * As BullMQ requires, commands wait for a lost connection to return (`maxRetriesPerRequest: null`). A heartbeat limits
+ * that wait, whether the connection is closed or the server is silent.
  */
 import type { Redis } from 'ioredis';
 import { GRACE_MS, unlessAborted } from '../grace.ts';
@@ -30,7 +30,9 @@ export interface Server {
 }
 
 export interface ServerOptions {
-  /** How long the server may be unreachable or silent, ms. Defaults to a minute, enough for a restart with a long log. */
+  /**
+   * How long the server may be unreachable or silent, ms. Defaults to a minute, enough for a restart with a long log.
+   */
   readonly timeout?: number;
   /** The user's request to stop. It shortens `timeout` to a grace period. */
   readonly signal?: AbortSignal;

@@ -1,6 +1,6 @@
 /**
- * Runs a shrunk plan once more into a run folder, with a report of the steps that shrank it. Verifies that the recorded run
- * shows the violation, and that the saved plan file repeats that run.
+ * Runs a shrunk plan once more into a run folder, with a report of the steps that shrank it. Verifies that the recorded
+ * run shows the violation, and that the saved plan file repeats that run.
  */
 import { afterGrace } from '../grace.ts';
 import { formatProblems, loadCatalogue, loadPlan } from '../plan/index.ts';

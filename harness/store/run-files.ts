@@ -1,6 +1,6 @@
 /**
- * File access in folders that may come from someone else. Such a folder can contain named pipes and devices, which would block
- * a reader, and symbolic links, which would make a command read or overwrite files outside it.
+ * File access in folders that may come from someone else. Such a folder can contain named pipes and devices, which
+ * would block a reader, and symbolic links, which would make a command read or overwrite files outside it.
  */
 import {
   closeSync,

@@ -67,8 +67,8 @@ export class RunFolder {
 }
 
 /**
- * Creates a folder for a run that starts at `start`, and points `<out>/latest` at it. Never reuses an existing folder, even for
- * the same plan, seed and second.
+ * Creates a folder for a run that starts at `start`, and points `<out>/latest` at it. Never reuses an existing folder,
+ * even for the same plan, seed and second.
  */
 export function createRunFolder(out: string, plan: string, seed: number, start: Date): RunFolder {
   const stamp = start
@@ -104,8 +104,8 @@ function pointLatest(out: string, path: string): void {
 }
 
 /**
- * Returns the run at `path`, which is its folder or a file in it, or undefined if there is none. Throws `Unprepared` if the
- * folder has a newer format or its files are unsafe to read.
+ * Returns the run at `path`, which is its folder or a file in it, or undefined if there is none. Throws `Unprepared` if
+ * the folder has a newer format or its files are unsafe to read.
  */
 export function findRunFolder(path: string): RunFolder | undefined {
   for (const candidate of [path, dirname(path)]) {

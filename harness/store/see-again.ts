@@ -1,6 +1,6 @@
 /**
- * The commands that repeat a run, adjusted to where its folder is now. The folder may have been moved or downloaded, so the
- * stored commands are untrusted: only known verbs and options are kept, and every word is quoted again.
+ * The commands that repeat a run, adjusted to where its folder is now. The folder may have been moved or downloaded, so
+ * the stored commands are untrusted: only known verbs and options are kept, and every word is quoted again.
  */
 import { existsSync, realpathSync } from 'node:fs';
 import { relative } from 'node:path';

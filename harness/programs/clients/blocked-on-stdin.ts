@@ -4,7 +4,9 @@ import { readdirSync, readFileSync } from 'node:fs';
 /** The number of the `read` system call on Linux. */
 const READ = ({ x64: 0, arm64: 63 } as { readonly [arch: string]: number })[process.arch];
 
-/** Whether the process has one thread and no children, and is in `read` on stdin. Returns false if /proc does not say. */
+/**
+ * Whether the process has one thread and no children, and is in `read` on stdin. Returns false if /proc does not say.
+ */
 export function isBlockedOnStdin(pid: number | undefined): boolean {
   try {
     return (

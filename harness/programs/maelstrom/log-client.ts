@@ -1,6 +1,6 @@
 /**
- * The consumer state of a client of Maelstrom's `kafka` workload. `assign` seeks to the committed offsets, `poll` continues
- * after the last message received, and `poll-all` reads logs from offset 0 to the end.
+ * The consumer state of a client of Maelstrom's `kafka` workload. `assign` seeks to the committed offsets, `poll`
+ * continues after the last message received, and `poll-all` reads logs from offset 0 to the end.
  */
 import { pairsOf } from '../../../checkers/objects/logs.ts';
 import { integerJson, integerOf } from '../../../history/numbers.ts';

@@ -21,8 +21,8 @@ export interface Expected {
 }
 
 /**
- * Each reader returns the result, or undefined if the value has another shape. `null` is an empty list or map, as Go encodes
- * nil slices and maps. The names appear in error messages.
+ * Each reader returns the result, or undefined if the value has another shape. `null` is an empty list or map, as Go
+ * encodes nil slices and maps. The names appear in error messages.
  */
 const KINDS = {
   'any JSON': (value) => value,
