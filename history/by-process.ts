@@ -1,10 +1,7 @@
-/**
- * Something for each process, looked up at every op of a history. Clients have small numbers, mostly, and
- * a row is asked sooner than a map.
- */
+/** A map keyed by process, used for every op. Most client ids are small numbers, for which an array beats a Map. */
 import type { ProcessId } from './op.ts';
 
-/** Of numbers up to here, the row has a place; no history seen so far has more. */
+/** Process numbers below this limit use the array. No known history exceeds it. */
 const PLACES = 1 << 20;
 
 export class ByProcess<T> {
@@ -15,17 +12,17 @@ export class ByProcess<T> {
     return hasPlace(process) ? this.#row[process] : this.#others.get(process);
   }
 
-  /** Undefined: nothing any more. */
+  /** Setting undefined deletes the entry. */
   set(process: ProcessId, value: T | undefined): void {
     if (hasPlace(process)) {
-      // Without gaps, as a row with gaps is slow.
+      // Fill gaps, because sparse arrays are slow.
       while (this.#row.length < process) this.#row.push(undefined);
       this.#row[process] = value;
     } else if (value === undefined) this.#others.delete(process);
     else this.#others.set(process, value);
   }
 
-  /** By number, then the others as they came. */
+  /** Yields the values of the array by process number, then the others in insertion order. */
   *values(): Generator<T> {
     for (const value of this.#row) if (value !== undefined) yield value;
     yield* this.#others.values();

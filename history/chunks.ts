@@ -1,6 +1,6 @@
 /**
- * A file as bytes, a piece at a time: what was packed is given as it was, and text in UTF-16 as UTF-8. Which it
- * is, its first bytes say: no history begins as these do.
+ * Reads a file in chunks, decompressing gzip and zstd and converting UTF-16 to UTF-8. The first bytes identify the
+ * encoding: no plain history starts with these signatures.
  */
 import { closeSync, openSync, readFileSync, readSync } from 'node:fs';
 import { Readable } from 'node:stream';
@@ -14,7 +14,7 @@ import { unpackedZstd } from './zstd.ts';
 const CHUNK_BYTES = 1024 * 1024;
 const GZIP = '1f8b';
 const ZSTD = '28b52ffd';
-/** What people pack files with, and we don't unpack. */
+/** Binary formats that are recognized but not supported. */
 const PACKED: readonly (readonly [magic: string, name: string, command: string])[] = [
   ['504b0304', 'a ZIP archive', 'unzip'],
   ['fd377a585a00', 'an xz file', 'xz -d'],
@@ -26,8 +26,8 @@ const PACKED: readonly (readonly [magic: string, name: string, command: string])
 ];
 
 /**
- * Each chunk is overwritten by the next: copy bytes that you keep. Of packed data that were cut off,
- * gives what is there, then `onCut` is called. Throws `HistoryFormatError` for such as are damaged.
+ * The next chunk overwrites the buffer, so copy any bytes you keep. If compressed data is truncated, yields the
+ * readable part and then calls `onCut`. Throws `HistoryFormatError` if compressed data is corrupt.
  */
 export async function* chunksOf(file: string, onCut: () => void = () => {}): AsyncGenerator<Buffer> {
   const isKept = isReadOnce(file);
@@ -52,7 +52,7 @@ function unpacked(fd: number, file: string, onCut: () => void): AsyncIterable<Bu
   throw new HistoryFormatError(file, 1, 1, `expected a history, but this is ${name}${hint}`);
 }
 
-/** Whether these first bytes are no text yet. */
+/** Whether `head` starts with a gzip or zstd signature. */
 export function isPacked(head: Buffer): boolean {
   const magic = head.toString('hex', 0, 8);
   return magic.startsWith(GZIP) || magic.startsWith(ZSTD);
@@ -81,7 +81,7 @@ export function* runChunks(file: string): Generator<Buffer> {
   }
 }
 
-/** By place, as a descriptor that others read too has one of its own. */
+/** Reads at explicit positions, because the descriptor and its file offset may be shared. */
 function* piecesOf(fd: number): Generator<Buffer> {
   const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
   for (let at = 0, read; (read = readSync(fd, chunk, 0, CHUNK_BYTES, at)) > 0; at += read)
@@ -99,7 +99,7 @@ async function* gunzipped(fd: number, file: string, onCut: () => void): AsyncGen
     if (!isZlibError(error)) throw error;
     if (error.code !== 'Z_BUF_ERROR')
       throw new HistoryFormatError(file, 1, 1, `expected gzip data, but they are damaged: ${error.message}`);
-    // Only its end is missing. Once more, asking for what there is: the last of it was held back.
+    // The file is truncated. Decompress again with a sync flush to get the output that zlib held back.
     for await (const chunk of gunzip(fd, constants.Z_SYNC_FLUSH)) {
       if (given < chunk.length) yield chunk.subarray(given);
       given = Math.max(0, given - chunk.length);
@@ -113,13 +113,13 @@ async function* gunzip(fd: number, finishFlush = constants.Z_FINISH): AsyncGener
   const source = Readable.from(copiesOf(piecesOf(fd)));
   source.on('error', (error) => gunzip.destroy(error));
   try {
-    for await (const chunk of source.pipe(gunzip)) yield chunk as Buffer; // no encoding is set, so no text
+    for await (const chunk of source.pipe(gunzip)) yield chunk as Buffer; // a Buffer, since no encoding is set
   } finally {
     source.destroy();
   }
 }
 
-/** As a stream reads ahead. */
+/** Copies each chunk, because a stream reads ahead while the buffer is reused. */
 function* copiesOf(pieces: Iterable<Buffer>): Generator<Buffer> {
   for (const piece of pieces) yield Buffer.from(piece);
 }

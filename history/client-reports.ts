@@ -1,6 +1,6 @@
 /**
- * A history in parts: etcd's robustness tests write what each client did to a file of its own,
- * `client-1/operations.json` and so on. One alone proves nothing, as its reads see what others wrote.
+ * Reads histories split across files. etcd's robustness tests write one file per client, such as
+ * `client-1/operations.json`. A single file cannot be checked alone, because its reads see other clients' writes.
  */
 import { createReadStream, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
@@ -8,7 +8,7 @@ import { basename, dirname, join } from 'node:path';
 const FILE = 'operations.json';
 const CLIENT = /^client-\d+$/;
 
-/** The clients' files in a report's folder. */
+/** Returns the per-client files in a report folder. */
 export function clientReports(folder: string): readonly string[] {
   return readdirSync(folder, { withFileTypes: true })
     .filter((entry) => CLIENT.test(entry.name) && entry.isDirectory())
@@ -16,7 +16,7 @@ export function clientReports(folder: string): readonly string[] {
     .filter((path) => statSync(path, { throwIfNoEntry: false })?.isFile());
 }
 
-/** The report that `file` is only a part of, if it is. */
+/** Returns the report folder if `file` is one of several per-client files. */
 export function reportAround(file: string): string | undefined {
   const folder = dirname(file);
   if (basename(file) !== FILE || !CLIENT.test(basename(folder))) return undefined;
@@ -24,10 +24,10 @@ export function reportAround(file: string): string | undefined {
   return clientReports(report).length > 1 ? report : undefined;
 }
 
-/** All of them, one after the other: their order is that of the calls' times. */
+/** Concatenates all per-client files. The operations are later ordered by their timestamps. */
 export async function* allReports(folder: string): AsyncGenerator<Buffer> {
   for (const file of clientReports(folder)) {
-    for await (const chunk of createReadStream(file)) yield chunk as Buffer; // no encoding is set, so no text
+    for await (const chunk of createReadStream(file)) yield chunk as Buffer; // a Buffer, since no encoding is set
     yield Buffer.from('\n');
   }
 }

@@ -1,7 +1,6 @@
 /**
- * `{ ...object, ...more }` for what is made by the thousand and read again. Where a literal begins with a copy and then
- * gets a new member, Node 20 gives each object a layout of its own: that takes seven times as long, and whatever reads
- * such objects becomes slow as well.
+ * Equivalent of `{ ...object, ...more }` for hot paths. If a literal starts with a spread and adds a property, Node 20
+ * gives every object its own hidden class. Creation is then seven times slower, and reading the objects is slow too.
  */
 export function extended<A extends object, B extends object>(object: A, more: B): Omit<A, keyof B> & B {
   return Object.assign({}, object, more);

@@ -1,10 +1,10 @@
-/** The file that holds a history, where people name a folder or a file beside it. */
+/** Locates the history file, given a folder or a neighboring file. */
 import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { clientReports, reportAround } from './client-reports.ts';
 import { NoHistoryError } from './malformed.ts';
 
-/** Where a folder has several, the first of these is its history: the others are made from it, or say less. */
+/** File names in order of preference. Later files are derived from earlier ones or contain less information. */
 const NAMES = [
   'history.jsonl',
   'history.edn',
@@ -15,12 +15,12 @@ const NAMES = [
   'operations.json',
 ];
 const PACKED = ['', '.gz', '.zst'];
-/** Jepsen's own binary files of a test, which have the history in text beside them. */
+/** Jepsen's binary test files. A text history is stored next to them. */
 const BINARY = /^test\.(jepsen|fressian)$/;
 
 /**
- * `path` is a history, the folder of a run, of a report of etcd's robustness tests, or of Jepsen's store, or the
- * `test.jepsen` in that; `-` is standard input. Throws `NoHistoryError`.
+ * Resolves `path` to a history. Accepts a history file, a run folder, an etcd robustness report folder, a Jepsen store
+ * folder or its `test.jepsen`, or `-` for standard input. Throws `NoHistoryError`.
  */
 export function historyAt(path: string): string {
   if (path === '-') return '/dev/stdin';
@@ -40,7 +40,7 @@ export function historyAt(path: string): string {
   return inFolder(dirname(path), `expected one beside ${basename(path)}, which is binary`);
 }
 
-/** The one in this folder, if there is any; the folder itself where each client has a part of it. */
+/** Returns the history file in `folder`, the folder itself if it holds per-client files, or undefined. */
 export function historyIn(folder: string): string | undefined {
   const found = NAMES.flatMap((name) => PACKED.map((packed) => join(folder, name + packed))).find(existsSync);
   return found ?? (clientReports(folder).length > 0 ? folder : undefined);

@@ -1,4 +1,4 @@
-/** What JSON from elsewhere is asked before it is believed: the questions that all parsing here is made of. */
+/** Type guards and accessors for untrusted JSON. */
 import type { Json } from './op.ts';
 
 export function isObject(json: unknown): json is { readonly [name: string]: Json } {
@@ -22,18 +22,18 @@ export function areCounts(json: Json | undefined): json is readonly number[] {
   return isList(json) && json.every(isCount);
 }
 
-/** What an object holds under a name itself; undefined for whatever is no object. */
+/** Returns the own property `name`, or undefined if `json` is not an object. */
 export function memberOf(json: unknown, name: string): Json | undefined {
   return isObject(json) && Object.hasOwn(json, name) ? json[name] : undefined;
 }
 
-/** The list under a name; empty where there is none. */
+/** Returns the array property `name`, or an empty array. */
 export function listAt(json: Json | undefined, name: string): readonly Json[] {
   const list = memberOf(json, name);
   return isList(list) ? list : [];
 }
 
-/** What an object of this one name holds: `{"#keyword": "read"}`, as EDN is in JSON. */
+/** Unwraps a single-property object such as `{"#keyword": "read"}`, the JSON form of an EDN value. */
 export function tagged(json: Json | undefined, tag: string): Json | undefined {
   return isObject(json) && Object.keys(json).length === 1 ? json[tag] : undefined;
 }

@@ -1,4 +1,4 @@
-/** What is wrong with a file that should be a history, and where; one class for every format. */
+/** A malformed history file in any format, with the position of the error. */
 export class HistoryFormatError extends Error {
   readonly file: string;
   readonly line: number;
@@ -18,7 +18,7 @@ export interface TornLine {
   readonly text: string;
 }
 
-/** Where a history was expected there is none. */
+/** No history was found at the given path. */
 export class NoHistoryError extends HistoryFormatError {
   constructor(message: string) {
     super('', 1, 1, '');

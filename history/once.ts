@@ -1,7 +1,6 @@
 /**
- * Files by their descriptors, so that each can be read as often as it takes: standard input and pipes give
- * what they hold only once, and are copied to a file first, which has no name and ends with the process. So are
- * the files of a history in parts.
+ * Makes read-once inputs rereadable. Standard input, pipes and multi-file histories are copied to an unlinked temporary
+ * file, which disappears when the process exits.
  */
 import { createReadStream, fstatSync, mkdtempSync, openSync, rmSync, statSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -11,12 +10,12 @@ import { allReports } from './client-reports.ts';
 const STDIN = new Set(['/dev/stdin', '/dev/fd/0', '/proc/self/fd/0']);
 const kept = new Map<string, Promise<number>>();
 
-/** Whether it is no file that can be opened again. */
+/** Whether `path` is standard input or anything other than a regular file. */
 export function isReadOnce(path: string): boolean {
   return STDIN.has(path) || !statSync(path).isFile();
 }
 
-/** A descriptor of all that it gives; it stays open. */
+/** Returns a file descriptor for the whole content of `path`. The descriptor stays open. */
 export function keptCopy(path: string): Promise<number> {
   let copy = kept.get(path);
   if (copy === undefined) kept.set(path, (copy = copyOf(path)));
@@ -35,7 +34,7 @@ async function copyOf(path: string): Promise<number> {
       ? allReports(path)
       : createReadStream(path);
   for await (const chunk of source) {
-    const bytes = chunk as Buffer; // no encoding is set, so no text
+    const bytes = chunk as Buffer; // a Buffer, since no encoding is set
     for (let at = 0; at < bytes.length;) at += writeSync(copy, bytes, at);
   }
   return copy;

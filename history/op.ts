@@ -1,21 +1,19 @@
 /**
- * The history: the only thing that passes from the half that runs a system to the half that judges
- * it. One op is one line of `history.jsonl`. A client's operation is two of them: an `invoke`, and a
- * completion (`ok`, `fail` or `info`) by the same process.
+ * The history format, the only interface between running a system and checking it. Each op is one line of
+ * `history.jsonl`. A client operation consists of two ops by the same process: an `invoke` and a completion.
  *
- *  - `ok`    it took effect, and `value` says what the client saw;
- *  - `fail`  it certainly did not take effect (or, for a cas, see `error: 'mismatch'` below);
- *  - `info`  the outcome is unknown: it may take effect at any later time, or never. Its process never
- *            invokes again; the worker goes on under a new process number.
+ * - `ok`: the operation took effect, and `value` is what the client saw.
+ * - `fail`: the operation definitely had no effect (for a cas, see `error` below).
+ * - `info`: the outcome is unknown; the operation may take effect at any later time, or never. The process never
+ *   invokes again, and the worker continues under a new process number.
  *
- * The nemesis writes the same two lines for the start and for the stop of each fault, under a process
- * name of its own (`nemesis-0`, …; `nemesis-hand` for what a person started), so that a fault is an
- * interval like any other op. What happened by itself and what only marks a moment is a single `info`: `host`
- * records a node that ended by itself (`node.halted`, `node.exited`), `runner` the beginning of the
- * `final-reads`, and what a person asked for: `workload.paused`, `workload.resumed`, `ended-early`.
+ * The nemesis records the same pair of ops for the start and for the stop of each fault, under its own process name
+ * (`nemesis-0`, …, or `nemesis-hand` for manual faults). Spontaneous events and markers are a single `info` op: `host`
+ * records a node that stopped on its own (`node.halted`, `node.exited`), and `runner` records the start of the
+ * `final-reads` and user actions (`workload.paused`, `workload.resumed`, `ended-early`).
  */
 
-/** What an op value may be: anything JSON can carry. */
+/** Any JSON value. */
 export type Json = string | number | boolean | null | readonly Json[] | { readonly [key: string]: Json };
 
 export type OpType = 'invoke' | 'ok' | 'fail' | 'info';
@@ -32,22 +30,22 @@ export interface Op {
   readonly type: OpType;
   /** The function: `read`, `put`, `cas`, … or a fault's `partition.start`, `partition.stop`, … */
   readonly f: string;
-  /** The object it acts on, where the workload has several. */
+  /** The object that the operation acts on, if the workload has several. */
   readonly key?: string;
-  /** Argument on `invoke`; on a completion, what came back. A cas's argument is `[expected, new]`. */
+  /** The argument of an `invoke`, or the result of a completion. The argument of a cas is `[expected, new]`. */
   readonly value?: Json;
-  /** The node that answered, where known. */
+  /** The node that responded, if known. */
   readonly node?: string;
   /**
-   * Why it is `fail` or `info`. `mismatch` on a failed cas is an answer of the system ("the value was
-   * another one") and is checked as an observation; every other `fail` says nothing of the state.
+   * The reason for a `fail` or `info`. On a failed cas, `mismatch` means that the system found a different value, and
+   * is checked as an observation. Any other `fail` carries no information about the state.
    */
   readonly error?: string;
   /** Set on the final reads of an imported history (Jepsen's `:final?`). A run records a `final-reads` op instead. */
   readonly final?: true;
 }
 
-/** The `error` of a cas that the system executed and that found another value. */
+/** The `error` of a cas that was executed and found a different value. */
 export const MISMATCH = 'mismatch';
 
 export function isClientOp(op: Op): boolean {

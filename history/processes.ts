@@ -1,19 +1,18 @@
 /**
- * Every history's first law: a client's process does one thing at a time. A completion that no client
- * invoked, an invocation inside another one, or an op after one of unknown outcome is refused: whatever
- * was concluded from such a history would be a guess.
+ * Validates that each client process runs one operation at a time. Rejects a completion without an invocation,
+ * overlapping invocations, and any op after an unknown outcome, because no verdict on such a history would be sound.
  */
 import { ByProcess } from './by-process.ts';
 import { isClientOp, type Op } from './op.ts';
 
-/** A process after an `info`. */
+/** The state of a process after an `info`. */
 const ENDED = 'ended';
 
 export class Processes {
-  /** Its open op. */
+  /** The pending invocation of each process. */
   readonly #doing = new ByProcess<Op | typeof ENDED>();
 
-  /** What is wrong with the next op, if anything. */
+  /** Returns an error message if `op` is invalid at this point. */
   push(op: Op): string | undefined {
     if (!isClientOp(op)) return undefined;
     const doing = this.#doing.get(op.process);

@@ -1,6 +1,4 @@
-/**
- * Reads histories, op by op, without holding the file in memory: our own, and those of others.
- */
+/** Streams the ops of Faultline and third-party histories without loading the file into memory. */
 import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { chunksOf, isPacked, plainChunks, runChunks } from './chunks.ts';
@@ -20,8 +18,8 @@ export type { KeySource } from './formats/parser.ts';
 export const KEY_MEMBER: KeySource = { from: 'member', name: 'key' };
 
 /**
- * Yields the ops of a `history.jsonl` in order; `onTorn` hears of a last line that was cut off.
- * Throws `HistoryFormatError`, or the system's error where the file cannot be read.
+ * Yields the ops of a `history.jsonl` in order. Calls `onTorn` if the last line is truncated. Throws
+ * `HistoryFormatError`, or a system error if the file cannot be read.
  */
 export function* readHistory(file: string, onTorn: (torn: TornLine) => void = () => {}): Generator<Op> {
   let ops: Op[] = [];
@@ -46,22 +44,22 @@ export function* readHistory(file: string, onTorn: (torn: TornLine) => void = ()
 }
 
 export interface ReadOptions {
-  /** Default: the member `key`. */
+  /** Defaults to the field `key`. */
   readonly key?: KeySource;
   /** The entries of `--map`. Whole operations need them to tell arguments from results, and for outcomes. */
   readonly aliases?: ReadonlyMap<string, string> | undefined;
-  /** Whether what an op says is possible at all; the text of what is wrong with it. */
+  /** Validates an op. Returns an error message if the op is invalid. */
   problemOf?(op: Op): string | undefined;
   readonly onTorn?: (torn: TornLine) => void;
-  /** Told what was changed to make a history of the file: lines sorted, clients renamed. */
+  /** Called for each normalization of the file, such as sorting lines or renumbering clients. */
   readonly onChange?: (change: string) => void;
-  /** Told after each chunk how many bytes of the history were read; `stop` ends the reading. */
+  /** Called after each chunk with the total bytes read. Return `stop` to stop reading. */
   onProgress?(bytes: number): 'stop' | undefined;
 }
 
 /**
- * Hands the ops of a history in any format to `push`, in order, and says which format it was. Throws
- * `HistoryFormatError` for what is no history, and for one that no system can have made (`processes.ts`).
+ * Passes the ops of a history in any format to `push`, in order, and returns the format. Throws `HistoryFormatError` if
+ * the file is malformed or violates the process rules in `processes.ts`.
  */
 export async function readOps(
   file: string,
@@ -103,8 +101,8 @@ export async function readOps(
 }
 
 /**
- * Whether each line can be read on its own, as all that are at its beginning keep what our writer promises.
- * Throws `HistoryFormatError` for what is no history.
+ * Whether each line can be parsed independently: the file belongs to a run, or its first chunk follows Faultline's
+ * strict format. Throws `HistoryFormatError` if the file is not a history.
  */
 export function isLineByLine(file: string): boolean {
   if (isReadOnce(file)) return false;
@@ -129,7 +127,7 @@ export function isLineByLine(file: string): boolean {
   }
 }
 
-/** Whether a run wrote it: its plan is beside it. */
+/** Whether a Faultline run wrote the file, judging by its name and a plan next to it. */
 function isOfRun(file: string): boolean {
   return isRunHistory(basename(file)) && existsSync(join(dirname(file), 'plan.yaml'));
 }

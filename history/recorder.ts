@@ -1,7 +1,7 @@
-/** What takes down the ops of a run as they happen, and gives them their index and time. */
+/** Records the ops of a run as they happen, assigning each an index and a time. */
 import type { Json, Op, OpType, ProcessId } from './op.ts';
 
-/** What is recorded of an op; index and time are given by the recorder. */
+/** An op without the index and time, which the recorder assigns. */
 export interface Entry {
   readonly process: ProcessId;
   readonly type: OpType;
@@ -33,8 +33,8 @@ export class MemoryHistory implements Recorder {
 }
 
 /**
- * Its members always come in this order, so that lines read alike. All are there, perhaps as undefined: checkers read
- * each op, and objects of one layout are read several times as fast as those of ten.
+ * Builds an op with a fixed property order, so that all lines look alike. Every property is present, possibly as
+ * undefined: checkers read objects of one hidden class several times faster than objects of ten.
  */
 export function opOf(index: number, time: number, { process, type, f, key, value, node, error }: Entry): Op {
   return { index, time, process, type, f, key, value, node, error } as Op;

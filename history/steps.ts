@@ -1,10 +1,10 @@
-/** The steps of a transaction, in the words of Elle, Maelstrom, Jepsen and others. */
+/** Parses transaction steps in the notation of Elle, Maelstrom, Jepsen and others. */
 import { isList, tagged } from './json.ts';
 import type { Json } from './op.ts';
 
 /** One access of a transaction. */
 export interface Step {
-  /** `other`: a cas, say. */
+  /** `other` is any other step, such as a cas. */
   readonly f: 'read' | 'write' | 'append' | 'other';
   readonly key: Json;
   readonly value: Json;

@@ -1,6 +1,6 @@
 /**
- * Text in UTF-16, as Windows' editors, PowerShell and spreadsheets save it, as UTF-8, and lines that end like
- * those of an old Mac as all others do; any other text as it is.
+ * Converts UTF-16, as saved by Windows editors, PowerShell and spreadsheets, to UTF-8, and classic Mac line endings
+ * (CR) to LF. Other text passes through.
  */
 import { HistoryFormatError } from './malformed.ts';
 
@@ -31,7 +31,7 @@ async function* inUtf8(
       const encoding = encodingOf(chunk);
       if (encoding !== undefined) decoder = new TextDecoder(encoding, { fatal: true });
     }
-    // The mark itself is no part of the text.
+    // Skip the byte order mark.
     const start = isFirst && chunk[0] === 0xef && chunk[1] === 0xbb && chunk[2] === 0xbf ? 3 : 0;
     isFirst = false;
     yield decoder === undefined ? chunk.subarray(start) : decoded(decoder, chunk, file);
@@ -47,7 +47,7 @@ function decoded(decoder: Decoder, chunk: Buffer | undefined, file: string): Buf
   }
 }
 
-/** By the mark at its start, or by the zeros that plain letters have in UTF-16. */
+/** Detects UTF-16 by the byte order mark, or by the zero bytes of ASCII characters. */
 function encodingOf(head: Buffer): 'utf-16le' | 'utf-16be' | undefined {
   if (head[0] === 0xff && head[1] === 0xfe) return 'utf-16le';
   if (head[0] === 0xfe && head[1] === 0xff) return 'utf-16be';

@@ -1,12 +1,12 @@
-/** Unpacks zstd, which Node 20 has not. */
+/** Decompresses zstd, which Node 20 does not support. */
 import { Decompress, ZstdErrorCode, type ZstdError } from 'fzstd';
 import { HistoryFormatError } from './malformed.ts';
 
-/** Of data that were cut off, gives what is there, then `onCut` is called. */
+/** If the data is truncated, yields the readable part and then calls `onCut`. */
 export function* unpackedZstd(pieces: Iterable<Buffer>, file: string, onCut: () => void): Generator<Buffer> {
   const ready: Buffer[] = [];
   const decompress = new Decompress((data) => {
-    // Its memory is used again for what comes next.
+    // Copy, because the decompressor reuses its buffer.
     if (data.length > 0) ready.push(Buffer.from(data));
   });
   const push = (piece: Uint8Array, isLast: boolean): boolean => {

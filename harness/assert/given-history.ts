@@ -1,22 +1,22 @@
 /**
- * A history that a test holds in its hands, as ops. Index and time may be left out where only the order
- * matters: then the order of the array is the order of the ops.
+ * Validates a history that a test passes as an array of ops. Index and time are optional and default to the position in
+ * the array.
  */
 import { z } from 'zod';
 import { historyValue, UnsupportedValue } from './native-values.ts';
 import type { Json, Op } from '../../history/op.ts';
 import type { Entry } from '../../history/recorder.ts';
 
-/** `history/op.ts` says what each member means. */
+/** See `history/op.ts` for the meaning of each field. */
 export interface GivenOp extends Omit<Entry, 'value'> {
   /** JSON, or a `Set`, `Map`, `Buffer`, `Date` or bigint, at any depth. */
   readonly value?: unknown;
   readonly index?: number | undefined;
-  /** Nanoseconds since some start. */
+  /** Nanoseconds since an arbitrary start. */
   readonly time?: number | undefined;
 }
 
-/** What was given is no history; the message says where and what was expected. */
+/** The input is not a valid history. The message gives the position and what was expected. */
 export class HistoryMistake extends TypeError {
   override readonly name = 'HistoryMistake';
 }
@@ -33,7 +33,7 @@ const opSchema = z.object({
   time: z.number({ error: 'expected nanoseconds' }).optional(),
 });
 
-/** Who has a name and is no client. */
+/** Names of non-client processes. */
 const HARNESS = /nemesis|^(?:host|runner)$/i;
 
 /** Throws `HistoryMistake`. */

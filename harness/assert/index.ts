@@ -1,6 +1,6 @@
 /**
- * What the package gives to code: assertions for tests, in any runner (`node:test`, …), and the types that a
- * system of one's own is written to. For vitest there is `faultline/vitest` besides.
+ * The package's public API: assertions for any test runner (`node:test`, …), and the types for implementing a custom
+ * system. Vitest matchers are in `faultline/vitest`.
  */
 import { Failed } from './failed.ts';
 import {
@@ -35,8 +35,8 @@ export type {
 export type { UserWorkload as Workload } from '../plan/user-workload.ts';
 
 /**
- * Rejects with `Failed` where the history is not linearizable, or where that could not be decided; its message
- * is the explanation. Rejects with `HistoryMistake` for what is no history.
+ * Rejects with `Failed`, whose message is the explanation, if the history is not linearizable or the check is
+ * inconclusive. Rejects with `HistoryMistake` if the input is not a valid history.
  */
 export async function assertLinearizable(
   history: GivenHistory,

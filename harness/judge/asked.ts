@@ -1,4 +1,4 @@
-/** The question that follows from what a history means. */
+/** Builds the check options from the interpretation of a history. */
 import { extended } from '../../history/extended.ts';
 import type { Model, ModelOptions, Value } from 'porcupine-ts';
 import { modelNamed } from '../../checkers/linearizable/models.ts';
@@ -15,10 +15,7 @@ import { MODELS, unfit } from './models.ts';
 import type { Wording } from './translator.ts';
 import { Unclear } from './unclear.ts';
 
-/**
- * `own`: a model that has no name here. `invariants`: of the plan's system, where they are checked. Throws
- * `Unclear`.
- */
+/** `own` is a user-supplied model. `invariants` are those of the plan's system, if checked. Throws `Unclear`. */
 export function askedOf(
   meaning: Meaning,
   plan: Plan | undefined,
@@ -50,7 +47,7 @@ export function askedOf(
     reading: {
       aliases: meaning.aliases,
       key: keys.value.from === 'member' || keys.value.from === 'nowhere' ? keys.value : KEY_MEMBER,
-      // What a run wrote is in the words of its checks.
+      // A run's history already uses the names that its checks expect.
       wording:
         plan !== undefined && meaning.model === undefined ? undefined : wordingOf(meaning, own !== undefined),
     },
@@ -77,14 +74,14 @@ function wordingOf(
   };
 }
 
-/** What a read of a register was invoked with is its answer, filled in afterwards. */
+/** Removes the value from a register read's invocation, where it is the result filled in afterwards. */
 function withoutArgument(op: Op): Op {
   if (op.type !== 'invoke' || op.value === undefined || (op.f !== 'read' && op.f !== 'get')) return op;
   const { value: _, ...rest } = op;
   return rest;
 }
 
-/** What the ops of failed compare-and-sets say, by the user's word. */
+/** Returns the conversion that applies `--failed-cas`, if one is needed. */
 function failedCasOf(failedCas: FailedCas): ((op: Op) => Op) | undefined {
   const isFailedCas = ({ type, f }: Op): boolean => type === 'fail' && f === 'cas';
   switch (failedCas) {
@@ -97,7 +94,7 @@ function failedCasOf(failedCas: FailedCas): ((op: Op) => Op) | undefined {
   }
 }
 
-/** Of a workload whose model has another name, or none, that one. */
+/** Returns the model called `name`, or else the model of the workload called `name`. */
 function modelOf(name: string, options: ModelOptions): Model | undefined {
   try {
     return modelNamed(name, options) ?? workloads[name]?.model;

@@ -1,18 +1,18 @@
-/** How far a long check is, on a terminal's stderr: a line that is written over, and nothing elsewhere. */
+/** Shows the progress of a long check as a status line on stderr. Prints nothing unless stderr is a terminal. */
 export interface Progress {
   read(history: string, bytes: number): void;
-  /** How many keys have their verdict. */
+  /** Reports how many keys have a verdict. */
   checked(history: string, decided: number, keys: number): void;
   /** Reports a verdict early, on a line of its own. */
   decided?(history: string, verdict: string): void;
-  /** Before anything else is written. */
+  /** Clears the status line. Call before writing other output. */
   clear(): void;
 }
 
-/** What the command line writes to. */
+/** The CLI's output. */
 interface Terminal {
   readonly isTerminal: boolean;
-  /** Writes over the line before; an empty one takes it away. */
+  /** Overwrites the status line. An empty string removes the line. */
   status(text: string): void;
 }
 
@@ -39,7 +39,7 @@ export function progressOf(terminal: Terminal): Progress {
         show(`${history}: ${decided} of ${keys} keys decided, ${seconds} s`);
       };
       tell();
-      // While threads search the hardest keys nothing else is heard for long.
+      // Keep refreshing, because no updates arrive while worker threads search the hardest keys.
       clearInterval(again);
       again = setInterval(tell, 1000).unref();
     },

@@ -1,7 +1,6 @@
 /**
- * Why a violation is one, in words, while its run still goes on: by the history so far, of which only the
- * violated key is checked again. The verdict's own explanation is made from the whole history, and may know
- * more: that a write is lost shows only in the final reads.
+ * Explains a violation during a run by rechecking the violated key in the history so far. The final explanation uses
+ * the whole history and may say more: a lost write, for example, shows only in the final reads.
  */
 import type { Model } from 'porcupine-ts';
 import { Linearizable } from '../../checkers/linearizable/linearizable.ts';
@@ -11,10 +10,10 @@ import { isClientOp } from '../../history/op.ts';
 import { readOps } from '../../history/reader.ts';
 import type { SeenViolation } from './watch-protocol.ts';
 
-/** How long the words may take, ms. */
+/** The timeout of the recheck, in ms. */
 const PATIENCE_MS = 20_000;
 
-/** Undefined where there are no words for it: of a broken invariant the description says all. */
+/** Returns undefined if no explanation is available. An invariant violation needs only its description. */
 export async function explainSoFar(
   file: string,
   { checker, key, index }: SeenViolation,
@@ -27,7 +26,7 @@ export async function explainSoFar(
   const { model, system } = asked;
   if (checker !== 'linearizable' || model === undefined) return undefined;
   const check = new Linearizable(model, { timeout: PATIENCE_MS });
-  // What came after the violation may break the key elsewhere, and is another story.
+  // Stop after the violating operation completes, because later ops may contain unrelated violations.
   let isOver = false;
   let process: unknown;
   await readOps(file, (op) => {

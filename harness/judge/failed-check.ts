@@ -1,11 +1,11 @@
-/** A check that did not come to its end by its own fault: its `unknown` says nothing of the history. */
+/** Detects checks that failed with an internal error. Their `unknown` verdict says nothing about the history. */
 import type { LinearizableDetails } from '../../checkers/linearizable/linearizable.ts';
 import type { CheckResult } from '../../checkers/types.ts';
 
-/** What the first such check of them ended with; undefined where there is none. */
+/** Returns the error of the first check that crashed, or undefined. */
 export function failureIn(checks: readonly Pick<CheckResult, 'checker' | 'details'>[]): Error | undefined {
   for (const { checker, details } of checks) {
-    // Each checker documents its details so; `CheckerSet` those of one that threw.
+    // Each checker documents the shape of its details. `CheckerSet` supplies those of a checker that threw.
     const { error, stack, keys } = (details ?? {}) as Partial<LinearizableDetails & Thrown>;
     const inThread = keys?.find?.(({ reason }) => reason?.kind === 'internal')?.reason?.message;
     const said = typeof error === 'string' ? error : inThread;

@@ -1,11 +1,11 @@
-/** The functions of a history by the names that a model or a checker has for them. */
+/** Maps a history's function names to those of a model or checker. */
 import type { Shape } from './shapes.ts';
 import { Unclear } from './unclear.ts';
 
-/** Names of the history → ours. */
+/** Maps the history's names to Faultline's. */
 export type FunctionNames = ReadonlyMap<string, string>;
 
-/** Those of a line mean the same, in lower case and without what stands between words. */
+/** Groups of synonyms, in lower case and without separators. */
 const SAME: readonly (readonly string[])[] = [
   ['read', 'get', 'r', 'load', 'finalread'],
   ['write', 'put', 'w', 'set', 'store'],
@@ -36,17 +36,17 @@ const WITH_ARGUMENT = new Set([
   'push',
 ]);
 
-/** Does it say nothing without an argument? */
+/** Whether the function requires an argument. */
 export function needsArgument(f: string): boolean {
   return WITH_ARGUMENT.has(f);
 }
 
-/** The same of a function of others. */
+/** Like `needsArgument`, but also recognizes synonyms. */
 export function asksForArgument(f: string): boolean {
   return wordFor(f, [...WITH_ARGUMENT]) !== undefined;
 }
 
-/** Which of `known` this is, by its name; undefined for none of them. */
+/** Returns the name in `known` that matches `f` or a synonym of `f`, or undefined. */
 export function wordFor(f: string, known: readonly string[]): string | undefined {
   if (known.includes(f)) return f;
   const plain = plainOf(f);
@@ -55,8 +55,8 @@ export function wordFor(f: string, known: readonly string[]): string | undefined
 }
 
 /**
- * Each function of a history by a name of `known`, as far as the user, its name, or its use says which. Throws
- * `Unclear` where the user names one that is not known.
+ * Maps each function of a history to a name in `known`, using `--map`, the function's name or its usage. Throws
+ * `Unclear` if `--map` names an unknown function.
  */
 export function namesFor(
   functions: ReadonlyMap<string, { readonly asked: ReadonlySet<Shape> }>,
@@ -82,14 +82,14 @@ export function namesFor(
     const name = said.get(f) ?? wordFor(f, [...known, ...imported]) ?? (isTransaction ? 'txn' : undefined);
     if (name !== undefined) names.set(f, name);
   }
-  // One that is left over on either side, and used alike, is the same.
+  // If exactly one function is unmatched on each side and their arguments agree, match the two.
   const theirs = [...functions].filter(([f]) => !names.has(f));
   const taken = new Set(names.values());
   const [one, ...others] = theirs;
   if (one === undefined || others.length > 0) return names;
   const [f, { asked }] = one;
   const hasArgument = [...asked].some((shape) => shape !== 'nothing');
-  // What means something else by itself is not it.
+  // Do not guess for a numeric code or a name with a known, different meaning.
   if (MEANT.has(plainOf(f)) || /^\d+$/.test(f)) return names;
   const free = known.filter((name) => !taken.has(name) && needsArgument(name) === hasArgument);
   if (free.length === 1) names.set(f, free[0]!);

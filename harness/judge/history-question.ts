@@ -1,6 +1,6 @@
 /**
- * What is asked of a history in a file: its ops are looked at and the plan beside it is read, then `meaning.ts`
- * decides what they mean.
+ * Prepares the check of a history file: samples its ops, reads the plan next to it, and lets `meaning.ts` interpret
+ * both.
  */
 import { existsSync } from 'node:fs';
 import type { SystemInvariants } from '../../checkers/invariants/invariants.ts';
@@ -20,7 +20,7 @@ import { Room } from './room.ts';
 import { Surveyor, type Survey } from './survey.ts';
 import { Unclear } from './unclear.ts';
 
-/** What the user may say. */
+/** The user's options. */
 export interface Wishes extends Said {
   /** Milliseconds. */
   readonly timeout: number;
@@ -31,27 +31,27 @@ export interface Wishes extends Said {
   /** Set if the user chose no memory limit. The default then limits only searches. */
   readonly isMemoryDefault?: boolean;
   readonly algorithm?: NonNullable<Question['linearizable']>['algorithm'];
-  /** A file. */
+  /** The path of the witness file. */
   readonly witness?: string;
 }
 
 export interface Prepared {
-  /** The file. */
+  /** The path of the history file. */
   readonly history: string;
   readonly meaning: Meaning;
   readonly model: string;
   readonly initial: Json;
-  /** Format, model and keys, for people. */
+  /** A description of the format, model and keys. */
   readonly about: string;
-  /** All ops were looked at to find what they mean. */
+  /** Whether the interpretation is based on all ops, not a sample. */
   readonly isSure: boolean;
   question(progress: Progress): Question;
 }
 
-/** Of a history, so many client ops tell what it is about. */
+/** The minimum number of client ops sampled to interpret a history. */
 const SURVEYED = 1000;
 
-/** Reads the beginning of the history, or with `whole` all of it, so that it is known to be one. */
+/** Samples the start of the history. With `whole`, reads and validates all of it. */
 export async function prepare(
   path: string,
   wishes: Wishes,
@@ -118,7 +118,7 @@ interface Understood {
   readonly isWhole: boolean;
 }
 
-/** Where its beginning leaves a doubt, the rest may have the answer. */
+/** Interprets the history from a sample, and falls back to the whole file if the sample is ambiguous. */
 async function understood(
   history: string,
   plan: Plan | undefined,
@@ -162,7 +162,7 @@ async function surveyOf(
   return { format, survey: surveyor.finish(), isWhole };
 }
 
-/** A workload that is a module of the user's has its model there. */
+/** Skips the checks that need the model of a user's workload module, which is not loaded. */
 async function withoutModules<T extends Question>(asked: T, history: string, workload: string): Promise<T> {
   const { isSystemPath } = await import('../hosts/system.ts');
   const folder = findRunFolder(history);
@@ -182,11 +182,11 @@ async function invariantsOf(history: string, plan: Plan | undefined): Promise<Sy
   return invariantsBeside(plan, folder.verdict);
 }
 
-/** Throws `Unclear` for one that can't be read, as it may ask for more than the history shows. */
+/** Throws `Unclear` if the plan is unreadable, because it may require more checks than the history suggests. */
 async function planBeside(history: string, { checker, model, workload }: Wishes): Promise<Plan | undefined> {
   const folder = findRunFolder(history);
   if (folder === undefined || !existsSync(folder.plan)) return undefined;
-  // Most histories have none, and a check of a small one should not wait for what reads plans.
+  // Imported lazily: most histories have no plan, and loading the plan code would slow down small checks.
   const { catalogueToRead, formatProblems, loadPlan } = await import('../plan/index.ts');
   const loaded = loadPlan(folder.plan, { set: [] }, await catalogueToRead(folder.plan));
   if ('plan' in loaded) return loaded.plan;

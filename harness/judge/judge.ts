@@ -1,6 +1,6 @@
 /**
- * The judging half: reads a recorded history once, shows each op to every checker, and composes their
- * verdicts. It knows nothing of the run but what was recorded, and what the question asks.
+ * Checks a recorded history: streams each op to every checker and combines their verdicts. Uses only the recorded data
+ * and the given options.
  */
 import type { Level } from '../../checkers/transactions/levels.ts';
 import { Availability } from '../../checkers/run/availability.ts';
@@ -33,27 +33,27 @@ import { readMeant, type Reading } from './read-meant.ts';
 const PARTITION_WORKER = builtModule(import.meta.url, '../../checkers/linearizable/partition-worker');
 
 export interface Question {
-  /** Its model says what answers are right; `missing` says why it is not here, though there may be one. */
+  /** The model defines correct results. `missing` returns the reason why a model could not be loaded. */
   readonly workload: Pick<Workload, 'model'> & { readonly missing?: (check: CheckerName) => string };
-  /** Of the system that was run; undefined where that is not known. */
+  /** The invariants of the system under test, or undefined if unknown. */
   readonly invariants?: SystemInvariants | undefined;
   readonly checks: readonly CheckerName[];
   /**
-   * What the run must have shown to prove anything, its end included: a run that was ended early is not
-   * valid, whatever it recorded. Undefined for a foreign history: it is taken as it is.
+   * The minimum that the run must have exercised. A run that was ended early is never valid, whatever it recorded.
+   * Undefined for a third-party history, which has no such requirements.
    */
   readonly require: Requirements | undefined;
-  /** What its plan expects; `valid` where absent. */
+  /** The verdict that the plan expects. Defaults to `valid`. */
   readonly expect?: 'valid' | 'invalid';
-  /** Limits on messages, latency and availability; undefined where the history does not show them. */
+  /** Limits on messages, latency and availability. Undefined if they are not measured. */
   readonly goals?: Goals | undefined;
   /** The pattern that no line of a node's log may match; for the check `log-pattern`. */
   readonly logPattern?: string | undefined;
-  /** Undefined where no logs are kept, as of a simulation in memory: then they are not checked. */
+  /** Undefined if no logs are kept, as in an in-memory simulation. Logs are then not checked. */
   readonly logs?: () => Iterable<LogLines>;
   /** The isolation level that transactions should have. */
   readonly level?: Level;
-  /** How long checking may take, ms. */
+  /** The check timeout in ms. */
   readonly timeout: number;
   /** Set if the user chose no timeout. A history that is checked in segments then gets time in proportion to its size. */
   readonly isTimeoutDefault?: boolean;
@@ -61,22 +61,22 @@ export interface Question {
   readonly limits?: Limits | undefined;
   /** Called with the verdict on the requested isolation level if other levels keep the check running. */
   readonly onDecided?: (verdict: string) => void;
-  /** Whether it is also measured how long operations took, and what was served under faults. True unless told. */
+  /** Whether to also measure latency and availability under faults. Defaults to true. */
   readonly measured?: boolean;
   /** Further options of the check `linearizable`. */
   readonly linearizable?: Omit<LinearizableOptions, 'timeout' | 'startThreads'>;
-  /** How the history is read, and what its ops mean. */
+  /** Options for reading and interpreting the history. */
   readonly reading?: Omit<Reading, 'onTorn' | 'onChange'>;
 }
 
 export interface Judged extends Pick<RunVerdict, 'verdict' | 'ops' | 'checks'> {
   /**
-   * A last line that a killed harness left unfinished. It takes nothing from the verdict: what is judged
-   * is the prefix, and a prefix of a linearizable history is linearizable.
+   * A truncated last line left by a killed harness. The verdict covers the preceding prefix, which is sound because a
+   * prefix of a linearizable history is linearizable.
    */
   readonly torn: TornLine | undefined;
   readonly format: FormatName;
-  /** What was changed to make a history of the file, in words: lines sorted, clients renamed. */
+  /** Descriptions of the normalizations applied to the file, such as sorting lines or renumbering clients. */
   readonly changes: readonly string[];
 }
 
@@ -131,7 +131,7 @@ class ReadingNotes {
   };
 }
 
-/** Judges a history that is shown to it op by op, in order. */
+/** Checks a history that is pushed op by op, in order. */
 export class Judgement {
   readonly #checkers: CheckerSet;
   #ops = 0;
@@ -160,12 +160,12 @@ export class Judgement {
     return {
       verdict: composeVerdicts(checks.map((check) => check.verdict)),
       ops: this.#ops,
-      checks: checks as RunVerdict['checks'], // their details are JSON, which zod's type says in another way
+      checks: checks as RunVerdict['checks'], // the details are JSON, but zod types them differently
     };
   }
 }
 
-/** In the order in which results are shown. */
+/** Creates the checkers, in display order. */
 function checkersFor(
   {
     workload,

@@ -1,4 +1,4 @@
-/** A history's verdict with all that is said of it: why, and which other choice would turn it. */
+/** Computes a history's verdict, its explanation, and any option that would change the verdict. */
 import { timeLeft } from '../../checkers/limits.ts';
 import type { CheckResult } from '../../checkers/types.ts';
 import { HistoryFormatError } from '../../history/reader.ts';
@@ -16,7 +16,7 @@ export interface JudgedHistory {
   readonly otherChoice: OtherChoice | undefined;
 }
 
-/** `wishes`: those that it was prepared with. Throws `HistoryFormatError` and `Unclear`. */
+/** `wishes` must be the options passed to `prepare`. Throws `HistoryFormatError` and `Unclear`. */
 export async function judgePrepared(
   prepared: Prepared,
   wishes: Wishes,
@@ -55,7 +55,7 @@ export async function judgePrepared(
     });
     return { prepared, judged, explanation, otherChoice: other };
   } catch (error) {
-    // What its beginning looked like, the rest may not be.
+    // The sampled start may not represent the rest, so retry with an interpretation of the whole history.
     if (!(error instanceof HistoryFormatError) || prepared.isSure) throw error;
     return judgePrepared(await prepare(prepared.history, wishes, true, progress), wishes, progress);
   }

@@ -1,6 +1,6 @@
-/** How much judging may take unless the user says otherwise. */
+/** Default resource limits for checking. */
 
-/** How long judging may take before its verdict is `unknown`, ms. */
+/** The time in ms after which the verdict is `unknown`. */
 export const CHECK_TIMEOUT_MS = 120_000;
-/** How much the search of one key may hold before its verdict is `unknown`, bytes. */
+/** The bytes that the search of one key may use before its verdict is `unknown`. */
 export const CHECK_MEMORY = 2 ** 30;

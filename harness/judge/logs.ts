@@ -1,4 +1,4 @@
-/** What the nodes of a run wrote, line by line, from the folder that its history is in. */
+/** Reads the node logs in a run folder, line by line. */
 import { closeSync, existsSync, openSync, readSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
@@ -6,13 +6,13 @@ import type { LogLines } from '../../checkers/run/log-pattern.ts';
 import { nodesIn } from '../store/node-logs.ts';
 import { whyUnsafe } from '../store/run-files.ts';
 
-/** What a node logs, and what its process prints. */
+/** A node's log and its process output. */
 const FILES = ['node.log', 'output.log'];
 const CHUNK = 1 << 16;
-/** Characters; of a longer line each such piece counts as one. */
+/** The maximum line length in characters. Longer lines are split. */
 const MOST_LINE = 1 << 20;
 
-/** None where the history is no run's. */
+/** Yields nothing if the history is not in a run folder. */
 export function* logsBeside(history: string): Generator<LogLines> {
   const folder = join(dirname(history), 'nodes');
   for (const node of nodesIn(folder)) {

@@ -1,4 +1,4 @@
-/** What was taken of a history, in words: `register from null, one object`, and where each of that is from. */
+/** Describes how a history was interpreted, such as `register from null, one object`, and the source of each choice. */
 import { isAbsolute, relative } from 'node:path';
 import { startsWithValue } from './models.ts';
 import { formatValue } from '../../history/notation.ts';
@@ -28,7 +28,7 @@ const SOURCES: { readonly [source in Source]: string } = {
   default: 'default',
 };
 
-/** A line that says of each decision why it was taken. */
+/** Returns a line that gives the source of each choice. */
 export function sourcesOf(meaning: Meaning): string {
   const { model, keys, initial, nilReads, functions, level } = meaning;
   const of = (what: string, { from }: Decided<unknown>, option = ''): string =>
@@ -43,7 +43,7 @@ export function sourcesOf(meaning: Meaning): string {
   ].join(' · ');
 }
 
-/** As JSON. */
+/** Returns the interpretation as JSON. */
 export function meaningAsJson({
   model,
   keys,

@@ -1,7 +1,7 @@
 /**
- * What a history means, decided in one place for all who judge: its model, where its keys are, what there was
- * before it, what nil says. Each of these is what the history leaves no doubt about, what an option or the plan
- * beside it says, or a stated default; where none of them does, `Unclear` names the choices.
+ * Decides how to interpret a history: its model, key source, initial value and the meaning of nil. Each choice comes
+ * from unambiguous evidence in the history, an option, the run's plan, or a documented default. Otherwise `Unclear` is
+ * thrown with the alternatives.
  */
 import { refuseUnusedOptions } from './unused-options.ts';
 import { codesAdvice, fittingOptions } from './suggestions.ts';
@@ -104,8 +104,8 @@ function interpret(
 }
 
 /**
- * Transactions on lists or registers are judged by a checker of their own, where nothing else is asked for. Those of one step
- * are operations of a register, unless a level says otherwise.
+ * Selects the checks. Transactions on lists or registers default to the `transactions` checker. Single-step
+ * transactions are treated as register operations unless an isolation level is given.
  */
 function checksOf(survey: Survey, plan: Plan | undefined, said: Said): readonly CheckerName[] {
   if (said.checker !== undefined) return [said.checker];
@@ -128,7 +128,7 @@ function fromPlan(): Decided<Keys> {
   return { value: { from: 'member', name: 'key' }, from: 'plan' };
 }
 
-/** The functions that a model or a checker has; undefined where any will do. */
+/** Returns the functions that the model or checker supports, or undefined if any function is accepted. */
 function knownTo(model: string | undefined, checks: readonly CheckerName[]): readonly string[] | undefined {
   if (model !== undefined) return Object.hasOwn(MODELS, model) ? Object.keys(MODELS[model]!) : undefined;
   const { functions } = checkersByName[checks[0]!];
@@ -139,7 +139,7 @@ const OF_STEPS: Survey['functions'] = new Map(
   ['read', 'write'].map((f) => [f, { asked: new Set(), answered: new Set() }]),
 );
 
-/** Transactions of one step are judged as what the step does. */
+/** Treats single-step transactions as plain reads and writes. */
 function functionsOf({ functions, transactions }: Survey, model: string | undefined): Survey['functions'] {
   return transactions === 'single' && model !== 'multi-register' ? OF_STEPS : functions;
 }
@@ -196,12 +196,12 @@ function modelOf(survey: Survey, plan: Plan | undefined, said: Said): Decided<st
 const TRANSACTIONS =
   'these are transactions, and their isolation can be judged where all they do is r with append, or r with w; where they only read and write, --model multi-register asks for one order of them all that real time allows, and takes --init';
 
-/** What leaves no doubt; else throws `Unclear`. */
+/** Infers the model. Throws `Unclear` if the history is ambiguous. */
 function guessed(survey: Survey, { map = new Map(), init }: Said): string {
   const { functions, transactions, hasKeys } = survey;
   if (functions.size === 0) throw new Unclear('there is no client operation in this history');
   if (transactions === 'many') throw new Unclear(TRANSACTIONS);
-  // What registers hold at first may be said by key, which only this one knows.
+  // Only `multi-register` supports per-key initial values.
   if (transactions === 'single') return isObject(init) ? 'multi-register' : 'register';
   const shapes = (has: 'asked' | 'answered', wanted: Shape): boolean =>
     [...functions.values()].some((use) => use[has].has(wanted));
@@ -209,7 +209,7 @@ function guessed(survey: Survey, { map = new Map(), init }: Said): string {
   const fits = modelsFor(names);
   const listed = `functions: ${[...functions.keys()].join(', ')}`;
   const isRegister = fits.length === 1 && (fits[0] === 'register' || fits[0] === 'kv');
-  // Else several registers at once would look like one that holds maps.
+  // Map values are ambiguous: several registers accessed at once, or one register that holds maps.
   if (
     isRegister &&
     !hasKeys &&
@@ -232,7 +232,7 @@ function guessed(survey: Survey, { map = new Map(), init }: Said): string {
   throw new Unclear(codesAdvice(survey, map) ?? `${UNSURE} (${listed}); say so with ${options}`);
 }
 
-/** Rows that were inserted one by one and are read together; or one row of a map. */
+/** Whether reads and writes have different shapes, as with rows inserted singly and read together. */
 function isOtherThanWritten(functions: Survey['functions'], map: FunctionNames): boolean {
   const written = new Set<Shape>();
   const read = new Set<Shape>();
@@ -277,12 +277,12 @@ function keysOf(survey: Survey, model: string | undefined, names: FunctionNames,
   return { value: { from: 'member', name: 'key' }, from: 'history' };
 }
 
-/** `read x`, `acquire door`: a function that asks for something it should not need. */
+/** Returns a function that has an unexpected argument, possibly a key, as in `read x` or `acquire door`. */
 function bareKeyIn({ functions }: Survey, names: FunctionNames): string | undefined {
   for (const [f, { asked, answered }] of functions) {
     const name = names.get(f) ?? f;
     const isLock = name === 'acquire';
-    // What a read is invoked with may be its answer, filled in afterwards.
+    // The invocation value of a read may be its result, filled in afterwards.
     const isRead = (name === 'read' || name === 'get') && [...answered].some(isSomething);
     if ((isLock || isRead) && [...asked].some(isSomething)) return f;
   }

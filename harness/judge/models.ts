@@ -1,6 +1,6 @@
 /**
- * Which model a history is held against: found by the functions it uses, and what each of them needs as
- * its argument, so that an op that the model cannot have is refused with its place.
+ * Finds the models that support a history's functions, and validates arguments so that an unsupported op is reported
+ * with its position.
  */
 import { models } from 'porcupine-ts';
 import { asAddition, conversionFor } from './edn-words.ts';
@@ -9,18 +9,18 @@ import { excerpt } from '../../history/notation.ts';
 import { isClientOp, type Op, type ProcessId } from '../../history/op.ts';
 import { wordFor } from './function-names.ts';
 
-/** What an invocation's value must be; of `any` the model itself is the judge. */
+/** The required type of an invocation's value. With `any`, the model validates the value. */
 type Argument = 'none' | 'value' | 'text' | 'pair' | 'any';
 
 type Functions = { readonly [f: string]: Argument };
 
-/** Of the models that histories are mostly for. */
+/** The most commonly used models. */
 const COMMON: { readonly [model: string]: Functions } = {
   register: { read: 'none', write: 'value', cas: 'pair' },
   kv: { get: 'none', put: 'value', append: 'text', cas: 'pair', delete: 'none' },
 };
 
-/** By name. */
+/** The functions of each model, by model name. */
 export const MODELS: { readonly [name: string]: Functions } = {
   ...Object.fromEntries(
     Object.values(models).map(({ name, functions }) => [
@@ -33,8 +33,8 @@ export const MODELS: { readonly [name: string]: Functions } = {
 };
 
 /**
- * The models that have all these functions: a common one, if it has; else all that have. Only where none has
- * them by these names, those that have them by another.
+ * Returns the first common model that supports all of `functions`, or else every model that does. Synonyms are tried
+ * only if no model matches the exact names.
  */
 export function modelsFor(functions: readonly string[]): readonly string[] {
   const having = (

@@ -11,7 +11,7 @@ import { isSystemPath } from '../hosts/system.ts';
 import type { Plan } from '../plan/index.ts';
 import { count } from '../words/text.ts';
 
-/** What the machine offers, in bytes. */
+/** The machine's resources, in bytes. */
 export interface Available {
   readonly disk: number;
   readonly memory: number;
@@ -27,7 +27,7 @@ export interface Needs {
   /** False if the history must be held in memory to be checked. */
   readonly bounded: boolean;
   readonly fits: boolean;
-  /** The same for people. */
+  /** The estimate as lines for display. */
   readonly lines: readonly string[];
 }
 

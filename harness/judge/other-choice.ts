@@ -1,6 +1,6 @@
 /**
- * Which other choice of the user would turn a verdict: said only where the history was judged with it, and
- * only tried where the counterexample shows that it may.
+ * Finds an option that would change the verdict. An option is tried only if the result suggests that it may help, and
+ * is reported only after a recheck confirms the change.
  */
 import { formatValue } from '../../history/notation.ts';
 import type { CounterexampleDetails, LinearizableDetails } from '../../checkers/linearizable/linearizable.ts';
@@ -11,10 +11,10 @@ import type { Judged } from './judge.ts';
 import type { Meaning, Said } from './interpretation.ts';
 
 export interface OtherChoice {
-  /** As it is typed. */
+  /** The option as typed on the command line. */
   readonly option: string;
   readonly verdict: Verdict;
-  /** For people. */
+  /** The explanation shown to the user. */
   readonly why: string;
 }
 
@@ -24,10 +24,10 @@ interface Choice {
   readonly why: string;
 }
 
-/** More than this is not worth a hint, ms. */
+/** The time limit in ms for a recheck that only produces a hint. */
 export const PATIENCE_MS = 10_000;
 
-/** `judgeWith`: the verdict of the same history where the user says this too, within `PATIENCE_MS`. */
+/** `judgeWith` rechecks the history with additional options, within `PATIENCE_MS`. */
 export async function otherChoice(
   meaning: Meaning,
   { verdict, checks }: Pick<Judged, 'verdict' | 'checks'>,
@@ -35,7 +35,7 @@ export async function otherChoice(
 ): Promise<OtherChoice | undefined> {
   const found = checks.find(({ checker }) => checker === 'linearizable');
   if (found === undefined || found.verdict === 'unknown') return undefined;
-  // The checker documents its details so.
+  // The checker documents this shape for its details.
   const details = found.details as unknown as LinearizableDetails | null;
   const counterexample = details?.keys[0]?.counterexample;
   const choices =
@@ -47,7 +47,7 @@ export async function otherChoice(
   return undefined;
 }
 
-/** Where the user took nil reads for unknown: may the verdict rest on it? */
+/** Suggests a recheck if a valid verdict may depend on `--nil-reads unknown`. */
 function ofValid({ nilReads }: Meaning): readonly Choice[] {
   if (nilReads.value !== 'unknown') return [];
   return [
@@ -98,7 +98,7 @@ function ofInvalid(
   return choices;
 }
 
-/** What the object held when this one found it, by its answer. */
+/** Returns the value that the operation observed, according to its result. */
 function heldBefore({ f, value, result }: CounterexampleDetails['operations'][number]): Json | undefined {
   if (f === 'read' || f === 'get') return result;
   return f === 'cas' && result !== false && Array.isArray(value) ? (value as readonly Json[])[0] : undefined;

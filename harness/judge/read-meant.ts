@@ -1,15 +1,15 @@
-/** Reads a history as it is to be judged: in the words of its model or checker. */
+/** Reads a history and translates its ops for the model or checker. */
 import type { Op } from '../../history/op.ts';
 import { readOps, type FormatName, type ReadOptions } from '../../history/reader.ts';
 import { Translator, type Wording } from './translator.ts';
 import { Unclear } from './unclear.ts';
 
 export interface Reading extends Omit<ReadOptions, 'problemOf'> {
-  /** Undefined: the ops are in those words. */
+  /** Undefined if the ops need no translation. */
   readonly wording?: Wording | undefined;
 }
 
-/** As `readOps`. Throws `Unclear` too, for an op that lacks what only a later one could have said. */
+/** Like `readOps`. Also throws `Unclear` if an invocation lacks an argument and never completes. */
 export async function readMeant(
   file: string,
   push: (op: Op) => void,
@@ -17,7 +17,7 @@ export async function readMeant(
 ): Promise<FormatName> {
   if (wording === undefined) return readOps(file, push, reading);
   const translator = new Translator(wording, push);
-  // The reader knows the line of what is wrong.
+  // Translate in `problemOf`, so that the reader adds the line number to errors.
   const format = await readOps(file, () => {}, { ...reading, problemOf: (op) => translator.push(op) });
   const problem = translator.end();
   if (problem !== undefined) throw new Unclear(`${file}: ${problem}`);

@@ -1,13 +1,13 @@
 /**
- * What a history is judged by where the plan beside it names modules of the user's own. They are not loaded: that
- * would run whatever a plan names, and a history may come from elsewhere. What the run itself found is told instead.
+ * Handles plans that name user modules. The modules are not loaded, because a history may be untrusted and loading
+ * would execute arbitrary code. The run's recorded verdict is reported instead.
  */
 import type { SystemInvariants } from '../../checkers/invariants/invariants.ts';
 import { isSystemPath, shownSystem, systemNamed } from '../hosts/system.ts';
 import type { Plan } from '../plan/index.ts';
 import { readVerdict } from '../store/read-verdict.ts';
 
-/** Of the system in the plan beside a history. */
+/** Returns the invariants of the system that the plan names. */
 export async function invariantsBeside(
   { system: { name } }: Plan,
   verdictFile: string,

@@ -1,7 +1,4 @@
-/**
- * Whether a history fits into memory: where it does not, Node ends the process with a text that does not help, so
- * it is refused before that.
- */
+/** Rejects a history that does not fit in memory, before Node aborts with an unhelpful out-of-memory error. */
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { count } from '../words/text.ts';
@@ -10,18 +7,18 @@ import { Unclear } from './unclear.ts';
 export interface Heap {
   /** Bytes. */
   readonly limit: number;
-  /** Bytes in use, with what is garbage by now. */
+  /** Bytes in use, including garbage. */
   used(): number;
-  /** Takes the garbage away. */
+  /** Runs the garbage collector. */
   collect(): void;
 }
 
-/** What reading a history may fill; checking it takes about as much again. */
+/** The share of the heap that reading may fill. Checking needs about as much again. */
 const MOST = 0.5;
-/** Collecting takes a second or two, so it is done again only when so much more is in use. */
+/** Garbage collection takes a second or two, so it is repeated only after usage grows by this share of the heap. */
 const STEP = 0.05;
 
-/** Asked again and again while a history is read. */
+/** Monitors heap usage while a history is read. */
 export class Room {
   readonly #heap: Heap;
   #next = MOST;
@@ -30,7 +27,7 @@ export class Room {
     this.#heap = heap;
   }
 
-  /** Throws `Unclear` where there is too little left. */
+  /** Throws `Unclear` if too little heap is left. */
   check(history: string, bytes: number): void {
     const { limit } = this.#heap;
     if (this.#heap.used() < this.#next * limit) return;

@@ -1,9 +1,9 @@
-/** What values of a history look like, where that says what they are. */
+/** Classifies the values of a history by shape. */
 import { isList, tagged } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
 import { stepsOf } from '../../history/steps.ts';
 
-/** `list`: also a set. `plain`: a number, a text, a keyword. */
+/** `list` includes sets. `plain` is a scalar such as a number, string or keyword. */
 export type Shape = 'nothing' | 'plain' | 'list' | 'map' | 'steps';
 
 export function shapeOf(value: Json | undefined): Shape {
@@ -11,7 +11,7 @@ export function shapeOf(value: Json | undefined): Shape {
   if (typeof value !== 'object') return 'plain';
   if (stepsOf(value) !== undefined) return 'steps';
   if (isList(value) || tagged(value, '#set') !== undefined) return 'list';
-  // What EDN can say and JSON can't is a map with one name, `#…`.
+  // EDN-only values are objects with a single `#…` property.
   return '#map' in value || !Object.keys(value).some((name) => name.startsWith('#')) ? 'map' : 'plain';
 }
 

@@ -1,14 +1,14 @@
-/** What the operations of a history look like, before it is decided what they mean. */
+/** Profiles the operations of a history, as input to its interpretation. */
 import { isList } from '../../history/json.ts';
 import { isClientOp, type Json, type Op, type ProcessId } from '../../history/op.ts';
 import { asksForArgument, wordFor } from './function-names.ts';
 import { stepsOf } from '../../history/steps.ts';
 import { keyedCas, pairOf, shapeOf, type Shape } from './shapes.ts';
 
-/** How a function is used. */
+/** The argument shapes (`asked`) and result shapes (`answered`) of a function. */
 export interface Use {
   readonly asked: ReadonlySet<Shape>;
-  /** What `ok` brought that the invocation did not have. */
+  /** The shapes of `ok` values that differ from the invocation's value. */
   readonly answered: ReadonlySet<Shape>;
 }
 
@@ -16,17 +16,17 @@ export interface Survey {
   readonly functions: ReadonlyMap<string, Use>;
   /** The functions that returned a number other than their argument. */
   readonly returnNumbers: ReadonlySet<string>;
-  /** Some op has a key of its own. */
+  /** Whether any op has a key field. */
   readonly hasKeys: boolean;
-  /** Are values `[key value]`? `perhaps`: all are pairs, and nothing says that the first of each is a key. */
+  /** Whether values are `[key value]`. `perhaps`: all are pairs, but nothing shows that the first element is a key. */
   readonly keysInValues: 'yes' | 'perhaps' | 'no';
-  /** Some operation was answered with nil, and said no more before. */
+  /** Whether any operation without an argument returned nil. */
   readonly hasNilAnswers: boolean;
-  /** `single`: each reads or writes one key, once. */
+  /** `single` means that every transaction is one read or one write. */
   readonly transactions: 'none' | 'single' | 'many';
-  /** Some transaction appends to a list. */
+  /** Whether any transaction appends to a list. */
   readonly hasAppends: boolean;
-  /** Some transaction does more than to read, write and append. */
+  /** Whether any transaction has a step other than read, write or append. */
   readonly hasOtherSteps: boolean;
 }
 
@@ -36,7 +36,10 @@ export class Surveyor {
   readonly #returnNumbers = new Set<string>();
   #hasKeys = false;
   #pairs = true;
-  /** Some ask for a key and leave room for its value; some that need no argument have a pair; some have nothing. */
+  /**
+   * Evidence about keys. `#telling`: an invocation looks like `[key nil]` or a keyed cas. `#odd`: a pair appears as a
+   * result or as an unneeded argument. `#empty`: an invocation has no value.
+   */
   #telling = false;
   #odd = false;
   #empty = false;
@@ -44,7 +47,7 @@ export class Surveyor {
   #hasAppends = false;
   #hasOtherSteps = false;
   #hasNilAnswers = false;
-  /** Ops of clients so far. */
+  /** The number of client ops so far. */
   ops = 0;
 
   push(op: Op): void {
@@ -99,7 +102,7 @@ export class Surveyor {
     return use;
   }
 
-  /** Where a read is invoked, its answer has a place: `[key nil]`; a cas takes `[key [expected new]]`. */
+  /** A keyed read is invoked with `[key nil]`, and a keyed cas with `[key [expected new]]`. */
   #lookForKey({ f, value }: Op): void {
     const pair = pairOf(value);
     const isCas = wordFor(f, ['cas']) !== undefined;

@@ -1,7 +1,7 @@
 /**
- * Puts the ops of a history in the words of a model or a checker, on their way to it: names of functions, keys
- * that stand in values, transactions of one step. An argument that is known only when its operation completes
- * is put where it belongs; what came meanwhile waits for it, so that the order stays.
+ * Translates ops for a model or checker: renames functions, extracts keys from values, and unwraps single-step
+ * transactions. An argument recorded only on the completion is copied to the invocation, and the ops in between are
+ * buffered to preserve the order.
  */
 import { excerpt } from '../../history/notation.ts';
 import { extended } from '../../history/extended.ts';
@@ -12,16 +12,16 @@ import { needsArgument, type FunctionNames } from './function-names.ts';
 import { stepsOf } from '../../history/steps.ts';
 import { keyedCas, pairOf } from './shapes.ts';
 
-/** What ops are put into. */
+/** The translation settings. */
 export interface Wording {
-  /** Those that have another name; undefined where none has. */
+  /** The functions to rename, or undefined if there are none. */
   readonly functions: FunctionNames | undefined;
   readonly keys: 'as they are' | 'in values' | 'in steps';
-  /** Some argument is known only when its operation completes: then one that is nil is none. */
+  /** Whether some arguments appear only on completions. A nil argument then counts as missing. */
   readonly hasLateArguments: boolean;
-  /** What a model means by sets, steps and failed compare-and-sets. */
+  /** Converts sets, steps and failed compare-and-sets to the form that the model expects. */
   readonly words: ((op: Op) => Op) | undefined;
-  /** What is wrong with an op for the model. */
+  /** Returns an error message if the model cannot interpret the op. */
   readonly problemOf: ((op: Op) => string | undefined) | undefined;
 }
 
@@ -30,12 +30,12 @@ export class Translator {
   readonly #give: (op: Op) => void;
   readonly #isPlain: boolean;
   readonly #names = new KeyNames();
-  /** Ops since the first that waits for its argument, which are given after it. */
+  /** Ops buffered since the first invocation that is waiting for its argument. */
   readonly #held: Op[] = [];
   readonly #waiting = new Map<ProcessId, number>();
-  /** Of steps, where a completion repeats none. */
+  /** The function and key of each process's current step, for completions that omit the step. */
   readonly #doing = new Map<ProcessId, Pick<Op, 'f' | 'key'>>();
-  /** Who writes `false`, to whom the answer `false` is its own value. */
+  /** Processes that are writing `false`. For them, a `false` result is the written value and not a failure. */
   readonly #writesFalse = new Set<ProcessId>();
 
   constructor(wording: Wording, give: (op: Op) => void) {
@@ -44,7 +44,7 @@ export class Translator {
     this.#isPlain = wording.functions === undefined && wording.keys === 'as they are';
   }
 
-  /** What is wrong with the op, if anything; else it is given, at once or later. */
+  /** Returns an error message if the op is invalid. Otherwise emits the op, now or later. */
   push(read: Op): string | undefined {
     if (!isClientOp(read)) {
       this.#pass(read);
@@ -65,7 +65,7 @@ export class Translator {
     return problem ?? this.#complete(op);
   }
 
-  /** There are no more ops. What is wrong with one that still waits, if anything. */
+  /** Flushes the buffer. Returns an error message if a pending invocation lacks its argument. */
   end(): string | undefined {
     for (const at of this.#waiting.values()) {
       const op = this.#held[at]!;
@@ -106,7 +106,7 @@ export class Translator {
     return undefined;
   }
 
-  /** Of one that completes without it, or not at all. */
+  /** Validates an invocation whose argument was never supplied by a completion. */
   #unknownArgument({ f, value }: Op): string | undefined {
     if (!needsArgument(f)) return undefined;
     if (value === undefined) return `expected a value for ${f} to work with, but found none`;
@@ -149,7 +149,7 @@ export class Translator {
     for (const op of this.#held.splice(0)) this.#give(op);
   }
 
-  /** With functions and keys as the model has them; a text says what keeps it from that. */
+  /** Returns the op with the model's function name and key, or an error message. */
   #worded(read: Op): Op | string {
     const { functions, keys } = this.#wording;
     const op = keys === 'in steps' ? this.#stepped(read) : read;
@@ -167,7 +167,7 @@ export class Translator {
       const key = this.#names.of(pair[0]);
       return isAsked ? extended(op, { key }) : extended(op, { key, value: pair[1] });
     }
-    // `acquire door`: what needs no argument has its key there.
+    // A function without an argument has its key as the value, as in `acquire door`.
     if (op.type !== 'invoke') return extended(op, { value });
     if (!needsArgument(op.f)) return extended(op, { key: this.#names.of(value) });
     return `expected a value [key value], but found ${excerpt(value)}`;

@@ -1,2 +1,2 @@
-/** The history does not say what to hold it against; the message says how to say it. */
+/** The history is ambiguous or cannot be checked as requested. The message says which option to pass. */
 export class Unclear extends Error {}

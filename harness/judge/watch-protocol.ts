@@ -1,4 +1,4 @@
-/** What a run and the thread that watches its history say to each other. */
+/** The messages between a run and its online checker thread. */
 import type { CheckerName } from '../../checkers/catalogue.ts';
 import type { Level } from '../../checkers/transactions/levels.ts';
 import type { FoundViolation, OnlineProgress } from '../../checkers/linearizable/online.ts';
@@ -6,18 +6,18 @@ import type { OwnWorkload } from '../../workloads/own.ts';
 import type { Explanation } from '../explain/index.ts';
 
 export interface WatchOptions {
-  /** The history, which is there already and grows. */
+  /** The history file, which must exist and is still being written. */
   readonly file: string;
-  /** Whose model is checked. */
+  /** The workload that supplies the model. */
   readonly workload: { readonly name: string; readonly own?: OwnWorkload | undefined };
-  /** The name of the one whose invariants are. */
+  /** The name of the system that supplies the invariants. */
   readonly system: string;
   readonly checks: readonly CheckerName[];
-  /** What transactions should be. */
+  /** The expected isolation level. */
   readonly isolation?: Level | undefined;
-  /** For a live observer: also tells how far it has come, and why a violation is one. */
+  /** Whether to also send progress and explanations, for a live observer. */
   readonly tells?: boolean;
-  /** Of a system that has it from its plan; of others it is looked up. */
+  /** Set if the plan defines the leader role. Otherwise the role is looked up in the system. */
   readonly leaderRole?: string;
 }
 
@@ -26,7 +26,7 @@ export type { OnlineProgress as WatchProgress } from '../../checkers/linearizabl
 
 export type WatchNews =
   | { readonly kind: 'violation'; readonly violation: FoundViolation }
-  /** At most a few times a second. */
+  /** Sent at most a few times per second. */
   | { readonly kind: 'progress'; readonly progress: OnlineProgress }
-  /** In words, from the history so far; of a violation that there are words for. */
+  /** An explanation of the violation based on the history so far. Sent only if one is available. */
   | { readonly kind: 'explained'; readonly explanation: Explanation };

@@ -1,4 +1,4 @@
-/** The thread of `watch.ts`: reads what was added to the history, and checks it op by op. */
+/** The worker thread of `watch.ts`. Reads newly appended ops and checks them one by one. */
 import { existsSync } from 'node:fs';
 import { parentPort, workerData } from 'node:worker_threads';
 import { onlineChecks } from '../../checkers/online-checks.ts';
@@ -9,7 +9,7 @@ import { workloadNamed } from '../plan/workload-named.ts';
 import { explainSoFar } from './explain-so-far.ts';
 import type { SeenViolation, WatchNews, WatchOptions } from './watch-protocol.ts';
 
-/** How often it says how far it has come, ms. */
+/** The interval between progress messages, in ms. */
 const TELL_EVERY = 200;
 
 if (parentPort === null) throw new Error('the watch runs in a worker thread');
@@ -26,7 +26,7 @@ let told = -Infinity;
 port.on('message', (appended: Appended) => {
   if (found) return;
   for (const line of history.read(appended)) {
-    // Written by this process, whole: no need to doubt its shape.
+    // This process wrote the line in full, so it needs no validation.
     const violation = checker.push(JSON.parse(line) as Op);
     if (violation === undefined) continue;
     found = true;
@@ -43,7 +43,7 @@ function tell(news: WatchNews): void {
   port.postMessage(news);
 }
 
-/** Nothing else is looked for any more, so there is time for it. */
+/** Checking stops at the first violation, so the thread is free to compute an explanation. */
 async function explain(violation: SeenViolation): Promise<void> {
   // A compressed history is too long to check in memory; the verdict explains the violation after the run.
   if (violation.explanation === undefined && !existsSync(file)) return;

@@ -1,10 +1,9 @@
 /**
- * Watches a run's history for a violation while it grows, in a thread of its own: the load and the links
- * don't wait for it, and it may be behind.
+ * Checks a run's history for violations while it is written. Runs in a worker thread so that the workload and the
+ * network never wait, and may therefore lag behind.
  *
- * It only ever ends a run early. The verdict is made afterwards, of the recorded history, by a checker
- * that shares nothing with this one's state; so a watch that runs out of memory costs time and nothing else.
- * Any other error in it is one of the harness, and ends the run as such.
+ * The online check can only end a run early. The verdict is computed afterwards from the recorded history, with no
+ * shared state, so running out of memory here only costs time. Any other error is internal and aborts the run.
  */
 import { Worker } from 'node:worker_threads';
 import type { Appended } from '../../history/history-file.ts';
@@ -12,16 +11,16 @@ import { builtModule } from '../built.ts';
 import type { Explanation } from '../explain/index.ts';
 import type { SeenViolation, WatchNews, WatchOptions, WatchProgress } from './watch-protocol.ts';
 
-/** Of one that needs more, the run goes on unwatched. */
+/** If the worker exceeds this heap size, the run continues without online checking. */
 const MAX_HEAP_MB = 1024;
 
 export interface WatchListener {
-  /** The first violation; once. */
+  /** Called once, with the first violation. */
   readonly onViolation: (violation: SeenViolation) => void;
-  /** The watch ran out of memory, before it was closed. */
+  /** Called if the worker runs out of memory before `close`. */
   readonly onLost: (reason: string) => void;
   readonly onFailure: (error: Error) => void;
-  /** These only where `tells` was asked for. */
+  /** `onProgress` and `onExplained` are called only if `tells` is set. */
   readonly onProgress?: (progress: WatchProgress) => void;
   readonly onExplained?: (explanation: Explanation) => void;
 }

@@ -1,26 +1,25 @@
 /**
- * Clients as histories of others name them, by the numbers that ours have: names get numbers, and a client
- * that goes on after an operation of unknown outcome does so under a new one, as that operation may still
- * take effect.
+ * Maps the clients of third-party histories to process numbers. Named clients get numbers. A client that continues
+ * after an unknown outcome gets a new number, because the earlier operation may still take effect.
  */
 import type { Op, ProcessId } from '../op.ts';
 
-/** Processes that a harness names and that are no clients: ours, and Jepsen's. */
+/** Names of Faultline's and Jepsen's non-client processes. */
 const HARNESS = /^(?:nemesis(?![a-z])|host$|runner$)/i;
 
-/** Enough to see how it was done. */
+/** The maximum number of renamed clients to list. */
 const LISTED = 5;
 
 export class Clients {
   readonly #ended = new Set<ProcessId>();
   readonly #numbers = new Map<ProcessId, number>();
-  /** Numbers under which operations of a client are open, the first one first. */
+  /** The process numbers of each client's pending operations, oldest first. */
   readonly #open = new Map<ProcessId, number[]>();
   #highest = -1;
-  /** Some went on after an operation of unknown outcome. */
+  /** Whether any client continued after an unknown outcome. */
   #hasGoneOn = false;
 
-  /** Whether this op can stay as it is; it is remembered if so. */
+  /** Returns whether the op can keep its process, and if so records the op. */
   keeps({ process, type }: Pick<Op, 'process' | 'type'>): boolean {
     if (typeof process === 'string') return type !== 'invoke' || HARNESS.test(process);
     if (type === 'invoke' && this.#ended.size > 0 && this.#ended.has(process)) return false;
@@ -29,12 +28,12 @@ export class Clients {
     return true;
   }
 
-  /** A number that is used from now on. */
+  /** Marks a process number as taken. */
   reserve(process: ProcessId): void {
     if (typeof process === 'number' && process > this.#highest) this.#highest = process;
   }
 
-  /** What is called otherwise than in the history, for people. */
+  /** Describes the renumbering for the user. */
   changes(): readonly string[] {
     const named = [...this.#numbers].filter(([process]) => typeof process === 'string');
     const listed = named.slice(0, LISTED).map(([process, number]) => `${process} is process ${number}`);
@@ -47,7 +46,7 @@ export class Clients {
     ];
   }
 
-  /** The number of this op's client; `apart`: of a new one, as its own has another operation open. */
+  /** Returns the op's process number. `apart` forces a new one, for a client with another pending operation. */
   numberOf({ process, type }: Pick<Op, 'process' | 'type'>, apart: boolean): ProcessId {
     if (type !== 'invoke') {
       const number = this.#open.get(process)?.shift() ?? this.#numbers.get(process) ?? process;

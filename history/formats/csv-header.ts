@@ -1,18 +1,18 @@
-/** The header of a table: which line it is, what stands between its cells, and their names. */
+/** Detects the header of a CSV file: its line, separator and column names. */
 import { Members } from './members.ts';
 
 export interface Header {
-  /** From 1; above it may be a title, or what a spreadsheet says of the separator. */
+  /** 1-based. A title or a spreadsheet's separator hint may precede the header. */
   readonly line: number;
   readonly separator: string;
   readonly names: readonly string[];
 }
 
 const SEPARATORS = [',', ';', '\t', '|'];
-/** Further down there is no header. */
+/** The number of lines searched for a header. */
 const LINES = 20;
 
-/** Undefined where none of the first lines names what an op needs. */
+/** Returns undefined if none of the first lines has the required columns. */
 export function headerOf(text: string): Header | undefined {
   for (const [at, line] of text.split('\n', LINES).entries()) {
     for (const separator of SEPARATORS) {

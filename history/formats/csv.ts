@@ -1,6 +1,6 @@
 /**
- * A table with a header, as programs write it and spreadsheets save it again. Cells have no types: a number
- * is one where it is written as JSON writes it, and so are lists and objects; an empty cell is none.
+ * Parses CSV with a header, as written by programs or spreadsheets. Cells are untyped: numbers, arrays and objects are
+ * recognized by their JSON syntax, and an empty cell is an absent field.
  */
 import { CsvError, parse } from 'csv-parse/sync';
 import { HistoryFormatError } from '../malformed.ts';
@@ -39,7 +39,7 @@ export class CsvParser implements Parser {
   end(): void {
     this.#texts.push(this.#utf8.decode(undefined, 1));
     const text = this.#texts.join('');
-    const header = headerOf(text)!; // it is how the format was found
+    const header = headerOf(text)!; // format detection found this header
     const records = new Records(this.#options);
     const { file } = this.#options;
     let at = header.line;

@@ -1,4 +1,4 @@
-/** Which format a history is in, by its first bytes: names of files say nothing. */
+/** Detects the format of a history from its first bytes, ignoring the file name. */
 import { HistoryFormatError } from '../malformed.ts';
 import { CsvParser } from './csv.ts';
 import { headerOf } from './csv-header.ts';
@@ -8,7 +8,7 @@ import { AROUND, JsonParser } from './json.ts';
 import { JsonLinesParser, REMARK } from './jsonl.ts';
 import type { Parser, ParserOptions } from './parser.ts';
 
-/** What each format is called. */
+/** Display names of the formats. */
 export const FORMATS = {
   jsonl: 'JSON lines',
   json: 'JSON',
@@ -29,23 +29,23 @@ const PARSERS: { readonly [name in FormatName]: new (options: ParserOptions) => 
 };
 const LOG_LINE = /\b(?:TRACE|DEBUG|INFO|WARN|ERROR)\b.*\bjepsen\b|\bjepsen\b.*"level":/;
 
-/** `head` is the first chunk: a whole line of any history. */
+/** `head` is the first chunk of the file. */
 export function detectFormat(head: Buffer, file: string): FormatName {
   const text = head.toString().trimStart(); // a byte order mark counts as blank
   const start = withoutRemarks(text);
   const line = start.slice(0, start.indexOf('\n') + 1 || undefined).trim();
   if (start === '') return 'jsonl';
   if (LOG_LINE.test(line) || LOGGED_OP.test(line) || PRINTED_OP.test(line)) return 'jepsen-log';
-  // An object over several lines begins with one that is none.
+  // The first line of a multi-line object is not a complete object.
   if (/^\{\s*["}']/.test(start)) {
     if (start.includes('\n')) return /[}'],?$/.test(line) ? 'jsonl' : 'json';
-    // One line that goes on behind this chunk is an op with much in it, or an object around all.
+    // A line that extends past this chunk is either a large op or a wrapper object around the whole history.
     return /[}'],?$/.test(line) || !AROUND.test(start) ? 'jsonl' : 'json';
   }
   if (/^\[\s*(?:\{\s*["}']|\]\s*$)/.test(start)) return 'json';
-  // Porcupine's tests: a map a line, with a key of its own.
+  // Porcupine's test data has one map per line, with a `:key` field.
   if (/^\{[^\n]*:key\s+"/.test(start)) return 'porcupine-kv';
-  const isRemark = /^#[^\S\n]/.test(start); // above a table; in EDN a tag follows at once
+  const isRemark = /^#[^\S\n]/.test(start); // a CSV comment; in EDN a tag directly follows the #
   if (!isRemark && /^[{[(#;^]/.test(start)) return 'edn';
   if (headerOf(start) !== undefined) return 'csv';
   if (start.split('\n').some((line) => LOG_LINE.test(line) || LOGGED_OP.test(line))) return 'jepsen-log';
@@ -57,7 +57,7 @@ export function detectFormat(head: Buffer, file: string): FormatName {
   );
 }
 
-/** Of JSON lines: in EDN and in tables they are other things. */
+/** Strips leading comment lines if JSON lines follow. The same characters mean other things in EDN and CSV. */
 function withoutRemarks(text: string): string {
   let rest = text;
   while (REMARK.test(rest) && rest.includes('\n')) rest = rest.slice(rest.indexOf('\n') + 1).trimStart();

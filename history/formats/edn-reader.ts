@@ -1,12 +1,12 @@
 /**
- * EDN, as Clojure prints it: strict, and form by form over text that arrives in pieces.
+ * A strict, incremental reader for EDN as Clojure prints it.
  *
- * When the text ends inside a form, `Incomplete` is thrown and the caller asks again from that form's
- * start with more text: forms are small and chunks large, so little is read twice. A number, symbol or
- * keyword at the very end of the text is incomplete too, as it may go on.
+ * If the text ends inside a form, the reader throws `Incomplete`, and the caller retries from the start of that form
+ * with more text. Forms are small and chunks are large, so little is read twice. A number, symbol or keyword at the
+ * very end of the text is also incomplete, because it may continue.
  *
- * Numbers are exact: an integer that a double cannot hold, a ratio, a decimal or a float that looks like
- * an integer stays apart from every other value (`kind: 'exact'`).
+ * Numbers are exact: an integer too large for a double, a ratio, a decimal or an integral float stays distinct from
+ * every other value (`kind: 'exact'`).
  */
 
 import { keyTwice, identity, within, type Edn } from './edn-value.ts';
@@ -48,7 +48,7 @@ const NINE = 57;
 const COLON = 58;
 const SEMICOLON = 59;
 const BACKSLASH = 92;
-/** More could be past 2^53. */
+/** More digits could exceed 2^53. */
 const MAX_DIGITS = 15;
 /** Characters that end a keyword, a symbol or a number. */
 const ENDS = new Uint8Array(2 ** 16);
@@ -61,7 +61,7 @@ export class EdnReader implements FormReader<Edn> {
   readonly #final: boolean;
   at: number;
 
-  /** `final`: nothing follows this text. */
+  /** `final` means that no more text follows. */
   constructor(text: string, at: number, final: boolean) {
     this.#text = text;
     this.at = at;
@@ -73,7 +73,7 @@ export class EdnReader implements FormReader<Edn> {
     return this.#text[this.at];
   }
 
-  /** Passes over blanks, comments and discarded forms; the code of the next character, NaN at the end. */
+  /** Skips whitespace, comments and discarded forms. Returns the next character code, or NaN at the end. */
   #next(depth: number): number {
     const text = this.#text;
     for (;;) {
@@ -116,7 +116,7 @@ export class EdnReader implements FormReader<Edn> {
         return this.#dispatch(depth);
       case '^':
         this.at++;
-        this.form(depth + 1); // metadata says nothing of the value
+        this.form(depth + 1); // skip metadata
         return this.form(depth + 1);
       case ')':
       case ']':
@@ -127,7 +127,7 @@ export class EdnReader implements FormReader<Edn> {
     }
   }
 
-  /** Adds numbers of a few digits with a blank between them, which most lists have; anything else is left where it is. */
+  /** Fast path that appends short, space-separated integers to `items`. Stops at anything else. */
   #integers(items: Edn[]): void {
     const text = this.#text;
     for (let start = this.at; ; start = this.at + 1) {
@@ -144,7 +144,7 @@ export class EdnReader implements FormReader<Edn> {
     }
   }
 
-  /** A keyword or a text that was read not long ago; anything else is left where it is. */
+  /** Fast path for short keywords and strings, using a cache. Returns undefined without advancing otherwise. */
   #word(first: number): Edn | undefined {
     const text = this.#text;
     const start = this.at;
@@ -156,7 +156,7 @@ export class EdnReader implements FormReader<Edn> {
       hash = mix(hash, code);
       code = text.charCodeAt(++at);
     }
-    // Of the very end more may follow.
+    // A token at the very end of the text may continue in the next chunk.
     if (Number.isNaN(code) || (first === QUOTE && code !== QUOTE)) return undefined;
     if (first === QUOTE) at++;
     const known = words.find(text, start, at, hash);
@@ -289,7 +289,7 @@ export class EdnReader implements FormReader<Edn> {
     return { kind: 'exact', type: 'char', text };
   }
 
-  /** To the next delimiter. */
+  /** Reads up to the next delimiter. */
   #token(): string {
     const start = this.at;
     while (this.at < this.#text.length && ENDS[this.#text.charCodeAt(this.at)] === 0) this.at++;
@@ -333,7 +333,7 @@ function number(token: string, at: number): Edn {
   if (!FLOAT.test(token)) throw new FormError(at, `expected a number, but found ${token}`);
   const value = Number(token);
   if (!Number.isFinite(value)) throw new FormError(at, `expected a number within a double's range: ${token}`);
-  // 1.0 is another value than 1, and -0.0 than 0.0.
+  // 1.0 is distinct from 1, and -0.0 from 0.0.
   if (!Number.isInteger(value)) return value;
   return { kind: 'exact', type: 'float', text: Object.is(value, -0) ? '-0' : String(value) };
 }

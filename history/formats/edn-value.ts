@@ -1,4 +1,4 @@
-/** What EDN can say: its values, which of them are the same, and how JSON says them. */
+/** EDN values, their equality, and their JSON representation. */
 import { withoutTags } from '../notation.ts';
 
 export type Edn =
@@ -10,23 +10,23 @@ export type Edn =
   | { readonly kind: 'keyword'; readonly name: string }
   | { readonly kind: 'exact'; readonly type: ExactType; readonly text: string }
   | { readonly kind: 'set'; readonly items: readonly Edn[] }
-  /** Keys and their values in turns. */
+  /** `items` alternates keys and values. */
   | { readonly kind: 'map'; readonly items: readonly Edn[] }
   | { readonly kind: 'tagged'; readonly tag: string; readonly value: Edn };
 
 export type ExactType = 'int' | 'float' | 'decimal' | 'ratio' | 'char' | 'symbol';
 
-/** A key of a `#:namespace{…}` map. */
+/** Qualifies a key of a `#:namespace{…}` map. */
 export function within(namespace: string, key: Edn): Edn {
   if (!isKeyword(key)) return key;
   if (key.name.startsWith('_/')) return { kind: 'keyword', name: key.name.slice(2) };
   return key.name.includes('/') ? key : { kind: 'keyword', name: `${namespace}/${key.name}` };
 }
 
-/** Of up to so many keys that are keywords each is compared with each other. */
+/** Up to this many keyword keys are compared pairwise. */
 const FEW = 16;
 
-/** A key of a map that is there more than once, as a text. */
+/** Returns a duplicate key of a map, formatted as a string, or undefined. */
 export function keyTwice(items: readonly Edn[]): string | undefined {
   let areFew = items.length <= 2 * FEW;
   for (let i = 0; areFew && i < items.length; i += 2) {
@@ -51,16 +51,16 @@ export function isKeyword(value: Edn): value is Keyword {
   return typeof value === 'object' && value !== null && (value as { kind?: unknown }).kind === 'keyword';
 }
 
-/** The same text for the same value, and for no other. */
+/** Returns a string that is equal exactly for equal values. */
 export function identity(value: Edn): string {
   if (isKeyword(value)) return `:${value.name}`;
   return JSON.stringify(exactJson(value));
 }
 
 /**
- * As JSON that keeps apart what EDN keeps apart. Lists and vectors are arrays, equal as in Clojure;
- * whatever JSON lacks is an object with one name, a type behind a `#`: `{"#keyword": "a"}`,
- * `{"#map": [[key, value], …]}`. No EDN value becomes another object, so none can be mistaken.
+ * Converts EDN to JSON, keeping distinct values distinct. Lists and vectors both become arrays, since they are equal in
+ * Clojure. Types that JSON lacks become objects with one `#type` property: `{"#keyword": "a"}`, `{"#map": [[key,
+ * value], …]}`. No other objects are produced, so the encoding is unambiguous.
  */
 export function exactJson(value: Edn): ExactJson {
   if (value === null || typeof value !== 'object') return value;
@@ -83,7 +83,7 @@ function isList(value: Edn): value is readonly Edn[] {
   return Array.isArray(value);
 }
 
-/** It is the same in JSON. */
+/** Whether the value needs no conversion to JSON. */
 function isPlain(value: Edn): boolean {
   return value === null || typeof value !== 'object';
 }

@@ -1,11 +1,11 @@
 /**
- * Keywords and texts as they are written, with what they are: the same few recur in every op. A fixed table; what falls into a
- * taken slot replaces it.
+ * A cache from keyword and string tokens to their parsed values, since a few tokens recur in every op. The table has a
+ * fixed size, and a collision replaces the old entry.
  */
 import type { Edn } from './edn-value.ts';
 
 const SLOTS = 2 ** 12;
-/** Longer ones are seldom seen twice. */
+/** Longer tokens rarely repeat. */
 export const MAX_WORD = 32;
 
 export class Words {

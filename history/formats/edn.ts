@@ -1,6 +1,6 @@
 /**
- * Histories in EDN: Jepsen's and Knossos's vector or list of op maps, or a map a line as Porcupine's
- * tests have them. Ops may be printed as records, `#jepsen.history.Op{…}`.
+ * Parses EDN histories: a vector or list of op maps (Jepsen, Knossos), or one map per line (Porcupine's tests). Ops may
+ * be printed as records, `#jepsen.history.Op{…}`.
  */
 import type { Json } from '../op.ts';
 import { EdnReader } from './edn-reader.ts';
@@ -52,7 +52,7 @@ export class EdnParser extends FormsParser<Edn> {
   }
 }
 
-/** The members of an op by their keywords. */
+/** Collects the fields of an op by keyword. */
 class OpForm implements Fields {
   process: Json | undefined = undefined;
   type: Json | undefined = undefined;
@@ -89,7 +89,7 @@ class OpForm implements Fields {
     }
   }
 
-  /** Throws `FieldError` for a member that may be a key or a value under another name, where there is none. */
+  /** Throws `FieldError` if the key or value is missing and another field may hold it under a different name. */
   refuseUnread(keyName: string | undefined): void {
     if (this.#others === undefined) return;
     const named = new Members(Object.fromEntries(this.#others));
@@ -98,7 +98,7 @@ class OpForm implements Fields {
   }
 }
 
-/** Keys and their values in turns. */
+/** Returns the op map's alternating keys and values. */
 function itemsOf(form: Edn): readonly Edn[] {
   const map = isTagged(form) && OP_TAG.test(form.tag) ? form.value : form;
   if (map === null || typeof map !== 'object' || !('kind' in map) || map.kind !== 'map')

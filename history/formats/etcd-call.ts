@@ -1,7 +1,7 @@
 /**
- * Requests as etcd's robustness tests report them (`client-N/operations.json`): a put is a transaction of one
- * step without conditions, a get a range of one key. Transactions of more, and whatever else changes keys,
- * keep their own names, so that no model takes them for something simpler.
+ * Converts requests from etcd's robustness reports (`client-N/operations.json`). A put is an unconditional single-step
+ * transaction, and a get is a single-key range. Larger transactions and other requests that change keys keep their own
+ * names, so that no model mistakes them for simpler operations.
  */
 import { isList, isObject } from '../json.ts';
 import type { Json } from '../op.ts';
@@ -22,7 +22,7 @@ export function isEtcdRequest(input: Json | undefined): boolean {
   return typeof type === 'string' && ['Range', 'Txn', 'LeaseGrant'].some((name) => name in fields(input));
 }
 
-/** Undefined for what neither changes a key nor reads one as it is now. */
+/** Returns undefined for a request that neither changes a key nor reads its current value. */
 export function etcdCall(input: Json | undefined, output: Json | undefined): EtcdCall | undefined {
   const request = fields(input);
   const type = String(request['Type']);
@@ -32,7 +32,7 @@ export function etcdCall(input: Json | undefined, output: Json | undefined): Etc
   const other: EtcdCall = { f: type, key: undefined, value: undefined, answer: undefined, error };
   if (type === 'range') {
     const { Start: key, End: end, Revision: revision } = fields(request['Range']);
-    // An older revision tells nothing of the present.
+    // A read at an older revision does not observe the current state.
     if (revision !== undefined && revision !== 0) return undefined;
     return end ? other : { ...other, f: 'get', key, answer: valueOf(listOf(fields(range)['KVs'])[0]) };
   }
@@ -55,7 +55,7 @@ export function etcdCall(input: Json | undefined, output: Json | undefined): Etc
   return { ...other, value: request['Txn'] };
 }
 
-/** Of long values there is only a hash. */
+/** Long values are reported only as a hash. */
 function valueOf(holder: Json | undefined): Json {
   if (holder === undefined) return null;
   const { Value: value, Hash: hash } = fields(fields(holder)['Value']);

@@ -1,8 +1,8 @@
 /**
- * Ops straight from bytes, for lines in exactly the shape that our writer gives nearly all of them:
- * members in its order, texts in plain ASCII, integers of up to 15 digits, lists of such and of lists; and keys that
- * are integers, as others have them. Anything else is no error here: `undefined`, and the line goes to the full
- * reader. So this reads no line that the full reader would refuse, and reads it alike.
+ * Fast path that parses ops directly from bytes. Handles the form in which Faultline writes nearly all lines: fields in
+ * the writer's order, plain ASCII strings, integers of up to 15 digits, and nested arrays of these. Also accepts
+ * integer keys, which third-party histories use. Any other line returns `undefined` and falls back to the full parser.
+ * Every line accepted here is parsed identically by the full parser.
  */
 import type { Json, Op, OpType, ProcessId } from '../op.ts';
 import { opOf } from './op-of.ts';
@@ -17,27 +17,27 @@ const OPEN = 91;
 const BACKSLASH = 92;
 const CLOSE = 93;
 const END = 125;
-/** Bytes that stand for themselves in a text. */
+/** Bytes that need no escaping in a string. */
 const PLAIN = Uint8Array.from({ length: 256 }, (_, byte) =>
   byte >= 32 && byte < 127 && byte !== QUOTE && byte !== BACKSLASH ? 1 : 0,
 );
-/** More could be past 2^53. */
+/** More digits could exceed 2^53. */
 const MAX_DIGITS = 15;
-/** A transaction has lists in its steps, in the list of steps. */
+/** Deep enough for a transaction: an array of steps that contain arrays. */
 const MAX_DEPTH = 4;
 
 /**
- * What is the same in every line, which is most of it, eight bytes at a time. As doubles, since those are
- * compared in one go; of ASCII characters no two pairs of four are the same double.
+ * A fixed part of a line, compared eight bytes at a time as doubles. Distinct sequences of eight ASCII characters are
+ * never equal as doubles.
  */
 class Literal {
   readonly length: number;
   readonly first: number;
-  /** Where the last eight begin; they may overlap with the first. */
+  /** The offset of the last eight bytes, which may overlap the first eight. */
   readonly tail: number;
   readonly last: number;
 
-  /** ASCII, eight characters to sixteen. */
+  /** `text` must be 8 to 16 ASCII characters. */
   constructor(text: string) {
     const bytes = Buffer.from(text);
     this.length = bytes.length;
@@ -55,7 +55,7 @@ const TYPES: readonly (readonly [OpType, Literal])[] = (['invoke', 'ok', 'fail',
   (type) => [type, new Literal(`${type}","f":"`)],
 );
 const KEY = new Literal(',"key":"');
-/** What comes before a key that is no text: too short for eight bytes at a time. */
+/** The prefix of a non-string key, too short for an eight-byte comparison. */
 const BARE_KEY = Buffer.from(',"key":');
 const BARE_KEY_FIRST = BARE_KEY.readInt32LE(0);
 const BARE_KEY_TAIL = BARE_KEY.length - 4;
@@ -68,7 +68,7 @@ const WORDS: readonly (readonly [Json, Uint8Array])[] = ([null, true, false] as 
   Buffer.from(String(word)),
 ]);
 
-/** Where something is not in the shape, a flag is set, as exceptions are slow. */
+/** Signals unsupported input with a flag, because exceptions are slow. */
 export class FastLine {
   readonly #texts = new Texts();
   readonly #short = new ShortTexts();
@@ -77,10 +77,10 @@ export class FastLine {
   #length = 0;
   #at = 0;
   #other = false;
-  /** Of the op that was read last: its key is a number in the line. */
+  /** Whether the last op read had a numeric key. */
   hasNumberKey = false;
 
-  /** What is read from now on; it may be filled with other bytes later. */
+  /** Sets the buffer to read from. The caller may refill the buffer later. */
   open(buffer: Buffer): void {
     if (buffer === this.#buffer) return;
     this.#buffer = buffer;
@@ -88,12 +88,12 @@ export class FastLine {
     this.#length = buffer.length;
   }
 
-  /** Where the op ends that was read last. */
+  /** The end offset of the last op read. */
   get end(): number {
     return this.#at;
   }
 
-  /** The op that begins at `from`; what comes after it is not looked at. */
+  /** Parses the op that starts at `from`, ignoring whatever follows. */
   read(from: number): Op | undefined {
     const view = this.#view;
     const end = this.#length;
@@ -119,7 +119,7 @@ export class FastLine {
     return opOf(index, time, process, type, f, key, value, node, error);
   }
 
-  /** With the name of the member after it. */
+  /** Reads the type and the following field name. */
   #type(at: number): OpType | undefined {
     for (const [type, literal] of TYPES) {
       if (!isAt(literal, this.#view, this.#length, at)) continue;
@@ -143,7 +143,7 @@ export class FastLine {
     for (let byte = buffer[at]!; byte >= ZERO && byte <= NINE; byte = buffer[++at]!)
       value = value * 10 + (byte - ZERO);
     const digits = at - start;
-    // Neither 007 nor -0.
+    // Reject leading zeros and -0.
     if (digits === 0 || digits > MAX_DIGITS || (buffer[start] === ZERO && (digits > 1 || negative)))
       this.#other = true;
     this.#at = at;
@@ -162,7 +162,7 @@ export class FastLine {
     return String(this.#integer(at + BARE_KEY.length));
   }
 
-  /** To the closing quote, which is passed over. */
+  /** Reads a string and consumes its closing quote. */
   #text(start: number): string {
     const known = this.#short.find(this.#view, this.#length, start);
     if (known === undefined) return this.#otherText(start);
@@ -225,9 +225,9 @@ export class FastLine {
   }
 }
 
-/** Four bytes, the first one lowest. */
+/** Whether four little-endian bytes are all ASCII digits. */
 function areDigits(bytes: number): boolean {
-  // Half a byte is 3, and still is with 6 more in the other half.
+  // A digit's high nibble is 3, and stays 3 after adding 6.
   return (bytes & 0xf0f0f0f0) === 0x30303030 && ((bytes + 0x06060606) & 0xf0f0f0f0) === 0x30303030;
 }
 
@@ -236,7 +236,7 @@ function numberOf(digits: number): number {
   return Math.imul(pairs, 100 * 65_536 + 1) >>> 16;
 }
 
-/** `end`: of the view; to ask the view itself takes long. */
+/** `end` is the length of the view, passed in because reading it from the view is slow. */
 function isAt({ length, first, tail, last }: Literal, view: DataView, end: number, at: number): boolean {
   return (
     at + length <= end && view.getFloat64(at, true) === first && view.getFloat64(at + tail, true) === last

@@ -1,2 +1,2 @@
-/** What is wrong with a field of an op; the reader of the file adds the line. */
+/** An invalid field of an op. The file parser adds the line number. */
 export class FieldError extends Error {}

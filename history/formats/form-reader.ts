@@ -1,20 +1,19 @@
 /**
- * Text that is read form by form (a map, a list, a number, …) while it arrives in pieces: what readers of
- * EDN and of JSON have in common.
+ * The interface shared by the EDN and JSON readers, which read chunked text one form (map, list, number, …) at a time.
  */
 
 export interface FormReader<Form> {
-  /** Where in the text it is. */
+  /** The current offset in the text. */
   at: number;
-  /** Passes over what stands between forms; the next character, or undefined at the end. */
+  /** Skips whitespace between forms. Returns the next character, or undefined at the end. */
   next(): string | undefined;
   form(): Form;
 }
 
-/** The text ends before the form does: the caller asks again from the form's start, with more text. */
+/** The text ended inside a form. The caller retries from the start of the form with more text. */
 export class Incomplete extends Error {}
 
-/** Not what it should be; `at` is an offset in the reader's text. */
+/** A syntax error. `at` is an offset in the reader's text. */
 export class FormError extends Error {
   readonly at: number;
   constructor(at: number, message: string) {

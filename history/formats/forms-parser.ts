@@ -1,6 +1,6 @@
 /**
- * Histories that are forms one after the other, perhaps in a list around all of them, with line breaks
- * wherever their writer put them. Holds the text of one op at most.
+ * Base parser for histories that are a sequence of forms, optionally inside one list, with arbitrary line breaks.
+ * Buffers the text of at most one op.
  */
 import { HistoryFormatError } from '../malformed.ts';
 import { FieldError } from './field-error.ts';
@@ -11,18 +11,18 @@ import { Utf8 } from './text.ts';
 export abstract class FormsParser<Form> implements Parser {
   protected readonly options: ParserOptions;
   readonly #utf8: Utf8;
-  /** What was not read yet, and where in the file it begins. */
+  /** The unread text and its position in the file. */
   #text = '';
   #line = 1;
   #column = 1;
-  /** Of the text, the first one at or behind what was read. */
+  /** The offset in `#text` of the first newline at or after the read position. */
   #newline = -1;
-  /** How long the text must be before it is tried again: an op of many chunks is not read for each of them. */
+  /** The text length required for the next attempt, so that a large op is not reparsed for every chunk. */
   #enough = 0;
-  /** Of the list around all ops; '' where there is none. */
+  /** The closing bracket of the enclosing list, or '' if there is no such list. */
   #closer: string | undefined;
   #closed = false;
-  /** An op was the last thing that was read; a comma may stand behind it. */
+  /** Whether an op was just read, so that a comma may follow. */
   #follows = false;
 
   constructor(options: ParserOptions) {
@@ -30,15 +30,15 @@ export abstract class FormsParser<Form> implements Parser {
     this.#utf8 = new Utf8(options.file);
   }
 
-  /** Each character that may open the list around all ops, with the one that closes it. */
+  /** Maps each opening bracket of an enclosing list to its closing bracket. */
   protected abstract readonly lists: { readonly [opener: string]: string };
   protected abstract readerOf(text: string, final: boolean): FormReader<Form>;
-  /** Throws `FieldError` for what is no op. */
+  /** Throws `FieldError` if the form is not an op. */
   protected abstract take(form: Form, line: number): void;
-  /** There are no more. */
+  /** Called after the last form. */
   protected abstract finish(): void;
 
-  /** What is wrong with a form that is larger than any op. */
+  /** Returns the error message for an oversized form, or undefined to allow the form. */
   protected tooLong(_: string): string | undefined {
     return `expected an op, but this one is longer than ${MAX_OP_BYTES} bytes`;
   }
@@ -63,7 +63,7 @@ export abstract class FormsParser<Form> implements Parser {
     this.finish();
   }
 
-  /** As many ops as the text holds whole. */
+  /** Reads all complete ops in the buffered text. */
   #read(final: boolean): void {
     const reader = this.readerOf(this.#text, final);
     let done = 0;
@@ -79,7 +79,7 @@ export abstract class FormsParser<Form> implements Parser {
           reader.at++;
           this.#follows = false;
         } else if (this.#closer === undefined && char === '^') {
-          // What EDN says of the list.
+          // Skip the list's EDN metadata.
           reader.at++;
           reader.form();
         } else if (this.#closer === undefined && char in this.lists) {
@@ -107,7 +107,7 @@ export abstract class FormsParser<Form> implements Parser {
     this.#enough = 2 * this.#text.length;
   }
 
-  /** Counts the lines of what was read. */
+  /** Updates the line and column for the consumed text. */
   #advance(from: number, to: number): void {
     while (this.#newline < to) {
       if (this.#newline >= from) {
@@ -121,7 +121,7 @@ export abstract class FormsParser<Form> implements Parser {
     this.#column += to - from;
   }
 
-  /** An error `offset` characters behind what was read, which ends at `done` of the text. */
+  /** Builds an error located `offset` characters after the consumed text, which ends at `done`. */
   #error(offset: number, message: string, done = 0): HistoryFormatError {
     this.#advance(done, done + offset);
     return new HistoryFormatError(this.options.file, this.#line, this.#column, message);

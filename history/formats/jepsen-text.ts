@@ -1,10 +1,9 @@
 /**
- * Ops as Jepsen prints them for people, EDN values between tabs: `2	:invoke	:write	3`. So they stand in each
- * test's `history.txt`, and in its log behind the name of a logger, with a layout around them that changed over
- * the years. Behind the value stands why an op failed, in whatever words its client had.
+ * Parses Jepsen's printed ops, which are tab-separated EDN values: `2 :invoke :write 3`. They appear in `history.txt`,
+ * and after a logger name in Jepsen's log, whose layout varies between versions. A free-form error message may follow
+ * the value.
  *
- * A log holds other lines too: they are passed over, but one of these loggers' with the type of an op in it
- * must be an op.
+ * Other log lines are skipped, but a line from these loggers that contains an op type must parse as an op.
  */
 import { stripVTControlCharacters } from 'node:util';
 import { HistoryFormatError } from '../malformed.ts';
@@ -25,9 +24,9 @@ export const PRINTED_OP = new RegExp(`^${PRINTED}`);
 const LOGGER = /\bjepsen\.(?:util|print)(?:\/[\w!?*-]+)?\s*[-:]?\s+/;
 export const LOGGED_OP = new RegExp(String.raw`\bjepsen\.(?:util|print)\S*\s*[-:]?\s+${PRINTED}`);
 const LOOKS_LIKE_OP = /\bjepsen\.(?:util|print)\b.*\s:(?:invoke|ok|fail|info)(?![\w-])/;
-/** Values that are whole whatever follows. */
+/** Matches values whose ending shows that they are not truncated. */
 const DELIMITED = /(?:nil|[\])}"])\s*$/;
-/** A log with colours has them. */
+/** Starts an ANSI color sequence. */
 const ESCAPE = '\u001b';
 const LOG_TIME = /^\s*(\d{4}-\d\d-\d\d[ T]\d\d:\d\d:\d\d[.,]\d{3,9})/;
 
@@ -39,9 +38,9 @@ export class JepsenTextParser implements Parser {
   #rest = '';
   #line = 0;
   #ops = 0;
-  /** Of `history.txt`, where each line is an op; known from the first line on. */
+  /** Whether the file is a `history.txt`, in which every line is an op. Determined from the first line. */
   #isBare: boolean | undefined;
-  /** Words of an error may go on over several lines. */
+  /** Whether the last op had an error message, which may span several lines. */
   #hadError = false;
 
   constructor(options: ParserOptions) {
@@ -91,7 +90,7 @@ export class JepsenTextParser implements Parser {
     try {
       const [process, type, f, value, error] = this.#fields(text, at);
       const isKeyword = typeof value === 'object' && value !== null && '#keyword' in value;
-      // `:info :write :timed-out`: the reason stands where the value was.
+      // In `:info :write :timed-out`, the error takes the place of the value.
       const isReason = error === undefined && isKeyword && /^\S+\s+:(?:info|fail)\s/.test(text.slice(at));
       const op = this.#maker.make({
         process,
@@ -111,7 +110,7 @@ export class JepsenTextParser implements Parser {
     }
   }
 
-  /** Where the op begins that this line holds, if it does. */
+  /** Returns the offset of the op in the line, or undefined if the line continues an error message. */
   #bareOp(text: string): number | undefined {
     if (PRINTED_OP.test(text)) return 0;
     if (this.#hadError) return undefined;
@@ -125,7 +124,7 @@ export class JepsenTextParser implements Parser {
     throw this.#error(0, 'expected an op after the name of the logger: process, type, function, value');
   }
 
-  /** Process, type, function, value, and what stands behind them. */
+  /** Returns the process, type, function, value and trailing error. */
   #fields(text: string, at: number): readonly (Json | undefined)[] {
     const reader = new EdnReader(text, at, true);
     const fields: Json[] = [];
@@ -141,7 +140,7 @@ export class JepsenTextParser implements Parser {
   }
 }
 
-/** Why an op failed: a keyword or a list where it is one, else the words as they are. */
+/** Parses an error as EDN if possible, and otherwise returns the raw string. */
 function errorIn(words: string): Json {
   if (!/^[:[{#"]/.test(words)) return words;
   try {
@@ -154,7 +153,7 @@ function errorIn(words: string): Json {
   }
 }
 
-/** A line of a log in JSON, as the usual layout has it. */
+/** Converts a JSON log line to the usual text layout. */
 function unwrapped(line: string): string {
   try {
     const {

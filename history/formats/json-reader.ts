@@ -1,7 +1,7 @@
 /**
- * JSON, form by form, and exactly: what `JSON.parse` changes without a word is kept apart or refused. An
- * integer that a double does not hold is `{"#int": "…"}`, as from EDN; `-0`, a fraction of too many digits
- * and a name that an object has twice are refused.
+ * An incremental JSON reader that preserves or rejects whatever `JSON.parse` would silently change. An integer too
+ * large for a double becomes `{"#int": "…"}`, as for EDN. `-0`, fractions with too many digits and duplicate property
+ * names are rejected.
  */
 import type { Json } from '../op.ts';
 import { FormError, Incomplete, type FormReader } from './form-reader.ts';
@@ -15,13 +15,13 @@ const ZERO = 48;
 const NINE = 57;
 const CLOSE = 93;
 const END = 125;
-/** More could be past 2^53. */
+/** More digits could exceed 2^53. */
 const MAX_DIGITS = 15;
 const NUMBER = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y;
 const INTEGER = /^-?\d+$/;
 const WORD = /[\w$+.-]+/y;
 const WORDS: { readonly [word: string]: Json } = { true: true, false: false, null: null };
-/** What other languages print where JSON has another word, or none. */
+/** Hints for literals from other languages that are invalid in JSON. */
 const FOREIGN_WORDS: { readonly [word: string]: string } = {
   True: 'this is how Python prints it: write the history with json.dumps',
   False: 'this is how Python prints it: write the history with json.dumps',
@@ -36,7 +36,7 @@ export class JsonReader implements FormReader<Json> {
   readonly #final: boolean;
   at: number;
 
-  /** `final`: nothing follows this text. */
+  /** `final` means that no more text follows. */
   constructor(text: string, at: number, final: boolean) {
     this.#text = text;
     this.at = at;
@@ -71,7 +71,7 @@ export class JsonReader implements FormReader<Json> {
       if (this.next() !== ':') throw this.#unexpected('a colon after this name');
       this.at++;
       const value = this.form(depth + 1);
-      // As a plain assignment it would not become a member.
+      // A plain assignment would set the prototype instead of creating a property.
       if (name === '__proto__')
         Object.defineProperty(object, name, { value, enumerable: true, configurable: true, writable: true });
       else object[name] = value;
@@ -86,7 +86,7 @@ export class JsonReader implements FormReader<Json> {
     return items;
   }
 
-  /** Whether the list or object ends here; else passes over the comma that must come. */
+  /** Returns whether the array or object ends here. Otherwise consumes the required comma. */
   #closes(closer: string, start: number, isFirst: boolean): boolean {
     const char = this.next();
     if (char === undefined) return this.#ended(start, `${closer} for this ${this.#text[start]}`);
@@ -111,7 +111,7 @@ export class JsonReader implements FormReader<Json> {
       const code = text.charCodeAt(at);
       if (code === QUOTE) break;
       if (code >= 32 && code !== BACKSLASH) continue;
-      // Of a control character JSON.parse says below that it is none of a text.
+      // `JSON.parse` below rejects control characters.
       isPlain = false;
       if (code === BACKSLASH) at++;
     }
@@ -119,7 +119,7 @@ export class JsonReader implements FormReader<Json> {
     this.at = at + 1;
     if (isPlain) return text.slice(start + 1, at);
     try {
-      return JSON.parse(text.slice(start, at + 1)) as string; // a text in quotes is a string
+      return JSON.parse(text.slice(start, at + 1)) as string; // quoted JSON is always a string
     } catch {
       throw new FormError(start, 'expected a text as JSON writes it, with escapes such as \\n and \\u0041');
     }
@@ -144,7 +144,7 @@ export class JsonReader implements FormReader<Json> {
     );
   }
 
-  /** A number of a few digits and nothing else, which most are; anything else is left where it is. */
+  /** Fast path for short non-negative integers. Returns undefined without advancing for anything else. */
   #digits(): number | undefined {
     const text = this.#text;
     let value = 0;
@@ -194,7 +194,7 @@ function isExact(token: string, value: number): boolean {
   return decimal(token) === decimal(String(value));
 }
 
-/** Digits without zeros at either end, and the power of ten. */
+/** Normalizes a number to its significant digits and a power of ten. */
 function decimal(token: string): string {
   const [, sign, whole, fraction = '', exponent = '0'] =
     /^(-?)(\d+)(?:\.(\d*))?(?:[eE]([+-]?\d+))?$/.exec(token) ?? [];

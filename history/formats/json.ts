@@ -1,13 +1,13 @@
-/** Histories in JSON that is not a line an op: a list, or objects that were printed over several lines. */
+/** Parses JSON histories other than JSON lines: an array, or objects that span several lines. */
 import type { Json } from '../op.ts';
 import { FormsParser } from './forms-parser.ts';
 import { JsonReader } from './json-reader.ts';
 import type { ParserOptions } from './parser.ts';
 import { Records, recordsIn } from './records.ts';
 
-/** Of an object around a history, which is read whole: as long as a text may well be. */
+/** The size limit of a wrapper object around a history, which must be read as one string. */
 const MAX_AROUND = 2 ** 28;
-/** Its beginning: nothing but plain members before the list. */
+/** Matches the start of a wrapper object: no nested object precedes the array of ops. */
 export const AROUND = /^\s*\{[^{}]{0,4096}:\s*\[\s*\{/;
 
 export class JsonParser extends FormsParser<Json> {

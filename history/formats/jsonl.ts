@@ -1,10 +1,10 @@
 /**
- * One JSON object a line, as `writer.ts` writes them and as others do.
+ * Parses one JSON object per line, as written by `writer.ts` or by other tools.
  *
- * In a run's folder the writer's promise holds: indices count up from 0, and their order is that of real
- * time. What breaks it is an error with its place. A file on its own is read as one that another tool wrote.
+ * A history in a run folder is parsed strictly: indices must count up from 0 in real-time order, and a violation is
+ * reported with its position. A standalone file is parsed as third-party input.
  *
- * A torn last line is what a killed writer leaves behind: it is reported and skipped.
+ * A truncated last line, as left by a killed writer, is reported and skipped.
  */
 import { HistoryFormatError } from '../malformed.ts';
 import type { Json, Op } from '../op.ts';
@@ -17,7 +17,7 @@ import { MAX_OP_BYTES, type Parser, type ParserOptions } from './parser.ts';
 import { Records, recordsIn } from './records.ts';
 
 const NEWLINE = 10;
-/** What people write between the ops, and the fences around what they copied from a page. */
+/** Matches comment lines and Markdown code fences. */
 export const REMARK = /^\s*(?:#\s|\/\/|```)/;
 
 export class JsonLinesParser implements Parser {
@@ -30,9 +30,9 @@ export class JsonLinesParser implements Parser {
   #index = 0;
   #time = 0;
   #torn = false;
-  /** Of others; undefined for a run's own. */
+  /** Parses third-party records. Undefined for the history of a Faultline run. */
   readonly #records: Records | undefined;
-  /** Keys are where our writer puts them, or nowhere. */
+  /** Whether the fast path applies: keys come from the field `key`, or are not used. */
   readonly #usual: boolean;
 
   constructor(options: ParserOptions) {
@@ -71,7 +71,7 @@ export class JsonLinesParser implements Parser {
     this.#records?.end();
   }
 
-  /** All whole lines from `from` on; where the rest begins. */
+  /** Parses all complete lines starting at `from`. Returns the offset of the remainder. */
   #lines(chunk: Buffer, from: number): number {
     if (this.#usual) this.#fast.open(chunk);
     for (;;) {
@@ -88,7 +88,7 @@ export class JsonLinesParser implements Parser {
     }
   }
 
-  /** An op of the usual form, where it comes next. */
+  /** Accepts an op from the fast path. Returns false if the line needs the full parser. */
   #takes(op: Op): boolean {
     if (this.#records !== undefined) {
       if (op.key !== undefined && this.#options.key.from === 'nowhere') return false;
@@ -113,8 +113,7 @@ export class JsonLinesParser implements Parser {
     if (bytes.length > MAX_OP_BYTES) throw this.#tooLong();
     const text = bytes.toString();
     if (text.trim() === '' || (this.#records !== undefined && REMARK.test(text))) return;
-    // Only the writer's own last line lacks its newline; with one, it was written like that. `{"index":1`
-    // cut to `1` parses too: without its newline a line was not finished.
+    // An invalid line counts as truncated only if it is the last one and lacks a newline. Otherwise it is an error.
     const refuse = (column: number, expected: string): void => {
       if (complete || this.#torn) throw this.#error(column, expected);
       this.#torn = true;
@@ -127,7 +126,7 @@ export class JsonLinesParser implements Parser {
       if (error instanceof FormError) return refuse(error.at + 1, error.message);
       throw error;
     }
-    // What is whole but wrong was not torn.
+    // Invalid UTF-8 in a line that parses is not caused by truncation.
     const isText = !text.includes('\ufffd') || Buffer.from(text).equals(bytes);
     if (!isText) throw this.#error(text.indexOf('\ufffd') + 1, 'expected UTF-8: save the file as UTF-8');
     if (this.#records === undefined) {
@@ -153,7 +152,7 @@ export class JsonLinesParser implements Parser {
   }
 }
 
-/** The one value of a line; a comma behind it is left over from a list. */
+/** Parses the single value on a line. Allows a trailing comma left over from an array. */
 function valueIn(text: string): Json {
   const reader = new JsonReader(text, 0, true);
   const value = reader.form();

@@ -1,6 +1,6 @@
 /**
- * A key that is read straight from its line is called what stands there, any other gets a name (`key-names.ts`). So `5`
- * and `"5"` could become one, and of those that could, the second is refused.
+ * Detects key collisions between the fast path, which uses a key's literal text, and `key-names.ts`, which names all
+ * other keys. If two keys such as `5` and `"5"` could get the same name, the second is rejected.
  */
 import { excerpt } from '../notation.ts';
 import type { Json } from '../op.ts';
@@ -14,7 +14,7 @@ export class KeyKinds {
   readonly #straight = new Set<Kind>();
   readonly #named = new Set<Kind>();
 
-  /** Whether this key, a number or a text, can be read straight from its line, with those that came before. */
+  /** Whether the fast path can use this number or string key without colliding with earlier keys. */
   takes(key: string, isNumber: boolean): boolean {
     const kind = isNumber ? 'number' : kindOfText(key);
     const isClear = !this.#named.has('other') && !this.#mixes(kind, this.#straight, this.#named);
@@ -22,7 +22,7 @@ export class KeyKinds {
     return isClear;
   }
 
-  /** One that gets a name. Throws `FieldError` where it could be taken for one that was read straight. */
+  /** Registers a slow-path key. Throws `FieldError` if the key could collide with a fast-path key. */
   name(key: Json): void {
     const kind = kindOf(key);
     const isOther = kind === 'other' && this.#straight.size > 0;

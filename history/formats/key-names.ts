@@ -1,6 +1,6 @@
 /**
- * Keys as texts, a text for each value: `0` may be a number or a text, and those are two objects.
- * Whichever comes second is written out with its type.
+ * Assigns a distinct string to each key value. The number `0` and the string `"0"` are different keys, so the one seen
+ * second gets a disambiguated name.
  */
 import { formatValue } from '../notation.ts';
 import type { Json } from '../op.ts';
@@ -9,7 +9,7 @@ export class KeyNames {
   readonly #names = new Map<string, string>();
   readonly #taken = new Set<string>();
 
-  /** Equal values must be written alike: names of objects in the same order. */
+  /** Equal keys must serialize identically, including the order of object properties. */
   of(key: Json): string {
     const exact = JSON.stringify(key);
     const known = this.#names.get(exact);
@@ -25,7 +25,7 @@ export class KeyNames {
   }
 }
 
-/** A text, or the name of a keyword or of a symbol. */
+/** Returns a string as is, or the name of a keyword or symbol. */
 function wordIn(key: Json): string | undefined {
   if (typeof key === 'string') return key;
   if (typeof key !== 'object' || key === null || Array.isArray(key)) return undefined;

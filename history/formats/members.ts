@@ -64,7 +64,7 @@ const LIKE_A_VALUE = new Set(
   'v val arg args argument input data written result output ret return returned response answer'.split(' '),
 );
 
-/** Whether a field says who ran an operation, where or when. */
+/** Whether a field is metadata: the process, time, index, node or key. */
 export function isBookkeeping(plain: string): boolean {
   return BOOKKEEPING.has(plain);
 }

@@ -1,15 +1,15 @@
 /**
- * When an op happened, as histories of others say it: nanoseconds since the start, a clock's nanoseconds,
- * microseconds, milliseconds or seconds since 1970, or a date in ISO 8601.
+ * Parses third-party timestamps: nanoseconds since the start, Unix time in nanoseconds, microseconds, milliseconds or
+ * seconds, or an ISO 8601 date.
  */
 import { excerpt } from '../notation.ts';
 import type { Json } from '../op.ts';
 import { FieldError } from './field-error.ts';
 
-/** A bigint where a double does not hold it exactly; dates are in nanoseconds since 1970. */
+/** A bigint if a double would lose precision. Dates are nanoseconds since 1970. */
 export type Moment = number | bigint;
 
-/** Also as Go and log files print it: `2026-03-01 09:00:00.123456789 +0000 UTC`. */
+/** Also matches the format of Go and of log files: `2026-03-01 09:00:00.123456789 +0000 UTC`. */
 const DATE =
   /^(\d{4})-(\d\d)-(\d\d)[T ](\d\d):(\d\d)(?::(\d\d)(?:[.,](\d{1,9}))?)?\s*(?:Z|UTC|GMT|([+-])(\d\d):?(\d\d))?(?: [A-Z]{3,4})?(?: m=\S+)?$/i;
 
@@ -31,7 +31,7 @@ export function momentOf(time: Json | undefined): Moment | undefined {
   );
 }
 
-/** Of what EDN or JSON tag: a large integer, `#inst "…"`. */
+/** Returns the string inside a tagged value, such as a large integer or `#inst "…"`. */
 function inner(time: Json): string | undefined {
   if (typeof time !== 'object' || time === null || Array.isArray(time)) return undefined;
   const {
@@ -66,7 +66,7 @@ function nanoseconds(date: RegExpExecArray): bigint {
   return BigInt(ms) * 1_000_000n + BigInt(fraction.padEnd(9, '0'));
 }
 
-/** Nanoseconds a unit, by how large a number its clock shows between 2001 and 2100. */
+/** Nanoseconds per unit, by the magnitude of a Unix timestamp between 2001 and 2100. */
 const CLOCKS: readonly (readonly [from: number, nanoseconds: number])[] = [
   [1e18, 1],
   [1e15, 1e3],
@@ -79,20 +79,20 @@ const SERIAL_DATES = { from: 36_892, until: 73_051 };
 /** Nanoseconds. */
 const DAY = 86_400e9;
 const MAX_SERIAL_GAP = DAY / 24;
-/** Ops are not further apart than this on average, s; or else the numbers are smaller units. */
+/** The largest plausible average gap between ops, in seconds. A larger gap implies a smaller unit. */
 const MAX_GAP = 10;
 
-/** Turns moments of a history into nanoseconds since its start. */
+/** Converts the timestamps of a history to nanoseconds since its start. */
 export class Clock {
   readonly #start: Moment;
   readonly #scale: number;
 
-  /** `gap`: how far apart its ops are on average, where that is known, in whatever unit it has. */
+  /** `gap` is the average interval between ops in the history's own unit, or 0 if unknown. */
   constructor(first: Moment, gap = 0) {
     const size = Math.abs(Number(first));
     const clock = CLOCKS.find(([from]) => size >= from && size < from * UNTIL);
-    // A history that starts after 17 minutes has numbers of the size that a clock's milliseconds have; and
-    // whole numbers of the size of a clock's seconds are a start after a second.
+    // Relative nanoseconds can resemble Unix time: 17 minutes looks like Unix milliseconds, so the gap is checked too,
+    // and one second looks like Unix seconds, so integers of that size are treated as nanoseconds.
     const isClock =
       clock !== undefined &&
       (clock[1] * gap) / 1e9 < MAX_GAP &&
@@ -105,7 +105,7 @@ export class Clock {
     this.#scale = isClock ? clock[1] : isSerialDate ? DAY : 1;
   }
 
-  /** Whether it changes nothing. */
+  /** Whether the conversion is the identity. */
   get isPlain(): boolean {
     return this.#start === 0 && this.#scale === 1;
   }

@@ -1,11 +1,11 @@
-/** Ops from the fields of a foreign history, as they came from its format; what they lack is said. */
+/** Builds ops from the parsed fields of a third-party history, and reports missing fields. */
 import { excerpt, formatValue } from '../notation.ts';
 import type { Json, Op, OpType, ProcessId } from '../op.ts';
 import { FieldError } from './field-error.ts';
 import { KeyNames } from './key-names.ts';
 import type { KeySource } from './parser.ts';
 
-/** As JSON, where what only EDN has is an object with one name (`exactJson`); undefined where there is none. */
+/** Field values as JSON, with EDN-only types tagged (`exactJson`). Absent fields are undefined. */
 export interface Fields {
   readonly process: Json | undefined;
   readonly type: Json | undefined;
@@ -17,12 +17,12 @@ export interface Fields {
   readonly final?: boolean;
 }
 
-/** An op that has no place among the others yet. */
+/** An op that has no index or time yet. */
 export type Unplaced = Omit<Op, 'index' | 'time'>;
 
-/** Functions whose value on an invocation is a place for the answer, and no argument. */
+/** Functions whose invocation value is a placeholder for the result, not an argument. */
 const READS: ReadonlySet<string> = new Set(['read', 'get']);
-/** As Jepsen prints the tuples of `independent`, where it does not print `[key value]`. */
+/** Tags that Jepsen uses for `independent` tuples when it does not print them as `[key value]`. */
 const TUPLE_TAGS: ReadonlySet<unknown> = new Set(['jepsen.independent.Tuple', 'clojure.lang.MapEntry']);
 
 export class OpMaker {
@@ -55,7 +55,7 @@ export class OpMaker {
     };
   }
 
-  /** Key and value, by where keys come from. A tagged tuple says so itself. */
+  /** Extracts the key and value according to the key source. A tagged tuple is always split. */
   #split({ key, value }: Fields): { readonly key: Json | undefined; readonly value: Json | undefined } {
     const tuple = tupleOf(value);
     if (this.#key.from === 'nowhere') return { key: undefined, value: tuple ? tuple[1] : value };
@@ -66,12 +66,12 @@ export class OpMaker {
   }
 }
 
-/** Perhaps `[key nil]`: what reads are invoked with tells where keys are. */
+/** Whether `value` is a two-element array, such as `[key nil]`. */
 function isPair(value: Json | undefined): value is readonly [Json, Json] {
   return Array.isArray(value) && value.length === 2;
 }
 
-/** A tuple that is tagged as one. */
+/** Returns the key and value of a tagged tuple. */
 function tupleOf(value: Json | undefined): readonly [Json, Json] | undefined {
   const [tag, inner] = listIn(value, '#tagged') ?? [];
   if (!TUPLE_TAGS.has(tag)) return undefined;
@@ -103,7 +103,7 @@ function typeOf(type: Json | undefined): OpType {
   throw new FieldError(`expected a type: invoke, ok, fail or info, but found ${excerpt(type)}`);
 }
 
-/** A text or a keyword; keywords that became texts on their way kept their colon. */
+/** Returns the name in a string or keyword. Strips the colon from a keyword that was converted to a string. */
 function nameOf(value: Json | undefined): string | undefined {
   if (typeof value === 'string') return /^:[a-z]/i.test(value) ? value.slice(1) : value;
   if (typeof value !== 'object' || value === null || !Object.hasOwn(value, '#keyword')) return undefined;

@@ -1,6 +1,6 @@
-/** What our own format promises of each line. */
+/** Validates the lines of Faultline's own history format. */
 
-/** What keeps a value from being the op of this index, no earlier than the last one (ns). */
+/** Returns an error message unless `value` is a valid op with this index and a time of at least `lastTime` (ns). */
 export function opProblem(value: unknown, index: number, lastTime: number): string | undefined {
   if (typeof value !== 'object' || value === null || Array.isArray(value))
     return 'expected an op: a JSON object';

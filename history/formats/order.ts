@@ -1,7 +1,6 @@
 /**
- * Gives the ops of a history their order: by their indices where they have such, else by their times, else
- * as they stand. What stands in order is passed on at once; from the first op on that does not, the rest is
- * kept until its end.
+ * Orders the ops of a history by index if present, else by time, else by file position. Ops are emitted immediately
+ * while their indices are consecutive. From the first exception on, the rest is buffered until the end.
  */
 import type { Op } from '../op.ts';
 import { HistoryFormatError } from '../malformed.ts';
@@ -35,12 +34,12 @@ export class Order {
     this.#onChange = onChange;
   }
 
-  /** Whether ops were passed on already. */
+  /** Whether any op has been emitted. */
   get hasBegun(): boolean {
     return this.#next > 0;
   }
 
-  /** An op as our writer makes them; whether it was passed on, as it is the next one. */
+  /** Emits an op in Faultline's own format if it is next in order. Returns whether the op was emitted. */
   takes(op: Op, line: number): boolean {
     if (op.index !== this.#next || op.time < this.#time || this.#rest.length > 0) return false;
     this.#clock ??= new Clock(op.time);
@@ -51,7 +50,7 @@ export class Order {
     return true;
   }
 
-  /** An op of the same kind that is not the next one. */
+  /** Buffers an op that `takes` declined. */
   keep(op: Op, line: number): void {
     this.#rest.push({ op, index: op.index, time: op.time, line });
   }
@@ -62,7 +61,7 @@ export class Order {
     else this.#place(op, index, time, line);
   }
 
-  /** There are no more. Throws `HistoryFormatError` where they have no order. */
+  /** Emits the buffered ops. Throws `HistoryFormatError` if they cannot be ordered. */
   end(): void {
     const rows = this.#rest;
     if (rows.length === 0) return;
@@ -135,7 +134,7 @@ export class Order {
     this.#emit(op.final ? { ...placed, final: true } : placed, line);
   }
 
-  /** How far the ops are apart on average. */
+  /** Returns the average interval between the buffered ops. */
   #gap(): number {
     const [first, last] = [this.#rest[0]?.time, this.#rest.at(-1)?.time];
     if (first === undefined || last === undefined) return 0;

@@ -1,20 +1,20 @@
 /**
- * What a format is: bytes in, ops out, in the order of the file, whatever the borders of the chunks.
- * A parser holds one op at most, so a history may be larger than memory.
+ * A parser for one history format. Converts bytes to ops in file order, regardless of chunk boundaries. Parsing is
+ * incremental if the format allows it, so that a history may be larger than memory.
  */
 import type { Op } from '../op.ts';
 import type { TornLine } from '../malformed.ts';
 
 export interface Parser {
-  /** Throws `HistoryFormatError`. Keeps nothing of the chunk. */
+  /** Throws `HistoryFormatError`. Keeps no reference to the chunk. */
   push(chunk: Buffer): void;
-  /** There are no more chunks; `cut`: as the file's end is missing. Throws `HistoryFormatError`. */
+  /** Called after the last chunk. `cut` means that the file is truncated. Throws `HistoryFormatError`. */
   end(cut: boolean): void;
 }
 
 /**
- * Where an op's key comes from: a member of the op, the first of each value `[key value]` (Jepsen's
- * `independent`), or nowhere, as all ops act on one object.
+ * The source of an op's key: a field of the op, the first element of a `[key value]` value (Jepsen's `independent`), or
+ * nowhere if all ops act on one object.
  */
 export type KeySource =
   | { readonly from: 'member'; readonly name: string }
@@ -22,19 +22,19 @@ export type KeySource =
   | { readonly from: 'nowhere' };
 
 export interface ParserOptions {
-  /** For messages. */
+  /** The file name for error messages. */
   readonly file: string;
   readonly key: KeySource;
   /** The entries of `--map`, from the history's names to ours. */
   readonly aliases?: ReadonlyMap<string, string> | undefined;
-  /** It is in the folder of a run, whose writer keeps what it promises. */
+  /** Whether a Faultline run wrote the file, so that the strict format applies. */
   readonly isOfRun: boolean;
-  /** `line` is where the op begins, from 1. */
+  /** `line` is the 1-based line on which the op starts. */
   readonly emit: (op: Op, line: number) => void;
   readonly onTorn: (torn: TornLine) => void;
-  /** Told in words what was changed to make a history of it: lines sorted, clients renamed. */
+  /** Called with a description of each normalization, such as sorting lines or renumbering clients. */
   readonly onChange: (change: string) => void;
 }
 
-/** Longer ones are refused: no op is that large, but a file that is no history may have one. */
+/** The size limit of one op. Real ops are smaller, but a file that is not a history may exceed the limit. */
 export const MAX_OP_BYTES = 16 * 1024 * 1024;

@@ -1,6 +1,6 @@
 /**
- * Histories as JSON objects or rows of a table, whatever their members are called: an op each, or a whole
- * operation with its call and its return.
+ * Converts JSON objects or CSV rows with varying field names to ops. A record is either one op or a whole operation
+ * with a call time and a return time.
  */
 import { excerpt } from '../notation.ts';
 import { isObject } from '../json.ts';
@@ -33,7 +33,7 @@ export class Records {
     this.#operations = new Operations(this.#maker, options);
   }
 
-  /** An op as our writer makes them, or with a number as key. False: its key needs a name, so `push` it. */
+  /** Accepts an op from the fast path. Returns false if its key needs a name, in which case use `push`. */
   takes(op: Op, hasNumberKey: boolean, line: number): boolean {
     if (op.key !== undefined && !this.#keys.takes(op.key, hasNumberKey)) return false;
     if (!this.order.takes(op, line)) this.order.keep(op, line);
@@ -81,7 +81,7 @@ export class Records {
   }
 }
 
-/** Below 0 is Jepsen's way to say that there is none. */
+/** Parses an index. Jepsen uses a negative number for a missing index. */
 export function indexOf(index: Json | undefined): number | undefined {
   if (index === undefined || index === null || index === '') return undefined;
   const number = typeof index === 'string' && /^-?\d{1,15}$/.test(index) ? Number(index) : index;
@@ -90,7 +90,7 @@ export function indexOf(index: Json | undefined): number | undefined {
   return number < 0 ? undefined : number;
 }
 
-/** Those of an object around the history, `{"operations": […]}`; any other is a record itself. */
+/** Unwraps the records of a wrapper object such as `{"operations": […]}`. Any other form is a single record. */
 export function recordsIn(form: Json): readonly Json[] {
   if (!isObject(form)) return [form];
   const lists = Object.values(form).filter(

@@ -1,4 +1,4 @@
-/** Bytes as text, strictly UTF-8: what is not is refused, as distinct bytes would read alike. */
+/** A strict UTF-8 decoder. Rejects invalid bytes, because distinct values would otherwise decode to the same string. */
 import { isAscii } from 'node:buffer';
 import { HistoryFormatError } from '../malformed.ts';
 
@@ -6,16 +6,16 @@ export class Utf8 {
   readonly #file: string;
   readonly #decoder = new TextDecoder('utf-8', { fatal: true });
 
-  /** No character began that the next piece would end. */
+  /** Whether the last chunk ended on a character boundary. */
   #isBetween = true;
 
   constructor(file: string) {
     this.#file = file;
   }
 
-  /** `line` is where this piece begins, for messages; the last piece is undefined. */
+  /** `line` is the line on which the chunk starts, for error messages. Pass undefined at the end of the input. */
   decode(bytes: Buffer | undefined, line: number): string {
-    // Nearly all is ASCII, which takes a tenth of the time.
+    // Most input is ASCII, which decodes ten times faster.
     if (bytes !== undefined && this.#isBetween && isAscii(bytes)) return bytes.toString('latin1');
     this.#isBetween = bytes === undefined || (bytes.at(-1) ?? 0) < 0x80;
     try {
@@ -32,7 +32,7 @@ export class Utf8 {
   }
 }
 
-/** Lines before the first byte that can't be UTF-8, about: a sequence may have begun a chunk earlier. */
+/** Counts the lines before the first invalid byte. Approximate, since a sequence may start in the previous chunk. */
 function firstBad(bytes: Buffer): number {
   let line = 0;
   let from = 0;

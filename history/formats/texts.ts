@@ -1,12 +1,12 @@
 /**
- * One string for the same bytes, where they were seen not long ago: functions and keys recur in every
- * line, and a value that is written is read again. A fixed table; what falls into a taken slot replaces it.
+ * Interns recently seen strings: functions and keys recur on every line, and written values are read back. The table
+ * has a fixed size, and a collision replaces the old entry.
  */
 const SLOTS = 1 << 14;
-/** Longer ones are seldom seen twice. */
+/** Longer strings rarely repeat. */
 const MAX_BYTES = 32;
 
-/** The hash of bytes, one after the other; it begins with 0. */
+/** Adds one byte to a hash. The initial hash is 0. */
 export function mix(hash: number, byte: number): number {
   return Math.imul(hash ^ byte, 0x01000193);
 }
@@ -14,7 +14,7 @@ export function mix(hash: number, byte: number): number {
 export class Texts {
   readonly #slots: string[] = new Array<string>(SLOTS).fill('');
 
-  /** Of ASCII bytes and their hash. */
+  /** Returns the string for a range of ASCII bytes with the given hash. */
   of(buffer: Buffer, from: number, to: number, hash: number): string {
     const length = to - from;
     if (length === 0) return '';
@@ -33,23 +33,23 @@ export class Texts {
 const QUOTES = 0x22222222;
 const ONES = 0x01010101;
 const HIGHS = 0x80808080;
-/** Of four bytes, the first ones up to and with this one. */
+/** Masks that keep the first one to four bytes. */
 const UP_TO = [0xff, 0xffff, 0xffffff, -1] as const;
 
 /**
- * The same for texts of up to seven bytes, which most are, in a line as it is: those and the quote behind
- * them are two numbers, found at once, with nothing left to compare.
+ * Interns strings of up to seven bytes, the common case. The bytes and the closing quote fit in two integers, so a
+ * lookup needs no string comparison.
  */
 export class ShortTexts {
   readonly #low = new Int32Array(SLOTS);
   readonly #high = new Int32Array(SLOTS);
   readonly #texts: string[] = new Array<string>(SLOTS).fill('');
-  /** What was not found last, and where it belongs. */
+  /** The slot and bytes of the last cache miss. */
   #slot = 0;
   #wantedLow = 0;
   #wantedHigh = 0;
 
-  /** The text that begins there, if it was seen not long ago; `end` of the view. */
+  /** Returns the cached string that starts at `from`, if any. `end` is the length of the view. */
   find(view: DataView, end: number, from: number): string | undefined {
     this.#wantedLow = 0;
     if (from + 8 > end) return undefined;
@@ -71,12 +71,12 @@ export class ShortTexts {
     return undefined;
   }
 
-  /** Is what was looked for last a text that belongs here? */
+  /** Whether the last lookup missed on a string short enough to cache. */
   get wants(): boolean {
     return this.#wantedLow !== 0;
   }
 
-  /** It: plain ASCII, as it stands for itself. */
+  /** Caches the string of the last miss, which must be ASCII without escapes. */
   keep(text: string): void {
     this.#low[this.#slot] = this.#wantedLow;
     this.#high[this.#slot] = this.#wantedHigh;
@@ -84,7 +84,7 @@ export class ShortTexts {
   }
 }
 
-/** The highest bits of bytes that are quotes; of the first one for certain, of those behind it perhaps wrongly. */
+/** Sets the high bit of each quote byte. The first match is exact; later ones may be false positives. */
 function quotesIn(bytes: number): number {
   const others = bytes ^ QUOTES;
   return (others - ONES) & ~others & HIGHS;

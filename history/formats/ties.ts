@@ -1,16 +1,16 @@
 /**
- * The order of ops that happened at one moment, as far as their clock can tell. What touched may have
- * overlapped: invocations come first and completions last, so that no order is claimed that was none.
+ * Orders ops with equal timestamps. Such operations may have overlapped, so invocations go first and completions last,
+ * which avoids inventing a real-time order.
  */
 import type { Op, ProcessId } from '../op.ts';
 
 export interface Tied<Row> {
   readonly row: Row;
-  /** It was invoked before its client's last operation is over here, and needs a client of its own. */
+  /** Whether the invocation is placed before its client's previous completion, and so needs its own process. */
   readonly apart: boolean;
 }
 
-/** `open`: the clients with an operation that began earlier. It is kept up to date. */
+/** `open` holds the clients with a pending operation, and is updated in place. */
 export function inOrder<Row extends { readonly op: Pick<Op, 'process' | 'type'> }>(
   rows: readonly Row[],
   open: Set<ProcessId>,
@@ -23,7 +23,7 @@ export function inOrder<Row extends { readonly op: Pick<Op, 'process' | 'type'> 
   }
   const first: Row[] = [];
   const last: Row[] = [];
-  /** Of clients that ended one operation and began another. */
+  /** The ops of clients that completed one operation and invoked another. */
   const both: (readonly Row[])[] = [];
   for (const [process, line] of lines) {
     const ops = alternating(line, open.has(process));
@@ -41,7 +41,7 @@ export function inOrder<Row extends { readonly op: Pick<Op, 'process' | 'type'> 
   return [...first.map(together), ...begun, ...[...ended, ...last].map(together)];
 }
 
-/** A client does one thing at a time, wherever its lines stand. */
+/** Interleaves a client's invocations and completions, since a client runs one operation at a time. */
 function alternating<Row extends { readonly op: Pick<Op, 'type'> }>(
   line: readonly Row[],
   isOpen: boolean,
