@@ -1,4 +1,4 @@
-/** The checkers that people can ask for by name, in plans and on the command line. */
+/** The checkers that plans and the command line can select by name. */
 import type { Model, ModelOptions } from 'porcupine-ts';
 import { JEPSEN_LOGS_FUNCTIONS, JepsenLogs } from './objects/jepsen-logs.ts';
 import type { Json } from '../history/op.ts';
@@ -31,7 +31,7 @@ import { audited } from './user-model/audit.ts';
 import { WellFormed } from './well-formed.ts';
 import { UNIQUE_IDS_FUNCTIONS, uniqueIds } from './objects/unique-ids.ts';
 
-/** Each checker takes of these what it has a use for. */
+/** The options of all checkers. Each checker uses a subset. */
 export interface MakeOptions
   extends
     SetFullOptions,
@@ -39,13 +39,13 @@ export interface MakeOptions
     Omit<CounterOptions, 'initial'>,
     LogPatternOptions,
     Omit<LinearizableOptions, 'timeout'> {
-  /** Of one key; for the checkers whose `functions` are undefined, which throw a RangeError without it. */
+  /** The model of one key. Checkers whose `functions` is undefined throw a RangeError without a model. */
   readonly model: Model | undefined;
-  /** Undefined where the system is not known. */
+  /** Undefined if the system is unknown. */
   readonly invariants?: SystemInvariants | undefined;
-  /** Of transactions; strict serializable where absent. */
+  /** The isolation level of transactions. Defaults to strict serializable. */
   readonly level?: Level;
-  /** Milliseconds, for what searches. */
+  /** The search timeout in ms. */
   readonly timeout: number;
   /** See `TransactionOptions`. */
   readonly onDecided?: ((verdict: string) => void) | undefined;
@@ -55,15 +55,15 @@ export interface MakeOptions
 
 export interface CatalogueEntry {
   readonly name: string;
-  /** What is checked, in a line. */
+  /** A one-line description of the check. */
   readonly summary: string;
-  /** A history may have these and no others. Undefined: those of the model; `any`: it looks at none. */
+  /** The functions allowed in a history. Undefined means the model's functions; `any` means no restriction. */
   readonly functions: readonly string[] | 'any' | undefined;
   /** Further functions that other tools use for this workload. They are converted to `functions` before the check. */
   readonly importedFunctions?: readonly string[];
   /**
-   * Final reads are done again, so many times, when so much time has passed since the last write, ms: replicas that
-   * differ show only in several reads of one object, once none of them may be behind.
+   * Repeats the final reads `times` times, `after` ms after the last write. Diverged replicas show only in several
+   * reads of one object, once no replica is allowed to lag.
    */
   readonly readsAgain?: { readonly after: number; readonly times: number };
   make(options: MakeOptions): Checker;
@@ -238,7 +238,7 @@ function needed(model: Model | undefined): Model {
   return model;
 }
 
-/** The functions of a workload that a checker has no word for; none if it fits. */
+/** Returns the functions of a workload that the checker does not support. */
 export function misfits(name: CheckerName, functions: readonly string[]): readonly string[] {
   const known = checkersByName[name].functions;
   return known === undefined || known === 'any' ? [] : functions.filter((f) => !known.includes(f));

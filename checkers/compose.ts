@@ -1,6 +1,4 @@
-/**
- * Several checkers on one history. What one of them throws makes its own result `unknown`, and no other.
- */
+/** Runs several checkers on one history. If a checker throws, only its own result becomes `unknown`. */
 import { withoutTags } from '../history/notation.ts';
 import type { Op } from '../history/op.ts';
 import { OutOfBudget } from './budget.ts';
@@ -19,7 +17,7 @@ export class CheckerSet {
   readonly #checkers: readonly (readonly [name: string, checker: Checker])[];
   readonly #failures = new Map<string, unknown>();
 
-  /** By name; results come in this order. */
+  /** `checkers` is keyed by name. Results are returned in the same order. */
   constructor(checkers: { readonly [name: string]: Checker }, limits?: Limits) {
     this.#watch = limits && new LimitWatch(limits);
     this.#checkers = Object.entries(checkers);

@@ -1,8 +1,8 @@
-/** What makes two JSON values the same element of a set or queue: what they hold. */
+/** Structural equality of JSON values, for the elements of sets and queues. */
 import { isList } from '../history/json.ts';
 import type { Json } from '../history/op.ts';
 
-/** Equal exactly for equal values; a key for a `Map`. Numbers are themselves, as most elements are. */
+/** Returns a `Map` key that is equal exactly for equal values. Numbers, the common case, are returned unchanged. */
 export function identity(value: Json): number | string {
   return typeof value === 'number' ? value : text(value);
 }

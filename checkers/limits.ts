@@ -17,7 +17,7 @@ export class LimitWatch {
   readonly #deadline: number;
   readonly #memory: number;
   readonly #baseline = bytesInUse();
-  /** The use at which garbage is collected next, to measure what is really held. */
+  /** The memory usage that triggers the next garbage collection, which measures the live size. */
   #threshold: number;
 
   constructor({ deadline = Infinity, memory = Infinity }: Limits) {

@@ -1,6 +1,6 @@
 /**
- * Lists in a result: all are counted, the first few are shown, so that a history with a million
- * violations has a result that can be read.
+ * A truncated list in a result: the total count and the first few items. Keeps a result readable even with a million
+ * violations.
  */
 import type { Json } from '../history/op.ts';
 
@@ -12,7 +12,7 @@ export function listed<T, Shown extends Json>(items: readonly T[], show: (item: 
   return { count: items.length, first: items.slice(0, SHOWN).map(show) };
 }
 
-/** `1 lost element`, `3 lost elements`: what is there of it, as words of a summary. */
+/** Formats a count with its noun: `1 lost element`, `3 lost elements`. */
 export function counted(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }

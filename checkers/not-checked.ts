@@ -1,4 +1,4 @@
-/** Stands for a check that can't be made, as what it needs is not here: `unknown`, and why. */
+/** A placeholder for a check that cannot run. Reports `unknown` with the reason. */
 import type { Checker, CheckResult } from './types.ts';
 
 export class NotChecked implements Checker {

@@ -1,6 +1,6 @@
 /**
- * What of a plan's checks can be looked for while the history grows, to end a run early: the linearizability
- * of each key, the isolation of transactions, and the system's invariants. What the plan does not ask for is no violation of it.
+ * Runs the checks that can detect a violation during a run and end the run early: per-key linearizability, transaction
+ * isolation and system invariants. Only checks that the plan requests are run.
  */
 import type { Model } from 'porcupine-ts';
 import type { Op } from '../history/op.ts';
@@ -13,19 +13,19 @@ import { OnlineLinearizable, type FoundViolation, type OnlineProgress } from './
 export interface Asked {
   readonly checks: readonly CheckerName[];
   readonly model: Model | undefined;
-  /** The system's. */
+  /** The system's invariants. */
   readonly invariants: readonly MakeInvariant[] | undefined;
-  /** What transactions should be. */
+  /** The expected isolation level. */
   readonly isolation?: Level | undefined;
 }
 
 export interface OnlineChecks {
-  /** Takes the ops of a history one by one, in order, up to the first violation. Throws `MalformedHistoryError`. */
+  /** Call with each op in order, until the first violation is returned. Throws `MalformedHistoryError`. */
   push(op: Op): FoundViolation | undefined;
   progress(): OnlineProgress;
 }
 
-/** Undefined where nothing of it can be looked for before the run is over. */
+/** Returns undefined if none of the requested checks can run online. */
 export function onlineChecks({ checks, model, invariants = [], isolation }: Asked): OnlineChecks | undefined {
   const keys =
     checks.includes('linearizable') && model !== undefined ? new OnlineLinearizable(model) : undefined;

@@ -1,7 +1,4 @@
-/**
- * Each completion of a client with its invocation, while a history passes by. Holds no more than what is
- * open, so that a checker which needs no operation as a whole need not keep any.
- */
+/** Pairs each client completion with its invocation in a streamed history. Stores only pending invocations. */
 import { ByProcess } from '../history/by-process.ts';
 import { isClientOp, type Op } from '../history/op.ts';
 
@@ -9,9 +6,9 @@ export type Paired =
   | { readonly kind: 'invoked'; readonly invocation: Op }
   | { readonly kind: 'completed'; readonly invocation: Op; readonly completion: Op };
 
-/** The ops contradict each other, so nothing can be concluded from them. */
+/** The ops are inconsistent with each other, so no verdict is possible. */
 export class MalformedHistoryError extends Error {
-  /** Of the op that does not fit. */
+  /** The index of the offending op. */
   readonly index: number;
 
   constructor(op: Op, problem: string) {
@@ -21,7 +18,7 @@ export class MalformedHistoryError extends Error {
   }
 }
 
-/** A process after an `info`. */
+/** The state of a process after an `info`. */
 const ENDED = 'ended';
 
 export class Pairing {
@@ -30,8 +27,8 @@ export class Pairing {
   #time = -Infinity;
 
   /**
-   * The op with its invocation; undefined where it is not a client's. Throws `MalformedHistoryError`, after which
-   * this pairing can't be used.
+   * Returns the op with its invocation, or undefined for a non-client op. Throws `MalformedHistoryError`, after which
+   * this instance is unusable.
    */
   push(op: Op): Paired | undefined {
     if (op.index <= this.#index)

@@ -1,6 +1,4 @@
-/**
- * What every checker gives back. Verdicts are data; texts, dashboards and reports are views of it.
- */
+/** The checker interface and its result. Results are plain data, which the CLI, dashboard and reports render. */
 import type { Verdict } from 'porcupine-ts';
 import type { Json, Op } from '../history/op.ts';
 
@@ -10,24 +8,26 @@ export interface CheckResult {
   /** The checker's name, as in a plan's `checks`. */
   readonly checker: string;
   readonly verdict: Verdict;
-  /** One line for people: what was found, or why it is unknown. */
+  /** A one-line description of the finding, or of why the verdict is unknown. */
   readonly summary: string;
   /** Limits of what the verdict covers. Printed even if the verdict is valid. */
   readonly warnings?: readonly string[];
-  /** Everything else, JSON; each checker documents its own. */
+  /** Checker-specific JSON, documented by each checker. */
   readonly details: Json;
 }
 
 /**
- * Judges one history. It is fed every op once, in order, so that a history is read once for all
- * checkers and need not be in memory; then it is asked, once, for its result.
+ * Checks one history. `push` receives every op once, in order, so that all checkers share one streaming pass. `finish`
+ * is then called once for the result.
  */
 export interface Checker {
   push(op: Op): void;
   finish(): CheckResult | Promise<CheckResult>;
 }
 
-/** The worst of several: invalid beats unknown beats valid. Of none: unknown, as nothing was shown. */
+/**
+ * Returns the worst verdict: invalid, then unknown, then valid. An empty list is unknown, since nothing was checked.
+ */
 export function composeVerdicts(verdicts: readonly Verdict[]): Verdict {
   if (verdicts.includes('invalid')) return 'invalid';
   if (verdicts.includes('unknown') || verdicts.length === 0) return 'unknown';

@@ -1,4 +1,4 @@
-/** For checkers that pair no ops themselves: of a history that can't be one they know nothing. */
+/** Wraps a checker that does not pair ops itself, and reports `unknown` if the history is malformed. */
 import type { Op } from '../history/op.ts';
 import { MalformedHistoryError, Pairing } from './pairing.ts';
 import type { Checker, CheckResult } from './types.ts';
@@ -9,7 +9,7 @@ export class WellFormed implements Checker {
   readonly #pairing = new Pairing();
   #problem: string | undefined;
 
-  /** `name`: the checker's. */
+  /** `name` is the name of the wrapped checker. */
   constructor(name: string, checker: Checker) {
     this.#name = name;
     this.#checker = checker;

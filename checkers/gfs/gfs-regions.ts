@@ -1,24 +1,23 @@
 /**
- * Regions of files under the relaxed consistency of GFS (§2.7): not linearizable, but no free for all.
+ * Checks file regions against the relaxed consistency model of GFS (§2.7), which is weaker than linearizability.
  *
- *  - A read answers a whole value that a client began to write to this region, or null before any: never a
- *    mixture of two, never another region's, never one of a write that certainly failed.
- *  - A write that succeeded leaves the region *defined* where it was alone: whatever was written wholly
- *    before it began is gone from all reads that begin long enough after it (see `staleness.ts`).
- *  - Writes side by side, and those of unknown outcome, leave the region *undefined* among them: a read may
- *    see any one, until a write that begins after all of them has succeeded. One of unknown outcome may still
- *    arrive later, so it stays possible to the end.
+ * - A read returns a whole value that a client began to write to this region, or null before any write. It never
+ *   returns a mix of two values, another region's value, or the value of a failed write.
+ * - A successful write without concurrent writes leaves the region *defined*: values whose writes completed before
+ *   it began are absent from all reads that begin long enough after it (see `staleness.ts`).
+ * - Concurrent writes and writes of unknown outcome leave the region *undefined*: a read may return any of them
+ *   until a write that begins after all of them succeeds. A write of unknown outcome may arrive at any later time,
+ *   so its value always remains possible.
  *
- * So a read R may see a write W exactly if W began before R ended, W did not fail, and there is no write S
- * that succeeded, began after W had ended, and itself ended long enough before R began. This is a regular
- * register with several writers, but for the time that reads may be behind.
+ * A read R may therefore see a write W if and only if W began before R ended, W did not fail, and no successful write S
+ * began after W ended and itself ended long enough before R began. This is a multi-writer regular register with bounded
+ * staleness.
  *
- *  - Writes side by side that all succeeded leave the region *consistent* (the paper's Table 1): all readers
- *    see the same data, whichever replica they ask. So, long enough after the last of them and until the next
- *    one begins, no two reads see two different writes that succeeded. One of unknown outcome may have reached
- *    some replicas only, and others later, so a read may always see that one instead.
+ * Concurrent writes that all succeed leave the region *consistent* (Table 1 of the paper): all replicas return the same
+ * data. From long enough after the last such write until the next write begins, no two reads see different successful
+ * writes. A write of unknown outcome may reach replicas at different times, so a read may always see its value instead.
  *
- * Every value is written once to its region. Functions: `read`, `write`. `details`: `RegionDetails`.
+ * Each value must be written only once per region. Functions: `read`, `write`. `details`: `RegionDetails`.
  */
 import { formatValue } from '../../history/notation.ts';
 import type { Json, Op } from '../../history/op.ts';
@@ -29,15 +28,16 @@ import { STALENESS } from './staleness.ts';
 
 export const REGION_FUNCTIONS = ['read', 'write'] as const;
 
-/** What a read saw that it can't have seen; indices are those of invocations. */
+/** A read that returned an impossible value. Indices refer to invocations. */
 export type BadRead = {
   readonly read: number;
   readonly value: Json;
   readonly node: string | null;
   /**
-   * `nowhere`: no write of it had begun (a torn mixture is one) · `failed`: that write had certainly
-   * failed · `lost`: `after` was acknowledged since, begun after what was seen had ended · `inconsistent`:
-   * the read `other` saw another write, though all had succeeded long before both.
+   * - `nowhere`: no write of the value had begun, as with a torn value.
+   * - `failed`: the write definitely failed.
+   * - `lost`: the write `after` began after the observed write ended, and was acknowledged.
+   * - `inconsistent`: the read `other` saw a different write, although all writes succeeded long before both reads.
    */
   readonly why: 'nowhere' | 'failed' | 'lost' | 'inconsistent';
   readonly write: number | null;
@@ -49,7 +49,7 @@ export type RegionDetails = {
   readonly writes: number;
   readonly acknowledged: number;
   readonly reads: number;
-  /** Reads that could not see the region as it was before some write: the others prove little. */
+  /** The number of reads that were required to reflect some write. The other reads prove little. */
   readonly bounded: number;
   readonly bad: Listed<BadRead>;
 };
@@ -60,21 +60,21 @@ export function gfsRegions(): Objects {
 
 interface Write {
   readonly invoked: number;
-  /** Index of the completion; Infinity while it may still take effect. */
+  /** The index of the completion, or Infinity while the write may still take effect. */
   ended: number;
   failed: boolean;
-  /** The reads that saw it while it might have succeeded. */
+  /** Reads that saw this write before its outcome was known. They become violations if the write fails. */
   readonly seen: BadRead[];
 }
 
-/** The first read to end, of those that saw a write while the same ones had been acknowledged long before. */
+/** The first read to complete among those that saw a given write with the same set of settled writes. */
 interface Sight {
   readonly seen: Omit<BadRead, 'why'>;
-  /** Index of its completion. */
+  /** The index of the read's completion. */
   readonly ended: number;
 }
 
-/** Of those that were acknowledged by `time`, the one that began last. */
+/** `latest` is the last-invoked write among those acknowledged by `time`. */
 interface Acknowledged {
   readonly time: number;
   readonly latest: Write;
@@ -84,7 +84,7 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
   readonly #writes = new Map<number | string, Write>();
   /** In the order of their acknowledgements. */
   readonly #acknowledged: Acknowledged[] = [];
-  /** By how many writes had been acknowledged long before; then by the write that was seen. */
+  /** Keyed by the number of settled (long acknowledged) writes, then by the observed write. */
   readonly #sights = new Map<number, Map<Write, Sight>>();
   readonly #bad: BadRead[] = [];
   #reads = 0;
@@ -161,7 +161,7 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
     }
   }
 
-  /** Reads that saw another write than one before them, with no write under way that succeeded in the end. */
+  /** Returns reads that disagree with an earlier read although every successful write begun so far had settled. */
   #inconsistent(): BadRead[] {
     const succeeded = [...this.#writes.values()].filter(({ ended, failed }) => ended < Infinity && !failed);
     const begunBy = (index: number): number => succeeded.filter(({ invoked }) => invoked < index).length;
@@ -181,7 +181,7 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
     });
   }
 
-  /** How many writes were acknowledged by then. */
+  /** Returns the number of writes acknowledged by `time`. */
   #acknowledgedBy(time: number): number {
     let [from, to] = [0, this.#acknowledged.length];
     while (from < to) {

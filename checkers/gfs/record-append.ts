@@ -1,15 +1,15 @@
 /**
- * Record append as GFS promises it (§2.7.1, §3.3), whatever the mode: at least once, atomically, at an
- * offset of the system's choosing.
+ * Checks GFS record append (§2.7.1, §3.3) in any mode: a record is appended atomically, at least once, at an offset
+ * that the system chooses.
  *
- *  - A record that is read is one that a client began to append to this file, whole, and not one whose
- *    append certainly failed. Records are read in ascending order of offsets.
- *  - A record that was acknowledged lies at the offset that was answered, in every read that begins long
- *    enough after that (see `staleness.ts`); so no two are told the same offset.
- *  - It may also lie elsewhere, and so may one of unknown outcome: a client that is not told tries again.
+ * - Every record read is whole, and a client began to append it to this file without a definite failure. Records
+ *   are read in ascending order of offsets.
+ * - An acknowledged record is at the returned offset in every read that begins long enough afterwards (see
+ *   `staleness.ts`), so no two appends return the same offset.
+ * - A record, acknowledged or of unknown outcome, may also appear elsewhere, because clients retry.
  *
- * Each record is appended once, as far as the history says. Functions: `append` → offset, `records` →
- * `[[offset, record], …]`. `details`: `RecordDetails`.
+ * The history must append each record only once. Functions: `append` → offset, `records` → `[[offset, record], …]`.
+ * `details`: `RecordDetails`.
  */
 import { formatValue } from '../../history/notation.ts';
 import { isList } from '../../history/json.ts';
@@ -21,18 +21,20 @@ import { STALENESS } from './staleness.ts';
 
 export const RECORD_FUNCTIONS = ['append', 'records'] as const;
 
-/** Indices are those of invocations. */
+/** A violation. Indices refer to invocations. */
 export type BadRecord = {
   /**
-   * `nowhere`: a read shows what no append had begun with, such as part of a record · `failed`: or what
-   * certainly failed · `order`: or one at or before the offset of the one before it · `lost`: or something
-   * else, or nothing, where `append` was told that its record lies · `twice`: two were told one offset.
+   * - `nowhere`: a read returned a record that was not appended, such as a partial record.
+   * - `failed`: a read returned a record whose append definitely failed.
+   * - `order`: a record's offset is not greater than that of the previous record.
+   * - `lost`: a read lacks the record at the offset that `append` returned.
+   * - `twice`: two appends returned the same offset.
    */
   readonly why: 'nowhere' | 'failed' | 'order' | 'lost' | 'twice';
   readonly record: Json;
   readonly offset: number;
   readonly append: number | null;
-  /** Of `twice`, the other append. */
+  /** The read, or for `twice` the other append. */
   readonly read: number;
 };
 
@@ -54,7 +56,7 @@ interface Append {
   readonly record: Json;
   open: boolean;
   failed: boolean;
-  /** Shown by a read, while it was open. */
+  /** Reads that returned the record before the append completed. They become violations if the append fails. */
   readonly seen: BadRecord[];
 }
 

@@ -1,9 +1,9 @@
 /**
- * A system's invariants over one history, while it grows or afterwards: each status of a node is shown to all
- * of them, and of each the first moment is kept at which it was broken.
+ * Evaluates a system's invariants over a history, online or afterwards. Passes every node status to each invariant and
+ * records the first violation of each.
  *
- * An invariant may be the user's own code. One that throws, or returns what makes no sense, has a bug: it is
- * asked no more, and breaks nothing.
+ * An invariant may be user code. If it throws or returns an invalid result, it is recorded as buggy and disabled, which
+ * is not a violation.
  */
 import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -13,10 +13,10 @@ import { sampleOf } from './samples.ts';
 
 export type MakeInvariant = () => Invariant;
 
-/** The first moment at which an invariant was broken. */
+/** The first violation of an invariant. */
 export interface Breach extends Broken {
   readonly invariant: string;
-  /** Of the sample that showed it: ns since the run began, and the index of the op. */
+  /** The time (ns since the start of the run) and op index of the violating sample. */
   readonly time: number;
   readonly index: number;
 }
@@ -24,7 +24,7 @@ export interface Breach extends Broken {
 export interface Watched {
   readonly invariant: Invariant;
   readonly breach: Breach | undefined;
-  /** Its own bug, in a line for people. */
+  /** A one-line description of a bug in the invariant itself. */
   readonly bug: string | undefined;
 }
 
@@ -36,7 +36,7 @@ export class Breaches {
     this.#watched = invariants.map((make) => ({ invariant: make(), breach: undefined, bug: undefined }));
   }
 
-  /** How often each node answered; one that was asked and never did, 0. */
+  /** The number of status responses per node; 0 for a node that was queried but never responded. */
   get answers(): ReadonlyMap<string, number> {
     return this.#answers;
   }
@@ -45,7 +45,7 @@ export class Breaches {
     return this.#watched;
   }
 
-  /** What this op, one in the order of the history, shows broken that was not before. */
+  /** Takes the next op of the history and returns any new violations. */
   push(op: Op): readonly Breach[] {
     const sample = sampleOf(op);
     return sample === undefined ? [] : this.#observe(sample);
@@ -72,14 +72,14 @@ export class Breaches {
   }
 }
 
-/** The history's own: an invariant that sorted them in place would change what the others see. */
+/** Deep-freezes shared facts, so that an invariant that sorts them in place cannot affect other invariants. */
 function freeze(json: Json | undefined): void {
   if (typeof json !== 'object' || json === null || Object.isFrozen(json)) return;
   Object.freeze(json);
   for (const member of Object.values(json)) freeze(member as Json);
 }
 
-/** Nothing checks the types of an invariant in JavaScript. */
+/** Validates the return value, since invariants written in JavaScript are not type-checked. */
 function brokenIn(returned: unknown): Broken | undefined {
   if (returned === undefined) return undefined;
   const { what, nodes = [], evidence = null } = (returned ?? {}) as Partial<Broken>;
@@ -87,15 +87,15 @@ function brokenIn(returned: unknown): Broken | undefined {
     const shown = returned instanceof Promise ? 'a promise' : JSON.stringify(returned);
     throw new TypeError(`observe returned ${shown}; expected undefined or { what, nodes, evidence }`);
   }
-  // It goes to a file: what is no JSON becomes some, or throws here.
+  // The evidence is written to a file, so convert it to JSON now, or throw if that fails.
   return { what, nodes: nodes.map(String), evidence: JSON.parse(JSON.stringify(evidence)) as Json };
 }
 
-/** The first call in a stack that is in a file. */
+/** Matches the first stack frame that has a file path. */
 const FRAME = /^ +at (?:.* \()?((?:file:\/\/|\/|[A-Za-z]:\\).+?):(\d+):\d+\)?$/m;
 const HERE = fileOf(new Error('here'));
 
-/** With its place in the user's code, where it was thrown there. */
+/** Formats an error, with its source location if user code threw it. */
 function bugText(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   const text = `${error.name}: ${error.message}`;

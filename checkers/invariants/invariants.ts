@@ -1,12 +1,11 @@
 /**
- * Did the nodes ever say of themselves what no correct system's nodes can? Checks every status of a node that
- * the history has (`node.status`) against the system's invariants.
+ * Checks every `node.status` in the history against the system's invariants.
  *
- *  - `invalid`: one was broken; the summary has the first moment at which one was.
- *  - `unknown`: there was too little to check. The nodes were never asked, fewer than two ever answered, or an
- *    invariant found nothing to compare between two nodes; or an invariant has a bug of its own.
+ * - `invalid`: an invariant was violated. The summary gives the first violation.
+ * - `unknown`: the nodes were never queried, fewer than two responded, an invariant found nothing to compare
+ *   between nodes, or an invariant has a bug.
  *
- * `details`: `InvariantsDetails`; null where the history could not be read.
+ * `details`: `InvariantsDetails`, or null if the history is malformed.
  */
 import type { Json, Op } from '../../history/op.ts';
 import { MalformedHistoryError, Pairing } from '../pairing.ts';
@@ -17,22 +16,22 @@ export interface SystemInvariants {
   /** The system's name. */
   readonly system: string;
   readonly invariants: readonly MakeInvariant[];
-  /** Why they are not here, though the system may have some. */
+  /** The reason why the system's invariants could not be loaded. */
   readonly missing?: string;
 }
 
 export type InvariantsDetails = {
   readonly system: string | null;
-  /** How often each node answered. */
+  /** The number of status responses per node. */
   readonly answers: { readonly [node: string]: number };
   readonly invariants: readonly {
     readonly name: string;
     readonly about: string;
-    /** How often one node's facts were compared with another's; null where that is not counted. */
+    /** The number of comparisons between nodes, or null if the invariant does not count them. */
     readonly compared: number | null;
-    /** The bug of its own for which it was asked no more. */
+    /** The bug that disabled the invariant. */
     readonly bug?: string;
-    /** The first moment at which it was broken. */
+    /** The first violation. */
     readonly broken: {
       /** ns since the run began, and the index of the op. */
       readonly time: number;
@@ -50,7 +49,7 @@ export class Invariants implements Checker {
   readonly #pairing = new Pairing();
   #malformed: string | undefined;
 
-  /** Undefined where the system is not known. */
+  /** `of` is undefined if the system is unknown. */
   constructor(of: SystemInvariants | undefined) {
     this.#of = of;
     this.#breaches = new Breaches(of?.invariants ?? []);
@@ -95,7 +94,7 @@ export class Invariants implements Checker {
     );
   }
 
-  /** Why nothing is proven; undefined when all held. */
+  /** Returns the reason why the check is inconclusive, if any. */
   #lack(): string | undefined {
     const { all, answers } = this.#breaches;
     const faulty = all.find(({ bug }) => bug !== undefined);

@@ -1,9 +1,9 @@
-/** What an op of a history says of a node: the host records each answer to its questions as `node.status`. */
+/** Extracts node samples from a history. The host records each status query as a `node.status` op. */
 import { memberOf } from '../../history/json.ts';
 import type { Json, Op } from '../../history/op.ts';
 import type { NodeSample } from '../../systems/contract.ts';
 
-/** Undefined for any other op. */
+/** Returns undefined for any other op. */
 export function sampleOf({ process, f, node, value, time, index }: Op): NodeSample | undefined {
   if (process !== 'host' || f !== 'node.status' || node === undefined) return undefined;
   const state = memberOf(value, 'state');
@@ -16,7 +16,7 @@ export function sampleOf({ process, f, node, value, time, index }: Op): NodeSamp
   };
 }
 
-/** Undefined where the node did not answer: what the host knows of it is there all the same. */
+/** Returns undefined if the node did not respond. The op then holds only the state known to the host. */
 function statusOf(value: Json | undefined): NodeSample['status'] {
   const role = memberOf(value, 'role');
   if (typeof role !== 'string') return undefined;

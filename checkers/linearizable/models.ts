@@ -1,7 +1,7 @@
-/** Models by name: a thread makes its own, as functions don't travel. */
+/** Looks up models by name, so that worker threads can create their own: functions cannot be sent between threads. */
 import { ILLEGAL, models, type Model, type ModelOptions, type Value } from 'porcupine-ts';
 
-/** Undefined where there is none of that name. */
+/** Returns undefined if the name is unknown. */
 export function modelNamed(name: string, options: ModelOptions = {}): Model | undefined {
   if (!Object.hasOwn(models, name)) return undefined;
   const { initial = null } = options;

@@ -1,30 +1,30 @@
 /**
- * Linearizability of every key while the history grows, to end a run early. The judgement is
- * porcupine-ts's; ops are read as in `operations.ts`.
+ * Checks per-key linearizability during a run, to end the run early. Uses porcupine-ts, and interprets ops as in
+ * `operations.ts`.
  */
 import { online, type Model, type OnlineChecker } from 'porcupine-ts';
 import type { Op } from '../../history/op.ts';
 import { OperationReader } from './operations.ts';
 import { Pairing } from '../pairing.ts';
 
-/** What a history shows before it is over: a completion that nothing explains, or a broken invariant. */
+/** A violation found during a run, such as a non-linearizable completion or a broken invariant. */
 export interface FoundViolation {
-  /** Which of the checks it breaks. */
+  /** The check that failed. */
   readonly checker: 'linearizable' | 'invariants' | 'transactions';
-  /** '' where it is of no key. */
+  /** '' if the violation has no key. */
   readonly key: string;
-  /** Index of the operation's invocation, or of the look at a node that showed it. */
+  /** The index of the operation's invocation, or of the status sample that showed the violation. */
   readonly index: number;
   readonly description: string;
-  /** Why it is one, where the check says that at once. */
+  /** Set if the check can explain the violation immediately. */
   readonly explanation?: { readonly pattern: string; readonly sentences: readonly string[] };
 }
 
-/** How far a check has come that goes along with a run. */
+/** The progress of an online check. */
 export interface OnlineProgress {
-  /** Index of the last op it took; -1 before the first. */
+  /** The index of the last op processed, or -1 before the first. */
   readonly op: number;
-  /** Keys that were acted on; for how many every completion so far is explained; how many are given up. */
+  /** The number of keys seen, of keys that are valid so far, and of keys on which the checker gave up. */
   readonly keys: number;
   readonly explained: number;
   readonly undecided: number;
@@ -51,7 +51,7 @@ export class OnlineLinearizable {
     return undefined;
   }
 
-  /** Of the keys; the caller knows the op. */
+  /** Returns the key counts. The caller supplies `op`. */
   keys(): Omit<OnlineProgress, 'op'> {
     const { keys } = this.#checker.verdict();
     const of = (verdict: (typeof keys)[number]['verdict']): number =>

@@ -1,15 +1,14 @@
 /**
- * From ops to operations: what each invocation of a client and its completion mean to a model.
+ * Converts client ops to a model's operations.
  *
- *  - `ok`     known, with what came back;
- *  - `fail`   left out, as it did not take effect; but a cas that failed with a mismatch is an
- *             observation, with the output `{ ok: false }`;
- *  - `info`   or no completion: outcome unknown, it may take effect until the end of time.
+ * - `ok`: the outcome is known, with the returned value.
+ * - `fail`: omitted, because it had no effect. A cas mismatch is an observation, with the output `{ ok: false }`.
+ * - `info` or no completion: the outcome is unknown, and the operation may take effect at any later time.
  *
- * Positions in real time are indices, as the order of indices is the real-time order.
+ * Indices serve as timestamps, because index order is real-time order.
  *
- * Inputs are `{ f, key?, value?, process? }`, with the process for models that tell clients apart;
- * outputs `{ ok }` of a cas, else `{ value }`, without `value` where nothing came back but the argument.
+ * Inputs are `{ f, key?, value?, process? }`, with `process` only for models that distinguish clients. Outputs are `{
+ * ok }` for a cas and `{ value }` otherwise; `value` is omitted if the completion only repeats the argument.
  */
 import { models, type Model } from 'porcupine-ts';
 import { MISMATCH, type Op } from '../../history/op.ts';
@@ -22,12 +21,12 @@ import {
   type Output,
 } from './recorded-operations.ts';
 
-/** What a read of nil says: that the object held it, or nothing, as in Knossos. */
+/** Whether a read of nil observed null, or carries no information as in Knossos. */
 export type NullReads = 'null' | 'unknown';
 
 export type { Input, Output } from './recorded-operations.ts';
 
-/** What the completion of an operation says: how it ended, or that it did not take effect. */
+/** The outcome of an operation: a known output, unknown, or no effect. */
 export type Outcome =
   | { readonly kind: 'known'; readonly output: Output }
   | { readonly kind: 'unknown' }
@@ -39,7 +38,7 @@ const MISMATCHED: Outcome = { kind: 'known', output: { ok: false } };
 const UNKNOWN: Outcome = { kind: 'unknown' };
 const NONE: Outcome = { kind: 'none' };
 
-/** Reads ops in terms of a model. */
+/** Converts ops to a model's inputs and outputs. */
 export class OperationReader implements InputReader {
   readonly #model: Model;
   readonly needsProcess: boolean;
@@ -66,13 +65,13 @@ export class OperationReader implements InputReader {
     if (f === 'cas') return MATCHED;
     if (this.#nullReads === 'unknown' && (value ?? null) === null && this.#observes(invocation)) return NONE;
     if (value === undefined) return NOTHING;
-    // What a read saw is what it saw, even where its invocation has the same value in it.
+    // Keep a read's result even if its invocation has the same value.
     return value === invocation.value && !this.#observes(invocation)
       ? NOTHING
       : { kind: 'known', output: { value } };
   }
 
-  /** Is the function one that only looks? What it is asked about hardly matters, so once is enough. */
+  /** Whether the function is read-only. Cached per function, since the argument rarely matters. */
   #observes(invocation: Op): boolean {
     let observes = this.#observing.get(invocation.f);
     if (observes === undefined) {
@@ -82,7 +81,7 @@ export class OperationReader implements InputReader {
     return observes;
   }
 
-  /** Of unknown outcome, such an operation says nothing. */
+  /** Whether the operation is read-only, so that it can be dropped if its outcome is unknown. */
   isPure(input: Input): boolean {
     const kind = this.#model.effect?.(input, undefined)?.kind;
     if (kind === 'noop' || kind === 'read' || kind === 'reject') return true;
@@ -101,7 +100,7 @@ export class OperationPairing {
     this.#operations = new RecordedOperations(this.#reader, model as Model<unknown, Input, Output>);
   }
 
-  /** Throws `MalformedHistoryError`; then this pairing is of no further use. */
+  /** Throws `MalformedHistoryError`, after which this instance is unusable. */
   push(op: Op): void {
     const paired = this.#pairing.push(op);
     if (paired?.kind !== 'completed') return;
@@ -111,7 +110,7 @@ export class OperationPairing {
     else if (outcome.kind === 'unknown') this.#addUnknown(invocation, completion);
   }
 
-  /** In order of completion. What is open has an unknown outcome. Call once, at the end. */
+  /** Returns the operations in completion order. Pending ones get an unknown outcome. Call once, at the end. */
   finish(): RecordedOperations {
     for (const invocation of this.#pairing.open()) this.#addUnknown(invocation, undefined);
     return this.#operations;

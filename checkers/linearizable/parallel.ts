@@ -1,8 +1,7 @@
 /**
- * Checks keys side by side. Most keys take a moment, and sending them to a thread takes longer; so all
- * get a first, short try here, and only those that are still open go to worker threads, the largest
- * first and small ones together. A key that needs more than its share of the time gets another turn with
- * what the others left over.
+ * Checks keys in parallel. Most keys take less time to check than to send to a thread, so all get a short first attempt
+ * on the calling thread. Undecided keys then go to worker threads, largest first, with small keys batched. A key that
+ * exceeds its share of the time is retried with the time that remains.
  */
 import { availableParallelism } from 'node:os';
 import {
@@ -18,28 +17,28 @@ import { modelNamed } from './models.ts';
 import { composeVerdicts } from '../types.ts';
 
 /**
- * The first try: so long, and so much longer for each operation and each key. That is some times what easy
- * ones take on a busy machine, so that hardly any is sent to a thread.
+ * The time for the first attempt: a base, plus an amount per operation and per key. This is several times what easy
+ * keys need on a busy machine, so few of them reach a thread.
  */
 const FIRST_TRY_MS = 1000;
 const FIRST_TRY_MS_PER_OPERATION = 0.01;
 const FIRST_TRY_MS_PER_KEY = 0.2;
 const DEFAULT_MEMORY = 2 ** 30;
 const OPERATIONS_MEMORY = 512 * 2 ** 20;
-/** Small keys are sent together, so that there are about so many messages a thread. */
+/** Small keys are batched into about this many messages per thread. */
 const GROUPS_PER_THREAD = 16;
-/** Begins the reason of a key whose thread did not come to its end. */
+/** The prefix of the reason for a key whose thread died. */
 const ENDED = 'its thread ended';
 
 export interface ParallelOptions extends Omit<CheckOptions, 'onProgress' | 'exhaustive'> {
   readonly signal?: AbortSignal;
-  /** Hears now and then how many keys are decided. */
+  /** Called periodically with the number of decided keys. */
   readonly onProgress?: (decided: number, keys: number) => void;
-  /** How long all keys together are tried without threads, ms. */
+  /** The total time in ms for the first attempt, without threads. */
   readonly firstTry?: number;
-  /** What the model was made with, by its name. */
+  /** The options with which the model was created, so that threads can recreate it by name. */
   readonly modelOptions?: ModelOptions;
-  /** Starts threads that run `partition-worker`, `memory` bytes each; without it none are used. */
+  /** Starts `partition-worker` threads with `memory` bytes each. If omitted, no threads are used. */
   readonly startThreads?: (threads: number, memory: number) => PartitionThreads;
 }
 
@@ -48,7 +47,7 @@ export interface PartitionThreads {
   destroy(): Promise<void>;
 }
 
-/** What a thread is asked. */
+/** A request to a worker thread. */
 export interface PartitionTask {
   readonly model: string;
   readonly modelOptions: ModelOptions;
@@ -56,7 +55,7 @@ export interface PartitionTask {
   readonly options: Omit<CheckOptions, 'signal' | 'onProgress'>;
 }
 
-/** As `checkRecording`. The model is used by name in the threads, where it has one that is known. */
+/** Like `checkRecording`. Uses threads only if the model can be looked up by name. */
 export async function checkInParallel<S, I, O>(
   recording: Recording<S, I, O>,
   { signal, onProgress, startThreads, modelOptions = {}, firstTry: tryFor, ...options }: ParallelOptions,
@@ -82,7 +81,7 @@ export async function checkInParallel<S, I, O>(
     const groups = grouped(open, results, threads * GROUPS_PER_THREAD);
     let undecided = open.length;
     const tell = (): void => onProgress?.(keys - undecided, keys);
-    // What the check itself counts is about half of what it holds; the operations come on top.
+    // The checker counts about half of the memory that it really uses, and the operations need extra space.
     const pool = startThreads(threads, 2 * (options.memory ?? DEFAULT_MEMORY) + OPERATIONS_MEMORY);
     const thread = async (): Promise<void> => {
       for (let group = groups.shift(); group !== undefined && !signal?.aborted; group = groups.shift()) {
@@ -103,7 +102,7 @@ export async function checkInParallel<S, I, O>(
         group.forEach((key, i) => {
           if (before[i]!.verdict !== 'invalid' || after[i]!.verdict === 'invalid') results[key] = after[i]!;
           const { kind, message } = after[i]!.reason ?? {};
-          // One key of a group may have ended the thread: each of them gets one of its own.
+          // A single key may have killed the thread, so retry each key of the group separately.
           const isAgain = kind === 'timeout' || (message?.startsWith(ENDED) && group.length > 1);
           if (isAgain && isTimeLeft) groups.push([key]);
           else undecided--;
@@ -126,7 +125,7 @@ export async function checkInParallel<S, I, O>(
   };
 }
 
-/** Of the options those that a check in a thread takes: others, of other checkers, may not be sent to one. */
+/** Selects the options for a worker thread. Options of other checkers may not be cloneable. */
 function forThread(
   { memory, witness, counterexample, longest, algorithm }: CheckOptions,
   timeout: number,
@@ -135,7 +134,7 @@ function forThread(
   return { timeout, ...Object.fromEntries(Object.entries(asked).filter(([, value]) => value !== undefined)) };
 }
 
-/** Keys in about so many groups of as many operations each, the largest keys first. */
+/** Splits keys into about `count` groups with similar operation counts, largest keys first. */
 function grouped(keys: readonly number[], results: readonly CheckedPartition[], count: number): number[][] {
   const sizeOf = (key: number): number => results[key]!.operations;
   const most = keys.reduce((sum, key) => sum + sizeOf(key), 0) / count;
@@ -152,13 +151,13 @@ function grouped(keys: readonly number[], results: readonly CheckedPartition[], 
   return groups;
 }
 
-/** A timeout is told with the time of the whole check, which the user set, not with a key's last share of it. */
+/** Reports a timeout with the user's overall limit instead of the key's last share of that limit. */
 function inAllTheTime(result: CheckedPartition, timeout: number): CheckedPartition {
   if (result.reason?.kind !== 'timeout') return result;
   return { ...result, reason: { ...result.reason, message: `no verdict within ${timeout / 1000} s` } };
 }
 
-/** Undecided, or invalid and nothing yet to show it. */
+/** Whether a key timed out, or is invalid but still lacks the requested counterexample. */
 function isOpen(
   { verdict, reason, counterexample }: CheckedPartition,
   { counterexample: wanted }: CheckOptions,

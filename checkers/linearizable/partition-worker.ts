@@ -1,4 +1,4 @@
-/** A thread of `parallel.ts`: checks some of the keys. */
+/** The worker thread of `parallel.ts`. Checks a batch of keys. */
 import { checkPartitions, type CheckedPartition } from 'porcupine-ts';
 import { modelNamed } from './models.ts';
 import type { PartitionTask } from './parallel.ts';

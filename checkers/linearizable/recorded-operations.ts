@@ -1,10 +1,9 @@
 /**
- * The operations of a whole history, in columns. An operation is made when it is looked at, and soon
- * forgotten: of a million that are kept, the garbage collector moves three million objects about, which
- * takes longer than to make them again. Besides, when each was invoked and completed, and by which node:
- * what no checker needs and people do, of the few operations that are shown to them.
+ * Stores the operations of a history in columns, and creates short-lived operation objects on access. Keeping a million
+ * operations would make the garbage collector move three million objects, which is slower than recreating them. Also
+ * stores times and nodes, which are needed only for the few operations that are displayed.
  *
- * `recording` is what a check of them needs, written down with each.
+ * `recording` is the input of the checker, and is updated as operations are added.
  */
 import { Recording, type Model, type Operation } from 'porcupine-ts';
 import type { Json, Op, ProcessId } from '../../history/op.ts';
@@ -21,7 +20,7 @@ export interface Output {
   readonly ok?: boolean;
 }
 
-/** What an invocation asks for. */
+/** The request in an invocation. */
 export interface Asked {
   readonly f: string;
   readonly key?: string | undefined;
@@ -32,12 +31,12 @@ export interface Asked {
 export interface Moment {
   /** Nanoseconds. */
   readonly invoked: number;
-  /** Of unknown outcome, when the client gave up, or null if it never did. */
+  /** For an unknown outcome, the time at which the client gave up, or null if it never did. */
   readonly completed: number | null;
   readonly node: string | null;
 }
 
-/** Operations that lie together; and so many at first, as most histories are short. */
+/** Operations per chunk, and the initial capacity of the first chunk, since most histories are short. */
 const CHUNK = 1 << 12;
 const FIRST = 1 << 6;
 const FLOATS = 5;
@@ -52,9 +51,9 @@ const KEY = 1;
 const NODE = 2;
 const OUTPUT = 3;
 
-/** What came back. */
+/** Outputs without a value, by code. */
 const OUTPUTS: readonly (Output | undefined)[] = [undefined, {}, { ok: true }, { ok: false }];
-/** A value, which stands in a column of its own. */
+/** The code of an output whose value is stored in the `results` column. */
 const VALUE = OUTPUTS.length;
 
 class Chunk {
@@ -76,7 +75,7 @@ class Chunk {
     return this.#ints;
   }
 
-  /** Has room for one at this position. */
+  /** Grows the chunk to hold an operation at position `at`. */
   reach(at: number): void {
     if (INTS * at < this.#ints.length) return;
     const [floats, ints] = [this.#floats, this.#ints];
@@ -87,14 +86,14 @@ class Chunk {
   }
 }
 
-/** Says what invocations ask for in terms of a model. */
+/** Converts invocations to a model's inputs. */
 export interface InputReader {
-  /** Does it depend on the process? */
+  /** Whether inputs include the process. */
   readonly needsProcess: boolean;
   inputOf(asked: Asked): Input;
 }
 
-/** Numbers for texts that recur. */
+/** Interns recurring strings as numbers. */
 class Names {
   readonly texts: (string | undefined)[] = [];
   readonly #numbers = new Map<string | undefined, number>();
@@ -111,7 +110,7 @@ class Names {
   }
 }
 
-/** Ids and calls are indices of invocations, returns those of completions. */
+/** An operation's `id` and `call` are its invocation index, and `return` is its completion index. */
 export class RecordedOperations {
   readonly recording: Recording<unknown, Input, Output>;
   readonly #reader: InputReader;
@@ -120,7 +119,7 @@ export class RecordedOperations {
   readonly #functions = new Names();
   readonly #keys = new Names();
   readonly #nodes = new Names();
-  /** Inputs without an argument, by function and key: there are many of few. */
+  /** Caches inputs without an argument by function and key, since a few of them recur often. */
   readonly #bare: (Input | undefined)[][] = [];
   #length = 0;
 
@@ -134,7 +133,7 @@ export class RecordedOperations {
     return this.#length;
   }
 
-  /** Without an output its outcome is unknown. */
+  /** An undefined `output` means that the outcome is unknown. */
   add(invocation: Op, completion: Op | undefined, output: Output | undefined): void {
     const at = this.#length++ % CHUNK;
     if (at === 0) {
@@ -145,7 +144,7 @@ export class RecordedOperations {
     chunk.reach(at);
     const { floats, ints, values, results } = chunk;
     const { index: id, f, key, value } = invocation;
-    const process = invocation.process as number; // it is a client's
+    const process = invocation.process as number; // clients have numeric processes
     const end = output === undefined ? Infinity : completion!.index;
     const float = FLOATS * at;
     floats[float + CALL] = id;
@@ -191,7 +190,7 @@ export class RecordedOperations {
     return (bare[on] ??= this.#reader.inputOf({ f, key, process }));
   }
 
-  /** `id`: index of an invocation. */
+  /** `id` is the index of an invocation. */
   find(id: number): Operation<Input, Output> & Moment {
     for (let i = 0; i < this.#length; i++) {
       const { floats, ints } = this.#chunks[Math.floor(i / CHUNK)]!;

@@ -1,11 +1,11 @@
 /**
- * Is the output of every job what one sequential run of it gives, byte for byte, each partition there once
- * and each task counted once? Whatever is said of a job at any time has to be that: an output never changes.
- * And a job that was run to its end is there from then on.
+ * Checks that the output of every job equals that of a sequential run byte for byte, with each partition present once
+ * and each task counted once. Every result of a job must match, because outputs never change, and a completed job must
+ * never disappear.
  *
- * Functions: `run` and `run-module` with the job, whose answer is its result; `output`, whose answer is the
- * result or null for no such job; `sequential` with the job, whose answer is what the result has to be. Keys
- * are jobs. `details`: `MapReduceDetails`.
+ * Functions: `run` and `run-module` take the job and return its result; `output` returns the result, or null if there
+ * is no such job; `sequential` takes the job and returns the expected result. Keys are jobs. `details`:
+ * `MapReduceDetails`.
  */
 import type { Json, Op } from '../../history/op.ts';
 import { counted } from '../listed.ts';
@@ -15,12 +15,12 @@ import { NotUnderstood, Objects, type Judgement, type ObjectJudge } from '../obj
 export const MAPREDUCE_FUNCTIONS = ['run', 'run-module', 'output', 'sequential'] as const;
 
 export type MapReduceDetails = {
-  /** Of this job: runs that were answered, outputs that were read. */
+  /** The numbers of successful runs and output reads of this job. */
   readonly runs: number;
   readonly outputs: number;
-  /** The job; null where none was asked for. */
+  /** The job, or null if none was submitted. */
   readonly job: Json;
-  /** What is wrong, and the indices of the completions that show it. */
+  /** Each violation, with the indices of the completions that show it. */
   readonly violations: readonly { readonly what: string; readonly ops: readonly number[] }[];
 };
 
@@ -32,10 +32,10 @@ export function mapreduceOutput(): Objects {
   });
 }
 
-/** An answer about the job. */
+/** A response about the job. */
 interface Said {
   readonly by: 'run' | 'output';
-  /** Null: there is no such job. */
+  /** Null if there is no such job. */
   readonly result: Result | null;
   readonly invoked: number;
   readonly completed: number;
@@ -43,10 +43,10 @@ interface Said {
 
 class JobJudge implements ObjectJudge<MapReduceDetails> {
   readonly #said: Said[] = [];
-  /** As JSON: every job that was asked for under this key, and what it has to give. */
+  /** The jobs submitted under this key and their expected results, keyed by the job's JSON. */
   readonly #asked = new Map<string, Json>();
   readonly #expected = new Map<string, Result>();
-  /** Index of the first invocation of a run, and how many may have been heard of. */
+  /** The index of the first invocation of a run, followed by the counts of refused runs and of all runs. */
   #firstRun = Infinity;
   #refused = 0;
   #runs = 0;
@@ -102,7 +102,7 @@ class JobJudge implements ObjectJudge<MapReduceDetails> {
     return { verdict: 'valid', summary, details };
   }
 
-  /** A job that was never asked for, or whose requests were all certainly refused. */
+  /** Finds outputs of a job that was not yet submitted, or whose submissions all definitely failed. */
   #fromNowhere(): MapReduceDetails['violations'] {
     const isRefused = this.#refused === this.#runs;
     return this.#said.flatMap(({ by, result, completed }) => {
@@ -113,7 +113,7 @@ class JobJudge implements ObjectJudge<MapReduceDetails> {
     });
   }
 
-  /** A job that was over once, and is not there later. */
+  /** Finds reads that miss a job after it had completed. */
   #lost(): MapReduceDetails['violations'] {
     const over = this.#said.find(({ result }) => result !== null);
     if (over === undefined) return [];
@@ -126,7 +126,7 @@ class JobJudge implements ObjectJudge<MapReduceDetails> {
   #wrong(): MapReduceDetails['violations'] {
     const [expected] = [...this.#asked.keys()].map((asked) => this.#expected.get(asked));
     if (expected === undefined || this.#asked.size > 1) return [];
-    // An output has the text and shows more.
+    // Report outputs first, because they include the text and give a better message.
     const said = [...this.#said].sort((a, b) => Number(a.by === 'run') - Number(b.by === 'run'));
     return said.flatMap(({ by, result, completed }) => {
       const what = result === null ? undefined : difference(result, expected);

@@ -1,7 +1,4 @@
-/**
- * What became of a job of MapReduce, as `run`, `output` and `sequential` answer it, and in what two results
- * of one job differ.
- */
+/** Parses and compares the MapReduce results that `run`, `output` and `sequential` return. */
 import { isObject } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
 
@@ -9,7 +6,7 @@ export interface Part {
   readonly partition: number;
   readonly length: number;
   readonly crc: number;
-  /** Left out by `run`, and where it is long. */
+  /** Omitted by `run`, and for long outputs. */
   readonly text: string | undefined;
 }
 
@@ -22,7 +19,7 @@ export type Result =
   /** The job's own code threw. */
   | { readonly kind: 'failed'; readonly why: string };
 
-/** Undefined when it is none. */
+/** Returns undefined if `json` is not a valid result. */
 export function parseResult(json: Json | undefined): Result | undefined {
   if (!isObject(json)) return undefined;
   const { failed, parts: list, counters } = json;
@@ -35,7 +32,7 @@ export function parseResult(json: Json | undefined): Result | undefined {
   return { kind: 'output', parts, counters: { lines, pairs, keys, out } };
 }
 
-/** In what `found` is not what the sequential run gave; undefined when in nothing. */
+/** Describes how `found` differs from the sequential result, or returns undefined if they match. */
 export function difference(found: Result, sequential: Result): string | undefined {
   if (sequential.kind === 'failed') {
     return found.kind === 'failed' ? undefined : `has an output, though the job fails: ${sequential.why}`;
@@ -48,7 +45,7 @@ export function difference(found: Result, sequential: Result): string | undefine
 
 type Output = Extract<Result, { kind: 'output' }>;
 
-/** Every partition once, and no other. */
+/** Checks that each expected partition appears exactly once, and no other. */
 function partitionTrouble({ parts }: Output, { parts: expected }: Output): string | undefined {
   for (const { partition } of expected) {
     const times = parts.filter((part) => part.partition === partition).length;
@@ -75,11 +72,11 @@ function counterTrouble({ counters }: Output, { counters: expected }: Output): s
   return wrong && `counted ${counters[wrong]} ${wrong}, the sequential run ${expected[wrong]}`;
 }
 
-/** Where two texts differ first. */
+/** Describes the first line on which two strings differ. */
 function firstLine(found: string, expected: string): string {
   const [one, other] = [found.split('\n'), expected.split('\n')];
   const at = one.findIndex((line, index) => line !== other[index]);
-  // Of two that differ, one may be the beginning of the other.
+  // One string may be a prefix of the other.
   const line = at < 0 ? one.length : at;
   return `line ${line + 1}: ${shown(one[line])} instead of ${shown(other[line])}`;
 }

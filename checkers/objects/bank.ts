@@ -13,17 +13,17 @@ import { NotUnderstood, Objects, type Judgement, type ObjectJudge } from './obje
 export const BANK_FUNCTIONS = ['transfer', 'read'] as const;
 
 export type BankDetails = {
-  /** Those that succeeded. */
+  /** The number of successful transfers. */
   readonly transfers: number;
   readonly reads: number;
-  /** The first read that was answered; null where none was. */
+  /** The first successful read, or null. */
   readonly first: BankRead | null;
-  /** Reads of another total, in order of their completions. */
+  /** Reads with a different total, in completion order. */
   readonly errors: Listed<BankRead>;
 };
 
 export type BankRead = {
-  /** Indices of the read. */
+  /** The op indices of the read's invocation and completion. */
   readonly invoked: number;
   readonly completed: number;
   readonly total: number;
@@ -47,7 +47,7 @@ class BankJudge implements ObjectJudge<BankDetails> {
   }
 
   invoked(): void {
-    // What is asked says nothing of the total.
+    // Invocations carry no information about the total.
   }
 
   completed(invocation: Op, completion: Op): void {

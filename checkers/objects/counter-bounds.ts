@@ -1,22 +1,20 @@
 /**
- * A counter is the sum of what was added to it: could each read have seen what it says? Semantics of
- * Jepsen's `counter`, with decrements.
+ * Checks that each read of a counter is within the possible bounds. Follows Jepsen's `counter`, extended to decrements.
  *
- * At any moment the sum is at least that of what was surely added and of the decrements that may have
- * been, and at most that of what surely was subtracted and of the increments that may have been. An add
- * is sure once it succeeded; it may be from its invocation on, until it fails, and for ever if its
- * outcome is unknown. One that failed never was. A read may show what the sum was at any moment between
- * its invocation and its completion:
+ * The lower bound is the sum of definite adds and possible decrements, and the upper bound is the sum of definite adds
+ * and possible increments. An add is possible from its invocation, and definite once it succeeds. An add of unknown
+ * outcome stays possible forever, and a failed add never counts. A read may return the sum at any moment between its
+ * invocation and its completion:
  *
- *     add 5   |-----|          the read must be 0 to 5, since the increment was sure before the
- *     add -3          |----|   decrement was invoked: at no moment could the sum be below 0
- *     read     |-----------|
+ *     add 5  |-----|            the read must be 0 to 5, since the increment was definite before
+ *     add -3          |----|    the decrement was invoked: the sum could never be below 0
+ *     read      |-----------|
  *
- * Necessary, not sufficient: reads are judged one by one, not against each other, and a sum between the
- * bounds need not be one of some of the adds.
+ * The condition is necessary but not sufficient: reads are not compared with each other, and a value within the bounds
+ * need not be the sum of any subset of the adds.
  *
- * Holds all operations, a few numbers each. Functions: `add` with an integer, `read` whose answer is one.
- * `details`: `CounterDetails`.
+ * Stores a few numbers per operation. Functions: `add` takes an integer, `read` returns one. `details`:
+ * `CounterDetails`.
  */
 import type { Op, ProcessId } from '../../history/op.ts';
 import { counted, listed, type Listed } from '../listed.ts';
@@ -25,21 +23,21 @@ import { NotUnderstood, Objects, type Judgement, type ObjectJudge } from './obje
 export const COUNTER_FUNCTIONS = ['add', 'read'] as const;
 
 export interface CounterOptions {
-  /** What it is before anything was added. Default: 0. */
+  /** The initial value. Defaults to 0. */
   readonly initial?: number;
 }
 
 export type CounterDetails = {
   readonly adds: number;
   readonly reads: number;
-  /** Reads of what the counter can't have been, in order of their completions. */
+  /** Reads outside their bounds, in completion order. */
   readonly errors: Listed<ReadBounds>;
-  /** What it may be after all. */
+  /** The bounds at the end of the history. */
   readonly final: { readonly lower: number; readonly upper: number };
 };
 
 export type ReadBounds = {
-  /** Indices of the read. */
+  /** The op indices of the read's invocation and completion. */
   readonly invoked: number;
   readonly completed: number;
   readonly lower: number;
@@ -64,11 +62,11 @@ interface Add {
 interface Read {
   readonly kind: 'read';
   readonly invoked: number;
-  /** Undefined unless it succeeded. */
+  /** Undefined unless the read succeeded. */
   answer: { readonly completed: number; readonly value: number } | undefined;
 }
 
-/** What changes the bounds, or whom they apply to. */
+/** The start or end of an add or a read. */
 interface Event {
   readonly end: 'begins' | 'ends';
   readonly of: Add | Read;
@@ -77,7 +75,7 @@ interface Event {
 class CounterJudge implements ObjectJudge<CounterDetails> {
   readonly #initial: number;
   readonly #open = new Map<ProcessId, Add | Read>();
-  /** In the order of the history. Whether an add fails is known only later: bounds are drawn at the end. */
+  /** In history order. Bounds are computed at the end, because an add's failure is known only later. */
   readonly #events: Event[] = [];
 
   constructor({ initial = 0 }: CounterOptions) {
@@ -137,7 +135,7 @@ class CounterJudge implements ObjectJudge<CounterDetails> {
   }
 }
 
-/** What the counter may be now, and may have been while each open read was under way. */
+/** The current bounds of the counter, and the widest bounds during each pending read. */
 class Bounds {
   lower: number;
   upper: number;
@@ -149,7 +147,7 @@ class Bounds {
     this.upper = initial;
   }
 
-  /** `begins`: from now on it may have been added; `ends`: it surely was. */
+  /** An add becomes possible at `begins` and definite at `ends`. */
   add(end: Event['end'], delta: number): void {
     if ((end === 'begins') === delta > 0) this.upper += delta;
     else this.lower += delta;

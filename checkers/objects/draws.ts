@@ -1,20 +1,19 @@
 /**
- * Are tokens that the system draws distinct, and does every read see the one drawn last? A draw puts a
- * token into a register that only its answer tells; so with every answer known, this is linearizability of a
- * register to which each draw writes what it answered.
+ * Checks that the tokens drawn by the system are distinct and that every read sees the latest one. A draw stores a
+ * token in a register and returns it. If all results are known, this is linearizability of a register to which each
+ * draw writes its result.
  *
- * A draw of unknown outcome may have put in a token that only reads show. Which of several such draws a
- * token is from can be chosen without loss: in order of their invocations, for tokens in order of the end of
- * the first read that shows them. For let two of them be the other way round in some legal order: a is
- * invoked before b, and r, the first end of a read of b's token, comes before s, that of a's. If a takes
- * effect after b is invoked the two may change names as they stand. Otherwise it does so before b is
- * invoked, and so before b takes effect, which is before r, which is before s: every read of a's token
- * ends after b took effect, and those that took effect before b can do so just before it instead, a along
- * with them, since they are still under way then. Then the two may change names. A draw whose token neither
- * its answer nor a read shows is taken to have had no effect: the other operations are as legal without it.
+ * A draw of unknown outcome may have stored a token that only reads reveal. Without loss of generality, such draws, in
+ * invocation order, are matched with the tokens in the order in which a read of each first completes. Proof: suppose a
+ * legal order has two of them reversed. Draw a is invoked before draw b, but r, the first completion of a read of b's
+ * token, precedes s, that of a's token. If a takes effect after b is invoked, the two can simply be swapped. Otherwise
+ * a takes effect before b is invoked, hence before b takes effect, before r, and before s. Every read of a's token then
+ * completes after b takes effect, so a and those of its reads that took effect before b can move to just before b, when
+ * those reads are still pending. Then the two can be swapped. A draw whose token appears in no result is assumed to
+ * have had no effect, since the other operations remain legal without it.
  *
- * Holds the history. Functions: `draw`, whose answer is the token, and `read`. `details`: those of
- * `linearizable`, in terms of a register where what is drawn is written; null where it did not come to that.
+ * Holds the history in memory. Functions: `draw` returns the token, and `read`. `details`: those of `linearizable` with
+ * draws as writes, or null if that check was not reached.
  */
 import { register } from 'porcupine-ts';
 import { formatValue } from '../../history/notation.ts';
@@ -27,10 +26,10 @@ import type { Checker, CheckResult, Verdict } from '../types.ts';
 
 export const DRAWS_FUNCTIONS = ['read', 'draw'] as const;
 
-/** One key's draws, and the tokens that its reads showed. */
+/** A key's draws of unknown outcome, and the tokens that its reads returned. */
 interface Key {
   readonly unknown: Op[];
-  /** By the token's identity: the first completion of a read that showed it. */
+  /** Maps a token's identity to the completion of the first read that returned the token. */
   readonly shown: Map<string | number, Op>;
 }
 
@@ -39,13 +38,13 @@ export class Draws implements Checker {
   readonly #pairing = new Pairing();
   readonly #history: Op[] = [];
   readonly #keys = new Map<string, Key>();
-  /** By the token's identity: the draw that was answered with it. */
+  /** Maps a token's identity to the completion of the draw that returned the token. */
   readonly #drawn = new Map<string | number, Op>();
-  /** By the index of a draw's invocation: the token that it put in, where its answer or a read shows it. */
+  /** Maps a draw's invocation index to its token, if a result reveals the token. */
   readonly #tokens = new Map<number, Json>();
-  /** By the index of a draw's completion: that of its invocation. */
+  /** Maps a draw's completion index to its invocation index. */
   readonly #invocations = new Map<number, number>();
-  /** Why nothing can be said of the whole history. */
+  /** The reason why the history cannot be checked. */
   #unreadable: string | undefined;
   #violation: string | undefined;
 
@@ -113,7 +112,7 @@ export class Draws implements Checker {
     return found;
   }
 
-  /** Each token that was shown and is no known draw's: to a draw of unknown outcome. */
+  /** Assigns each token that was read, but that no draw returned, to a draw of unknown outcome. */
   #attribute(name: string, { unknown, shown }: Key): void {
     const invocations = unknown.sort((a, b) => a.index - b.index);
     let next = 0;
@@ -138,7 +137,7 @@ export class Draws implements Checker {
     this.#violation ??= `${formatValue(read.value ?? null)}, read in op ${read.index}, ${what}`;
   }
 
-  /** The op in terms of a register; undefined where it says nothing. */
+  /** Converts a draw to a register write. Returns undefined for a draw without a known token. */
   #asRegister(op: Op): Op | undefined {
     if (op.f !== 'draw') return op;
     const token = this.#tokens.get(this.#invocations.get(op.index) ?? op.index);

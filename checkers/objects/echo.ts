@@ -1,4 +1,4 @@
-/** Is each answer what was said? Function: `echo`. `details`: `EchoDetails`. */
+/** Checks that each response equals its request. Function: `echo`. `details`: `EchoDetails`. */
 import { formatValue } from '../../history/notation.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { identity } from '../identity.ts';
@@ -27,7 +27,7 @@ class EchoJudge implements ObjectJudge<EchoDetails> {
   #answered = 0;
 
   invoked(): void {
-    // What was said counts once it is answered.
+    // Requests are checked on completion.
   }
 
   completed(invocation: Op, completion: Op): void {

@@ -18,9 +18,9 @@ import { setFull, stabilitySummary, type SetFullDetails } from './set-full.ts';
 
 export type LostElement = {
   readonly element: Json;
-  /** Whose last read lacks it. */
+  /** The nodes whose last read lacks the element. */
   readonly missing: readonly string[];
-  /** Index and time (ns) of the acknowledgement, and who gave it; null where it was never acknowledged. */
+  /** The index, time (ns) and node of the acknowledgement, or null if the add was never acknowledged. */
   readonly acknowledged: {
     readonly index: number;
     readonly time: number;
@@ -32,9 +32,9 @@ export type EverywhereDetails = {
   readonly nodes: readonly string[];
   readonly acknowledged: number;
   readonly lost: Listed<LostElement>;
-  /** From when it was known until every read had it, ms; of those that arrived. */
+  /** For stable elements, the time in ms from being known until every read contained the element. */
   readonly latency: Quantiles | null;
-  /** Elements that some read names more than once. */
+  /** The number of elements that appear more than once in some read. */
   readonly duplicated: number;
 };
 
@@ -42,7 +42,7 @@ export class Everywhere implements Checker {
   readonly #set = setFull();
   readonly #adding = new Map<ProcessId, Json>();
   readonly #known = new Map<number | string, LostElement>();
-  /** What each node's last read after the heal has. */
+  /** The elements in each node's final read. */
   readonly #last = new Map<string, ReadonlySet<number | string>>();
   readonly #finalReads = new FinalReads();
 

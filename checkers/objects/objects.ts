@@ -1,12 +1,11 @@
 /**
- * A checker of many objects of one kind: a set, a queue, a counter for each key. Pairs the ops, shows each
- * object's to a judge of its own, and composes what they find. Sound for what can be judged object by
- * object; sequential consistency, say, can't.
+ * A checker for independent objects of one kind, such as one set, queue or counter per key. Pairs the ops, passes them
+ * to one `ObjectJudge` per key, and combines the results. Sound only for properties that can be checked per object,
+ * which excludes sequential consistency.
  *
- * An op that the judge has no word for may do anything to the object, so nothing can be concluded:
- * `unknown`, as for a malformed history.
+ * An unsupported op could have any effect, so it makes the verdict `unknown`, as a malformed history does.
  *
- * `details`: `ObjectsDetails` of the judge's own details; null where the history could not be read.
+ * `details`: `ObjectsDetails` with each object's details, or null if the history could not be read.
  */
 import type { Json, Op } from '../../history/op.ts';
 import { MalformedHistoryError, Pairing } from '../pairing.ts';
@@ -18,28 +17,28 @@ export interface Judgement<Details extends Json = Json> {
   readonly details: Details;
 }
 
-/** Judges one object. It is told of each operation of it twice, in the order of the history. */
+/** Checks one object. Receives the invocation and the completion of each of its operations, in history order. */
 export interface ObjectJudge<Details extends Json = Json> {
   invoked(invocation: Op): void;
-  /** What stays open is never completed: as good as `info`. */
+  /** Not called for an operation that never completes, which is equivalent to `info`. */
   completed(invocation: Op, completion: Op): void;
-  /** `finalReads`: index of the runner's mark, undefined in a history without. Called once, at the end. */
+  /** Called once, at the end. `finalReads` is the index of the final-reads marker, if the history has one. */
   finish(finalReads: number | undefined): Judgement<Details>;
 }
 
 export type ObjectsDetails<Details extends Json = Json> = {
-  /** Those that are not valid first. */
+  /** Sorted with the worst verdicts first. */
   readonly objects: readonly {
-    /** '' where ops have none. */
+    /** '' for ops without a key. */
     readonly key: string;
     readonly verdict: Verdict;
     readonly summary: string;
-    /** Null where an op of this object was not understood. */
+    /** Null if an op of this object was not understood. */
     readonly details: Details | null;
   }[];
 };
 
-/** An op of the history that means nothing to the judge: a sum that is no number, say. */
+/** An op that the checker cannot interpret, such as a sum that is not a number. */
 export class NotUnderstood extends Error {
   constructor({ index, f }: Op, expectation: string) {
     super(`op ${index} (line ${index + 1} of the history), ${f}: ${expectation}`);
@@ -65,7 +64,7 @@ export class Objects implements Checker {
   readonly #pairing = new Pairing();
   readonly #objects = new Map<string, Judged>();
   #finalReads: number | undefined;
-  /** Why nothing can be said of the whole history. */
+  /** The reason why the history cannot be checked. */
   #unreadable: string | undefined;
 
   constructor(kind: ObjectKind) {
@@ -133,7 +132,7 @@ function notUnderstood(misfit: NotUnderstood): { verdict: Verdict; summary: stri
   return { verdict: 'unknown', summary: misfit.message, details: null };
 }
 
-/** Of the worst, and how many more there are of its verdict. */
+/** Returns the summary of the worst object, with the number of other objects that share its verdict. */
 function summaryOf(objects: ObjectsDetails['objects']): string {
   const { key, verdict, summary } = objects[0]!;
   const named = key === '' ? summary : `${JSON.stringify(key)}: ${summary}`;

@@ -1,17 +1,17 @@
-/** All that a counter can come to: everything that was surely added, and any of what may have been. */
+/** The possible values of a counter: the sum of all acknowledged adds and any subset of those of unknown outcome. */
 import type { OpType } from '../../history/op.ts';
 
-/** More different sums than these are not told apart: then all between the least and the greatest count. */
+/** Beyond this many distinct sums, every integer between the minimum and the maximum is accepted. */
 const MOST = 100_000;
 
 export class PossibleSums {
   #sure = 0;
-  /** What the doubtful ones add to that. */
+  /** The subset sums of the adds of unknown outcome. */
   #doubtful: ReadonlySet<number> = new Set([0]);
   #range = { least: 0, greatest: 0 };
   #isExact = true;
 
-  /** `outcome`: of the addition; one that never completed is `info`. */
+  /** Pass `info` as the `outcome` of an add that never completed. */
   add(delta: number, outcome: OpType): void {
     if (outcome === 'ok') this.#sure += delta;
     if (outcome !== 'info' || delta === 0) return;
@@ -29,7 +29,7 @@ export class PossibleSums {
     return Number.isInteger(sum) && doubt >= this.#range.least && doubt <= this.#range.greatest;
   }
 
-  /** What was surely added. */
+  /** The sum of the acknowledged adds. */
   get sure(): number {
     return this.#sure;
   }

@@ -1,4 +1,4 @@
-/** Where most of many numbers lie. Exact: of all numbers, sorted. */
+/** Exact quantiles, computed by sorting all values. */
 
 export type Quantiles = {
   readonly p50: number;
@@ -7,12 +7,12 @@ export type Quantiles = {
   readonly max: number;
 };
 
-/** Null of none. */
+/** Returns null for an empty array. */
 export function quantiles(numbers: readonly number[]): Quantiles | null {
   const sorted = Float64Array.from(numbers).sort();
   const max = sorted.at(-1);
   if (max === undefined) return null;
-  // The smallest number that so many of all are not above.
+  // The nearest-rank quantile.
   const at = (share: number): number => sorted[Math.max(0, Math.ceil(share * sorted.length) - 1)]!;
   return { p50: at(0.5), p95: at(0.95), p99: at(0.99), max };
 }

@@ -1,25 +1,23 @@
-/**
- * The elements of a set, and what clients asked of each: which adds there were, and how they ended.
- */
+/** Tracks the elements of a set and the outcomes of their adds. */
 import { isList } from '../../history/json.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { identity } from '../identity.ts';
 import { NotUnderstood } from './objects.ts';
 
-/** By indices of the history. */
+/** An add, with the indices of its ops. */
 interface Add {
   readonly invoked: number;
-  /** Infinity while it is open, and for ever if its outcome is unknown. */
+  /** Infinity while the add is pending or if its outcome is unknown. */
   completed: number;
   failed: boolean;
 }
 
 /**
- *  - `added`      an add of it succeeded;
- *  - `recovered`  of its adds none is known to have succeeded, and one may have;
- *  - `refused`    every add of it failed;
- *  - `early`      every add of it that did not fail was invoked after it had been seen;
- *  - `phantom`    there was no add of it.
+ * - `added`: an add of the element succeeded.
+ * - `recovered`: no add is known to have succeeded, but one may have.
+ * - `refused`: every add invoked before the element was seen failed.
+ * - `early`: the element was seen before any add of it was invoked.
+ * - `phantom`: the element was never added.
  */
 export type Provenance = 'added' | 'recovered' | 'refused' | 'early' | 'phantom';
 
@@ -46,12 +44,12 @@ export class Element {
     return this.#adds.length > 0;
   }
 
-  /** Index of the first invocation that may have added it; Infinity if there is none. */
+  /** The invocation index of the first add that did not fail, or Infinity. */
   get mayBeFrom(): number {
     return this.#adds.reduce((min, { invoked, failed }) => (failed ? min : Math.min(min, invoked)), Infinity);
   }
 
-  /** Index of the first completion that says it was added; Infinity if there is none. */
+  /** The completion index of the first successful add, or Infinity. */
   get mustBeFrom(): number {
     return this.#adds.reduce(
       (min, { completed, failed }) => (failed ? min : Math.min(min, completed)),
@@ -59,12 +57,12 @@ export class Element {
     );
   }
 
-  /** Indices of the invocations. */
+  /** The invocation indices of the adds. */
   get adds(): readonly number[] {
     return this.#adds.map(({ invoked }) => invoked);
   }
 
-  /** Where it is from, when a read that completed at `seen` has it. */
+  /** Classifies the element, given that a read that completed at index `seen` contains it. */
   provenance(seen: number): Provenance {
     if (!this.wasAskedFor) return 'phantom';
     if (this.mayBeFrom > seen) return this.#adds.some(({ invoked }) => invoked < seen) ? 'refused' : 'early';
@@ -72,7 +70,7 @@ export class Element {
   }
 }
 
-/** By value; `make` makes those that are new. */
+/** Elements by value. `make` creates new elements. */
 export class Elements<E extends Element> {
   readonly #elements = new Map<number | string, E>();
   readonly #make: (value: Json) => E;
@@ -96,14 +94,14 @@ export class Elements<E extends Element> {
     return element;
   }
 
-  /** Of an add. Throws `NotUnderstood` if it says not what it adds. */
+  /** Returns the element of an add. Throws `NotUnderstood` if the add has no value. */
   added(invocation: Op): E {
     if (invocation.value === undefined) throw new NotUnderstood(invocation, 'expected an element');
     return this.of(invocation.value);
   }
 }
 
-/** What a read saw. Throws `NotUnderstood` if it is no list. */
+/** Returns the elements of a read. Throws `NotUnderstood` if the result is not an array. */
 export function contentOf(read: Op): readonly Json[] {
   if (!isList(read.value)) throw new NotUnderstood(read, 'expected the list of all elements');
   return read.value;

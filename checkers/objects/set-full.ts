@@ -1,28 +1,26 @@
 /**
- * A set that is added to and read again and again: what became of each element? Semantics of Jepsen's
- * `set-full`.
+ * Checks each element of a set that is added to and read repeatedly. Follows Jepsen's `set-full`.
  *
- * A read that was invoked is before another that was invoked later. Of an element,
+ * Reads are ordered by invocation. For each element:
  *
- *  - *known* is the completion of its add, or of the first read that has it, whichever is earlier;
- *  - *last present* and *last absent* are the last reads with and without it;
- *  - *stable* is an element whose last present is after its last absent: from then on it was always seen;
- *  - *stale* is a stable one whose last absent was invoked after it was known, so long after as its
- *    *latency*;
- *  - *lost* is one whose last absent is after its last present, and was invoked after it was known; its
- *    latency is from when it was known until it was seen last, 0 if it never was;
- *  - *never read* are all others: no read tells whether they are there.
+ * - *known* is the completion of its add or of the first read that contains it, whichever is earlier.
+ * - *last present* and *last absent* are the last reads with and without it.
+ * - It is *stable* if last present follows last absent.
+ * - It is *stale* if it is stable and last absent was invoked after known. That delay is its *latency*.
+ * - It is *lost* if last absent follows last present and was invoked after known. Its latency is the time from
+ *   known to last present, or 0 if it was never seen.
+ * - Otherwise it is *never read*: no read shows whether it is in the set.
  *
- * In reads there may also be elements that are *recovered* (no add is known to have succeeded, but one may
- * have), *refused* (every add of it failed; as in `set.ts`), *early* (seen before an add was invoked),
- * *phantom* (never added), or *duplicated* (more than once in a read).
+ * Reads may also contain elements that are *recovered* (no add is known to have succeeded, but one may have), *refused*
+ * (every add failed, as in `set.ts`), *early* (seen before an add was invoked), *phantom* (never added) or *duplicated*
+ * (more than once in a read).
  *
- * Invalid are lost, phantom, early, duplicated and refused elements. With `linearizable`, stale ones too
- * and whatever else no order of the operations explains: exact, see `set-order.ts`. Without, stale reads
- * are only reported. With nothing stable nothing was shown: unknown.
+ * Lost, phantom, early, duplicated and refused elements are violations. With `linearizable`, so are stale elements and
+ * any other non-linearizable order (an exact check, see `set-order.ts`); otherwise stale reads are only reported. If no
+ * element is stable, the verdict is unknown.
  *
- * Holds something for each element, none of the reads. Functions: `add` with the element, `read` whose
- * answer is the list of all. `details`: `SetFullDetails`.
+ * Stores state per element, but not the contents of reads. Functions: `add` takes the element, `read` returns all
+ * elements. `details`: `SetFullDetails`.
  */
 import { formatValue } from '../../history/notation.ts';
 import type { Json, Op } from '../../history/op.ts';
@@ -35,7 +33,7 @@ import { outcomeOf, timeline, type Moment, type Outcome, type Timeline } from '.
 import { SET_FUNCTIONS, type SetOptions } from './set.ts';
 
 export interface SetFullOptions extends SetOptions {
-  /** Each read must show what was known when it was invoked. Default: false. */
+  /** Requires each read to contain every element known at its invocation. Defaults to false. */
   readonly linearizable?: boolean;
 }
 
@@ -46,7 +44,7 @@ export type ElementDetails = {
   readonly known: Moment | null;
   readonly lastPresent: Moment | null;
   readonly lastAbsent: Moment | null;
-  /** Milliseconds; null where it is neither stale nor lost. */
+  /** Milliseconds, or null if the element is neither stale nor lost. */
   readonly latency: number | null;
 };
 
@@ -57,21 +55,21 @@ export type SetFullDetails = {
   readonly reads: number;
   readonly stable: number;
   readonly neverRead: number;
-  /** Never read, though an add succeeded. */
+  /** The number of acknowledged elements that were never read. */
   readonly unproven: number;
-  /** Those with the greatest latency first. */
+  /** Sorted by latency, highest first. */
   readonly stale: Listed<ElementDetails>;
   readonly lost: Listed<ElementDetails>;
   readonly recovered: Listed<ElementDetails>;
   readonly refused: Listed<ElementDetails>;
   readonly early: Listed<ElementDetails>;
   readonly phantom: Listed<ElementDetails>;
-  /** With how often at most in one read. */
+  /** `times` is the highest number of occurrences in one read. */
   readonly duplicated: Listed<{ readonly element: Json; readonly times: number }>;
-  /** Of all stable elements, 0 for those that were never stale; milliseconds. */
+  /** The latency in ms of all stable elements, counting 0 for those that were never stale. */
   readonly stableLatency: Quantiles | null;
   readonly lostLatency: Quantiles | null;
-  /** Where `linearizable` was asked for: two operations that no order reconciles. */
+  /** With `linearizable`, two operations that cannot be ordered consistently. */
   readonly order: OrderViolation | null;
 };
 
@@ -83,11 +81,11 @@ export function setFull(options: SetFullOptions = {}): Objects {
   });
 }
 
-/** What is known of an element is kept with it: reads name all of them again and again. */
+/** Stores the state on the element itself, because every read lists all elements again. */
 class SeenElement extends Element implements Leveled {
   readonly line = timeline();
   level = Infinity;
-  /** Number of the last read that has it, and how often. */
+  /** The number of the last read that contained the element, and the occurrences in that read. */
   read = 0;
   times = 0;
 }
@@ -96,7 +94,7 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
   readonly #options: SetFullOptions;
   readonly #elements = new Elements((value) => new SeenElement(value));
   readonly #order: SetOrder | undefined;
-  /** With how often at most in one read. */
+  /** Maps an element to its highest number of occurrences in one read. */
   readonly #duplicates = new Map<SeenElement, number>();
   #reads = 0;
 
@@ -200,7 +198,7 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
     const found = Object.entries(kinds).flatMap(([kind, { count, first }]) =>
       count === 0 ? [] : [`${counted(count, `${kind} element`)} (${formatValue(first[0]!.element)})`],
     );
-    // What is lost or stale is out of order as well, and better said so.
+    // Lost and stale elements also violate the order, but their own messages are clearer.
     if (found.length === 0 && order) found.push(`not linearizable: ${describeOrder(order)}`);
     return found;
   }
@@ -233,13 +231,16 @@ function show({ element, outcome }: Judged): ElementDetails {
   };
 }
 
-/** `undefined` of an element that was never seen. */
+/** Returns undefined if the element was never seen. */
 function provenanceOf({ element }: Judged): Provenance | undefined {
   const seen = element.line.firstSeen;
   return seen === undefined ? undefined : element.provenance(seen);
 }
 
-/** What surely took no effect, and is not there, is of no interest to the order. */
+/**
+ * Yields the add intervals for the order check. Skips elements whose adds all failed, and elements that were neither
+ * acknowledged nor seen.
+ */
 function* mayBeAdds(judged: readonly Judged[]): Generator<readonly [Leveled, Interval]> {
   for (const { element } of judged) {
     const [invoked, completed] = [element.mayBeFrom, element.mustBeFrom];

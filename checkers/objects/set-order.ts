@@ -1,19 +1,18 @@
 /**
- * Is a set that only grows linearizable? Decides it in O(n log n) and without search.
+ * Decides whether a grow-only set is linearizable, in O(n log n) and without search.
  *
- * Reads of a set that only grows contain one another: by their sizes they form a chain. Each element
- * joins the chain with the smallest read that has it, so all operations get a place: between two
- * neighbours of the chain the adds of what the greater has more, in any order; adds of what no read has
- * come last. Any linearization has this order, and an order within a place is free. So the set is
- * linearizable exactly when the reads form a chain and no operation was over before another, of an
- * earlier place, was invoked:
+ * The reads of a grow-only set must form a chain by inclusion, ordered by size. Each element joins the chain at the
+ * smallest read that contains it, which gives every operation a position: between two neighboring reads come the adds
+ * of their difference, and adds of unread elements come last. Every linearization has this order, and the order within
+ * a position is free. The set is therefore linearizable if and only if the reads form a chain and no operation
+ * completed before an operation of an earlier position was invoked:
  *
- *     add 1   |---|                       1 was added before 2, and a read has 2 and not 1: all three
- *     add 2          |---|                of them overlap with the read, and no two of them alone show
- *     read {2}  |-----------|             that anything is wrong
+ *     add 1     |---|             1 was added before 2, but the read has 2 and not 1.
+ *     add 2           |---|       Both adds overlap with the read, so no two of the
+ *     read {2}  |-----------|     three operations alone show the violation.
  *
- * Of an element that was added more than once, the first invocation and the first completion are taken:
- * what is found is a violation all the same, but one may be missed.
+ * For an element that was added more than once, the first invocation and the first completion are used. A reported
+ * violation is still real, but a violation may be missed.
  */
 import type { Op } from '../../history/op.ts';
 
@@ -32,24 +31,24 @@ export type OrderViolation =
   | { readonly kind: 'incomparable'; readonly reads: readonly [number, number] }
   | {
       readonly kind: 'reversed';
-      /** This one was over before the other was invoked, and yet must come after it. */
+      /** `first` completed before `second` was invoked, but must be ordered after `second`. */
       readonly first: number;
       readonly second: number;
     };
 
 export interface Leveled {
-  /** Size of the smallest read of the chain that has it; Infinity until there is one. */
+  /** The size of the smallest read that contains the element, or Infinity if there is none yet. */
   level: number;
 }
 
 export class SetOrder {
-  /** Of the chain's reads, ascending, and one read of each. */
+  /** The sizes of the chain's reads in ascending order, and one read of each size. */
   readonly #sizes: number[] = [];
   readonly #readOf = new Map<number, number>();
   readonly #reads: Placed[] = [];
   #violation: OrderViolation | undefined;
 
-  /** A read, and its elements, each once. */
+  /** Adds a read. `elements` must have no duplicates. */
   read(invocation: Op, completion: Op, elements: readonly Leveled[]): void {
     if (this.#violation) return;
     const size = elements.length;
@@ -78,14 +77,14 @@ export class SetOrder {
     this.#readOf.set(size, invocation.index);
   }
 
-  /** `adds`: what may have put each element there; none of what surely did not. */
+  /** `adds` has the interval in which each element may have been added, excluding failed adds. */
   violation(adds: Iterable<readonly [Leveled, Interval]>): OrderViolation | undefined {
     if (this.#violation) return this.#violation;
     const placed = [...this.#reads];
     for (const [{ level }, interval] of adds) {
       placed.push({ ...interval, place: 2 * level - 1 });
     }
-    // From the last place to the first; the earliest completion of what comes in later places.
+    // Scan from the last position to the first, tracking the earliest completion in later positions.
     placed.sort((a, b) => (a.place === b.place ? 0 : b.place - a.place));
     let later: Placed | undefined;
     let same: Placed | undefined;
@@ -102,7 +101,7 @@ export class SetOrder {
     return undefined;
   }
 
-  /** Of the first size that is not less. */
+  /** Returns the index of the first size that is at least `size`. */
   #position(size: number): number {
     let [low, high] = [0, this.#sizes.length];
     while (low < high) {

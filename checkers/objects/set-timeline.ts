@@ -1,11 +1,11 @@
-/** When an element of a set was seen and when not, and what that makes of it; words as in `set-full.ts`. */
+/** Classifies a set element by when reads did and did not contain it. See `set-full.ts` for the terms. */
 
 /** An op of the history; time in nanoseconds. */
 export type Moment = { readonly index: number; readonly time: number };
 
 export interface Timeline {
   known: Moment | undefined;
-  /** Index of the completion of the first read that has it. */
+  /** The completion index of the first read that contains the element. */
   firstSeen: number | undefined;
   /** Invocations of reads. */
   lastPresent: Moment | undefined;

@@ -1,20 +1,20 @@
 /**
- * A set that is added to, and read at the end: is everything there that must be, and nothing else?
- * Judged is the last read alone (that which was invoked last of those that succeeded); where the runner
- * marked its final reads, it must be one of them. `set-full.ts` judges every read.
+ * Checks that the final read of a set contains every acknowledged element and nothing unexpected. Only the last-invoked
+ * successful read is checked, and it must follow the final-reads marker if there is one. `set-full.ts` checks every
+ * read.
  *
- *  - *ok*          in the read, and an add may have put it there; of these
- *  - *recovered*   are those of which no add is known to have succeeded;
- *  - *lost*        an add of it succeeded before the read was invoked, and it is not in the read;
- *  - *unexpected*  in the read, though there was no add of it, or none until the read was over;
- *  - *refused*     in the read, though every add of it failed. A `fail` says that it did not take
- *                  effect (`op.ts`), so this is a violation; `refused: 'report'` only counts it;
- *  - *duplicated*  in the read more than once: no set.
+ * - *ok*: in the read, and an add may have put it there.
+ * - *recovered*: ok, but no add is known to have succeeded.
+ * - *lost*: missing, although an add succeeded before the read was invoked.
+ * - *unexpected*: in the read, although no add was invoked before the read completed.
+ * - *refused*: in the read, although every add failed. A `fail` means no effect (`op.ts`), so this is a violation
+ *   unless `refused: 'report'` is set.
+ * - *duplicated*: in the read more than once.
  *
- * An add that was not over when the read was invoked may be in it or not. If it succeeded, and is not in
- * the read, then that was no final read, and what became of the element is *unproven*: `unknown`.
+ * An add that had not completed when the read was invoked may or may not be in the read. If such an add succeeded and
+ * is missing, the read was not final: the element is *unproven* and the verdict is `unknown`.
  *
- * Functions: `add` with the element, `read` whose answer is the list of all. `details`: `SetDetails`.
+ * Functions: `add` takes the element, `read` returns all elements. `details`: `SetDetails`.
  */
 import { formatValue } from '../../history/notation.ts';
 import type { Json, Op } from '../../history/op.ts';
@@ -26,15 +26,15 @@ import { contentOf, Element, Elements } from './set-elements.ts';
 export const SET_FUNCTIONS = ['add', 'read'] as const;
 
 export interface SetOptions {
-  /** What it is when an element is seen of which every add failed. Default: `violation`. */
+  /** How to treat a read element whose adds all failed. Defaults to `violation`. */
   readonly refused?: 'violation' | 'report';
 }
 
 export type SetDetails = {
-  /** Elements, by their adds. */
+  /** The numbers of elements with an attempted add and with an acknowledged add. */
   readonly attempted: number;
   readonly acknowledged: number;
-  /** Index of the invocation of the read that was judged; null if there is none. */
+  /** The invocation index of the checked read, or null if there is none. */
   readonly read: number | null;
   readonly ok: number;
   readonly recovered: Listed<Json>;

@@ -1,13 +1,12 @@
 /**
- * Does the time that a system tells run backwards? A client that asks after an answer was given must be told a
- * time that is not earlier than that one.
+ * Checks that a system's clock never runs backwards: a request made after a response must not return an earlier time
+ * than that response.
  *
- * That is all that a clock which never runs backwards promises: where no two answers contradict it, the
- * order by what was told, and among equals by when it was asked, is one that respects real time. So each
- * answer need only be held against the latest that had been given when its question was asked, and a
- * history takes as many steps as it has ops. Unknown outcomes told no client anything.
+ * The condition is sufficient: if no two responses violate it, sorting by returned time, with ties broken by
+ * invocation, gives an order that respects real time. Each response is therefore compared only with the highest time
+ * returned before its invocation, which takes linear time. Unknown outcomes are ignored.
  *
- * Function: `tick`, whose answer is a number. `details`: `TicksDetails`.
+ * Function: `tick` returns a number. `details`: `TicksDetails`.
  */
 import type { Op } from '../../history/op.ts';
 import { counted, listed, type Listed } from '../listed.ts';
@@ -18,11 +17,11 @@ export const TICKS_FUNCTIONS = ['tick'] as const;
 export type TicksDetails = {
   readonly attempted: number;
   readonly acknowledged: number;
-  /** By when they completed. */
+  /** In completion order. */
   readonly backwards: Listed<Backwards>;
 };
 
-/** Two answers: the later question was told the earlier time. Indices are those of completions. */
+/** Two responses, in which the later request got the earlier time. Indices refer to completions. */
 type Backwards = {
   readonly before: number;
   readonly told: number;
@@ -40,7 +39,7 @@ export function ticks(): Objects {
 }
 
 class TicksJudge implements ObjectJudge<TicksDetails> {
-  /** The latest time that was told so far, and by the index of the invocation what it was then. */
+  /** The highest time returned so far. `#floors` holds its value at each pending invocation, by index. */
   #latest: Answer | undefined;
   readonly #floors = new Map<number, Answer | undefined>();
   readonly #backwards: Backwards[] = [];

@@ -1,25 +1,22 @@
 /**
- * What goes into a queue must come out, in whatever order. Semantics of Jepsen's `total-queue`, made exact
- * about what is not known. Elements are counted by value; of a value,
+ * Checks that every enqueued element is dequeued, in any order. Follows Jepsen's `total-queue`, with exact handling of
+ * unknown outcomes. Elements are counted by value:
  *
- *  - *lost*        an enqueue of it succeeded before the last successful `drain` was invoked, and it never
- *                  came out. A dequeue or drain of unknown outcome may have taken it unseen:
- *                  each such dequeue excuses one, a drain all, and what is excused makes the verdict
- *                  unknown, not invalid;
- *  - *remaining*   an enqueue of it succeeded, it did not come out, and there was no drain since: it may
- *                  still be in the queue, so nothing was shown: unknown;
- *  - *unexpected*  came out though it had not been put in until then;
- *  - *refused*     came out though every enqueue of it failed, which says that it did not take effect;
- *                  `refused: 'report'` only counts it;
- *  - *duplicated*  came out more often than it was put in. Queues that deliver at least once may do that:
- *                  only counted, unless `duplicates: 'violation'`;
- *  - *recovered*   came out though no enqueue of it is known to have succeeded, and one may have.
+ * - *lost*: an enqueue succeeded before the last successful `drain` was invoked, but the element never came out.
+ *   Each dequeue of unknown outcome excuses one lost element, and such a drain excuses all. Excused losses make
+ *   the verdict unknown instead of invalid.
+ * - *remaining*: an enqueue succeeded, the element did not come out, and no drain followed. The element may still
+ *   be in the queue, so the verdict is unknown.
+ * - *unexpected*: came out before it was enqueued.
+ * - *refused*: came out although every enqueue failed. A violation unless `refused: 'report'` is set.
+ * - *duplicated*: came out more often than it was enqueued. At-least-once queues may do this, so it is a violation
+ *   only with `duplicates: 'violation'`.
+ * - *recovered*: came out although no enqueue is known to have succeeded, but one may have.
  *
- * A dequeue among the runner's final reads that finds the queue empty shows as much as a drain: no client adds
- * anything any more.
+ * A dequeue that finds the queue empty during the final reads counts as a drain, since no more elements are added.
  *
- * Functions: `enqueue` with the element, `dequeue` whose answer is one (null: it was empty), `drain` whose
- * answer is the list of all that it took. `details`: `TotalQueueDetails`.
+ * Functions: `enqueue` takes the element, `dequeue` returns one (null if empty), `drain` returns all removed elements.
+ * `details`: `TotalQueueDetails`.
  */
 import { formatValue } from '../../history/notation.ts';
 import { isList } from '../../history/json.ts';
@@ -31,9 +28,9 @@ import { NotUnderstood, Objects, type Judgement, type ObjectJudge } from './obje
 export const QUEUE_FUNCTIONS = ['enqueue', 'dequeue', 'drain'] as const;
 
 export interface TotalQueueOptions {
-  /** What it is when an element comes out of which every enqueue failed. Default: `violation`. */
+  /** How to treat a dequeued element whose enqueues all failed. Defaults to `violation`. */
   readonly refused?: 'violation' | 'report';
-  /** What it is when an element comes out too often. Default: `report`. */
+  /** How to treat an element that is dequeued too often. Defaults to `report`. */
   readonly duplicates?: 'violation' | 'report';
 }
 
@@ -49,9 +46,9 @@ export type TotalQueueDetails = {
   readonly refused: Listed<Several>;
   readonly duplicated: Listed<Several>;
   readonly recovered: Listed<Several>;
-  /** Removals of unknown outcome: how many elements they may have taken; null for any number. */
+  /** The number of elements that removals of unknown outcome may have taken, or null for any number. */
   readonly excused: number | null;
-  /** Index of the invocation of the last drain that succeeded, or of what showed as much. */
+  /** The invocation index of the last successful drain, or of an equivalent empty dequeue. */
   readonly drained: number | null;
 };
 
@@ -63,29 +60,29 @@ export function totalQueue(options: TotalQueueOptions = {}): Objects {
   });
 }
 
-/** What is known of one value. */
+/** The counts for one value. */
 interface Tally {
   readonly element: Json;
-  /** Enqueues invoked so far, and those of them that failed. */
+  /** The numbers of enqueues invoked and failed so far. */
   attempted: number;
   failed: number;
-  /** Indices of completions of those that succeeded, ascending. */
+  /** The completion indices of the successful enqueues, in ascending order. */
   readonly acknowledged: number[];
   out: number;
-  /** How often it came out before it had been put in. */
+  /** How often the value was dequeued before any enqueue. */
   unexpected: number;
-  /** By so much it was ahead of the enqueues, at most. */
+  /** The largest amount by which dequeues exceeded attempted enqueues. */
   ahead: number;
 }
 
 class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
   readonly #options: TotalQueueOptions;
   readonly #tallies = new Map<number | string, Tally>();
-  /** Removals that are open, or of unknown outcome. */
+  /** The numbers of removals that are pending or of unknown outcome. */
   #dequeues = 0;
   #drains = 0;
   #drained: number | undefined;
-  /** Invocation of the last dequeue that found nothing. */
+  /** The invocation index of the last dequeue that found the queue empty. */
   #empty: number | undefined;
 
   constructor(options: TotalQueueOptions) {
@@ -168,7 +165,7 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
     return tally;
   }
 
-  /** What came out is taken for what must have: the fewest that can be missing. */
+  /** Returns the minimum number of lost copies, by matching dequeues with the enqueues before the drain first. */
   #lost({ acknowledged, out }: Tally): number {
     const drained = this.#drained ?? -1;
     return Math.max(0, acknowledged.filter((index) => index < drained).length - out);

@@ -1,8 +1,8 @@
 /**
- * Are all ids that were given out distinct? An id counts when its operation succeeded: what a client
- * never saw can't be taken for another's.
+ * Checks that all generated ids are distinct. Only successful operations count, since an id that no client saw cannot
+ * collide.
  *
- * Holds every id. Function: `generate`, whose answer is the id. `details`: `UniqueIdsDetails`.
+ * Holds every id in memory. Function: `generate` returns the id. `details`: `UniqueIdsDetails`.
  */
 import { formatValue } from '../../history/notation.ts';
 import type { Json, Op, ProcessId } from '../../history/op.ts';
@@ -15,14 +15,14 @@ export const UNIQUE_IDS_FUNCTIONS = ['generate'] as const;
 export type UniqueIdsDetails = {
   readonly attempted: number;
   readonly acknowledged: number;
-  /** Those that were given out most often first. */
+  /** Sorted by frequency, highest first. */
   readonly duplicated: Listed<{
     readonly id: Json;
     readonly times: number;
-    /** Who got it; the first few. */
+    /** The first few recipients. */
     readonly to: readonly Receipt[];
   }>;
-  /** The lowest and the highest, where all are numbers or all are text (in order of code units). */
+  /** The lowest and highest id, if all ids are numbers or all are strings (compared by code unit). */
   readonly range: readonly [Json, Json] | null;
 };
 
@@ -50,7 +50,7 @@ interface Duplicate {
 }
 
 class UniqueIdsJudge implements ObjectJudge<UniqueIdsDetails> {
-  /** By the id: to whom it was given first. */
+  /** Maps each id to its first recipient. */
   readonly #first = new Map<number | string, Receipt>();
   readonly #duplicates = new Map<number | string, Duplicate>();
   readonly #range = new Range();
@@ -99,7 +99,7 @@ class UniqueIdsJudge implements ObjectJudge<UniqueIdsDetails> {
   }
 }
 
-/** Lowest and highest of what can be compared. */
+/** Tracks the lowest and highest id, as long as the ids are comparable. */
 class Range {
   #ends: readonly [number, number] | readonly [string, string] | undefined;
   #mixed = false;

@@ -1,6 +1,7 @@
 /**
- * Were clients answered as the protocol says? A client records an answer of another form as an error that begins with
- * `WRONG_ANSWER`. A function that never succeeded was not tested: `unknown`. `details`: `AnswersDetails`.
+ * Checks that responses follow the protocol. A client records a malformed response as an error that starts with
+ * `WRONG_ANSWER`. A function that never succeeded is untested, so the verdict is `unknown`. `details`:
+ * `AnswersDetails`.
  */
 import { isClientOp, type Op } from '../../history/op.ts';
 import { listed, type Listed } from '../listed.ts';
@@ -11,7 +12,7 @@ export const WRONG_ANSWER = 'wrong answer: ';
 export type AnswersDetails = {
   readonly answered: number;
   readonly wrong: Listed<{ readonly index: number; readonly node: string | null; readonly what: string }>;
-  /** Functions that never succeeded, with the last that was heard of each. */
+  /** The functions that never succeeded, each with its last error. */
   readonly never: { readonly [f: string]: string };
 };
 

@@ -1,9 +1,8 @@
 /**
- * What clients got while faults were on. Measures, and judges nothing: always `valid`.
+ * Measures client outcomes during faults. The verdict is always `valid`.
  *
- * A fault's window is that of `faults.ts`. An operation counts where it completed; in each window that
- * was open then, and once in the total of inside or outside. Time in which the workload was paused by hand
- * counts nowhere.
+ * Fault windows come from `faults.ts`. An operation counts at its completion time, in every window open at that time
+ * and once in the inside or outside total. Time during which the workload was manually paused is excluded.
  *
  * `details`: `AvailabilityDetails`.
  */
@@ -15,14 +14,14 @@ import { WorkloadPauses } from './workload-pauses.ts';
 
 export type AvailabilityDetails = {
   readonly windows: readonly WindowDetails[];
-  /** While any fault was on, and while none was. */
+  /** The totals while any fault was active, and while none was. */
   readonly inside: Served;
   readonly outside: Served;
 };
 
 export type Served = Outcomes & {
   readonly seconds: number;
-  /** The same by function, for those that completed. */
+  /** The outcomes by function, for functions with a completion. */
   readonly functions: { readonly [f: string]: Outcomes };
 };
 
@@ -33,7 +32,7 @@ export type WindowDetails = Served & {
   readonly lane: string;
   readonly parameters: Json;
   readonly targets: Json;
-  /** Null where the history does not say. */
+  /** Whether the fault took effect, or null if that was not recorded. */
   readonly observed: boolean | null;
   /** Nanoseconds; `until` is null when the fault was on at the end. */
   readonly from: number;
@@ -44,7 +43,7 @@ export type WindowDetails = Served & {
   readonly firstOk: number | null;
 };
 
-/** The time between two ops of the nemesis: the same faults are on, or may be. */
+/** A period in which the set of possibly active faults does not change. */
 interface Segment {
   readonly faults: ReadonlySet<Fault>;
   readonly from: number;
@@ -60,7 +59,7 @@ export class Availability implements Checker {
   /** Indices of open invocations. */
   readonly #open = new ByProcess<number>();
   readonly #firstOk = new Map<Fault, number>();
-  /** Faults that no ok followed so far. */
+  /** Faults that no successful operation has followed yet. */
   readonly #waiting = new Set<Fault>();
 
   push(op: Op): void {
@@ -123,7 +122,7 @@ export class Availability implements Checker {
     }
   }
 
-  /** ns, without the workload's pauses. */
+  /** Returns the elapsed ns, excluding workload pauses. */
   #between(from: number, until: number): number {
     return until - from - this.#pauses.within(from, until);
   }
@@ -173,7 +172,7 @@ function sum(segments: readonly Segment[], pauses: WorkloadPauses): Served {
 function summaryOf({ windows, inside, outside }: AvailabilityDetails): string {
   const rate = ({ ok, seconds }: Served): string =>
     `${ok} ok${seconds === 0 ? '' : ` in ${seconds.toFixed(1)} s`}`;
-  // That no fault is recorded does not say that there was none.
+  // Do not claim that there were no faults, since they may not have been recorded.
   if (windows.length === 0) return rate(outside);
   const count = `${windows.length} ${windows.length === 1 ? 'fault' : 'faults'}`;
   return `${count}: ${rate(inside)} while one was on, ${rate(outside)} while none was`;

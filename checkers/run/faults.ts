@@ -47,11 +47,11 @@ export interface Fault {
   problem: string | undefined;
 }
 
-/** `starting` until the start completed; `skipped` and `failed` were never on. */
+/** `starting` lasts until the start completes. `skipped` and `failed` faults were never active. */
 export type FaultOutcome = 'starting' | 'on' | 'stopped' | 'skipped' | 'failed';
 
 const LANE = /^nemesis-(\d+|hand)$/;
-/** Of Jepsen's nemesis, which has no lanes: see `jepsen-faults.ts`. */
+/** Matches the lanes that `jepsen-faults.ts` creates for Jepsen's nemesis. */
 const FOREIGN = /^nemesis-(?!\d+$|hand$)/;
 const PHASE = /^(.+)\.(start|stop)$/;
 

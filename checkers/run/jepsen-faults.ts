@@ -1,6 +1,6 @@
 /**
- * Converts the ops of Jepsen's nemesis to those of ours. Its process is named `nemesis`, and it records one `info` when it
- * begins an action and another when the action is done. Such a history does not say whether a fault took effect.
+ * Converts the ops of Jepsen's nemesis to Faultline's format. Jepsen's process is named `nemesis`, and records one
+ * `info` when an action begins and another when it ends. Such a history does not show whether a fault took effect.
  */
 import type { Json, Op } from '../../history/op.ts';
 

@@ -1,20 +1,20 @@
 /**
- * How long many operations took, to three digits, in little memory: times that differ by less count as one, as in
- * HdrHistogram, whose percentiles these are. Node has one too, which takes half a megabyte whatever is in it.
+ * A compact latency histogram with three significant digits and the same percentiles as HdrHistogram. Node's built-in
+ * histogram takes half a megabyte regardless of its content.
  */
 
-/** Up to twice this all are kept apart; from there on, of each power of two so many. */
+/** Buckets per power of two. Values below twice this number are exact. */
 const STEPS = 1024;
 const BITS = 10;
 const POWERS = Array.from({ length: 54 }, (_, power) => 2 ** power);
 
 export class Latencies {
-  /** By `placeOf`. */
+  /** Indexed by `placeOf`. */
   #counts = new Uint32Array(0);
   #count = 0;
   #max = 0;
 
-  /** An integer from 1 on. */
+  /** `time` must be a positive integer. */
   add(time: number): void {
     const place = placeOf(time);
     if (place >= this.#counts.length) this.#reach(place);
@@ -31,12 +31,12 @@ export class Latencies {
     this.#max = Math.max(this.#max, other.#max);
   }
 
-  /** The greatest. */
+  /** The upper bound of the highest non-empty bucket. */
   get max(): number {
     return this.#count === 0 ? 0 : greatestIn(placeOf(this.#max));
   }
 
-  /** For each of these shares of all, in percent and ascending: the time in which so many were done. */
+  /** Returns the latency at each percentile. `shares` must be percentages in ascending order. */
   percentiles(shares: readonly number[]): readonly number[] {
     let next = 0;
     let reached = 0;
@@ -54,7 +54,7 @@ export class Latencies {
   }
 }
 
-/** A number for all times that count as one, in their order. */
+/** Returns the bucket index of a latency. The index increases with the latency. */
 function placeOf(time: number): number {
   if (time < 2 * STEPS) return time;
   const high = Math.floor(time / 2 ** 31);

@@ -1,23 +1,23 @@
 /**
- * Does a line of a node's log match a pattern that must not be there: a panic, a failed assertion? Each
- * matching line is a violation. Of the history it needs nothing.
+ * Searches node logs for a forbidden pattern, such as a panic or a failed assertion. Each matching line is a violation.
+ * The history is not used.
  *
- * Logs that could not be read to their end leave open what is in them: unknown, unless a line matched.
+ * If a log cannot be read completely and no line matched, the verdict is unknown.
  *
  * `details`: `LogPatternDetails`.
  */
 import type { Checker, CheckResult, Verdict } from '../types.ts';
 
-/** A log, read once, when the checker is asked for its result. */
+/** A log, which is read once, in `finish`. */
 export interface LogLines {
   readonly node: string;
-  /** What the file is called, as a node may have several. */
+  /** The file name, since a node may have several logs. */
   readonly file: string;
   readonly lines: Iterable<string>;
 }
 
 export type LogPatternDetails = {
-  /** As text. */
+  /** The regular expression as a string. */
   readonly pattern: string;
   readonly logs: number;
   readonly lines: number;
@@ -28,20 +28,20 @@ export type LogPatternDetails = {
 export type LogMatch = {
   readonly node: string;
   readonly file: string;
-  /** From 1. */
+  /** 1-based. */
   readonly line: number;
-  /** Without control characters; cut where it is long. */
+  /** The line, with control characters escaped and truncated if long. */
   readonly text: string;
 };
 
 export interface LogPatternOptions {
-  /** What no line may match. Default: `PANICS`. */
+  /** The forbidden pattern. Defaults to `PANICS`. */
   readonly logPattern?: string | undefined;
-  /** None are known of a history that is no run's. */
+  /** Returns the logs. A history that is not from a run has none. */
   readonly logs?: (() => Iterable<LogLines>) | undefined;
 }
 
-/** How programs in Go, Rust, Java, C and C++ tell of an end that their authors ruled out. */
+/** Matches the panics and fatal errors of Go, Rust, Java, C and C++ programs. */
 export const PANICS =
   "^panic: |^fatal error: |^thread '.*' panicked at |^Exception in thread \"|Assertion .* failed|ERROR: \\w+Sanitizer|Segmentation fault";
 
@@ -53,13 +53,13 @@ export class LogPattern implements Checker {
   readonly #logs: () => Iterable<LogLines>;
 
   constructor(pattern: RegExp, logs: () => Iterable<LogLines>) {
-    // With these flags `test` starts where it last ended.
+    // The `g` and `y` flags would make `test` stateful.
     this.#pattern = new RegExp(pattern.source, pattern.flags.replace(/[gy]/g, ''));
     this.#logs = logs;
   }
 
   push(): void {
-    // The history says nothing of logs.
+    // This check does not use the history.
   }
 
   /** A JavaScript node's `env.log()` writes JSON lines, so an anchored pattern is also tried on their strings. */
@@ -110,7 +110,7 @@ function summaryOf({ pattern, matches, problems, logs, lines }: LogPatternDetail
   return `no line matches ${pattern}, of ${lines} in ${logs} ${logs === 1 ? 'log' : 'logs'}`;
 }
 
-/** A log is written by the system under test: a terminal must not obey it. */
+/** Escapes control characters, because the system under test must not control the user's terminal. */
 function shown(line: string): string {
   const text = line.length > MOST_TEXT ? `${line.slice(0, MOST_TEXT)}…` : line;
   return text.replace(/[\p{Cc}\p{Cf}\p{Cs}\u2028\u2029]/gu, (character) => {

@@ -1,4 +1,6 @@
-/** Whether transactions are as isolated as a test expects: judged as `faultline check --level` does, and told in its words. */
+/**
+ * Checks the isolation level of transactions in a test, with the same logic and messages as `faultline check --level`.
+ */
 import { stripVTControlCharacters } from 'node:util';
 import type { Value } from 'porcupine-ts';
 import type { Level } from '../../checkers/transactions/levels.ts';
@@ -16,7 +18,7 @@ import type { GivenHistory, Judged, LinearizableOptions } from './linearizable.t
 /** The options of `faultline check` with the same names; `timeout` is in milliseconds and `memory` in bytes. */
 export type IsolationOptions = Pick<LinearizableOptions, 'timeout' | 'memory'> & Pick<Wishes, 'init'>;
 
-/** Of ops `txn`, on lists or registers. Rejects with `HistoryMistake` for what is no history. */
+/** Checks `txn` ops on lists or registers. Rejects with `HistoryMistake` if the input is not a valid history. */
 export async function judgeTransactions(
   history: GivenHistory,
   level: Level,

@@ -1,6 +1,6 @@
 /**
- * Whether a history is linearizable, for a test: judged as `faultline check` judges it, and when it is not,
- * told in the same words. What could not be decided is no success.
+ * Checks linearizability in a test, with the same logic and messages as `faultline check`. An inconclusive check does
+ * not pass.
  */
 import { createHash } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
@@ -33,33 +33,33 @@ import type { RunVerdict } from '../store/verdict.ts';
 import { shellWord } from '../words/shell-words.ts';
 import { HistoryMistake, opsOf, type GivenOp, givenValue } from './given-history.ts';
 
-/** A history as ops, or the path of a file or of a run's folder; every format that `faultline check` reads. */
+/** An array of ops, or the path of a run folder or of a file in any format that `faultline check` reads. */
 export type GivenHistory = readonly GivenOp[] | string;
 /** The name of a model or of a workload (`faultline list models`), or a model of your own. */
 export type GivenModel = string | Model;
 
-/** What a history means is said as to `faultline check`, whose options have these names. */
+/** These options match the options of `faultline check` with the same names. */
 export interface LinearizableOptions {
-  /** Where keys are: `none`, `value` (`[key, value]`), or the name of a member. */
+  /** The key source: `none`, `value` (`[key, value]`), or the name of a field. */
   readonly key?: string;
-  /** What is there before any write; null unless told. */
+  /** The initial value. Defaults to null. */
   readonly init?: unknown;
-  /** Whether a read of null saw the initial value, or says nothing. */
+  /** Whether a read of null observed the initial value or carries no information. */
   readonly nilReads?: NilReads;
   readonly failedCas?: FailedCas;
-  /** The history's names of functions by the model's: `{ add: 'broadcast' }`. */
+  /** Maps the model's function names to the history's: `{ add: 'broadcast' }`. */
   readonly map?: { readonly [f: string]: string };
-  /** How long it may take, ms; then it is unknown. */
+  /** The time in ms after which the verdict is `unknown`. */
   readonly timeout?: number;
-  /** How much a key's search may hold, bytes; then it is unknown. */
+  /** The bytes that the search of one key may use before its verdict is `unknown`. */
   readonly memory?: number;
-  /** Where a history that fails is kept, so that it can be looked at; `results` by default, `false` for nowhere. */
+  /** The folder in which a failing history is saved. Defaults to `results`; `false` disables saving. */
   readonly keepIn?: string | false;
 }
 
 export interface Judged {
   readonly verdict: Verdict;
-  /** For people: the verdict, why, the smallest piece that shows it, and a command to see it again. */
+  /** The verdict, its explanation, a minimal counterexample, and a command that repeats the check. */
   readonly message: string;
 }
 
@@ -71,14 +71,14 @@ interface Found {
   readonly checks: readonly CheckResult[];
   readonly explanation: Explanation | undefined;
   readonly operations: number;
-  /** `register from null, one object` */
+  /** The interpretation, such as `register from null, one object`. */
   readonly about: string;
   readonly otherChoice?: OtherChoice | undefined;
 }
 
 /**
- * `model` may be left out for a run's folder, whose plan says it, and for a file that leaves no doubt. Rejects
- * with `HistoryMistake` for what is no history, and where it is not clear what to hold it against.
+ * `model` is optional for a run folder, whose plan names the model, and for a file from which it can be inferred.
+ * Rejects with `HistoryMistake` if the history is invalid or ambiguous.
  */
 export async function judgeHistory(
   history: GivenHistory,
@@ -135,7 +135,7 @@ async function ofOps(ops: readonly Op[], model: GivenModel, options: Linearizabl
   return { ...found, otherChoice: other };
 }
 
-/** Throws `HistoryMistake` for an op that the model can't have: a mistake in the test, and no violation. */
+/** Translates ops for the model. Throws `HistoryMistake` for an unsupported op, which is a bug in the test. */
 function meantOps(
   ops: readonly Op[],
   wording: ConstructorParameters<typeof Translator>[0] | undefined,
@@ -175,7 +175,7 @@ async function ofFile(
   }
 }
 
-/** Throws `HistoryMistake` where there is no model of that name. */
+/** Throws `HistoryMistake` if the model name is unknown. */
 function wishesOf(model: GivenModel | undefined, options: LinearizableOptions): Wishes {
   const { timeout = TIMEOUT_MS, memory = MEMORY, keepIn: _, map, init, ...said } = options;
   if (typeof model === 'string' && modelNamed(model) === undefined && !Object.hasOwn(workloads, model))
@@ -201,7 +201,7 @@ function orMistake<T>(decide: () => T): T {
   }
 }
 
-/** What is worth the reader's time: what is not as it should be, and the proof of it. */
+/** Formats the result. If the verdict is not valid, omits the checks that passed. */
 function messageOf(found: Found, command: string | undefined): string {
   const { verdict, checks, explanation, operations, about, otherChoice: other } = found;
   const told = verdict === 'valid' ? checks : checks.filter((check) => check.verdict !== 'valid');
@@ -226,7 +226,7 @@ function commandFor(
   model: GivenModel | undefined,
   { key, init, nilReads, failedCas, map = {} }: LinearizableOptions,
 ): string | undefined {
-  // A model that is not by name can't be named to a command.
+  // A model object cannot be passed on the command line.
   if (typeof model === 'object') return undefined;
   const names = Object.entries(map).map(([ours, theirs]) => `${ours}=${theirs}`);
   const options: readonly (readonly [string, string | undefined])[] = [
@@ -243,7 +243,10 @@ function commandFor(
   return `faultline check ${shellWord(relative(process.cwd(), path) || '.')}${said.join('')} --checker linearizable`;
 }
 
-/** The file; undefined where it was not wanted or could not be written: the failure itself counts more. */
+/**
+ * Saves the history and returns its path. Returns undefined if saving is disabled or fails, so that a write error does
+ * not hide the test failure.
+ */
 function keep(ops: readonly Op[], folder: string | false): string | undefined {
   if (folder === false || !ops.some(isClientOp)) return undefined;
   const text = ops.map((op) => `${JSON.stringify(op)}\n`).join('');

@@ -1,7 +1,4 @@
-/**
- * A plan as a test: run to its verdict, and a failure in its words. Nothing is printed meanwhile; the run's
- * folder keeps everything, as that of `faultline run` does.
- */
+/** Runs a plan as a test. Prints nothing; all output goes to the run folder, as with `faultline run`. */
 import { relative, resolve } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { stringify } from 'yaml';
@@ -12,26 +9,26 @@ import { runPlan as runResolved, type RunOutcome } from '../runner/run.ts';
 import type { RunEvent } from '../runner/events.ts';
 import { Failed } from './failed.ts';
 
-/** A plan's fields, as in its YAML (docs/plan.md). Paths in it are taken from the working directory. */
+/** The fields of a plan, as in its YAML (docs/plan.md). Paths are relative to the working directory. */
 export type PlanFields = { readonly [field: string]: unknown };
 
-/** `set`, `seed`, `time` and `host` as the options of `faultline run`. */
+/** `set`, `seed`, `time` and `host` match the options of `faultline run`. */
 export interface RunPlanOptions extends Overrides {
-  /** Where run folders go; `results` by default. */
+  /** The parent folder of run folders. Defaults to `results`. */
   readonly out?: string;
-  /** Ends the run early; then it is unknown. */
+  /** Ends the run early, with the verdict `unknown`. */
   readonly signal?: AbortSignal;
   readonly onEvent?: (event: RunEvent) => void;
 }
 
-/** The plan has mistakes; the message names them all with their places. Nothing was started. */
+/** The plan is invalid and nothing was started. The message lists every error with its position. */
 export class PlanMistake extends Error {
   override readonly name = 'PlanMistake';
 }
 
 /**
- * Resolves when the verdict is what the plan expects. Rejects with `Failed` when it is not, with `PlanMistake`
- * for a plan with mistakes, and with whatever keeps the harness from running it.
+ * Resolves if the verdict is the one that the plan expects. Rejects with `Failed` for any other verdict, with
+ * `PlanMistake` for an invalid plan, and with the underlying error if the run fails.
  */
 export async function runPlan(plan: string | PlanFields, options: RunPlanOptions = {}): Promise<RunOutcome> {
   const {
