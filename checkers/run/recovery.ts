@@ -1,16 +1,13 @@
 /**
- * Did the system serve again once everything was healed? Looks at the final reads: the reads that the
- * runner invokes, each until it is answered, after its `final-reads` mark.
+ * Checks that the system served requests again after all faults were healed. Examines the final reads, which the runner
+ * retries until they succeed after its `final-reads` marker.
  *
- * A read that is never answered leaves open what the system ended with (an acknowledged write may be
- * gone unseen), so the run proves less than it promised: `unknown`. In virtual time it proves
- * more: nothing is broken any more and no machine can be slow, so the system is stuck, which breaks its
- * promise as a wrong answer does: `invalid`. The runner says so (`stuck`), after what every node says of
- * itself (`node.status`).
+ * If a read never succeeds, the final state is unknown (an acknowledged write may have been lost unnoticed), so the
+ * verdict is `unknown`. In virtual time, no fault remains and no machine can be slow, so the system is stuck and the
+ * verdict is `invalid`. The runner then records each node's `node.status`, followed by `stuck`.
  *
- * A plan that expects a violation is meant to find a wrong answer. Where no client was ever answered there is
- * none, and the likelier cause is a system that never started to serve, or was asked in a way that it doesn't
- * understand: `unknown`.
+ * Exception: if the plan expects a violation and no client operation ever succeeded, the verdict is `unknown`. Such a
+ * plan is meant to find a wrong result, and the system more likely never started or did not understand the requests.
  *
  * `details`: `RecoveryDetails`.
  */
@@ -21,9 +18,9 @@ export type RecoveryDetails = {
   readonly finalReads: number;
   /** Keys whose final read was never answered. */
   readonly unanswered: readonly string[];
-  /** From the last heal until each had been answered once. */
+  /** The time from the last heal until every answered read had succeeded once. */
   readonly seconds: number | null;
-  /** Where the system is stuck: ms it had, and each node with what it says of itself. */
+  /** Set if the system is stuck: the time limit in ms, and the status of each node. */
   readonly stuck: { readonly within: Json; readonly nodes: { readonly [node: string]: Json } } | null;
 };
 
@@ -32,9 +29,9 @@ export class Recovery implements Checker {
   #isServing = false;
   #since: number | undefined;
   #lastOk: number | undefined;
-  /** Final reads by function, key and, where it was asked for, node: whether it was answered. */
+  /** Whether each final read succeeded, keyed by function, key and requested node. */
   readonly #reads = new Map<string, { readonly key: string; answered: boolean }>();
-  /** Which of them each process is at. */
+  /** The final read that each process is running. */
   readonly #open = new Map<number, string>();
   readonly #nodes: { [node: string]: Json } = {};
   #stuck: Op | undefined;
@@ -57,7 +54,7 @@ export class Recovery implements Checker {
       return;
     }
     const read = this.#reads.get(this.#open.get(op.process) ?? '');
-    // One that is done again, to see more, was answered already.
+    // Count only the first success of a repeated read.
     if (op.type !== 'ok' || read === undefined || read.answered) return;
     read.answered = true;
     this.#lastOk = op.time;
@@ -107,7 +104,7 @@ export class Recovery implements Checker {
   }
 }
 
-/** Of a transaction, which has its keys in its steps, answered or not. */
+/** Returns the keys in a transaction's steps, separated by spaces. */
 function keysOf({ f, value }: Op): string {
   if (f !== 'txn' || !Array.isArray(value)) return '';
   return value.map((step: Json) => (Array.isArray(step) ? String(step[1]) : '')).join(' ');

@@ -20,7 +20,7 @@ interface Restart {
 }
 
 const STOPPING = ['crash', 'power-loss', 'shutdown'];
-/** The machine, not the node's data, is the likely cause of these. */
+/** Errors that are more likely caused by the machine than by the node's data. */
 const EXTERNAL =
   /killed by SIGKILL|could not be started|already in use|EADDRINUSE|no space left|ENOSPC|not up after/i;
 
@@ -49,7 +49,7 @@ export class Restarts {
     if (end.f === 'node.halted') this.#lastHalt.set(node, end.time);
     if (restart === undefined || EXTERNAL.test(end.error ?? '')) return undefined;
     const { fault, time } = restart;
-    // Hosts of programs record it; on the others a restart lasts until the fault's stop completes.
+    // Program hosts record `restarting`. On other hosts a restart lasts until the fault's stop completes.
     const isRestarting = memberOf(end.value ?? null, 'restarting') ?? end.time <= (fault.until ?? Infinity);
     if (isRestarting !== true) return undefined;
     if (faults.some((other) => mayExplain(other, node, restart))) return undefined;

@@ -1,6 +1,5 @@
 /**
- * How many operations there were, how they ended, and how long they took. Measures, and judges nothing:
- * always `valid`.
+ * Measures operation counts, outcomes and latencies. The verdict is always `valid`.
  *
  * `details`: `StatsDetails`.
  */
@@ -16,7 +15,7 @@ export type StatsDetails = {
   readonly functions: { readonly [f: string]: FunctionStats };
   /** From the first invocation to the last completion, without the time in which the workload was paused. */
   readonly seconds: number;
-  /** Of that what came before the final reads, which take their time; absent where there were none. */
+  /** The part before the final reads, which can be slow. Absent if there were no final reads. */
   readonly load?: { readonly operations: number; readonly seconds: number };
 };
 
@@ -24,10 +23,10 @@ export type FunctionStats = {
   readonly ok: number;
   readonly fail: number;
   readonly info: number;
-  /** Never completed: the history ends before. */
+  /** Operations still pending at the end of the history. */
   readonly open: number;
   readonly okPerSecond: number;
-  /** Of ok operations, milliseconds, to three digits; null where there are none. */
+  /** The latency of successful operations in ms, to three significant digits. Null if none succeeded. */
   readonly latency: Latency | null;
 };
 
@@ -125,7 +124,7 @@ class Tally {
 
 function summaryOf({ ok, fail, info, open, okPerSecond, latency }: FunctionStats, seconds: number): string {
   const ended = `${ok} ok, ${fail} fail, ${info + open} unknown`;
-  // A history without times has all ops at one.
+  // In a history without timestamps, all ops have the same time.
   if (seconds === 0) return ended;
   if (!latency) return `${ended} in ${seconds.toFixed(1)} s`;
   const [p50, p99] = [latency.p50, latency.p99].map((ms) => String(Number(ms.toPrecision(3))));

@@ -2,7 +2,7 @@
 import type { Json } from '../../history/op.ts';
 import type { Fault } from './faults.ts';
 
-/** Why a lane's fault was never on, and what to change. */
+/** Explains why a lane's fault was never active, and what to change. */
 export function neverOnText({ idle, name, problem }: Fault): string {
   if (idle) return `there was nothing for it to take effect on${onNothing(name)}`;
   if (problem === undefined) return 'it did not begin';
@@ -29,7 +29,7 @@ function onNothing(name: string): string {
   return `${why}; let it last longer (for), or raise workload.rate`;
 }
 
-/** A fault that was on, and of which nothing shows that it took effect. */
+/** Explains why an active fault was not observed to take effect. */
 export function withoutEffectText({ name, evidence }: Fault): string {
   const { error, carried, delivered, asked, answered, leaks } = membersOf(evidence);
   if (typeof error === 'string') return `: ${error}`;

@@ -1,7 +1,6 @@
 /**
- * When no client invoked anything because a person had paused the workload: the runner records
- * `workload.paused` and `workload.resumed`. That a fault met no operation then says nothing of the system,
- * and a rate is one of the time in which there was a workload.
+ * Tracks manual pauses of the workload, which the runner records as `workload.paused` and `workload.resumed`. A fault
+ * during a pause says nothing about the system, and rates must exclude paused time.
  */
 import type { Op } from '../../history/op.ts';
 
@@ -14,11 +13,11 @@ export class WorkloadPauses {
     const last = this.#pauses.at(-1);
     const isOpen = last?.until === Infinity;
     if (op.f === 'workload.paused' && !isOpen) this.#pauses.push({ from: op.time, until: Infinity });
-    // The final reads are operations too, also after a pause.
+    // The final reads also end a pause.
     else if (isOpen && (op.f === 'workload.resumed' || op.f === 'final-reads')) last.until = op.time;
   }
 
-  /** How much of the time between these two it was paused; all in ns. */
+  /** Returns the paused time between `from` and `until`. All values are in ns. */
   within(from: number, until: number): number {
     return this.#pauses.reduce(
       (sum, pause) => sum + Math.max(0, Math.min(pause.until, until) - Math.max(pause.from, from)),

@@ -1,14 +1,13 @@
 /**
- * Where no order exists: which answers contradict each other? Leaving out an operation that changes
- * nothing only makes more orders possible. So there is a set of such operations that has no order with
- * all that do change something, and has one as soon as any of its own is left out; for most histories it
- * is small, and reading it is reading the proof.
+ * Finds the reads that make a history sequentially inconsistent. Removing a read-only operation only permits more
+ * orders, so there is a minimal set of read-only operations that has no valid order together with all updates. The set
+ * is usually small and serves as the proof.
  */
 
 /**
- * A smallest set of `observations`, in the sense that none of it can be left out, that still contradict
- * each other. All of them must, and so must whatever contains some that do. Asks about log n times for
- * each that is kept; undefined when the answer is.
+ * Returns a contradictory subset of `observations` from which no element can be removed. `contradict` must hold for the
+ * full set and for every superset of a contradictory set. Calls it about log n times per kept element, and returns
+ * undefined if a call returns undefined.
  */
 export function smallestConflict<T>(
   observations: readonly T[],
@@ -20,7 +19,7 @@ export function smallestConflict<T>(
     const enough = contradict(new Set(kept));
     if (enough === undefined) return undefined;
     if (enough || candidates.length === 0) return kept;
-    // So many of the candidates are enough; without the last of them they are not, so it is kept.
+    // Binary search for the shortest contradictory prefix of the candidates. Its last element is needed.
     let [low, high] = [1, candidates.length];
     while (low < high) {
       const middle = (low + high) >> 1;

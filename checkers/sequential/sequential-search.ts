@@ -1,32 +1,31 @@
 /**
- * Is there one order of operations that each process and the model of every object agree with? Exact
- * search, depth first, over how far each process is and the states of all objects. Deciding this is
- * NP-complete (Gibbons & Korach, "Testing shared memories", 1997), so it ends at a limit without an answer.
+ * Searches for one order of operations that respects each process's order and every object's model. The search is exact
+ * and depth-first, over process positions and object states. The problem is NP-complete (Gibbons & Korach, "Testing
+ * shared memories", 1997), so the search gives up at a limit.
  *
- * What keeps it short, and why no order is missed:
- *  - Where a process's next operation changes nothing and is legal, it is taken: whatever order there is
- *    from here, it can be moved to its front.
- *  - A write that no operation has to see is taken as soon as none has to see what it overwrites: then none
- *    of what is left on its object can tell. Not where an operation is left that minds more than one state,
- *    such as a cas that failed, or an append.
- *  - A state is not left while an operation still has to see it and none is left that could bring it back.
- *  - What was searched in vain is remembered, and compared exactly.
- *  - Changes are tried in the order of their completions, which is mostly about right.
+ * Optimizations, and why they miss no order:
+ * - A legal read-only operation is taken immediately, since it can be moved to the front of any remaining order.
+ * - A write is taken immediately if no operation needs its value or the value it overwrites, since no remaining
+ *   operation can notice. This is disabled while an operation remains that depends on more than one state, such as
+ *   a failed cas or an append.
+ * - A state is not left while an operation still needs it and no remaining operation can restore it.
+ * - Visited configurations are cached and compared exactly.
+ * - Updates are tried in completion order, which is usually close to correct.
  *
- * An operation of unknown outcome is the last of its process, and may be left out.
+ * An operation of unknown outcome is the last of its process and may be omitted.
  */
 import { ILLEGAL, type Effect, type Model, type Operation } from 'porcupine-ts';
 import { States } from './sequential-states.ts';
 
 export interface ObjectOperation extends Operation {
-  /** Which of the objects it is on, from 0. */
+  /** The 0-based index of the object. */
   readonly object: number;
 }
 
 export interface SearchLimits {
-  /** On `performance.now`'s clock. */
+  /** A value of `performance.now()`. */
   readonly deadline: number;
-  /** How many configurations may be remembered. */
+  /** The maximum number of cached configurations. */
   readonly configurations: number;
 }
 
@@ -36,14 +35,14 @@ export type Searched = { readonly configurations: number } & (
   | ({ readonly kind: 'undecided'; readonly why: string } & Stuck)
 );
 
-/** How far the search came at best. */
+/** The furthest point that the search reached. */
 export interface Stuck {
-  /** It needs a state that is never made: there was nothing to search. */
+  /** An operation that needs a state that no operation produces, so that no search was necessary. */
   readonly impossible?: ObjectOperation;
   readonly longest: readonly ObjectOperation[];
-  /** What each process would do next. */
+  /** The next operation of each process. */
   readonly blocked: readonly ObjectOperation[];
-  /** Of each object, after the longest. */
+  /** The state of each object after `longest`. */
   readonly states: readonly unknown[];
 }
 
@@ -51,16 +50,16 @@ interface Step {
   readonly operation: ObjectOperation;
   readonly process: number;
   readonly isKnown: boolean;
-  /** It never changes anything. */
+  /** Whether the operation is read-only. */
   readonly isPure: boolean;
-  /** State that its object must have, as a number; -1 if there is no single one. */
+  /** The number of the required state, or -1 if there is no single such state. */
   readonly needs: number;
-  /** State that it leads to; -1 if to none, `ANY` if that is not known. */
+  /** The number of the resulting state, -1 if the state is unchanged, or `ANY` if unknown. */
   readonly makes: number;
   readonly kind: Effect<unknown>['kind'] | undefined;
 }
 
-/** Where the search stands: nothing in here is changed once it is made. */
+/** A search node. Its positions and states are never modified. */
 interface Configuration {
   readonly positions: readonly number[];
   readonly states: readonly number[];
@@ -164,7 +163,7 @@ class Search {
     return this.#enter(positions, from.states.with(object, after));
   }
 
-  /** Takes what need not wait. Undefined where the search has been. */
+  /** Takes all steps that need no choice. Returns undefined if the resulting configuration was already visited. */
   #enter(from: readonly number[], before: readonly number[]): Configuration | undefined {
     const [positions, states] = [[...from], [...before]];
     for (let progress = true; progress;) {
@@ -269,11 +268,11 @@ class Search {
   }
 }
 
-/** Of one object: which states are still to be seen, and who is left that makes them. */
+/** Counts, for one object, the remaining operations that need or produce each state. */
 class Demand {
   readonly #needed = new Map<number, number>();
   readonly #makers = new Map<number, number>();
-  /** Operations that mind more than one state. */
+  /** The number of operations that depend on more than one state. */
   #subtle = 0;
 
   add(step: Step): void {
@@ -284,13 +283,13 @@ class Demand {
     this.#count(step, -1);
   }
 
-  /** Must an operation still see this state, though none makes it any more? */
+  /** Whether an operation still needs this state although no remaining operation produces it. */
   misses(state: number): boolean {
     const makers = (this.#makers.get(state) ?? 0) + (this.#makers.get(ANY) ?? 0);
     return (this.#needed.get(state) ?? 0) > 0 && makers === 0;
   }
 
-  /** Does no operation that is left see a difference between these two states? */
+  /** Whether no remaining operation can distinguish the two states. */
   ignores(a: number, b: number): boolean {
     return this.#subtle === 0 && !this.#needed.get(a) && !this.#needed.get(b);
   }
@@ -302,12 +301,12 @@ class Demand {
   }
 }
 
-/** It needs one state, if any, and leads to one, if any. */
+/** Whether an operation needs at most one state and produces at most one. */
 function isPlain(kind: Step['kind']): boolean {
   return kind === 'noop' || kind === 'read' || kind === 'write' || kind === 'cas';
 }
 
-/** Whatever the state, where it is legal. */
+/** Whether the operation leaves every state unchanged in which it is legal. */
 export function changesNothing(
   model: Model,
   { input, output }: Pick<ObjectOperation, 'input' | 'output'>,

@@ -1,4 +1,4 @@
-/** States of a model by number: the same number exactly for what the model calls equal. */
+/** Numbers the states of a model. Two states share a number exactly if the model considers them equal. */
 import type { Model } from 'porcupine-ts';
 
 export class States {
@@ -13,7 +13,7 @@ export class States {
   number(state: unknown): number {
     const { hash, equal } = this.#model;
     const same = equal ?? Object.is;
-    // Without a hash all states that `equal` compares are in one place.
+    // A model with `equal` but no `hash` uses a single bucket.
     const place = hash ? hash(state) : equal ? 0 : state;
     let there = this.#numbers.get(place);
     if (!there) this.#numbers.set(place, (there = []));

@@ -1,19 +1,17 @@
 /**
- * Is the history sequentially consistent (Lamport, "How to make a multiprocessor computer that correctly
- * executes multiprocess programs", 1979)? Is there one order of all operations that the model allows, in
- * which those of each process come as that process made them? Unlike for linearizability, real time does
- * not count: a read may be stale, as long as each process sees a time that goes forward.
+ * Checks sequential consistency (Lamport, "How to make a multiprocessor computer that correctly executes multiprocess
+ * programs", 1979): one order of all operations must satisfy the model and each process's own order. Unlike
+ * linearizability, it ignores real time, so a read may be stale as long as no process goes back in time.
  *
- * Sequential consistency is not local: each key may have such an order, and no order fit all of them.
+ * Sequential consistency is not local. Each key may have a valid order although no order fits all keys:
  *
- *     process 0  write x 1 · read y → nothing     x alone: the read comes first; y alone as well; but
- *     process 1  write y 1 · read x → nothing     both reads can't be before the other's write
+ *     process 0   write x 1 · read y → nothing      for x or y alone, the read can come first,
+ *     process 1   write y 1 · read x → nothing      but not both reads can precede the other write
  *
- * So all keys are searched together, for which histories must be small. Two things come first, which
- * decide most histories: linearizable keys make a history that is sequentially consistent; and where one
- * key alone has no order, all have none.
+ * All keys are therefore searched together, which requires a small history. Two shortcuts decide most histories: if all
+ * keys are linearizable the history is valid, and if one key alone has no order it is invalid.
  *
- * A client that goes on under a new process number after an unknown outcome is a process of its own.
+ * A client that continues under a new process number after an unknown outcome counts as a separate process.
  *
  * `details`: `SequentialDetails`.
  */
@@ -36,15 +34,15 @@ import {
 import type { Checker, CheckResult, Verdict } from '../types.ts';
 
 export interface SequentialOptions {
-  /** Milliseconds for everything. Default: a minute. */
+  /** The total time limit in ms. Defaults to one minute. */
   readonly timeout?: number;
   /** A value of `performance.now()` that shortens `timeout`. */
   readonly deadline?: number | undefined;
   /** Bytes; lowers `configurations`. */
   readonly memory?: number | undefined;
-  /** How many configurations a search may remember, about 100 bytes each. Default: half a million. */
+  /** The maximum number of cached configurations, about 100 bytes each. Defaults to 500,000. */
   readonly configurations?: number;
-  /** What a read of nil says; that the object holds it unless told. */
+  /** The meaning of a nil read. By default the read observed null. */
   readonly nullReads?: NullReads | undefined;
 }
 
@@ -53,19 +51,19 @@ export type SequentialDetails = {
   readonly operations: number;
   readonly processes: number;
   readonly keys: number;
-  /** What decided: that it is linearizable; a search of this key alone; or a search of all keys. */
+  /** What decided the verdict: linearizability, a search of one key, or a search of all keys. */
   readonly by: 'linearizability' | { readonly key: string } | 'search';
   readonly configurations: number;
   /** Milliseconds. */
   readonly elapsed: number;
-  /** Indices of invocations: a whole order if it is valid and was searched, else as far as it went. */
+  /** Invocation indices: the valid order or the longest partial one. Null if there was no search. */
   readonly order: readonly number[] | null;
-  /** The next of each process when the search was stuck. */
+  /** The next operation of each process when the search got stuck. */
   readonly blocked: readonly BlockedOperation[];
   /**
-   * If it is invalid: operations that change nothing and whose answers, with all that do change something,
-   * contradict each other; without any one of them there is an order, unless the others contradict
-   * themselves. Or the one whose answer no operation ever makes true. Null if there was too little time.
+   * For an invalid history: a minimal set of read-only operations that has no valid order together with all updates
+   * (empty if the updates alone conflict), or the one operation that needs a state that is never produced. Null if time
+   * ran out.
    */
   readonly conflict: readonly ExplainedOperation[] | null;
 };
@@ -78,7 +76,7 @@ export type ExplainedOperation = {
 };
 
 export type BlockedOperation = ExplainedOperation & {
-  /** What its key was when the search was stuck. */
+  /** The state of the operation's key when the search got stuck. */
   readonly state: string;
 };
 
@@ -151,7 +149,7 @@ class Judgement {
   }
 
   result(): CheckResult {
-    // A third of the time: what is not linearizable is mostly found to be so at once.
+    // Allow a third of the time, since most linearizability violations are found quickly.
     const timeout = this.#limits.timeout / 3;
     const { memory = Infinity } = this.#limits;
     const linear = checkRecording(this.#recording, {
@@ -274,7 +272,7 @@ function named(operations: readonly ExplainedOperation[]): string {
   return `${first.join(', ')}${operations.length > first.length ? ', …' : ''}`;
 }
 
-/** The operations of each process in the order in which it made them. */
+/** Groups the operations by process, in invocation order. */
 function byProcess(keys: readonly Key[]): readonly (readonly ObjectOperation[])[] {
   const processes = new Map<ProcessId, ObjectOperation[]>();
   for (const [object, { operations }] of keys.entries()) {

@@ -1,6 +1,6 @@
 import type { Op } from '../../history/op.ts';
 
-/** `Result` is a promise where the checker takes its time. */
+/** Runs a checker on a history. `Result` is a promise for an asynchronous checker. */
 export function judge<Result>(
   checker: { push(op: Op): void; finish(): Result },
   history: readonly Op[],

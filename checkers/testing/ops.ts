@@ -1,10 +1,10 @@
 /**
- * Histories as text, one op a line: time in ms, process, type, function, and what there is of key, value
- * (JSON), error and node.
+ * Parses a test history with one op per line: time in ms, process, type, function, and optionally key, value (JSON),
+ * error and node.
  *
- *     0   0          invoke  put x "a"
- *     5   nemesis-0  invoke  pause.start {"target":"leader"}
- *     9   0          info    put x !timeout @n1
+ *     0 0 invoke put x "a"
+ *     5 nemesis-0 invoke pause.start {"target":"leader"}
+ *     9 0 info put x !timeout @n1
  */
 import type { Json, Op, OpType } from '../../history/op.ts';
 

@@ -1,7 +1,7 @@
 /**
- * Histories of a correct object, for property tests: every operation takes effect at one moment between
- * its invocation and its completion. What happens next is chosen by a schedule of numbers, so that
- * fast-check draws and shrinks histories.
+ * Generates histories of a correct object for property tests: each operation takes effect atomically between its
+ * invocation and its completion. An array of numbers picks each next step, so fast-check can generate and shrink
+ * histories.
  */
 import fc from 'fast-check';
 import type { Json, Op, OpType } from '../../history/op.ts';
@@ -10,12 +10,12 @@ export interface Call {
   readonly f: string;
   readonly key?: string;
   readonly value?: Json;
-  /** One at a time for each. */
+  /** Each process runs one call at a time. */
   readonly process: number;
   readonly end: 'ok' | 'fail' | 'info';
 }
 
-/** State, and the answer to the client. */
+/** Returns the new state and the response. */
 export type Apply<S> = (
   state: S,
   f: string,
@@ -24,7 +24,7 @@ export type Apply<S> = (
 ) => readonly [S, Json | undefined];
 
 interface Open extends Call {
-  /** Undefined until it took effect. */
+  /** Undefined until the call takes effect. */
   answer: { readonly value: Json | undefined } | undefined;
 }
 
@@ -36,7 +36,7 @@ export function simulate<S>(
 ): Op[] {
   const history: Op[] = [];
   const open = new Map<number, Open>();
-  /** The process number that each goes by; a new one after an unknown outcome. */
+  /** The current process number of each client, which changes after an unknown outcome. */
   const names = new Map<number, number>();
   let state = init;
   let left = [...calls];
@@ -76,7 +76,7 @@ export function simulate<S>(
   return history;
 }
 
-/** Calls of these functions, with values drawn for each, and a schedule. */
+/** An arbitrary for calls of these functions, with generated values, and a schedule. */
 export function drawnCalls(
   functions: { readonly [f: string]: fc.Arbitrary<Json | undefined> },
   most: number,
@@ -99,7 +99,7 @@ export function drawnCalls(
   });
 }
 
-/** For messages: one op a line. */
+/** Formats a history for messages, one op per line. */
 export function transcript(history: readonly Op[]): string {
   return history
     .map(

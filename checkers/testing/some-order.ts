@@ -1,4 +1,4 @@
-/** Consistency by its definition: tries every order of a small history that keeps to the given one. */
+/** A brute-force reference checker: tries every order of a small history that respects a given precedence. */
 import { ILLEGAL, type Operation } from 'porcupine-ts';
 import type { Json, Op } from '../../history/op.ts';
 import { OperationPairing, type Input, type Output } from '../linearizable/operations.ts';
@@ -20,7 +20,7 @@ export function hasOrder<S>(
   operations: readonly KnownOperation[],
   precedes: Precedes,
 ): boolean {
-  // What is of unknown outcome may never take effect.
+  // Operations of unknown outcome need not take effect.
   if (operations.every((operation) => operation.return === Infinity)) return true;
   return operations.some((operation) => {
     const others = operations.filter((other) => other !== operation);
@@ -30,7 +30,7 @@ export function hasOrder<S>(
   });
 }
 
-/** All operations of a history, keys side by side; reads of unknown outcome, which say nothing, left out. */
+/** Returns the operations of all keys, without reads of unknown outcome, which carry no information. */
 export function operationsOf(history: readonly Op[], reads: readonly string[]): KnownOperation[] {
   const pairing = new OperationPairing({
     name: 'reads change nothing',
@@ -42,7 +42,7 @@ export function operationsOf(history: readonly Op[], reads: readonly string[]): 
   return pairing.finish().recording.partitions.flatMap(({ operations }) => operations);
 }
 
-/** The steps of an object that is given by what it answers. */
+/** Converts an `Apply` function to a model's step function. */
 export function stepOf<S>(apply: Apply<S>, same: (a: Json, b: Json) => boolean): Step<S> {
   return (state, { f, value }, output) => {
     const [after, answer] = apply(state, f, value);

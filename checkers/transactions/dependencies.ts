@@ -1,6 +1,6 @@
 /**
- * What the transactions of a recording say of each other. Lists make it exact: a read shows the order of all appends
- * before it. What no order of transactions can explain is found on the way.
+ * Derives the dependencies between transactions on lists. The result is exact, because a read shows the order of all
+ * earlier appends. Also collects reads that no order of transactions can explain.
  */
 import { addLines, addMisses, addTime, edgesOf, type Line, type OutsideRead } from './edges.ts';
 import { Graph, WRITE_READ } from './graph.ts';
@@ -8,14 +8,14 @@ import type { Misread } from './misread.ts';
 import { FAILED, OK, type Recording, UNKNOWN } from './recording.ts';
 
 export interface Dependencies {
-  /** Without the order of sessions, until that is asked for. */
+  /** Excludes session edges, which are added on demand. */
   readonly graph: Graph;
   readonly misreads: readonly Misread[];
   readonly lines: readonly Line[];
   readonly outside: readonly OutsideRead[];
-  /** By element: its place in its line, or -1. */
+  /** By element: its position in its key's `Line`, or -1. */
   readonly places: Int32Array;
-  /** By transaction: 1 where it took effect, as far as anything shows. */
+  /** By transaction: 1 if it is known to have taken effect. */
   readonly live: Uint8Array;
 }
 
@@ -33,7 +33,7 @@ export function dependenciesOf(recording: Recording): Dependencies {
   return { graph, misreads, lines, outside, places, live };
 }
 
-/** Committed ones, and those of unknown outcome of which a committed read shows an append: all of that one happened. */
+/** Marks committed transactions, and those of unknown outcome with an append that a committed read returned. */
 function liveOf(recording: Recording): Uint8Array {
   const { writers, keys, odd, outcomes } = recording;
   const live = new Uint8Array(recording.length);
@@ -57,7 +57,7 @@ function linesOf(recording: Recording, live: Uint8Array, misreads: Misread[]): L
     elements: spine.some(hasFailed) ? spine.filter((element) => !hasFailed(element)) : spine,
     unread: [] as number[],
   }));
-  // A list that differs from the spine may only have a failed element more, and be longer than it.
+  // A list may differ from the spine only by failed elements, and then be longer than the spine.
   for (const elements of recording.odd) {
     const key = elementKeys.at(elements[0]!);
     const kept = elements.filter((element) => !hasFailed(element));
@@ -85,10 +85,10 @@ function linesOf(recording: Recording, live: Uint8Array, misreads: Misread[]): L
   return lines;
 }
 
-/** Steps that are compared with each other. */
+/** Up to this many steps are compared pairwise. */
 const FEW = 8;
 
-/** Goes through what committed transactions read: who wrote it, and whether it could be read at all. */
+/** Examines the reads of committed transactions: adds write-read edges and records impossible reads. */
 class Reads {
   readonly outside: OutsideRead[] = [];
   readonly #recording: Recording;
@@ -117,7 +117,7 @@ class Reads {
     }
   }
 
-  /** A transaction's appends to one key stand in its own order; only the last of them is a state that others may read. */
+  /** Checks that a transaction's appends to a key keep their order, and marks all but the last as intermediate. */
   #ownOrder(places: Int32Array, live: Uint8Array): void {
     const { firsts, stepKeys, stepValues, length } = this.#recording;
     for (let one = 0; one < length; one++) {
@@ -139,7 +139,7 @@ class Reads {
     }
   }
 
-  /** Whether a transaction has a key in two of its steps. */
+  /** Whether a transaction may access a key twice. Always true for more than `FEW` steps after the first. */
   #returns(one: number): boolean {
     const { firsts, stepKeys } = this.#recording;
     const first = firsts.at(one);
@@ -152,7 +152,7 @@ class Reads {
     return false;
   }
 
-  /** The common case: one read or append a key, and each list is a beginning of the key's line. */
+  /** The common case: one step per key, and every list read is a prefix of the key's append order. */
   #isSimple(one: number): boolean {
     const { firsts, stepKeys, stepValues, reads, keys } = this.#recording;
     for (let step = firsts.at(one); stepKeys.at(step) >= 0; step++) {
@@ -213,7 +213,7 @@ class Reads {
     return length < 0 ? odd[-1 - length]! : keys[key]!.spine.slice(0, length);
   }
 
-  /** How many elements of the list did not fail; undefined where they are no beginning of the key's line. */
+  /** Counts the list's non-failed elements. Returns undefined if they are not a prefix of the append order. */
   #compatible(reader: number, key: number, list: readonly number[]): number | undefined {
     const { writers, outcomes } = this.#recording;
     const { elements } = this.#lines[key]!;
@@ -231,7 +231,7 @@ class Reads {
     return kept;
   }
 
-  /** Who had written last when the first `length` elements were there. */
+  /** Adds the dependency on the writer of the last of the first `length` elements, or records a misread. */
   #source(reader: number, key: number, length: number): void {
     if (length <= 0) return;
     const element = this.#lines[key]!.elements[length - 1]!;

@@ -1,9 +1,9 @@
-/** The edges of a dependency graph: who comes before whom by the lines of appends, by what reads lack, and by time. */
+/** Builds the edges of the dependency graph from append order, anti-dependencies, sessions and real time. */
 import { GATE, Graph, READ_WRITE, SESSION, TIME, WRITE_WRITE } from './graph.ts';
 import type { Misread } from './misread.ts';
 import { OK, type Recording } from './recording.ts';
 
-/** What a transaction read of a key from outside of itself: the first `length` elements of its line. */
+/** An external read: the transaction saw the first `length` elements of the key's append order. */
 export interface OutsideRead {
   readonly reader: number;
   readonly key: number;
@@ -11,18 +11,18 @@ export interface OutsideRead {
 }
 
 export interface Line {
-  /** All that committed reads show to have been appended, in order, without what failed. */
+  /** The key's append order as committed reads show it, without failed appends. */
   readonly elements: readonly number[];
   /** Live transactions with appends to this key that no read returned. */
   readonly unread: readonly number[];
 }
 
-/** At most about so many: two with others on the key of each step, and three of each transaction with time. */
+/** Estimates an upper bound on the edge count: two per step, plus three real-time edges per transaction. */
 export function edgesOf({ stepKeys, length }: Recording): number {
   return 2 * stepKeys.length + 3 * length;
 }
 
-/** Who appended next to a line; what no read returned came after all that one did. */
+/** Adds write-write edges between consecutive appends. Unread appends follow all appends that were read. */
 export function addLines({ writers }: Recording, lines: readonly Line[], graph: Graph): void {
   for (const { elements, unread } of lines) {
     for (let place = 1; place < elements.length; place++) {
@@ -35,9 +35,9 @@ export function addLines({ writers }: Recording, lines: readonly Line[], graph: 
 }
 
 /**
- * Who appended what a read lacks. All that read a whole line come before all whose appends no read returned: too many
- * pairs, so they are joined by gates, of which one row leads to each first part of the appenders and another to each rest.
- * An appender that has read the line itself goes past itself.
+ * Adds anti-dependencies from each reader to the writer of the next append. A reader of the whole list precedes all
+ * writers of unread appends. To avoid a quadratic number of edges, these go through two chains of gate nodes that lead
+ * to each prefix and each suffix of the writers, which lets a reader that is also a writer skip itself.
  */
 export function addMisses(
   recording: Recording,
@@ -48,7 +48,7 @@ export function addMisses(
 ): void {
   const { writers } = recording;
   const gates = new Map<number, (reader: number) => boolean>();
-  /** By key: who read its whole line, and appended to it. */
+  /** By key: the last transaction that read the whole list and appended to it. */
   const updaters = new Map<number, number>();
   for (const { reader, key, length } of outside) {
     const { elements, unread } = lines[key]!;
@@ -67,7 +67,7 @@ export function addMisses(
   }
 }
 
-/** Joins a reader to them; whether it is one of them. */
+/** Creates the gates. The returned function connects a reader and returns whether it is one of the appenders. */
 function gatesTo(appenders: readonly number[], graph: Graph): (reader: number) => boolean {
   const count = appenders.length;
   const before = graph.nodes; // leads to the appenders 0 … i
@@ -92,14 +92,14 @@ function gatesTo(appenders: readonly number[], graph: Graph): (reader: number) =
   };
 }
 
-/** Nodes that a transaction leaves from and is reached at; itself where there is one for each. */
+/** Maps a transaction to the nodes for its outgoing and incoming edges. Defaults to the transaction itself. */
 interface Ends {
   from(transaction: number): number;
   to(transaction: number): number;
 }
 const ITSELF: Ends = { from: (one) => one, to: (one) => one };
 
-/** Real time by a chain of moments, one wherever a transaction begins after another ended. */
+/** Adds real-time order as a chain of moment nodes, one for each begin that follows a new completion. */
 export function addTime(
   { begins, ends, finished, length }: Recording,
   live: Uint8Array,
@@ -124,7 +124,7 @@ export function addTime(
   }
 }
 
-/** Each client's own order. */
+/** Adds session edges between the transactions of each client. */
 export function addSessions(
   { outcomes, processes, length }: Recording,
   live: Uint8Array,

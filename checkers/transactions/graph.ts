@@ -1,32 +1,32 @@
 /**
- * Dependencies between transactions, as a directed graph in arrays. Some nodes are no transactions but only join many to
- * many: *gates* before appends that no read returned, and *moments* between transactions that followed each other in time.
+ * The dependency graph of transactions, stored in arrays. Auxiliary nodes compress many-to-many edges: *gates* precede
+ * unread appends, and *moments* link transactions that are ordered in real time.
  */
 import { Integers } from './integers.ts';
 
-/** What an edge says, one bit each. */
-export const WRITE_WRITE = 1; // the next one to append to a list
-export const WRITE_READ = 2; // the second read what the first appended
-export const READ_WRITE = 4; // the first read the list without what the second appended
-export const GATE = 8; // the rest of a way that began with READ_WRITE
-export const SESSION = 16; // the same client, later
-export const TIME = 32; // over before the other began
+/** Edge kinds, one bit each. */
+export const WRITE_WRITE = 1; // the target appended next to the list
+export const WRITE_READ = 2; // the target read the source's append
+export const READ_WRITE = 4; // the source read the list without the target's append
+export const GATE = 8; // continues a READ_WRITE edge through gate nodes
+export const SESSION = 16; // the target is a later transaction of the same client
+export const TIME = 32; // the source completed before the target began
 
 export class Graph {
   nodes: number;
   readonly #from: Integers;
   readonly #to: Integers;
   readonly #kinds: Integers;
-  /** An element that shows it, or -1. */
+  /** By edge: the element that causes the dependency, or -1. */
   readonly #elements: Integers;
   #first: Int32Array | undefined;
-  /** By place in the rows: the edge's number, once one is asked for. */
+  /** By adjacency position ("place"): the edge's number. Computed on demand. */
   #order: Int32Array | undefined;
-  /** By place in the rows: where the edge leads, and its kind. */
+  /** By adjacency position: the edge's target and kind. */
   #targets = new Int32Array(0);
   #kindsByPlace = new Uint8Array(0);
 
-  /** `edges`: how many there will be, about. */
+  /** `edges` is the expected number of edges. */
   constructor(nodes: number, edges?: number) {
     this.nodes = nodes;
     this.#from = new Integers(edges);
@@ -56,7 +56,7 @@ export class Graph {
     this.#first = undefined;
   }
 
-  /** Where the edges of each node begin in `edge`; the last entry is the end. */
+  /** Returns the adjacency position of each node's first edge, followed by the end position. */
   rows(): Int32Array {
     if (this.#first !== undefined) return this.#first;
     const first = new Int32Array(this.nodes + 1);
@@ -76,7 +76,7 @@ export class Graph {
     return first;
   }
 
-  /** Its number, in the order in which edges were added. */
+  /** Returns the insertion index of the edge at `place`. */
   edge(place: number): number {
     this.#order ??= this.#ordered();
     return this.#order[place]!;
@@ -102,7 +102,7 @@ export class Graph {
   }
 }
 
-/** Where the edge at `place` of the rows comes from. */
+/** Returns the source node of the edge at `place`. */
 export function sourceOf(rows: Int32Array, place: number): number {
   let low = 0;
   let high = rows.length - 1;
@@ -115,16 +115,16 @@ export function sourceOf(rows: Int32Array, place: number): number {
 }
 
 /**
- * How edges may follow each other. With `apart`, two READ_WRITE never do: every node is there twice, as reached by one
- * (odd) and as reached otherwise (even), and READ_WRITE leaves only the even one. A cycle of such steps is what snapshot
- * isolation rules out.
+ * The edges that a path may use. With `apart`, two READ_WRITE edges may not be adjacent: each node has an odd state,
+ * reached by READ_WRITE, and an even state, and READ_WRITE edges leave only the even state. Snapshot isolation forbids
+ * cycles of such paths.
  */
 export interface Rule {
   readonly kinds: number;
   readonly apart?: boolean;
 }
 
-/** Where an edge leads from `state` by the rule; -1 where it may not be taken. */
+/** Returns the state that the edge leads to from `state`, or -1 if the rule forbids the edge. */
 export function follow(graph: Graph, { kinds, apart }: Rule, state: number, place: number): number {
   const kind = graph.kind(place);
   if ((kind & kinds) === 0) return -1;
@@ -134,13 +134,13 @@ export function follow(graph: Graph, { kinds, apart }: Rule, state: number, plac
 }
 
 export interface Components {
-  /** By state; in a graph without cycles a lower number is never before a higher one. */
+  /** By state: its component. Components are numbered in reverse topological order. */
   readonly of: Int32Array;
-  /** States of each component that has more than one; the smallest component first. */
+  /** The states of each component with more than one state, smallest component first. */
   readonly cyclic: readonly (readonly number[])[];
 }
 
-/** Tarjan's strongly connected components, with a stack of its own. */
+/** Tarjan's strongly connected components algorithm, with an explicit stack. */
 export function components(graph: Graph, rule: Rule): Components {
   const first = graph.rows();
   const scale = rule.apart === true ? 2 : 1;
@@ -192,12 +192,12 @@ export function components(graph: Graph, rule: Rule): Components {
   return { of, cyclic };
 }
 
-/** How many beginnings are tried for the shortest cycle of a component. */
+/** The approximate number of start nodes tried when searching for a short cycle. */
 const STARTS = 64;
 
 /**
- * Edges, in order, of a short cycle within a component. Its length is that of what is told of it: several edges on one key, given by
- * `keyOf`, are one step, and so are those of one session, and all through nodes that only join others.
+ * Returns the edges of a short cycle in the smallest cyclic component. Length is measured in steps of the explanation:
+ * consecutive edges on one key (`keyOf`), in one session, or through auxiliary nodes count as one step.
  */
 export function shortCycle(
   graph: Graph,
@@ -212,7 +212,7 @@ export function shortCycle(
   const component = of[states[0]!]!;
   const starts = states.filter((state) => Math.floor(state / scale) < transactions);
   const step = Math.max(1, Math.floor(starts.length / STARTS));
-  // By state: the start from which it was reached last, from which state, and by which edge.
+  // By state: the start of the last search that reached it, its predecessor, and the edge used.
   const reachedFrom = new Int32Array(of.length).fill(-1);
   const before = new Int32Array(of.length);
   const by = new Int32Array(of.length);
@@ -238,7 +238,7 @@ export function shortCycle(
       frontier = reached;
     }
 
-    /** Adds what a state leads to: all, or only what belongs to the same step as the edge `after`. */
+    /** Adds the successors of a state. If `after` is an edge, adds only those within the same step. */
     function expand(state: number, after: number, reached: number[]): void {
       const node = scale === 2 ? state >> 1 : state;
       for (let place = first[node]!; place < first[node + 1]!; place++) {

@@ -41,7 +41,7 @@ function unwrittenValues(recording: Recording): ReadonlyMap<number, Json> | unde
   return new Map([...elements].map(([key, element]) => [key, values[element] ?? null]));
 }
 
-/** By key: the elements at the start of the list that nobody appended. Undefined if a read lacks some, or has others. */
+/** By key: the list prefix that no transaction appended. Undefined if the reads do not agree on such a prefix. */
 function unwrittenPrefixes(recording: Recording): ReadonlyMap<number, Json> | undefined {
   const { stepKeys, stepValues, reads, writers, values, finished, firsts, keys } = recording;
   const prefixes = new Map<number, Json>();

@@ -1,14 +1,14 @@
 /**
- * Which levels a recording satisfies. Lists leave hardly anything to search: dependencies are known, and each level is a
- * question about the cycles that they may form.
+ * Determines which isolation levels a history on lists satisfies. The dependencies are known, so almost no search is
+ * needed:
  *
- *  - read uncommitted, read committed, serializable: no cycle of their kinds of steps (Adya, 1999).
- *  - snapshot isolation: no cycle in which no two READ_WRITE follow each other (Cerone and Gotsman, 2018).
- *  - parallel snapshot isolation, causal: no transaction lacks an append of one that it depends on.
- *  - read atomic: no transaction sees one append of another and lacks one.
+ * - read uncommitted, read committed, serializable: no cycle of the level's edge kinds (Adya, 1999).
+ * - snapshot isolation: no cycle without two adjacent READ_WRITE edges (Cerone and Gotsman, 2018).
+ * - parallel snapshot isolation, causal: no transaction misses an append of a transaction that it depends on.
+ * - read atomic: no transaction sees one append of another transaction and misses a second.
  *
- * Only the order of two appends that no read returned stays open. Serializability never needs it; for snapshot isolation
- * a schedule is tried that fits all else. Where there is one, the level holds; else it is not known.
+ * Only the order of unread appends is unknown. Serializability does not need that order. For snapshot isolation, one
+ * schedule is attempted: if it succeeds the level holds, and otherwise the level is undecided.
  */
 import type { Resource } from '../budget.ts';
 import { dependenciesOf, type Dependencies } from './dependencies.ts';
@@ -36,10 +36,10 @@ import type { Versions } from './registers/versions.ts';
 
 /** `mayBreakWeaker` is set if a weaker level than the one that the proof rules out is undecided. */
 export type Proof = { readonly mayBreakWeaker?: boolean } &
-  /** `more`: others of the same name. */
+  /** `more` counts further misreads of the same kind. */
   (
     | { readonly kind: 'misread'; readonly misread: Misread; readonly more?: number }
-    /** Edges of the graph, each from where the one before leads. `more`: other transactions that go in circles, apart from these. */
+    /** `edges` are the consecutive edges of the cycle. `more` counts further cyclic components. */
     | {
         readonly kind: 'cycle';
         readonly dependencies: Dependencies;
@@ -47,15 +47,15 @@ export type Proof = { readonly mayBreakWeaker?: boolean } &
         readonly more?: number;
       }
     | { readonly kind: 'lack'; readonly dependencies: Dependencies; readonly lack: Lack }
-    /** The same for registers, of whose writes the order is deduced. */
+    /** A cycle on registers, for which the order of writes is deduced. */
     | { readonly kind: 'forced'; readonly constraints: Constraints; readonly edges: readonly number[] }
-    /** Whichever of two versions was written first, something is wrong. */
+    /** A case split: both orders of two versions lead to a contradiction. */
     | {
         readonly kind: 'cases';
         readonly versions: Versions;
         readonly one: number;
         readonly other: number;
-        /** With `other` first, and with `one` first. */
+        /** The proof for `other` first, then the proof for `one` first. */
         readonly proofs: readonly Proof[];
       }
     /** A search tried every order of writes, or every source of a repeated value, for these keys and transactions. */
@@ -68,7 +68,7 @@ export type Proof = { readonly mayBreakWeaker?: boolean } &
   );
 
 export interface Judged {
-  /** Levels that don't hold, each with what shows it. */
+  /** The violated levels, each with its proof. */
   readonly broken: ReadonlyMap<Level, Proof>;
   readonly undecided: ReadonlySet<Level>;
   /** All anomalies that need no cycle, including those that a proof in `broken` makes redundant. */
@@ -106,7 +106,7 @@ const BY_CYCLES: { readonly [level in Level]?: Rule } = {
   'strict-serializable': { kinds: ALL | TIME },
 };
 
-/** Levels that a lack breaks, and a stronger one that spares the search where it holds. */
+/** Levels violated by a missed append, each with a stronger level that makes the search unnecessary if it holds. */
 const BY_LACKS: readonly (readonly [Level, stronger: Level, kinds: number])[] = [
   ['parallel-snapshot-isolation', 'snapshot-isolation', DEPENDENCIES],
   ['causal', 'parallel-snapshot-isolation', WRITE_READ],
@@ -114,17 +114,17 @@ const BY_LACKS: readonly (readonly [Level, stronger: Level, kinds: number])[] = 
 ];
 
 export function judgeLists(recording: Recording): Judged {
-  // The common case: what is strictly serializable satisfies every level.
+  // The common case: a strictly serializable history satisfies every level.
   const level = replayed(recording);
   if (level === 'strict-serializable') return { broken: new Map(), undecided: new Set() };
   return judge(recording, dependenciesOf(recording), level ?? 'strong-snapshot-isolation');
 }
 
-/** `likely`: the first level to ask for, as the weaker ones need not be looked at where it holds. */
+/** `likely` is checked first, because if it holds the weaker levels need no check. */
 function judge(recording: Recording, dependencies: Dependencies, likely: Level): Judged {
   const { misreads, lines } = dependencies;
   let sessions: Dependencies | undefined;
-  /** Most levels are told without the order of sessions, so it is added where one asks for it. */
+  /** Most levels do not need session edges, so add them on demand. */
   const forKinds = (kinds: number): Dependencies =>
     (kinds & SESSION) === 0 ? dependencies : (sessions ??= withSessions(recording, dependencies));
   const broken = new Map<Level, Proof>();
@@ -145,7 +145,7 @@ function judge(recording: Recording, dependencies: Dependencies, likely: Level):
   const isLikely = misreads.length === 0 && !(isOpen && rule.apart === true);
   const held =
     isLikely && components(forKinds(rule.kinds).graph, rule).cyclic.length === 0 ? likely : undefined;
-  // The weakest level first, so that each is told by what rules out most.
+  // Weakest level first, so that each level gets the proof of the most severe anomaly.
   for (const level of LEVELS) {
     const misread = misreads.find(({ name }) => RULED_OUT[name] === level);
     if (misread !== undefined)
@@ -192,12 +192,12 @@ function withSessions(recording: Recording, dependencies: Dependencies): Depende
   return { ...dependencies, graph };
 }
 
-/** How many are of the same name as this one. */
+/** Counts the other misreads with the same name. */
 export function othersLike({ name }: Misread, misreads: readonly Misread[]): number {
   return misreads.filter((other) => other.name === name).length - 1;
 }
 
-/** Places of transactions in the order in which they ended, as most stores commit in it; unknown ones last. */
+/** Ranks transactions by completion, which is the commit order of most stores. Pending transactions come last. */
 function ranksOf({ ends, length }: Recording): Int32Array {
   const end = (one: number): number => (ends.at(one) < 0 ? Infinity : ends.at(one));
   const order = Array.from({ length }, (_, one) => one).sort((a, b) => end(a) - end(b) || a - b);
@@ -206,12 +206,12 @@ function ranksOf({ ends, length }: Recording): Int32Array {
   return ranks;
 }
 
-/** Whether appends that no read returned can stand in some order: tried is the one in which they fit in already. */
+/** Whether no append is missed if unread appends follow the current topological order. Tries no other order. */
 function lacksNothingInOrder(recording: Recording, dependencies: Dependencies, kinds: number): boolean {
   const graph = dependencies.graph.copy();
   const { of } = components(graph, { kinds });
   for (const { unread } of dependencies.lines) {
-    // A component's number is lower the later it comes.
+    // Components are numbered in reverse topological order.
     const order = [...unread].sort((a, b) => of[b]! - of[a]!);
     for (let at = 1; at < order.length; at++) graph.add(order[at - 1]!, order[at]!, WRITE_WRITE);
   }
@@ -219,7 +219,7 @@ function lacksNothingInOrder(recording: Recording, dependencies: Dependencies, k
   return lackOf(recording, { ...dependencies, graph }, kinds) === undefined;
 }
 
-/** A transaction that sees one append of another and lacks one. */
+/** Finds a transaction that sees one append of another transaction and misses a second. */
 function fracturedRead(recording: Recording, { lines, outside, places }: Dependencies): Misread | undefined {
   const { writers, firsts, stepKeys, stepValues } = recording;
   for (let from = 0, to = 0; from < outside.length; from = to) {

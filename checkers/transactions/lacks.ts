@@ -1,6 +1,7 @@
 /**
- * Does a transaction lack an append of one that it depends on? Asked of 32 transactions at a time, a bit each: each that
- * appended what one of them lacks gets its bit, and hands it on to all that depend on it. A bit that comes back is a lack.
+ * Finds a transaction that misses an append of a transaction that it depends on. Tests 32 readers at a time, one bit
+ * each: the writers of a reader's missed appends get the reader's bit, which propagates along dependencies. A bit that
+ * reaches its own reader is a violation.
  */
 import type { Dependencies } from './dependencies.ts';
 import type { OutsideRead } from './edges.ts';
@@ -10,7 +11,7 @@ import type { Recording } from './recording.ts';
 export interface Lack {
   readonly reader: number;
   readonly key: number;
-  /** Appended to the key, and not in what `reader` read. */
+  /** The element that was appended to the key but is missing from the read. */
   readonly element: number;
   /** Edges from the element's writer to `reader`. */
   readonly path: readonly number[];
@@ -18,10 +19,10 @@ export interface Lack {
 
 const BATCH = 32;
 
-/** Through steps of `kinds`, which form no cycle; undefined where nothing is lacking. */
+/** Follows edges of `kinds`, which must be acyclic. Returns undefined if no append is missed. */
 export function lackOf(recording: Recording, dependencies: Dependencies, kinds: number): Lack | undefined {
   const { graph, outside } = dependencies;
-  // What is lacking closes a cycle with the READ_WRITE that it is.
+  // A missed append is a READ_WRITE edge that closes a cycle, so only cyclic components matter.
   const { of, cyclic } = components(graph, { kinds: kinds | WRITE_WRITE | READ_WRITE | GATE });
   if (cyclic.length === 0) return undefined;
   const order = components(graph, { kinds }).of;
@@ -52,7 +53,7 @@ export function lackOf(recording: Recording, dependencies: Dependencies, kinds: 
   return undefined;
 }
 
-/** In the order of dependence, so that each node has all its bits when it hands them on. */
+/** Propagates the bits. `nodes` must be in topological order, so that each node's bits are complete. */
 function handOn(
   graph: Graph,
   kinds: number,
@@ -73,7 +74,7 @@ function handOn(
   }
 }
 
-/** Others that appended what the read does not have, each with an element that shows it. */
+/** Yields the other writers of appends that the read misses, each with the element (-1 for an unread append). */
 function* lackingIn(
   { writers }: Recording,
   { lines }: Dependencies,
@@ -87,7 +88,7 @@ function* lackingIn(
   for (const writer of unread) if (writer !== reader) yield [writer, -1];
 }
 
-/** The shortest way from something that is lacking to who lacks it. */
+/** Returns the shortest path from the writer of a missed append to the reader. */
 function shown(
   recording: Recording,
   dependencies: Dependencies,

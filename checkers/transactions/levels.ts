@@ -1,6 +1,6 @@
 /**
- * Isolation levels, weakest first, and which of them a level contains. `session` forms also keep the order of each
- * client's own transactions, `strong` and `strict` forms that of real time.
+ * The isolation levels, weakest first, and their implications. `session` levels also preserve each client's transaction
+ * order; `strong` and `strict` levels preserve real-time order.
  */
 export const LEVELS = [
   'read-uncommitted',
@@ -18,7 +18,7 @@ export const LEVELS = [
 ] as const;
 export type Level = (typeof LEVELS)[number];
 
-/** The next weaker levels of each: what holds at a level holds at these. */
+/** The levels that each level directly implies. */
 const WEAKER: { readonly [level in Level]: readonly Level[] } = {
   'read-uncommitted': [],
   'read-committed': ['read-uncommitted'],
@@ -34,17 +34,17 @@ const WEAKER: { readonly [level in Level]: readonly Level[] } = {
   'strict-serializable': ['session-serializable', 'strong-snapshot-isolation'],
 };
 
-/** Whether whatever satisfies `strong` satisfies `weak` too. */
+/** Whether every history that satisfies `strong` also satisfies `weak`. */
 export function implies(strong: Level, weak: Level): boolean {
   return strong === weak || WEAKER[strong].some((level) => implies(level, weak));
 }
 
-/** Of `levels`, those that no other of them implies. */
+/** Returns the levels that no other level in the list implies. */
 export function strongest(levels: readonly Level[]): readonly Level[] {
   return levels.filter((level) => !levels.some((other) => other !== level && implies(other, level)));
 }
 
-/** Of `levels`, those that imply no other of them. */
+/** Returns the levels that imply no other level in the list. */
 export function weakest(levels: readonly Level[]): readonly Level[] {
   return levels.filter((level) => !levels.some((other) => other !== level && implies(level, other)));
 }

@@ -11,7 +11,7 @@ export interface Misread {
     | 'internal'
     | 'fractured read'
     | 'lost update';
-  /** The transaction that read, its key, the element that shows it (-1: none), and another transaction (-1: none). */
+  /** The reading transaction, the key, the offending element (or -1), and another involved transaction (or -1). */
   readonly reader: number;
   readonly key: number;
   readonly element: number;

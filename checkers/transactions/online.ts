@@ -1,7 +1,6 @@
 /**
- * The isolation of transactions while their history grows, to end a run early. What is broken in a part of a history stays broken
- * whatever comes after, so the part is judged as a whole, each time that it has grown by a quarter: all looks together cost a few
- * times what the last one does.
+ * Checks transaction isolation during a run, to end the run early. A violation in a prefix persists, so the whole
+ * prefix is rechecked each time it grows by a quarter. All checks together cost a small multiple of the last one.
  */
 import type { Op } from '../../history/op.ts';
 import type { FoundViolation } from '../linearizable/online.ts';
@@ -9,10 +8,10 @@ import { explanationOf, titleOf } from './explain.ts';
 import type { Level } from './levels.ts';
 import { DEFAULT_LEVEL, Transactions, type TransactionsDetails } from './transactions.ts';
 
-/** Committed transactions before the first look. */
+/** The number of committed transactions before the first check. */
 const FIRST = 50;
 const GROWTH = 1.25;
-/** Milliseconds of work for one look at registers. It is small because the run waits for the result. */
+/** Milliseconds of work for one check on registers. Small, because the run waits for the result. */
 const TIMEOUT = 200;
 
 export class OnlineTransactions {
@@ -32,7 +31,7 @@ export class OnlineTransactions {
     this.#next = this.#committed * GROWTH;
     const { verdict, details } = this.#checker.finish();
     if (verdict !== 'invalid') return undefined;
-    // The checker documents its details so.
+    // The checker documents this shape for its details.
     const { broken, level } = details as unknown as TransactionsDetails;
     const anomaly = broken[0]!;
     return {

@@ -1,20 +1,20 @@
 /**
- * Do the transactions fit a store that runs them one after another? On lists each read and append says how long its list was, so
- * there is nothing to try: a transaction takes its turn as soon as the lists are as it found them, and all others that saw them
- * without its appends have had theirs. One whose turn has not come waits for a single thing at a time, so that all of it takes
- * linear time. If each had a turn, that is an order which explains everything, and no dependency needs to be written down.
+ * Fast path that tests whether transactions on lists can be replayed serially. Every read and append determines the
+ * list length that it saw, so no search is needed: a transaction runs once its lists have those lengths and all other
+ * readers of those states have run. A blocked transaction waits for one condition at a time, so the replay takes linear
+ * time. If all transactions run, the order is a valid serialization and no dependency graph is needed.
  */
 import { FAILED, OK, type Recording, UNKNOWN } from './recording.ts';
 
-/** What a step asks before its transaction's turn; later steps on a list only go on from the first. */
+/** What a step requires before its transaction can run. Later steps on a list continue from the first. */
 const NOTHING = 0;
 const READ = 1;
 const APPEND = 2;
 const APPEND_TO_READ = 3;
 
 /**
- * Whether there is such an order in which each transaction comes after all that were over when it began, or any. Undefined: there is
- * none, or a read is odd, which others have to look at.
+ * Returns `strict-serializable` if a serial order respects real time, or `serializable` for any serial order. Returns
+ * undefined if there is no order or a read is irregular, in which case the full check is needed.
  */
 export function replayed(recording: Recording): 'strict-serializable' | 'serializable' | undefined {
   if (recording.odd.length > 0) return undefined;
@@ -25,29 +25,29 @@ export function replayed(recording: Recording): 'strict-serializable' | 'seriali
 }
 
 class Replay {
-  /** Every element that a read returned was appended once, by a transaction that may have succeeded. */
+  /** Whether every element read was appended exactly once, by a transaction that did not fail. */
   readonly isRead: boolean;
   readonly #recording: Recording;
   /**
-   * A list is at a *state* for each length up to that of the longest read, one after another; the states of all lists are
-   * numbered together. By element: the one to which it was appended, -1 where no read returned it.
+   * A list has one *state* per length, up to that of its longest read. The states of all lists share one numbering. By
+   * element: the state to which it was appended, or -1 if no read returned it.
    */
   readonly #appendedTo: Int32Array;
-  /** By list: its states begin here, and it is at this one. */
+  /** By list: its first state and its current state. */
   readonly #empty: Int32Array;
   readonly #now: Int32Array;
-  /** By state: transactions that have yet to read it, and the last that waits for it or for them. */
+  /** By state: the number of remaining readers, and the head of the list of waiting transactions. */
   readonly #readers: Int32Array;
   readonly #waiting: Int32Array;
-  /** By step: what it asks, of which state. */
+  /** By step: its requirement and the state that it refers to. */
   readonly #asks: Uint8Array;
   readonly #states: Int32Array;
-  /** By transaction: the step that it came to; how many must have ended before it; the next that waits for the same. */
+  /** By transaction: its current step, how many completions precede it, and the next transaction in its wait list. */
   readonly #steps: Int32Array;
   readonly #after: Int32Array;
   readonly #next: Int32Array;
   readonly #isDone: Uint8Array;
-  /** By number of transactions that ended: the last that waits until all of these had their turn. */
+  /** By n: the head of the list of transactions that wait for the first n completed transactions to run. */
   readonly #waitingForTime: Int32Array;
   #ended = 0;
   #left = 0;
@@ -98,12 +98,12 @@ class Replay {
     }
   }
 
-  /** Whether each transaction had its turn. */
+  /** Whether every transaction has run. */
   get isOver(): boolean {
     return this.#left === 0;
   }
 
-  /** False: the lists have left behind what a transaction found. */
+  /** Returns false if a transaction needs a state that its list has already passed. */
   run(): boolean {
     const { outcomes, finished, length } = this.#recording;
     const unknown = this.#seenUnknown();
@@ -114,13 +114,13 @@ class Replay {
       this.#left++;
       if (!this.#prepare(one, read, appended)) return false;
     }
-    // Most stores commit in the order in which they answer.
+    // Most stores commit in response order.
     for (let at = 0; at < finished.length; at++) if (!this.#turns(finished.at(at))) return false;
     for (let one = 0; one < length; one++) if (unknown[one] === 1 && !this.#turns(one)) return false;
     return true;
   }
 
-  /** Goes on with those that waited for others to end. */
+  /** Continues the replay without real-time constraints. */
   runWithoutTime(): boolean {
     this.#ended = Infinity;
     for (let at = 0; at < this.#waitingForTime.length; at++) {
@@ -130,7 +130,7 @@ class Replay {
     return true;
   }
 
-  /** Of unknown outcome, and a read returned something of it: all of it happened. */
+  /** Marks transactions of unknown outcome that must have committed, because a read returned one of their appends. */
   #seenUnknown(): Uint8Array {
     const { keys, writers, outcomes, length } = this.#recording;
     const seen = new Uint8Array(length);
@@ -143,7 +143,7 @@ class Replay {
     return seen;
   }
 
-  /** Notes what its steps ask. `read`, `appended`: by list, the last transaction that did so. */
+  /** Records a transaction's requirements. `read` and `appended` hold the last such transaction for each list. */
   #prepare(one: number, read: Int32Array, appended: Int32Array): boolean {
     const { firsts, stepKeys, stepValues, reads, keys } = this.#recording;
     this.#steps[one] = firsts.at(one);
@@ -153,7 +153,7 @@ class Replay {
       const value = stepValues.at(step);
       const isFirst = appended[key] !== one;
       if (value < 0) {
-        // A read would have returned what it appended itself.
+        // This read would have returned the transaction's own unread append.
         if (appended[key] === -2 - one) return false;
         const state = this.#empty[key]! + reads.at(-1 - value);
         this.#states[step] = state;
@@ -164,7 +164,7 @@ class Replay {
         continue;
       }
       const state = this.#appendedTo[value]!;
-      // What no read returned comes after all that reads did.
+      // Unread appends follow all appends that were read.
       this.#states[step] = state < 0 ? -1 - (this.#empty[key]! + keys[key]!.spine.length) : state;
       if (isFirst && appended[key] !== -2 - one)
         this.#asks[step] = read[key] === one ? APPEND_TO_READ : APPEND;
@@ -172,7 +172,7 @@ class Replay {
     }
   }
 
-  /** Those of a transaction, and of all that waited for it. False: the lists have left behind what one of them found. */
+  /** Runs a transaction and all that it unblocks. Returns false if one of them needs a state that has passed. */
   #turns(first: number): boolean {
     this.#ready[this.#readyCount++] = first;
     return this.#proceed();
@@ -196,7 +196,7 @@ class Replay {
     return true;
   }
 
-  /** The state that it waits for, or to be read by others; -1 where its turn has come. */
+  /** Returns the state that the transaction waits for, -1 if the transaction can run, or `LATE`. */
   #awaited(one: number): number {
     const { stepKeys } = this.#recording;
     for (let step = this.#steps[one]!; ; step++) {
@@ -208,7 +208,7 @@ class Replay {
       if (this.#now[key]! > state) return LATE;
       const others = asks === READ ? 0 : this.#readers[state]! - (asks === APPEND_TO_READ ? 1 : 0);
       if (this.#now[key] === state && others === 0) continue;
-      // What held up to here goes on to hold until its turn.
+      // Resume here next time: the earlier steps stay satisfied until the transaction runs.
       this.#steps[one] = step;
       return state;
     }

@@ -1,13 +1,13 @@
 /**
- * An order of beginnings and commits under snapshot isolation, as a proof that there is one. In the graph with steps `apart`
- * the even state of a transaction is its beginning and the odd one its commit: what it depends on commits before it begins,
- * and what it lacks commits after that. Transactions that append to one key, unseen by every read, must not overlap
- * either, though nothing says which comes first: the first that can begin holds the key until it commits.
+ * Builds a schedule of begins and commits that proves snapshot isolation. In a graph with the `apart` rule, a
+ * transaction's even state is its begin and its odd state is its commit: its dependencies commit before it begins, and
+ * the writers that it misses commit afterwards. Writers of unread appends to one key must not overlap either, but their
+ * order is unknown, so the first one that can begin locks the key until it commits.
  */
 import type { Line } from './edges.ts';
 import { follow, type Graph, type Rule } from './graph.ts';
 
-/** `ranks`: of each transaction, in which order to try. False: this try came to no end; there may be a schedule all the same. */
+/** `ranks` gives the order in which transactions are tried. False is inconclusive: another schedule may exist. */
 export function hasSchedule(graph: Graph, rule: Rule, ranks: Int32Array, lines: readonly Line[]): boolean {
   const transactions = ranks.length;
   const first = graph.rows();
@@ -19,7 +19,7 @@ export function hasSchedule(graph: Graph, rule: Rule, ranks: Int32Array, lines: 
       const target = follow(graph, rule, state, place);
       if (target >= 0) yield target;
     }
-    // A commit comes after its own beginning.
+    // A commit follows its own begin.
     if ((state & 1) === 0 && node < transactions) yield state + 1;
   };
   for (let state = 0; state < states; state++) for (const target of targets(state)) before[target]!++;
@@ -31,7 +31,7 @@ export function hasSchedule(graph: Graph, rule: Rule, ranks: Int32Array, lines: 
   }
   const holder = new Map<number, number>();
   const waiting = new Map<number, number[]>();
-  // Commits go first, and what needs a key last, so that keys are held for as short as possible.
+  // Schedule commits first and begins that need a lock last, to hold locks as briefly as possible.
   const commits: number[] = [];
   const others: number[] = [];
   const holding = new First(ranks);
@@ -66,7 +66,7 @@ export function hasSchedule(graph: Graph, rule: Rule, ranks: Int32Array, lines: 
   }
 }
 
-/** Transactions that are ready, of which the one with the lowest rank comes first. */
+/** A priority queue of ready transactions, lowest rank first. */
 class First {
   readonly #ranks: Int32Array;
   readonly #byRank: Int32Array;
@@ -86,7 +86,7 @@ class First {
     if (rank < this.#lowest) this.#lowest = rank;
   }
 
-  /** Its beginning, as a state. */
+  /** Removes the first transaction and returns its begin state. */
   take(): number | undefined {
     while (this.#lowest < this.#isReady.length && this.#isReady[this.#lowest] === 0) this.#lowest++;
     if (this.#lowest === this.#isReady.length) return undefined;

@@ -1,21 +1,21 @@
 /**
- * What a transaction's value says: `[["append","x",1],["r","x",null]]` on lists, `[["w","x",1],["r","x",null]]` on registers, in
- * the words of Elle, Maelstrom and Jepsen. Names from EDN are keywords there, and any value may be a key.
+ * Parses the steps of a transaction in the notation of Elle, Maelstrom and Jepsen: `[["append","x",1],["r","x",null]]`
+ * on lists, `[["w","x",1],["r","x",null]]` on registers. Names from EDN are keywords, and any value may be a key.
  */
 import { formatValue } from '../../history/notation.ts';
 import { isList } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
 
-/** Transactions that can't be judged: the message says which and why. */
+/** The transactions cannot be checked. The message names the op and the reason. */
 export class UnfitTransactions extends Error {}
 
-/** Function, key and value. Read where they stand: there are millions. */
+/** `[function, key, value]`. Read in place without copying, because there are millions of steps. */
 export type RawStep = readonly Json[];
 
 export function stepsOf(op: number, value: Json | undefined): readonly RawStep[] {
   if (!isList(value))
     throw new UnfitTransactions(`op ${op}: expected a list of steps, such as [["r","x",null]]`);
-  // Each step is looked at by `functionOf`.
+  // `functionOf` validates each step.
   return value as readonly RawStep[];
 }
 

@@ -49,9 +49,9 @@ export class Transactions implements Checker {
   readonly #timings = new Timings();
   readonly #faults = new FaultLog();
   #finalReads: number | undefined;
-  /** By process, the transaction that has not ended. */
+  /** By process: the pending transaction. */
   readonly #open = new Map<Op['process'], number>();
-  /** What is no history counts more than transactions that can't be judged. */
+  /** A malformed history takes precedence over unsupported transactions. */
   #malformed: string | undefined;
   #unfit: string | undefined;
 
@@ -74,7 +74,7 @@ export class Transactions implements Checker {
     }
   }
 
-  /** Of what there is so far; more may follow. */
+  /** Checks the history so far. More ops may be pushed afterwards. */
   finish(): CheckResult {
     const problem = this.#malformed ?? this.#unfit;
     for (const one of problem === undefined ? this.#open.values() : [])
@@ -124,7 +124,7 @@ export class Transactions implements Checker {
     const { index, process, value } = paired.invocation;
     if (paired.kind === 'invoked') {
       this.#timings.invoked(paired.invocation);
-      // Clients are numbers: the pairing gives nothing of others.
+      // The pairing returns only client ops, whose processes are numbers.
       this.#open.set(process, this.#recording.begin(Number(process), index, value));
       return;
     }

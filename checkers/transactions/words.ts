@@ -1,4 +1,4 @@
-/** What all proofs say. */
+/** Wording shared by all proofs. */
 import { formatValue } from '../../history/notation.ts';
 import type { Json } from '../../history/op.ts';
 

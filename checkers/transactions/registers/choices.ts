@@ -1,6 +1,6 @@
 /**
- * Turns what an order violates into choices for the solver. Choices are created only when violated, so the solver never sees
- * most of the quadratic number of pairs.
+ * Turns the violations in an order into choices for the solver. Choices are created only when violated, so the solver
+ * never sees most of the quadratic number of pairs.
  */
 import type { Budget } from '../../budget.ts';
 import { OK } from '../recording.ts';

@@ -1,9 +1,9 @@
 /**
- * What must precede what at one isolation level, as a directed graph. The graph starts with the edges that reads, sessions
- * and real time give, and grows as the order of writes is deduced. A cycle rules the level out.
+ * The ordering constraints of one isolation level, as a directed graph. The graph starts with the edges from reads,
+ * sessions and real time, and grows as the order of writes is deduced. A cycle rules the level out.
  *
- * Under snapshot isolation a transaction has two nodes, its begin and its commit; at other levels it has one. Each version
- * has a node that follows all its readers, so that one edge orders all of them before a later write.
+ * Under snapshot isolation a transaction has two nodes, its begin and its commit; at other levels it has one. Each
+ * version has a node that follows all its readers, so that one edge orders all of them before a later write.
  */
 import { addSessions, addTime } from '../edges.ts';
 import { GATE, Graph, READ_WRITE, WRITE_READ, WRITE_WRITE } from '../graph.ts';

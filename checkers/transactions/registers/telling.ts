@@ -1,6 +1,6 @@
 /**
- * A proof on registers in words. Reads don't show in which order values were written, so each step that was deduced is told
- * after what it was deduced from.
+ * Describes a proof on registers. Reads do not show the order of writes, so each deduced step is stated after its
+ * premises.
  */
 import { CIRCLE, shown } from '../words.ts';
 import { joined } from '../../wording.ts';
@@ -51,7 +51,7 @@ function exhaustedAccount(
   };
 }
 
-/** A circle at a level is what that level rules out, as the weaker ones were looked at before. */
+/** The anomaly name for a cycle at each level, given that all weaker levels hold. */
 const NAMES: { readonly [isolation in Isolation]: Pick<Account, 'name' | 'adya'> } = {
   committed: { name: 'circular information flow', adya: 'G1c' },
   atomic: { name: 'fractured read' },
@@ -109,7 +109,7 @@ class Circle {
 
   tell(edges: readonly number[]): readonly string[] {
     const rows = this.#constraints.graph.rows();
-    // From a transaction on, so that no step is cut in two.
+    // Start at a transaction, so that no step is split.
     const start = Math.max(
       0,
       edges.findIndex((place) => this.#constraints.transactionOf(sourceOf(rows, place)) >= 0),
@@ -118,7 +118,7 @@ class Circle {
     return [...this.#told, CIRCLE];
   }
 
-  /** Steps from transaction to transaction, each after what it follows from. */
+  /** Describes the steps between transactions, each after its premises. */
   #path(edges: readonly number[]): void {
     const { graph } = this.#constraints;
     const rows = graph.rows();
@@ -156,7 +156,7 @@ class Circle {
     else this.#miss(from, to, read < 0 ? versions.all[version]!.key : read, version, place);
   }
 
-  /** The version `later` was written after one of the same register that `from` wrote. */
+  /** Explains why the version `later` follows the version of the same register that `from` wrote. */
   #writes(from: number, later: number, place: number): void {
     const { all, written } = this.#constraints.versions;
     const { key, writer } = all[later]!;

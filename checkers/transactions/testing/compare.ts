@@ -1,4 +1,4 @@
-/** What the checker says of a small history beside what holds by definition. */
+/** Compares the checker's verdicts on a small history with the brute-force definitions. */
 import type { Json, Op } from '../../../history/op.ts';
 import { implies, type Level } from '../levels.ts';
 import { Transactions, type TransactionsDetails } from '../transactions.ts';
@@ -7,15 +7,15 @@ import { holdsInSomeOrder } from './some-order.ts';
 
 interface Comparison {
   readonly level: Level;
-  /** By definition. */
+  /** Whether the level holds by definition. */
   readonly holds: boolean;
   readonly found: 'holds' | 'broken' | 'undecided';
 }
 
-/** Orders of writes to registers that are tried. */
+/** The maximum number of register write orders to try. */
 const MOST_ORDERS = 12;
 
-/** Empty where there is nothing to judge: transactions that only read. */
+/** Returns an empty array if the checker produced no details. */
 export function compared(
   ops: readonly Op[],
   on: 'lists' | 'registers',
@@ -23,7 +23,7 @@ export function compared(
 ): readonly Comparison[] {
   const checker = new Transactions(undefined, { initial });
   for (const op of ops) checker.push(op);
-  // The checker documents its details so.
+  // The checker documents this shape for its details.
   const details = checker.finish().details as unknown as TransactionsDetails | null;
   if (details === null) return [];
   const isKnown = initial === null && ops.every(({ type }) => type === 'ok' || type === 'invoke');
@@ -40,7 +40,7 @@ export function compared(
   }));
 }
 
-/** What differs, for people; undefined where nothing does. */
+/** Describes the first disagreement, or returns undefined if there is none. */
 export function differenceIn(ops: readonly Op[], all: readonly Comparison[]): string | undefined {
   const wrong = all.find(({ holds, found }) => found !== 'undecided' && holds !== (found === 'holds'));
   if (wrong === undefined) return undefined;

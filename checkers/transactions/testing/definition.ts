@@ -1,6 +1,6 @@
 /**
- * Serializability and snapshot isolation by their definitions: is there a schedule of beginnings and commits, on a store
- * that works so, in which every transaction reads what it did? Tries all of them, so only for a few transactions.
+ * Brute-force serializability and snapshot isolation: tries every schedule of begins and commits for one in which each
+ * transaction reads what it recorded. Feasible only for a few transactions.
  */
 import type { Json, Op } from '../../../history/op.ts';
 import { initialValueOf } from '../initial-values.ts';
@@ -9,7 +9,7 @@ import type { Level } from '../levels.ts';
 interface Transaction {
   readonly process: number;
   readonly begin: number;
-  /** Infinity: unknown. */
+  /** Infinity if the outcome is unknown. */
   readonly end: number;
   readonly steps: readonly (readonly [f: string, key: string, value: Json])[];
 }
@@ -50,7 +50,7 @@ export function holdsByDefinition(ops: readonly Op[], initial: Json = null): Rea
       [serializable, true],
       [snapshot, false],
     ] as const) {
-      // Each of unknown outcome took effect or not.
+      // Try every subset of the transactions of unknown outcome.
       const choices = Array.from({ length: 2 ** unknown.length }, (_, chosen) => [
         ...known,
         ...unknown.filter((_, bit) => (chosen >> bit) & 1),
@@ -91,21 +91,21 @@ function hasSchedule(all: readonly Transaction[], order: Order, isSerial: boolea
   return search(all, new Map(), start);
 }
 
-/** Whether it read what this snapshot and its own appends give. */
+/** Whether the transaction's reads match this snapshot plus its own appends. */
 function reads({ steps, end }: Transaction, snapshot: State): boolean {
   const state = new Map(snapshot);
   return steps.every(([f, key, value]) => {
     const list = state.get(key) ?? [];
     if (f !== 'r') state.set(key, [...list, value]);
     if (f !== 'r' || end === Infinity) return true;
-    // A register holds what was written last.
+    // A register holds the last value written.
     return Array.isArray(value)
       ? JSON.stringify(list) === JSON.stringify(value)
       : (list.at(-1) ?? null) === value;
   });
 }
 
-/** The first to commit wins: undefined where another one has appended to the same list since the snapshot. */
+/** First committer wins: returns undefined if another transaction appended to the same list since the snapshot. */
 function commit({ steps }: Transaction, snapshot: State, committed: State): State | undefined {
   const after = new Map(committed);
   for (const [f, key, value] of steps) {

@@ -1,9 +1,9 @@
-/** Small histories of transactions, of a store without any rules but one order of writes per key. */
+/** Generates small transaction histories of a store whose only guarantee is one write order per key. */
 import type { Json, Op } from '../../../history/op.ts';
 
 const KEYS = ['x', 'y'];
 
-/** A linear congruential generator: good enough to choose among a few. */
+/** A linear congruential generator, sufficient for small ranges. */
 function chooser(seed: number): (bound: number) => number {
   let state = Math.imul(seed, 2_654_435_761) >>> 0;
   return (bound) => {
@@ -18,7 +18,7 @@ interface Transaction {
   readonly type: 'ok' | 'info';
 }
 
-/** 2 to `most` of them. */
+/** Generates 2 to `most` transactions. */
 export function randomTransactions(
   seed: number,
   on: 'lists' | 'registers' = 'lists',
@@ -36,7 +36,7 @@ export function randomTransactions(
       return { isRead, key, value: isRead ? null : lists[key]!.length };
     }),
   }));
-  // What a read returns is drawn when all appends are known: mostly something that a sane store could say.
+  // Generate read results once all appends are known, so that most results are plausible.
   for (const { steps } of transactions) {
     const lengths: { [key: string]: number } = {};
     const own: { [key: string]: number[] } = { x: [], y: [] };
@@ -71,7 +71,7 @@ export function randomTransactions(
   };
   for (const one of transactions) {
     end(one.process);
-    // A client is gone after an answer that it never got.
+    // A process cannot be reused after an unknown outcome.
     const transaction = ended.has(one.process)
       ? { ...one, process: one.process + 10 * (ops.length + 1) }
       : one;

@@ -1,7 +1,7 @@
 /**
- * Random histories of 2 to 6 transactions against every order of them, on lists and on registers, and then histories of stores of
- * known isolation: `HISTORIES=1000000 npm run soak`, 100,000 unless told. Exits 1 with the first that
- * is judged wrongly.
+ * Soak test: compares the checker with brute force on random histories of 2 to 6 transactions on lists and registers,
+ * then checks stores of known isolation. Run with `HISTORIES=1000000 npm run soak`; the default is 100,000. Exits with
+ * 1 at the first wrong verdict.
  */
 import { compared, differenceIn } from './compare.ts';
 import { randomTransactions } from './random-transactions.ts';
@@ -13,7 +13,7 @@ console.log(`transactions: seed ${seed}, ${histories} histories`);
 let undecided = 0;
 for (let at = 0; at < histories; at++) {
   const on = at % 4 === 3 ? 'registers' : 'lists';
-  // Every order of six takes long: few have so many.
+  // Brute force is slow for six transactions, so few histories are that long.
   const ops = randomTransactions(seed + at, on, at % 10 === 0 ? 6 : 4);
   const found = compared(ops, on);
   const wrong = differenceIn(ops, found);

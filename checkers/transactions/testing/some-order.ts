@@ -1,6 +1,6 @@
 /**
- * What a history on registers satisfies, by what lists show: with the order of writes known, a register says what a list
- * would. A level holds if it does in one of all orders. Only for a few writes.
+ * A reference checker for registers. Given an order of writes, a register history can be checked as a list history, and
+ * a level holds if it holds for some order. Feasible only for a few writes.
  */
 import type { Json, Op } from '../../../history/op.ts';
 import { implies, type Level, LEVELS } from '../levels.ts';
@@ -8,7 +8,10 @@ import { Transactions, type TransactionsDetails } from '../transactions.ts';
 
 type Step = readonly [f: string, key: string, value: Json];
 
-/** By level, where that is known: lists leave open what no read returned. Undefined where there are more than `limit` orders. */
+/**
+ * Returns whether each level holds, omitting levels that unread appends leave undecided. Returns undefined if there are
+ * more than `limit` orders.
+ */
 export function holdsInSomeOrder(ops: readonly Op[], limit: number): ReadonlyMap<Level, boolean> | undefined {
   const writes = new Map<string, number[][]>();
   for (const { type, value } of ops) {
@@ -62,7 +65,7 @@ function asLists(op: Op, order: ReadonlyMap<string, readonly number[]>): readonl
       return ['append', key, value];
     }
     if (op.type !== 'ok') return ['r', key, null];
-    // What a transaction wrote itself shows nothing of others in a register, and would in a list.
+    // Reading its own write shows a transaction nothing about other writers of a register, unlike with a list.
     if (own.get(key) === value) return ['r', `nothing of ${key}`, []];
     const list = order.get(key) ?? [];
     return ['r', key, list.slice(0, list.indexOf(Number(value)) + 1)];

@@ -1,4 +1,4 @@
-/** Histories of a store of known isolation: what clients of a database that is no better and no worse would have recorded. */
+/** Simulates the history that clients would record on a store with exactly a given isolation level. */
 import type { Json, Op } from '../../../history/op.ts';
 import type { Level } from '../levels.ts';
 
@@ -6,35 +6,35 @@ export interface Traffic {
   readonly transactions: number;
   readonly on: 'lists' | 'registers';
   readonly isolation: keyof typeof STORES;
-  /** Keys that are written to at the same time. */
+  /** The number of keys in use at one time. */
   readonly hot?: number;
   readonly seed?: number;
 }
 
 interface Store {
-  /** Which state a read of a transaction sees; `began` and `now` count commits. */
+  /** Returns the state that a read sees. `began` and `now` count commits. */
   readonly reads: (
     at: { readonly began: number; readonly now: number; readonly isUpdate: boolean },
     draw: Draw,
   ) => number;
-  /** Every read of a transaction sees the same state. */
+  /** Whether all reads of a transaction see the same state. */
   readonly isOneState: boolean;
-  /** Of two that write to one key at the same time, one fails. */
+  /** Whether one of two concurrent writers of a key is aborted. */
   readonly refuses: boolean;
 }
 type Draw = (bound: number) => number;
 
-/** By the strongest level that each satisfies. */
+/** The stores, keyed by the strongest level that each satisfies. */
 const STORES = {
   'strict-serializable': { reads: ({ now }) => now, isOneState: true, refuses: false },
   'strong-snapshot-isolation': { reads: ({ began }) => began, isOneState: true, refuses: true },
-  // What only reads may see any state of the past.
+  // A read-only transaction may see any past state.
   serializable: {
     reads: ({ now, isUpdate }, draw) => (isUpdate ? now : draw(now + 1)),
     isOneState: true,
     refuses: false,
   },
-  // Each step sees what is committed by then.
+  // Each step sees the data committed by then.
   'read-committed': {
     reads: ({ began, now }, draw) => began + draw(now - began + 1),
     isOneState: false,
@@ -45,13 +45,13 @@ const STORES = {
 const CLIENTS = 20;
 const WRITES_A_KEY = 32;
 const MOST_STEPS = 4;
-/** Of 100 transactions, those that are refused. */
+/** The percentage of transactions that are aborted at random. */
 const REFUSED = 10;
 
 interface Key {
   readonly name: string;
   readonly values: number[];
-  /** By value, when it was committed. */
+  /** The commit time of each value. */
   readonly commits: number[];
   asked: number;
 }
@@ -111,7 +111,7 @@ export function simulate({
         commits.push(clock);
         return step;
       }
-      // To what it writes itself it has a lock. Its own writes are of this moment, others' of before.
+      // A transaction locks the keys that it writes. It sees its own writes and earlier commits.
       const upTo = store.isOneState ? one : writes.includes(keys[at]!) ? now : look();
       const seen = values.filter((_, place) => commits[place]! <= upTo || commits[place] === clock);
       return [f, name, on === 'lists' ? seen : (seen.at(-1) ?? null)];
@@ -137,7 +137,7 @@ export function simulate({
   return ops;
 }
 
-/** Integers below a bound, the same ones each time (Marsaglia's xorshift). */
+/** A seeded generator of integers below a bound (Marsaglia's xorshift). */
 function drawing(seed: number): Draw {
   let state = Math.imul(seed, 0x2545f491) | 1;
   return (bound) => {

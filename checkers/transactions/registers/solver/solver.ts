@@ -12,7 +12,7 @@ import { AcyclicGraph } from './acyclic-graph.ts';
 
 /** At least one option must hold. */
 export interface Choice {
-  /** The same for the same choice. */
+  /** Identifies the choice across calls to `violated`. */
   readonly id: number;
   /** Each option lists edges as `from, to, from, to, …`. */
   readonly options: readonly (readonly number[])[];
