@@ -87,7 +87,7 @@ function failedCasOf(failedCas: FailedCas): ((op: Op) => Op) | undefined {
   switch (failedCas) {
     case 'mismatch':
       return undefined;
-    case 'observed': // one with another error says that it failed for another reason
+    case 'observed': // a cas with another error failed for another reason
       return (op) => (isFailedCas(op) && op.error === undefined ? extended(op, { error: MISMATCH }) : op);
     case 'dropped':
       return (op) => (isFailedCas(op) && op.error === MISMATCH ? { ...op, error: 'dropped' } : op);

@@ -70,7 +70,7 @@ function interpret(
     initial:
       said.init !== undefined
         ? { value: said.init, from: 'option' }
-        : // In Porcupine's tests a key that was not written holds an empty text.
+        : // In Porcupine's tests an unwritten key holds the empty string.
           format === 'porcupine-kv' && model?.value === 'kv' && !survey.hasNilAnswers
           ? { value: '', from: 'history' }
           : { value: null, from: 'default' },
