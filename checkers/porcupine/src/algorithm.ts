@@ -1,6 +1,6 @@
 /**
- * What an algorithm is: given one partition, it decides it, or says why it can't. `check.ts` chooses
- * one, verifies its witness, and turns its answer into a verdict.
+ * The interface of the algorithms. An algorithm decides one partition or reports why it cannot. `check.ts` chooses the
+ * algorithm, verifies its witness and turns its answer into a verdict.
  */
 import type { Budget } from './budget.ts';
 import type { Given, Model } from './model.ts';
@@ -8,16 +8,16 @@ import type { Columns } from './rows.ts';
 import type { History, Undecided } from './zones/history.ts';
 
 export type Answer =
-  /** Ids in the order of a linearization; with `course`, the same by position, which is verified sooner. */
+  /** `witness`: ids in linearization order. `course`: the same order by position, which is faster to verify. */
   | { readonly kind: 'valid'; readonly witness: readonly number[]; readonly course?: Course | undefined }
-  /** `suspects`: ids of a few operations that are likely to be enough to show it. */
+  /** `suspects`: ids of a few operations that are probably enough to show the violation. */
   | { readonly kind: 'invalid'; readonly suspects?: readonly number[] }
-  /** It does not apply here, or could not decide: another algorithm has to. */
+  /** The algorithm does not apply or could not decide, so another algorithm must be tried. */
   | Undecided;
 
 /**
- * A linearization whose ids are told where they are asked for. A class, as a getter of its own gives each object a layout
- * of its own, and there may be a million.
+ * A linearization whose ids are computed on demand. This is a class because an own getter would give each object its
+ * own hidden class, and there may be a million objects.
  */
 export class Linearized {
   readonly kind = 'valid';
@@ -34,37 +34,37 @@ export class Linearized {
   }
 }
 
-/** A linearization of rows that were read before, by position. */
+/** A linearization given as positions of previously recorded rows. */
 export interface Course {
   readonly order: Int32Array;
   readonly columns: Columns;
-  /** The state that the first finds. */
+  /** Number of the initial state. */
   readonly initial: number;
 }
 
 export interface Algorithm {
   /** Throws `OutOfBudget`. */
   run(): Answer;
-  /** How far it got, after `run` has ended, in whatever way. */
+  /** Returns the progress made. Call after `run` has returned or thrown. */
   progress(): Progress;
 }
 
 export interface Progress {
-  /** Completions, in order of time, that are explained. */
+  /** Number of completions, in time order, that are known to be explained. */
   readonly explained: number;
-  /** The next one is not. Otherwise that was not looked at. */
+  /** True if the next completion is known to be unexplainable. Otherwise that completion was not examined. */
   readonly isMost?: boolean;
-  /** Ids of a few operations that show that it is not, where that is certain. */
+  /** Ids of a few operations that prove the next completion unexplainable, if such a proof is known. */
   readonly suspects?: readonly number[];
-  /** Ids of a linearization of the history up to there. */
+  /** Ids of a linearization of the explained prefix. */
   readonly longest: readonly number[];
-  /** By id of an operation of unknown outcome: how often it, or one that does the same, was tried. */
+  /** Maps the id of an operation of unknown outcome to how often that operation or an equivalent one was tried. */
   readonly tries?: ReadonlyMap<number, number>;
 }
 
 /**
- * `given` may first have to bring its operations together, so they are asked for where they are needed.
- * `read` gives them in numbers, where they were read together with others.
+ * Creates an algorithm. `given.operations` may be collected lazily, so access it only if needed. `read` returns the
+ * operations in numeric form, if they were recorded as rows along with other partitions.
  */
 export type MakeAlgorithm = <S, I, O>(
   model: Model<S, I, O>,

@@ -1,19 +1,19 @@
 /**
- * What else happened during the history: a fault, a restart, a change of leader. It says nothing about
- * the verdict; it is kept beside it, to be shown with it.
+ * An event that happened during the history, such as a fault, a restart or a leader change. Annotations are displayed
+ * with the result and do not affect the verdict.
  */
 export interface Annotation {
-  /** On whose line it is shown: a process of the history, or any other name. */
+  /** The timeline row to display the annotation on: a process of the history, or any other name. */
   readonly process: number | string;
-  /** Positions in the same real time as those of operations. Without an end it is a moment. */
+  /** Start and end use the same clock as operations. Without `end`, the annotation marks an instant. */
   readonly start: number;
   readonly end?: number;
   readonly description: string;
 }
 
-/** The annotation itself is wrong. */
+/** Thrown for an invalid annotation. */
 export class MalformedAnnotation extends Error {
-  /** Its place in the list. */
+  /** Index of the annotation in the list. */
   readonly index: number;
 
   constructor(index: number, message: string) {
@@ -23,7 +23,7 @@ export class MalformedAnnotation extends Error {
   }
 }
 
-/** Throws `MalformedAnnotation` unless each has its times, in order, and a description. */
+/** Throws `MalformedAnnotation` unless each annotation has finite, ordered times and a description. */
 export function validateAnnotations(annotations: readonly Annotation[]): void {
   annotations.forEach(({ start, end, description }, index) => {
     if (!Number.isFinite(start)) throw new MalformedAnnotation(index, `starts at ${start}`);

@@ -1,11 +1,11 @@
 /**
- * Time, memory and cancellation of a check. Every search calls `tick`; one that is over its budget ends by an
- * exception, which `check.ts` turns into `unknown`.
+ * Time limit, memory limit and cancellation of a check. Every search calls `tick`. A search that exceeds its budget
+ * ends with an exception, which `check.ts` turns into the verdict `unknown`.
  */
 import type { CheckOptions, UnknownReason } from './result.ts';
 
 const DEFAULT_MEMORY = 2 ** 30;
-/** Looking at the clock costs more than a step of a search. */
+/** Reading the clock costs more than a search step. */
 const TICKS_PER_LOOK = 512;
 
 export class OutOfBudget extends Error {
@@ -26,7 +26,7 @@ export class Budget {
   #left: number;
   #lifted = false;
 
-  /** `ticks`: how many units of work there may be; `onLook` hears of the time each time it is looked at. */
+  /** `ticks` limits the units of work. `onLook` is called with the current time on each budget check. */
   constructor(
     options: CheckOptions,
     deadline = performance.now() + (options.timeout ?? Infinity),
@@ -39,18 +39,18 @@ export class Budget {
     this.#onLook = onLook;
   }
 
-  /** A part of this budget, for something that may fail without harm: so many units of work. */
+  /** Returns a sub-budget limited to `ticks` units of work, for a task that may fail without harm. */
   part(ticks: number): Budget {
     return new Budget(this.#options, this.#deadline, ticks, this.#onLook);
   }
 
-  /** A part of this budget: no more than so many ms of it. */
+  /** Returns a sub-budget limited to `ms` milliseconds. */
   within(ms: number): Budget {
     const deadline = Math.min(performance.now() + ms, this.#deadline);
     return new Budget(this.#options, deadline, Infinity, this.#onLook);
   }
 
-  /** Time that is left, ms. */
+  /** Remaining time in ms. */
   get left(): number {
     return Math.max(0, this.#deadline - performance.now());
   }
@@ -59,7 +59,7 @@ export class Budget {
     return performance.now() >= this.#deadline;
   }
 
-  /** One unit of work: a branch, a model step, an operation read. */
+  /** Counts one unit of work: a branch, a model step or an operation read. */
   tick(): void {
     if (++this.#ticks < TICKS_PER_LOOK) return;
     this.#ticks = 0;
@@ -67,7 +67,7 @@ export class Budget {
     this.look();
   }
 
-  /** So many units, of work that takes no time to speak of and is not to be asked about one by one. */
+  /** Counts several units at once, for work that is too cheap to count individually. */
   spend(units: number): void {
     this.#ticks += units;
     if (this.#ticks < TICKS_PER_LOOK) return;
@@ -76,7 +76,7 @@ export class Budget {
     this.look();
   }
 
-  /** It is over; what is still done is bounded, and only to report. */
+  /** Disables the time, work and abort checks. Used after the search, for the bounded work of reporting. */
   lift(): void {
     this.#lifted = true;
   }
@@ -91,7 +91,7 @@ export class Budget {
     }
   }
 
-  /** `bytes` are held by the search of a partition, or are about to be. */
+  /** Throws `OutOfBudget` if `bytes`, the current or upcoming memory use of a partition's search, exceeds the limit. */
   hold(bytes: number): void {
     const most = this.#options.memory ?? DEFAULT_MEMORY;
     if (bytes > most) {

@@ -1,12 +1,12 @@
 /**
- * Sorts what is nearly in order, as operations of a recording are: each item finds its place a few steps
- * ahead, in one array and without a comparing function. What turns out not to be is sorted as usual.
+ * Insertion sort for nearly sorted input, such as recorded operations. Works in one array without a comparator, and
+ * falls back to the built-in sort if the input is far from sorted.
  */
 
-/** Steps for each item, on average, until it is cheaper to sort as usual. */
+/** Average number of moves per item above which the built-in sort is cheaper. */
 const STEPS = 16;
 
-/** In place, and stable. */
+/** Sorts `items` by `time[item]`. The sort is in place and stable. */
 export function sortByTime(items: Int32Array, time: Float64Array): void {
   let steps = STEPS * items.length;
   for (let i = 1; i < items.length; i++) {

@@ -1,6 +1,4 @@
-/**
- * The checker: partitions one after the other, each searched, and every answer checked again.
- */
+/** The checker's entry points. Partitions are searched one after another, and each witness is verified. */
 import type { Answer, Progress, Read } from './algorithm.ts';
 import { validateAnnotations } from './annotation.ts';
 import { Budget, OutOfBudget } from './budget.ts';
@@ -25,10 +23,10 @@ import { faults, verifyWitness } from './verify.ts';
 import { BYTES, lying, numberedIn } from './zones/history.ts';
 
 /**
- * Is the history linearizable, that is, could a correct object have given these answers, each operation
- * taking effect at one moment between its call and its return?
+ * Checks whether the history is linearizable: whether a correct object could have returned these outputs, with each
+ * operation taking effect at one instant between its call and its return.
  *
- * Throws `MalformedHistory` for what is no history. Whatever else goes wrong is a verdict `unknown`.
+ * Throws `MalformedHistory` if the input is not a well-formed history. A failed search gives the verdict `unknown`.
  */
 export function checkOperations<S, I, O>(
   model: Model<S, I, O>,
@@ -39,7 +37,7 @@ export function checkOperations<S, I, O>(
   return check(model, split(model, operations), options, start);
 }
 
-/** The same for a history given as calls and returns in order of time. */
+/** Like `checkOperations`, for a history given as call and return events in time order. */
 export function checkEvents<S, I, O>(
   model: Model<S, I, O>,
   events: readonly Event<I, O>[],
@@ -48,7 +46,7 @@ export function checkEvents<S, I, O>(
   return checkOperations(model, toOperations(events), options);
 }
 
-/** The same for a history that is split already; small partitions come first. */
+/** Like `checkOperations`, for a history that is already partitioned. Small partitions are checked first. */
 export function checkPartitions<S, I, O>(
   model: Model<S, I, O>,
   partitions: readonly Partition<I, O>[],
@@ -58,7 +56,7 @@ export function checkPartitions<S, I, O>(
   return check(model, splitBefore(partitions), options, start);
 }
 
-/** The same for a history that was written down while it became known, so that all of it was read before. */
+/** Like `checkOperations`, for a `Recording`, whose operations were already processed as they arrived. */
 export function checkRecording<S, I, O>(
   recording: Recording<S, I, O>,
   options: CheckOptions = {},
@@ -92,7 +90,10 @@ function mostIn(partitions: readonly Part<unknown, unknown>[]): number {
   return partitions.reduce((most, { length }) => Math.max(most, length), 0);
 }
 
-/** The rows of the first partitions, if there was time to read them. `isAsked`: is there an algorithm that needs them? */
+/**
+ * Returns the rows of the first partitions, if there was time to build them. `isAsked` is true if an algorithm needs
+ * rows.
+ */
 type ReadRows<S, I, O> = (isAsked: boolean, budget: Budget) => readonly Rows<S, I, O>[] | undefined;
 
 function checkIn<S, I, O>(
@@ -121,14 +122,14 @@ function checkIn<S, I, O>(
     const part = partitions[i]!;
     progress.label = part.label;
     const result = checkPartition(model, part, rowsOfPart(i), options, share, scratch);
-    // That it is invalid stands, though the next turn may have no time to find it again.
+    // Keep an `invalid` verdict, even if a later turn runs out of time before finding it again.
     if (results[i]?.verdict !== 'invalid' || result.verdict === 'invalid') results[i] = result;
     if (isLate(result, options) && share.isOver) return 'late';
     progress.decided++;
     return options.exhaustive === false && result.verdict === 'invalid' ? 'enough' : 'decided';
   });
   progress.tell();
-  // Without those that were not asked for any more.
+  // Omit partitions that were skipped after an early stop.
   const checked = results.filter((result) => result !== undefined);
   return {
     verdict: worst(checked.map(({ verdict }) => verdict)),
@@ -138,15 +139,15 @@ function checkIn<S, I, O>(
   };
 }
 
-/** Does it lack a verdict, or what shows that it is invalid, for want of time? */
+/** Returns whether the partition timed out before its verdict, or its requested counterexample, was found. */
 function isLate({ verdict, reason, counterexample }: CheckedPartition, options: CheckOptions): boolean {
   if (verdict === 'invalid') return options.counterexample === true && counterexample === undefined;
   return reason?.kind === 'timeout';
 }
 
 /**
- * The first look at all operations: they are validated, if they still are to be, and, where that `isAsked`,
- * written down in rows; none if there is no time for it.
+ * Makes the first pass over all operations: validates them if still necessary and, if `isAsked`, records them as rows.
+ * Returns undefined if rows were not requested or time ran out.
  */
 function look<S, I, O>(
   model: Model<S, I, O>,
@@ -177,7 +178,7 @@ function look<S, I, O>(
 
 const PULSE_MS = 100;
 
-/** Tells how far a check is, not too often. */
+/** Calls `onProgress` at a limited rate. */
 class Pulse {
   label = '';
   decided = 0;
@@ -212,7 +213,7 @@ function checkPartition<S, I, O>(
   const start = performance.now();
   const read = rows && ((): Read<S, I, O> => numberedIn(rows, model, part, scratch));
   const decision = new FirstToDecide(choose(options.algorithm), model, part, budget, read);
-  // Not `{ ...about, ...more }`: each object would get a layout of its own, and there may be a million.
+  // Avoid `{ ...about, ...more }`: each object would get its own hidden class, and there may be a million objects.
   const result = (
     more: Omit<CheckedPartition, 'label' | 'operations' | 'algorithm' | 'elapsed'>,
   ): CheckedPartition => {
@@ -254,7 +255,10 @@ function checkPartition<S, I, O>(
 
 const VALID = { verdict: 'valid' } as const;
 
-/** Why what was found is no linearization, if it is none. One that is given back is held against `step` itself. */
+/**
+ * Returns why the answer is not a linearization, or undefined if it is one. A witness that is returned to the caller is
+ * always verified against the model's `step`.
+ */
 function wrongIn<S, I, O>(
   model: Model<S, I, O>,
   part: Part<I, O>,
@@ -269,7 +273,7 @@ function wrongIn<S, I, O>(
 
 const NO_PROGRESS: Progress = { explained: 0, longest: [] };
 
-/** After an internal error nothing that was built on is to be trusted. */
+/** Builds an `unknown` result with no progress, because partial results cannot be trusted after an internal error. */
 function internal<S, I, O>(
   model: Model<S, I, O>,
   part: Part<I, O>,
@@ -282,7 +286,7 @@ function none(wrong: string): string {
   return `the linearization that was found is none: ${wrong}`;
 }
 
-/** The verdict stands, whatever there is no time for. */
+/** Adds details to an `invalid` verdict. The verdict holds even if there is no time to compute the details. */
 function whyInvalid<S, I, O>(
   model: Model<S, I, O>,
   operations: readonly Operation<I, O>[],

@@ -1,6 +1,6 @@
 /**
- * Which algorithm decides a partition. `auto` tries those it knows in the order of the table, until one
- * decides; one that was asked for is the only one that is tried.
+ * Selects the algorithm for a partition. `auto` tries the algorithms in table order until one decides. An explicitly
+ * requested algorithm is the only one tried.
  */
 import type { MakeAlgorithm } from './algorithm.ts';
 import { distinct } from './distinct/distinct.ts';
@@ -11,16 +11,16 @@ import type { AlgorithmName, ChosenAlgorithm } from './result.ts';
 
 export interface Choice extends ChosenAlgorithm {
   readonly make: MakeAlgorithm;
-  /** Does it help to read all partitions for it at once? */
+  /** True if the algorithm benefits from recording the rows of all partitions in one pass. */
   readonly reads?: boolean;
 }
 
 interface Row extends Choice {
-  /** Does `auto` try it? */
+  /** True if `auto` tries the algorithm. */
   readonly auto: boolean;
 }
 
-/** Those that decide only some histories, and say so where they can't, come before `jit`. */
+/** Specialized algorithms, which report when they cannot decide a history, come before `jit`. */
 const ALGORITHMS: readonly Row[] = [
   { name: 'zones', make: zones, auto: true, reads: true, why: 'every written value is another one' },
   { name: 'distinct', make: distinct, auto: true, why: 'every element is another one' },
@@ -28,7 +28,7 @@ const ALGORITHMS: readonly Row[] = [
   { name: 'general', make: general, auto: false, why: 'it decides every history' },
 ];
 
-/** What to try, in this order. */
+/** Returns the algorithms to try, in order. */
 export function choose(asked: AlgorithmName | 'auto' = 'auto'): readonly Choice[] {
   if (asked === 'auto') return ALGORITHMS.filter(({ auto }) => auto);
   const why = 'it was asked for';
@@ -36,7 +36,7 @@ export function choose(asked: AlgorithmName | 'auto' = 'auto'): readonly Choice[
   return found.length > 0 ? found : [{ name: asked, make: missing(asked), why }];
 }
 
-/** The same one again, for a part of the history, where it may not apply. */
+/** Returns the algorithms for a sub-history: the same algorithm, then `jit` in case the first does not apply. */
 export function again({ name, make, why }: Choice): readonly Choice[] {
   return name === 'jit' ? [{ name, make, why }] : [{ name, make, why }, ...choose('jit')];
 }

@@ -1,6 +1,4 @@
-/**
- * What made a search too long: the operations of unknown outcome that it tried most often.
- */
+/** Explains a long search by listing the operations of unknown outcome that the search tried most often. */
 import { describeOperation } from './describe.ts';
 import type { Model, Operation } from './model.ts';
 import type { CostlyOperation } from './result.ts';

@@ -1,19 +1,19 @@
 /**
- * Which of the others can help to explain some operations on a queue, a stack or a set: those on elements that
- * these name. Without any other element the same order is as good.
+ * Selects the operations that can help explain the kept operations on a queue, stack or set: the operations on elements
+ * that the kept operations mention. Removing any other element leaves the same order legal.
  *
- * Of a set that only grows less is open still: where each answer that is kept has an element, adding it can't
- * hurt, and where each lacks it, it can't help.
+ * A grow-only set leaves fewer choices. If every kept read contains an element, adding the element cannot hurt. If
+ * every kept read lacks the element, adding it cannot help.
  */
 import type { Collection, ElementKey, Operation } from './model.ts';
 
 export interface Helpful<I, O> {
   readonly operations: readonly Operation<I, O>[];
-  /** Ids of others that may as well be there. */
+  /** Ids of non-kept operations that can safely be assumed to have taken effect. */
   readonly given: ReadonlySet<number>;
 }
 
-/** Undefined where some operation does more than the collection can say. */
+/** Returns undefined if any operation cannot be described as a collection event. */
 export function helpfulTo<I, O>(
   { kind, event }: Collection<I, O>,
   operations: readonly Operation<I, O>[],

@@ -1,10 +1,10 @@
 /**
- * The fewest operations that show a violation, whichever of the others took effect: none of them can be left
- * out. Of the others a few are told apart: those that explain what is left when one of these is gone, such as
- * the write of a value that was read after it had been replaced.
+ * Finds a minimal set of operations that shows a violation regardless of which other operations took effect. Also
+ * selects a few context operations that explain the set once one member is removed, such as the write of a value that
+ * was read after being overwritten.
  *
- * With more operations kept a violation stays one. So one that can't be left out now can't be later, and a look
- * at each is enough.
+ * Keeping more operations preserves a violation. So an operation that cannot be removed now cannot be removed later,
+ * and testing each operation once is enough.
  */
 import { OutOfBudget, type Budget } from './budget.ts';
 import { helpfulTo } from './counterexample-elements.ts';
@@ -14,22 +14,22 @@ import type { Collection, ElementKey, Model, Operation } from './model.ts';
 import { neighbourhood } from './observed.ts';
 import type { FirstViolation } from './prefix.ts';
 
-/** Work for one question, for each operation and for any. */
+/** Work budget of one trial search: an amount per operation plus a fixed amount. */
 const TICKS_PER_OPERATION = 20;
 const TICKS = 50_000;
-/** How many operations all questions together look at: a large history has few questions, a small one enough. */
+/** Limit on the operations examined by all trial searches together. A large history therefore gets few trials. */
 const LOOKS = 2_000_000;
-/** More explain nothing to people. */
+/** Maximum number of context operations. More would not help a reader. */
 const MOST_OTHERS = 8;
 
 export interface Least<I, O> {
   readonly needed: readonly Operation<I, O>[];
   readonly others: readonly Operation<I, O>[];
-  /** Was every question answered? */
+  /** True if every trial search finished within its budget. */
   readonly minimal: boolean;
 }
 
-/** Undefined where no small part was found in the time there was. */
+/** Returns undefined if no small subset was found within the budget. */
 export function leastOf<S, I, O>(
   model: Model<S, I, O>,
   violation: FirstViolation<I, O>,
@@ -43,7 +43,7 @@ class LeastSearch<S, I, O> {
   readonly #model: Model<S, I, O>;
   readonly #violation: FirstViolation<I, O>;
   readonly #budget: Budget;
-  /** The latest first: they are what most violations show in. */
+  /** Operations of known outcome, latest first, because most violations involve the latest operations. */
   readonly #known: readonly Operation<I, O>[];
   #left = LOOKS;
   #complete = true;
@@ -77,7 +77,7 @@ class LeastSearch<S, I, O> {
     };
   }
 
-  /** Those that are suspected, or the latest 0, 1, 2, 4, … */
+  /** Returns an initial contradictory set: the suspects, or the latest 0, 1, 2, 4, … operations. */
   #start(): readonly Operation<I, O>[] | undefined {
     const suspects = new Set(this.#violation.suspects);
     const suspected = this.#known.filter(({ id }) => suspects.has(id));
@@ -90,12 +90,12 @@ class LeastSearch<S, I, O> {
     return this.#known;
   }
 
-  /** False also for lack of budget. */
+  /** Returns whether `some` plus the blocked operation are contradictory. Returns false if the budget runs out. */
   #contradict(some: readonly Operation<I, O>[]): boolean {
     return this.#explained([...some, this.#violation.blocked]) === undefined;
   }
 
-  /** The others that explain these; null for lack of budget. */
+  /** Returns the other operations that explain `some`, undefined if none can, or null if the budget runs out. */
   #explained(some: readonly Operation<I, O>[]): readonly Operation<I, O>[] | null | undefined {
     const kept = new Set(some.map(({ id }) => id));
     const { operations } = this.#violation;
@@ -115,7 +115,7 @@ class LeastSearch<S, I, O> {
     }
   }
 
-  /** Without what can't lead to anything that these observe, where the model says so. */
+  /** Drops operations that cannot lead to a state that the kept operations observe, if the model's hints allow. */
   #relevant(kept: ReadonlySet<number>, budget: Budget): readonly Operation<I, O>[] {
     const { operations } = this.#violation;
     const near = neighbourhood(this.#model, operations, kept, budget);
@@ -125,8 +125,9 @@ class LeastSearch<S, I, O> {
   }
 
   /**
-   * What explains the needed ones when one of them is gone; and with these, all but the last: so that it is the
-   * last that nothing explains, of those that are shown too.
+   * Returns the context operations: those that explain `needed` with one member removed, plus those that then explain
+   * everything except the blocked operation. So among the displayed operations too, the blocked operation is the
+   * unexplained one.
    */
   #othersOf(needed: readonly Operation<I, O>[]): readonly Operation<I, O>[] {
     if (needed.length < 2 || needed.length > MOST_OTHERS) return [];
@@ -141,7 +142,7 @@ class LeastSearch<S, I, O> {
   }
 }
 
-/** Those on one element side by side, so that they are left out together. */
+/** Groups operations by element, so that operations on one element are removed together. */
 function byElement<I, O>(
   { event }: Collection<I, O>,
   operations: readonly Operation<I, O>[],

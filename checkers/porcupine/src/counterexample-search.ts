@@ -1,18 +1,19 @@
 /**
- * Do some operations of a history contradict each other, whichever of the others took effect?
+ * Decides whether the kept operations of a history contradict each other, regardless of which other operations took
+ * effect.
  *
- * Each of the others takes effect between its call and its return, with the answer that it gave, or never
- * did. So what is found invalid is a violation that nothing that was left out could have mended; and where
- * it is not, the fewest others that make it one that is explained are known.
+ * Each other operation either takes effect between its call and return, with its recorded output, or never does. A
+ * contradiction is therefore a violation that no omitted operation could repair. If there is no contradiction, the
+ * search finds the fewest other operations that explain the kept operations.
  *
- * All configurations are followed side by side, from return to return: what an object may be by then, with
- * the operations that took effect and have not returned. One that is to return takes effect by then.
+ * All configurations advance together from one return to the next. A configuration is a possible state plus the
+ * operations that took effect but have not returned. A kept operation must take effect by its return.
  */
 import type { Budget } from './budget.ts';
 import { ILLEGAL, type Model, type Operation } from './model.ts';
 import { StateTable } from './states.ts';
 
-/** The others that took effect, the last one first. */
+/** Linked list of the non-kept operations that took effect, latest first. */
 interface Used<I, O> {
   readonly operation: Operation<I, O>;
   readonly before: Used<I, O> | undefined;
@@ -20,15 +21,15 @@ interface Used<I, O> {
 
 interface Configuration<I, O> {
   readonly state: number;
-  /** Those that took effect and have not returned, by position, in ascending order. */
+  /** Positions, in ascending order, of operations that took effect but have not returned. */
   readonly ahead: readonly number[];
   readonly others: number;
   readonly used: Used<I, O> | undefined;
 }
 
 /**
- * Undefined if they contradict each other; else the fewest others that are needed to explain them. Throws
- * `OutOfBudget`.
+ * Returns the fewest other operations that explain the kept operations, or undefined if the kept operations are
+ * contradictory. Throws `OutOfBudget`.
  */
 export function explainedWith<S, I, O>(
   model: Model<S, I, O>,
@@ -47,7 +48,7 @@ export function explainedWith<S, I, O>(
   return search.fewest();
 }
 
-/** What only looks explains nothing. */
+/** Returns whether the operation is read-only. A read-only operation cannot explain another operation. */
 function isPure<S, I, O>(model: Model<S, I, O>, input: I, output: O | undefined): boolean {
   const kind = model.effect?.(input, output)?.kind;
   return kind === 'noop' || kind === 'read' || kind === 'reject' || model.pure?.(input, output) === true;
@@ -59,7 +60,7 @@ interface Event {
   readonly position: number;
 }
 
-/** Intervals are closed: at the same time calls come first. */
+/** Returns the events in time order. Intervals are closed, so calls come before returns at equal times. */
 function eventsOf(operations: readonly Operation[]): readonly Event[] {
   const events = operations.flatMap(({ call, return: end }, position): Event[] => [
     { time: call, isReturn: false, position },
@@ -75,7 +76,7 @@ class Search<S, I, O> {
   readonly #given: ReadonlySet<number>;
   readonly #budget: Budget;
   readonly #states: StateTable<S>;
-  /** Called and not returned, by position. */
+  /** Positions of operations that were called and have not returned. */
   readonly #open = new Set<number>();
   #configurations: ReadonlyMap<string, Configuration<I, O>>;
 
@@ -153,10 +154,12 @@ class Search<S, I, O> {
     return all;
   }
 
-  /** Lets this one take effect, after any of those that are open. */
+  /**
+   * Applies operation `last` after any sequence of open operations, and adds the resulting configurations to `next`.
+   */
   #take(from: Configuration<I, O>, last: number, next: Map<string, Configuration<I, O>>): void {
     const seen = new Map<string, Configuration<I, O>>([[keyOf(from), from]]);
-    // What is added while it is gone through comes later.
+    // Map iteration also visits the entries that are added during the loop.
     for (const configuration of seen.values()) {
       for (const position of this.#open) {
         if (configuration.ahead.includes(position)) continue;
@@ -193,7 +196,7 @@ function without<I, O>(configuration: Configuration<I, O>, position: number): Co
   return { ...configuration, ahead: configuration.ahead.filter((other) => other !== position) };
 }
 
-/** Of two that are the same the one that needed fewer others. */
+/** Adds a configuration. Of two equal configurations, keeps the one that used fewer non-kept operations. */
 function add<I, O>(to: Map<string, Configuration<I, O>>, configuration: Configuration<I, O>): void {
   const key = keyOf(configuration);
   const known = to.get(key);

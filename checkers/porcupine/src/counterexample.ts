@@ -1,19 +1,20 @@
 /**
- * From an invalid history to the part that shows it: see `counterexample-least.ts`.
+ * Reduces an invalid history to a part that shows the violation. See `counterexample-least.ts` for the main method.
  *
- * Where a history is too much for that, it is *weakened*, by steps that keep every linearization it may have.
- * What is invalid then was invalid before:
- *  - what is called after the first completion that can't be explained is left out, and what returns
- *    after it has an unknown outcome: a prefix of a linearizable history is linearizable;
- *  - an operation that changes nothing is left out;
- *  - a known outcome becomes an unknown one;
- *  - of unknown outcome, what is never observed is left out (see `compile`).
+ * If the history is too large for that method, it is *weakened* by steps that preserve every linearization. So if the
+ * weakened history is invalid, the original is invalid too. The steps are:
+ * - Drop operations called after the first unexplainable completion, and give an unknown outcome to operations that
+ *   return after it. A prefix of a linearizable history is linearizable.
+ * - Drop an operation that does not change the state.
+ * - Replace a known outcome with an unknown outcome.
+ * - Drop an operation of unknown outcome that is never observed (see `compile`).
  *
- * What was weakened and could not be left out after all gets its outcome back, as it is easier to read:
- * knowing more of a history that is invalid leaves it invalid. But what it observes must be there then.
+ * A weakened operation that could not be dropped gets its outcome back, for readability. Adding information to an
+ * invalid history leaves it invalid, provided that the operations it then observes are present too.
  *
- * Each step makes more histories linearizable, never fewer: if one can't be left out now, it can't after
- * others were. But for those that are observed: they may be left out once their observers are.
+ * Each step makes more histories linearizable, never fewer. So an operation that cannot be dropped now cannot be
+ * dropped after others were. The exception is an observed operation, which may be droppable once its observers are
+ * gone.
  */
 import { OutOfBudget, type Budget } from './budget.ts';
 import { leastOf, type Least } from './counterexample-least.ts';
@@ -26,22 +27,25 @@ import type { Counterexample, FinalConfiguration, KeptOperation } from './result
 import { Search } from './jit/search.ts';
 import { linearize } from './jit/witness.ts';
 
-/** Work for one question, for each operation and for any. A question without an answer counts as `no`. */
+/**
+ * Work budget of one trial search: an amount per operation plus a fixed amount. A trial that exceeds the budget counts
+ * as not having found a violation.
+ */
 const TICKS_PER_OPERATION = 50;
 const TICKS = 200_000;
-/** For the plain search, which without hints may have to try every order of what is left. */
+/** Work budget of the confirming search, which has no hints and may have to try every order of the operations. */
 const TICKS_TO_CONFIRM = 500_000;
 
-/** A search, and what it searched. */
+/** A search and its compiled input. */
 interface Attempt<S, I, O> {
   readonly compiled: Compiled<S, I, O>;
   readonly search: Search;
 }
 
-/** A search explains what was taken for one. */
+/** Thrown if a search finds a linearization of a supposed counterexample. */
 class NoCounterexample extends Error {}
 
-/** Never throws for lack of budget. */
+/** Builds a counterexample. Does not throw if the budget runs out. */
 export function explain<S, I, O>(
   model: Model<S, I, O>,
   violation: FirstViolation<I, O>,
@@ -54,7 +58,7 @@ export function explain<S, I, O>(
     try {
       return describe(model, [...needed, ...others], new Set(needed), blocked, minimal, budget);
     } catch (error) {
-      // Then a hint of the model is wrong, and the verdict is none the worse for it.
+      // `NoCounterexample` means that a model hint is wrong. The verdict is unaffected, so fall back to weakening.
       if (!(error instanceof NoCounterexample)) throw error;
     }
   }
@@ -102,7 +106,7 @@ class Weakening<S, I, O> {
     return this.#operations;
   }
 
-  /** Was every question answered? */
+  /** Weakens the history. Returns whether every trial search finished within its budget. */
   run(): boolean {
     const isObserver = (operation: Operation<I, O>): boolean => weaker(this.#model, operation).length === 0;
     try {
@@ -119,7 +123,7 @@ class Weakening<S, I, O> {
     }
   }
 
-  /** Who found the violation may know what is enough to show it. */
+  /** Tries to reduce the history to the suspects reported by the algorithm. Returns whether that succeeded. */
   #keepSuspects(): boolean {
     if (this.#suspects.length === 0) return false;
     const kept = new Set([...this.#suspects, this.#blocked.id]);
@@ -130,7 +134,7 @@ class Weakening<S, I, O> {
     return compiled !== undefined;
   }
 
-  /** Most violations show within a few operations: tries to do with the latest 8, 16, 32, … */
+  /** Tries to keep only the latest 8, 16, 32, … operations, since most violations involve only a few. */
   #keepLatest(): void {
     const all = this.#candidates();
     for (let kept = 8; kept < all.length; kept *= 2) {
@@ -139,8 +143,8 @@ class Weakening<S, I, O> {
   }
 
   /**
-   * In pieces, ever smaller ones. The latest first: they are what the others are there to explain. Was
-   * any left out?
+   * Tries to drop operations in ever smaller batches. Starts with the latest operations, because earlier operations are
+   * kept to explain later ones. Returns whether any operation was dropped.
    */
   #passes(which: (operation: Operation<I, O>) => boolean): boolean {
     const before = this.#operations.length;
@@ -158,7 +162,7 @@ class Weakening<S, I, O> {
       .sort((a, b) => a.return - b.return);
   }
 
-  /** Leaves out what can be left out of these, if then the history is still invalid; is it? */
+  /** Weakens the operations and drops those it can, if the history stays invalid. Returns whether it stayed invalid. */
   #leaveOut(some: readonly Operation<I, O>[]): boolean {
     let out = new Set(some.map(({ id }) => id));
     const candidate = (): Operation<I, O>[] =>
@@ -167,7 +171,7 @@ class Weakening<S, I, O> {
       );
     let compiled = this.#invalid(candidate());
     if (!compiled) return false;
-    // What stays gets its outcome back. It may observe what was left out, which then stays as well.
+    // Restore the outcome of each remaining operation. If it then observes a dropped operation, keep that one too.
     for (;;) {
       const left = new Set(operationsOf(compiled).map(({ id }) => id));
       const still = new Set([...out].filter((id) => !left.has(id)));
@@ -179,7 +183,7 @@ class Weakening<S, I, O> {
     return true;
   }
 
-  /** What is left of these if they are invalid; undefined also for lack of budget. */
+  /** Returns the compiled operations if they are invalid, or undefined if they are valid or the budget runs out. */
   #invalid(operations: readonly Operation<I, O>[]): Compiled<S, I, O> | undefined {
     const budget = this.#budget.part(TICKS + TICKS_PER_OPERATION * operations.length);
     try {
@@ -215,7 +219,7 @@ function describe<S, I, O>(
   };
 }
 
-/** Undefined for lack of budget. */
+/** Searches the counterexample again. Returns undefined if the budget runs out. */
 function searchAgain<S, I, O>(
   model: Model<S, I, O>,
   operations: readonly Operation<I, O>[],
@@ -259,7 +263,7 @@ function configurationsOf<S, I, O>(
   const blocked = compiled.events[search.furthest]! >> 1;
   const operations = operationsOf(compiled);
   const idOf = (operation: number): number => operations[operation]!.id;
-  // Without the others, one that came before may be as wrong.
+  // With the other operations removed, the search may get stuck at an earlier operation.
   if (idOf(blocked) !== last) return undefined;
   const distinct = new Map<string, FinalConfiguration>();
   for (const way of ways) {

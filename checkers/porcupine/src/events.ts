@@ -1,6 +1,4 @@
-/**
- * What is a history, and what is none.
- */
+/** Validates histories and converts events to operations. */
 import { repeatedId } from './ids.ts';
 import type { Operation, Operations } from './model.ts';
 
@@ -9,9 +7,9 @@ export type Event<I = unknown, O = unknown> =
   | { readonly kind: 'call'; readonly id: number; readonly process: number | string; readonly input: I }
   | { readonly kind: 'return'; readonly id: number; readonly output: O };
 
-/** The input is no history: a mistake of the recorder, not of the object. */
+/** Thrown if the input is not a well-formed history. This indicates a bug in the recorder, not in the tested object. */
 export class MalformedHistory extends Error {
-  /** Id of the operation at fault. */
+  /** Id of the malformed operation. */
   readonly operation: number;
 
   constructor(operation: number, message: string) {
@@ -22,8 +20,8 @@ export class MalformedHistory extends Error {
 }
 
 /**
- * Throws `MalformedHistory` unless ids are distinct and each operation returns after its call. `visit`
- * is shown each operation that has such times, before it is known whether its id is another one's too.
+ * Throws `MalformedHistory` unless ids are distinct and no operation returns before its call. Calls `visit` for each
+ * operation with valid times, before duplicate ids are detected.
  */
 export function validate<I, O>(
   operations: Operations<I, O>,
@@ -38,19 +36,19 @@ export function validate<I, O>(
   validator.finish();
 }
 
-/** The same for who looks at the operations anyway, which may become more. Throws `MalformedHistory`. */
+/** Incremental `validate`, for callers that already iterate over a possibly growing list. Throws `MalformedHistory`. */
 export class Validator {
   readonly #operations: Operations;
   #count = 0;
   #last = -Infinity;
-  /** Of the operations that were looked at, where those do not just ascend, as of a recording they may. */
+  /** Ids seen so far. Stored only if the ids are not strictly ascending, which can happen in a recording. */
   #ids: Float64Array | undefined;
 
   constructor(operations: Operations) {
     this.#operations = operations;
   }
 
-  /** Each operation once, in order. */
+  /** Validates one operation. Call once per operation, in order. */
   look(operation: Operation): void {
     const { id } = operation;
     if (!(id > this.#last)) this.#ids ??= this.#idsBefore();
@@ -75,7 +73,7 @@ export class Validator {
     return ids;
   }
 
-  /** Once all were looked at. */
+  /** Checks for duplicate ids. Call after the last `look`. */
   finish(): void {
     const repeated = this.#ids && repeatedId(this.#ids.subarray(0, this.#count));
     if (repeated !== undefined)
@@ -94,7 +92,7 @@ function malformed({ id, call, return: end }: Operation): MalformedHistory {
   return new MalformedHistory(id, `operation ${id} never returns and has an output`);
 }
 
-/** Operations of events; positions in time are positions in the list. */
+/** Converts events to operations, using list indices as times. */
 export function toOperations<I, O>(events: readonly Event<I, O>[]): Operation<I, O>[] {
   const operations = new Map<number, Operation<I, O>>();
   events.forEach((event, at) => {

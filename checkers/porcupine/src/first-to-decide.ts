@@ -1,6 +1,4 @@
-/**
- * Algorithms one after the other, until one decides; and which one it was, and why.
- */
+/** Runs algorithms in order until one decides, and records which one was used and why. */
 import type { Algorithm, Answer, Progress, Read } from './algorithm.ts';
 import type { Budget } from './budget.ts';
 import type { Choice } from './choose.ts';
@@ -13,7 +11,7 @@ export class FirstToDecide<S, I, O> implements Algorithm {
   readonly #budget: Budget;
   readonly #read: (() => Read<S, I, O>) | undefined;
   #algorithm: Algorithm | undefined;
-  /** The one that decided; until then, the one that was tried last. */
+  /** The algorithm that decided or, until one has, the last algorithm tried. */
   chosen: Choice;
 
   constructor(

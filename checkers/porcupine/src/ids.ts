@@ -1,12 +1,12 @@
 /**
- * Where the operation with some id is. Ids are mostly indices of one recording: a table finds those of a
- * whole history, a sorted row those of a part of it, both sooner than a map. A map does for the rest.
+ * Finds an operation's position by id. Ids are usually indices into one recording. Dense ids (a whole history) use a
+ * lookup table and sparse ids (part of a history) use a sorted array, both faster than a Map. Other ids use a Map.
  */
 import type { Operation } from './model.ts';
 
-/** Of a look-up that found nothing. */
+/** Returned by `find` if no operation has the id. */
 export const UNKNOWN_ID = -1;
-/** Entries of the table for each operation, at most. */
+/** Maximum number of table entries per operation. */
 const SPARSEST = 16;
 
 export interface Ids {
@@ -14,7 +14,7 @@ export interface Ids {
   find(id: number): number;
 }
 
-/** Where ids are repeated, the last operation is found. */
+/** Builds the index. If an id is repeated, `find` returns the last operation with that id. */
 export function idsOf(operations: readonly Operation[]): Ids {
   const { lowest, range } = rangeOf(operations);
   if (!(range > 0)) return new Mapped(operations);
@@ -24,7 +24,7 @@ export function idsOf(operations: readonly Operation[]): Ids {
     : new Mapped(operations);
 }
 
-/** Of ids that are integers; with others among them the range is NaN. */
+/** Returns the lowest id and the size of the id range. The range is NaN if any id is not an integer. */
 function rangeOf(operations: readonly Operation[]): { readonly lowest: number; readonly range: number } {
   const span = new Span();
   for (const { id } of operations) span.add(id);
@@ -47,13 +47,13 @@ class Span {
   }
 }
 
-/** Of the ids that occur twice, the one that occurs first, if any. */
+/** Returns the first id that occurs more than once, or undefined. */
 export function repeatedId(ids: Float64Array): number | undefined {
   const span = new Span();
   for (let i = 0; i < ids.length; i++) span.add(ids[i]!);
   const { lowest, range } = span;
   if (range > 0 && range <= SPARSEST * ids.length && areDistinct(ids, lowest, range)) return undefined;
-  // Plus 0: then -0 is 0, as a Map has it, and NaN is NaN.
+  // Adding 0 turns -0 into 0, matching Map key equality. NaN stays NaN.
   const sorted = ids.map((id) => id + 0).sort();
   const repeated = new Set(sorted.filter((id, i) => i > 0 && Object.is(id, sorted[i - 1])));
   return repeated.size === 0 ? undefined : ids.find((id) => repeated.has(id));
@@ -71,7 +71,7 @@ function areDistinct(ids: Float64Array, lowest: number, range: number): boolean 
 
 class Table implements Ids {
   readonly #lowest: number;
-  /** Positions from 1; 0 is none. */
+  /** Position plus 1, or 0 if there is no such operation. */
   readonly #positions: Int32Array;
 
   constructor(operations: readonly Operation[], lowest: number, range: number) {
@@ -87,7 +87,7 @@ class Table implements Ids {
 
 class Sorted implements Ids {
   readonly #lowest: number;
-  /** Each id, as a multiple of their count, and the position of its operation. */
+  /** Sorted entries, each encoded as `(id - lowest) * count + position`. */
   readonly #row: Float64Array;
 
   constructor(operations: readonly Operation[], lowest: number) {
@@ -101,7 +101,7 @@ class Sorted implements Ids {
   find(id: number): number {
     const row = this.#row;
     const first = (id - this.#lowest) * row.length;
-    // The last entry below that of the next id.
+    // Binary search for the last entry below the entries of the next id.
     let low = -1;
     let high = row.length;
     while (high - low > 1) {

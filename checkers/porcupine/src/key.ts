@@ -1,13 +1,13 @@
 /**
- * Exact numbers for inputs and outputs, so that interchangeable operations are found: the same number
- * only for the same. Plain data is compared by what it holds, names in their order; anything else (a
- * class instance, a function) only equals itself, which may tell apart more than needed and never less.
+ * Assigns collision-free numbers to inputs and outputs, to find interchangeable operations. Plain data is compared by
+ * content, including property order. Anything else (a class instance, a function) is compared by identity. Equal values
+ * may therefore get different numbers, but different values never get the same number.
  */
 import { NO_ENTRY, Pairs } from './pairs.ts';
 
 const DEEPEST = 32;
 
-/** Numbers with a meaning of their own. A list or record is a path that starts at one of the last two. */
+/** Reserved numbers. An array or object is encoded as a path that starts at `LIST` or `RECORD`. */
 const MINUS_ZERO = 0;
 const LIST = 1;
 const RECORD = 2;
@@ -15,9 +15,9 @@ const FIRST_FREE = 3;
 
 export class Keys {
   #free = FIRST_FREE;
-  /** Primitive values, and objects that only equal themselves. */
+  /** Numbers of primitive values and of objects compared by identity. */
   readonly #atoms = new Map<unknown, number>();
-  /** From the number of a path, by that of what comes next on it, to that of the longer path. */
+  /** Maps (path number, number of the next item) to the number of the extended path. */
   readonly #paths = new Pairs();
 
   of(value: unknown, depth = 0): number {
@@ -25,13 +25,13 @@ export class Keys {
     if (depth === DEEPEST) return this.#atom(value);
     if (Array.isArray(value)) {
       let path = LIST;
-      // Not `for of`: a hole in the list reads as undefined, in any case.
+      // Indexed loop instead of `for of`. A hole in the array reads as undefined either way.
       for (let i = 0; i < value.length; i++) path = this.#extend(path, this.of(value[i], depth + 1));
       return path;
     }
     if (!isPlain(value)) return this.#atom(value);
     let path = RECORD;
-    // Faster than `Object.keys`. What it finds in a prototype it finds in every record.
+    // Faster than `Object.keys`. Any inherited property is found in every record alike.
     for (const name in value) {
       path = this.#extend(this.#extend(path, this.#atom(name)), this.of(value[name], depth + 1));
     }
@@ -39,7 +39,7 @@ export class Keys {
   }
 
   #atom(value: unknown): number {
-    // A Map takes it for 0.
+    // A Map treats -0 as 0.
     if (Object.is(value, -0)) return MINUS_ZERO;
     const known = this.#atoms.get(value);
     if (known !== undefined) return known;

@@ -1,22 +1,22 @@
-/** What an operation does. Up to and with `PURE` it never changes the state, from `WRITE` on it makes one. */
+/** Operation kinds. Kinds up to and including `PURE` never change the state. Kinds from `WRITE` on may change it. */
 export const NOOP = 0;
 export const READ = 1;
 export const REJECT = 2;
-/** The model says only that it changes nothing. */
+/** The model declares only that the operation does not change the state. */
 export const PURE = 3;
 export const WRITE = 4;
 export const CAS = 5;
 export const ATTEMPT = 6;
 export const UPDATE = 7;
 
-/** An update that does not append, where only appends will do. */
+/** An update other than an append, in a context that supports only appends. */
 export const OTHER = 8;
-/** The model does not say. */
+/** The model declares no effect for the operation. */
 export const OPAQUE = 9;
-/** The model throws. */
+/** The model threw an error. */
 export const FAILED = 10;
-/** It does something else than the model says. */
+/** The model's `step` contradicts its declared effect. */
 export const FLAWED = 11;
 
-/** No state, no operation, no version. */
+/** Sentinel for a missing state, operation or version. */
 export const NONE = -1;

@@ -1,6 +1,4 @@
-/**
- * A sequential specification and the concurrent history that is held against it.
- */
+/** Types of a sequential specification and of the concurrent history that is checked against it. */
 
 /**
  * Returned by `step` for a step that the specification does not allow. The symbol is registered, so a model and
@@ -19,44 +17,46 @@ export interface Model<S = unknown, I = unknown, O = unknown> {
   readonly name: string;
   init(): S;
   /**
-   * The state after `input` was executed in `state` and answered `output`, or `ILLEGAL` when a correct
-   * object could not have answered that. With `output` undefined the answer is unknown: any is allowed.
+   * Returns the state after executing `input` in `state` with result `output`, or `ILLEGAL` if a correct object could
+   * not have returned `output`. An undefined `output` means that the result is unknown, so any result is allowed.
    */
   step(state: S, input: I, output: O | undefined): S | Illegal;
-  /** Are two states the same? Default: `Object.is`. */
+  /** Compares two states. Defaults to `Object.is`. */
   equal?(a: S, b: S): boolean;
-  /** Equal states have equal hashes. Without it states are compared one by one. */
+  /**
+   * Hashes a state. Equal states must have equal hashes. With `equal` but no `hash`, states are compared one by one.
+   */
   hash?(state: S): number | string;
   /**
-   * Splits a history into independent ones; sound only where the object really is a product of
-   * independent objects. Default: one partition. The label names a partition to people.
+   * Splits a history into independent histories. Sound only if the object really is a product of independent objects.
+   * Defaults to a single partition. A partition's label is its display name.
    */
   partition?(history: readonly Operation<I, O>[]): readonly Partition<I, O>[];
-  /** The label of the partition that an operation belongs to, by its input alone. */
+  /** Returns the label of an operation's partition, given only the input. */
   keyOf?(input: I): string;
   /**
    * True only if every sequence of steps that is legal from state `b` is also legal from state `a`. Keeps counterexamples
    * short for a model with very many states; verdicts do not depend on it.
    */
   subsumes?(a: S, b: S): boolean;
-  /** True only where `step` never changes the state for this input and output, whatever the state. */
+  /** Must return true only if `step` leaves every state unchanged for this input and output. */
   pure?(input: I, output: O | undefined): boolean;
   /**
-   * What `step` does with this input and output, in words that the search can reason with; undefined
-   * where none of them fits. Purely a matter of speed: verdicts are the same without it.
+   * Describes what `step` does for this input and output as an `Effect`, or returns undefined if no kind of effect
+   * fits. This is only a performance hint: verdicts are the same without it.
    */
   effect?(input: I, output: O | undefined): Effect<S> | undefined;
   /**
-   * The state itself, then every state from which updates (see `Effect`) may have led to it, nearest
-   * first; the rest of the list after any state is that state's own list. Needed to look ahead in
-   * histories with updates: without it every state counts as one that an operation may still observe.
+   * Yields `state`, then every state from which updates (see `Effect`) may have led to `state`, nearest first. The part
+   * of the list that starts at any state must be that state's own lineage. Needed for lookahead in histories with
+   * updates: without `lineage`, every state is assumed to be still observable.
    */
   lineage?(state: S): Iterable<S>;
-  /** Of a queue, a stack or a set: see `Collection`. */
+  /** Declares that the object is a queue, stack or set. See `Collection`. */
   readonly collection?: Collection<I, O>;
   /**
-   * The text of a state, for updates that append (see `Effect`); undefined where such an update changes
-   * nothing. States with the same text are equal unless it is empty.
+   * Returns the string content of a state, for updates that append (see `Effect`), or undefined if appending leaves the
+   * state unchanged. States with the same non-empty string must be equal.
    */
   text?(state: S): string | undefined;
   describeOperation?(input: I, output: O | undefined): string;
@@ -64,19 +64,17 @@ export interface Model<S = unknown, I = unknown, O = unknown> {
 }
 
 /**
- * The shapes of `step` that matter to a search. Each is a statement about *every* state:
+ * The kinds of `step` behavior that a search can exploit. Each kind is a statement about *every* state:
  *
- *  - `noop`     legal everywhere, changes nothing;
- *  - `read`     legal in exactly `state`, changes nothing;
- *  - `reject`   legal everywhere but in `state`, changes nothing (a cas that failed, a negative observer);
- *  - `write`    legal everywhere, always leads to `state`;
- *  - `cas`      legal in exactly `from`, leads to `to`;
- *  - `attempt`  legal everywhere, leads from `from` to `to` and changes nothing elsewhere (a cas whose
- *               answer is unknown);
- *  - `update`   legal everywhere, leads to a state that depends on the one before (an append). With
- *               `shows`, false only where no sequence of updates ends in `state` in which this one
- *               changes anything. With `appends`, it leads from every state that has a text (see
- *               `Model.text`) to one with this appended to it, and changes nothing elsewhere.
+ * - `noop`: always legal, changes nothing.
+ * - `read`: legal only in `state`, changes nothing.
+ * - `reject`: legal in every state except `state`, changes nothing (a failed cas, a negative observer).
+ * - `write`: always legal, always leads to `state`.
+ * - `cas`: legal only in `from`, leads to `to`.
+ * - `attempt`: always legal, leads from `from` to `to` and leaves other states unchanged (a cas of unknown outcome).
+ * - `update`: always legal, leads to a state that depends on the previous state (an append). `shows(state)` may return
+ *   false only if no sequence of updates in which this update changes anything ends in `state`. If `appends` is set,
+ *   the update appends that string to every state that has a text (see `Model.text`) and leaves other states unchanged.
  */
 export type Effect<S> =
   | { readonly kind: 'noop' }
@@ -85,37 +83,38 @@ export type Effect<S> =
   | { readonly kind: 'update'; shows?(state: S): boolean; readonly appends?: string };
 
 /**
- * The object is a collection that is empty at first, and of which an element is known to be another one
- * by its key. Like `Effect`, what it says of an operation holds in *every* state that holds no element
- * twice.
+ * Declares that the object is an initially empty collection whose elements are identified by key. As with `Effect`, the
+ * description of an operation must hold in *every* state that contains no duplicate element.
  *
- *  - `fifo`  a queue: what was inserted first is removed first;
- *  - `lifo`  a stack: what was inserted last is removed first;
- *  - `bag`   any element can be removed;
- *  - `set`   any element can be removed, and inserting what it holds changes nothing.
+ * - `fifo`: a queue. The element inserted first is removed first.
+ * - `lifo`: a stack. The element inserted last is removed first.
+ * - `bag`: any element can be removed.
+ * - `set`: any element can be removed, and inserting an element that is present changes nothing.
  */
 export interface Collection<I, O> {
   readonly kind: 'fifo' | 'lifo' | 'bag' | 'set';
-  /** What an operation does; undefined where none of these fits. */
+  /** Describes an operation as a `CollectionEvent`, or returns undefined if no kind of event fits. */
   event(input: I, output: O | undefined): CollectionEvent | undefined;
 }
 
 /**
- *  - `insert`  legal everywhere;
- *  - `remove`  legal exactly where this element is inside and is one that comes next;
- *  - `take`    legal everywhere, removes one that comes next; changes nothing if there is none (a removal
- *              whose answer is unknown). In a bag, which one that was stays open in the states after it;
- *  - `empty`   legal exactly in the empty collection, changes nothing;
- *  - `whole`   legal exactly where these and no other elements are inside, changes nothing;
- *  - `present` and `absent`  legal exactly where this element is inside, and where it is not; change nothing;
- *  - `noop`    legal everywhere, changes nothing.
+ * The effect of an operation on a collection:
+ *
+ * - `insert`: always legal.
+ * - `remove`: legal if and only if the element is present and may be removed next.
+ * - `take`: always legal. Removes an element that may be removed next, or nothing if the collection is empty (a removal
+ *   of unknown outcome). In a bag, later states leave open which element was removed.
+ * - `empty`: legal if and only if the collection is empty. Changes nothing.
+ * - `whole`: legal if and only if the collection contains exactly these elements. Changes nothing.
+ * - `present`, `absent`: legal if and only if the element is present or absent, respectively. Change nothing.
+ * - `noop`: always legal, changes nothing.
  */
 export type CollectionEvent =
   | { readonly kind: 'insert' | 'remove' | 'present' | 'absent'; readonly element: ElementKey }
   | { readonly kind: 'whole'; readonly elements: readonly ElementKey[] }
   | { readonly kind: 'take' | 'empty' | 'noop' };
 
-/** Two elements are one exactly if a `Map` takes their keys for one. */
+/** Identifies an element. Two elements are the same if and only if their keys are equal as `Map` keys. */
 export type ElementKey = string | number;
 
 export interface Partition<I = unknown, O = unknown> {
@@ -123,13 +122,13 @@ export interface Partition<I = unknown, O = unknown> {
   readonly operations: readonly Operation<I, O>[];
 }
 
-/** A partition whose operations are perhaps not brought together before `operations` is read. */
+/** A partition whose operations may be collected lazily, on first access to `operations`. */
 export type Given<I, O> = Pick<Partition<I, O>, 'operations'>;
 
-/** A row of operations: an array, or something that makes each when it is looked at. */
+/** A sequence of operations: an array, or an object that creates each operation on access. */
 export interface Operations<I = unknown, O = unknown> {
   readonly length: number;
-  /** From 0 up to `length`, an operation; always one with the same content. */
+  /** Returns the operation at a position from 0 to `length - 1`. Repeated calls must return the same content. */
   at(position: number): Operation<I, O> | undefined;
 }
 
@@ -141,7 +140,7 @@ export interface Operations<I = unknown, O = unknown> {
  * its call, or never.
  */
 export interface Operation<I = unknown, O = unknown> {
-  /** Stable name of the operation for people and results, e.g. the index of its invocation. */
+  /** Stable identifier of the operation in results and messages, e.g. the index of its invocation. */
   readonly id: number;
   readonly process: number | string;
   readonly input: I;

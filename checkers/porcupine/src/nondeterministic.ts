@@ -1,10 +1,9 @@
 /**
- * Specifications that leave something open: a step may lead to one of several states, and there may be
- * several to begin with.
+ * Nondeterministic specifications: a step may lead to one of several states, and there may be several initial states.
  *
- * The power-set construction makes a deterministic model of one: its state is the set of all states that
- * the operations so far may have led to. They are legal exactly when the set is not empty, so an order
- * of operations is legal in the one model exactly when it is in the other.
+ * The power-set construction converts such a specification to a deterministic model, whose state is the set of all
+ * states that the operations so far may have led to. The operations are legal if and only if that set is not empty, so
+ * both models accept exactly the same orders of operations.
  */
 import { ILLEGAL, type Illegal, type Model } from './model.ts';
 
@@ -15,18 +14,18 @@ export interface NondeterministicModel<S = unknown, I = unknown, O = unknown> ex
   /** Every state the object may start in; at least one. */
   init(): readonly S[];
   /**
-   * Every state that the object may be in after `input` was executed in `state` and answered `output`;
-   * none when it could not have answered that. With `output` undefined any answer is allowed.
+   * Returns every state that the object may be in after executing `input` in `state` with result `output`, or an empty
+   * array if that result is impossible. An undefined `output` allows any result.
    */
   step(state: S, input: I, output: O | undefined): readonly S[];
 }
 
-/** A set of states, each of them once, in no particular order. */
+/** An unordered set of states, without duplicates. */
 export type States<S> = readonly S[];
 
 /**
- * `pure`, `effect` and `lineage` have no place here: an operation that leaves every state as it is still
- * changes the set, when it rules some of them out.
+ * Converts a nondeterministic model to a deterministic one. `pure`, `effect` and `lineage` are not carried over,
+ * because an operation that leaves every state unchanged can still change the set by ruling states out.
  */
 export function toModel<S, I, O>(model: NondeterministicModel<S, I, O>): Model<States<S>, I, O> {
   const equal = model.equal?.bind(model) ?? Object.is;
@@ -47,7 +46,7 @@ export function toModel<S, I, O>(model: NondeterministicModel<S, I, O>): Model<S
       const next = union(states.map((state) => model.step(state, input, output)));
       return next.length === 0 ? ILLEGAL : next;
     },
-    // Neither has a state twice, so as many that are all in the other are all of the other.
+    // Neither set has duplicates, so equal size and inclusion imply equality.
     equal: (a, b) => a.length === b.length && a.every((state) => includes(b, state)),
     hash: (states) => hashOf(states, model),
     ...(model.partition && { partition: model.partition.bind(model) }),
@@ -56,9 +55,9 @@ export function toModel<S, I, O>(model: NondeterministicModel<S, I, O>): Model<S
   };
 }
 
-/** The same for the same states in any order. */
+/** Hashes a set of states, independently of their order. */
 function hashOf<S>(states: States<S>, model: Pick<NondeterministicModel<S>, 'hash'>): string {
-  // Without one, all that is known to be the same of equal sets is how many states they have.
+  // Without a state hash, size is the only property that equal sets are known to share.
   if (!model.hash) return String(states.length);
   const hashes = states.map((state) => String(model.hash?.(state)));
   return hashes.sort().join();
@@ -69,8 +68,8 @@ function describeState<S>(model: Pick<NondeterministicModel<S>, 'describeState'>
 }
 
 /**
- * The same object, in one of these states to start with: for a log that begins in the middle. Of a
- * register, every value that occurs in the log and one that doesn't are enough.
+ * Returns a model that may start in any of `states`, for a log that begins mid-history. For a register, it is enough to
+ * pass every value that occurs in the log plus one value that does not.
  */
 export function startingIn<S, I, O>(
   states: readonly S[],

@@ -1,10 +1,10 @@
 /**
- * What is left of a weakened history when only a few of its operations keep their answers: those few, and
- * of the others, whose outcomes are unknown, only those that may have led to a state that one of the
- * remaining operations observes. It is what `compile` leaves, found without numbering everything first.
+ * Reduces a weakened history in which only a few operations keep their outputs. The result contains those operations,
+ * plus each operation of unknown outcome that may have led to a state that a remaining operation observes. `compile`
+ * leaves the same operations, but has to number everything first.
  *
- * Leaving out the others is sound only where no cas fails: what is never observed could have been what it
- * ran into.
+ * Dropping the other operations is sound only if no cas fails, because a failed cas may have encountered a state that
+ * is never observed.
  */
 import type { Budget } from './budget.ts';
 import type { Effect, Model, Operation } from './model.ts';
@@ -17,8 +17,8 @@ interface Weak<S, I, O> {
 }
 
 /**
- * `operations`, of which only those with an id in `kept` keep their answers. Undefined where it can't be
- * said who observes what. Throws `OutOfBudget`.
+ * Returns the reduced history, in which only operations with an id in `kept` keep their outputs. Returns undefined if
+ * the model's hints do not determine which states are observed. Throws `OutOfBudget`.
  */
 export function neighbourhood<S, I, O>(
   model: Model<S, I, O>,
@@ -31,7 +31,7 @@ export function neighbourhood<S, I, O>(
   const byState = new StateTable<S>(model);
   const makers: Weak<S, I, O>[][] = [];
   const updates: Weak<S, I, O>[] = [];
-  /** Whether a state may have come about by way of others, also through those that are kept. */
+  /** True if any operation, kept or not, is an update, so that a state may derive from earlier states. */
   let grows = false;
   for (const operation of operations) {
     budget.tick();
@@ -68,7 +68,7 @@ export function neighbourhood<S, I, O>(
   return [...left];
 }
 
-/** The states that operations observe, each once. */
+/** Worklist that yields each observed state once. */
 class Observed<S> {
   readonly #table: StateTable<S>;
   #taken = 0;

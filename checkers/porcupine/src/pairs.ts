@@ -1,15 +1,15 @@
 /**
- * A map from pairs of small numbers to numbers, for what is looked up millions of times: one array, open
- * addressing, nothing allocated for an entry.
+ * A hash map from pairs of small integers to integers, for millions of lookups. Uses open addressing in one array, with
+ * no allocation per entry.
  */
 const EMPTY = -1;
-/** Each slot: the pair, and what it is mapped to. */
+/** Array entries per slot: the two keys and the value. */
 const SLOT = 3;
 
 /** What `get` returns for a pair that has no entry. */
 export const NO_ENTRY = -2;
 
-/** The first number of a pair is not negative. */
+/** The first number of a pair must not be negative. */
 export class Pairs {
   #slots = new Int32Array(SLOT << 6).fill(EMPTY);
   #mask = (1 << 6) - 1;

@@ -1,11 +1,11 @@
 /**
- * The first completion that can't be explained: the history up to the one before is linearizable, and
- * the history up to this one is not.
+ * Finds the first unexplainable completion: the history up to the previous completion is linearizable, and the history
+ * up to this completion is not.
  *
- * What found the history invalid may have looked ahead, and given up long before that completion. So
- * prefixes are decided: what returns after the end of one has an unknown outcome, what is called after
- * it is left out. A prefix of a linearizable history is linearizable, so the first one that is not can
- * be found by bisection.
+ * The algorithm that found the history invalid may have looked ahead and stopped long before that completion, so
+ * prefixes are checked separately. In a prefix, operations that return after its end have an unknown outcome, and
+ * operations called after its end are dropped. A prefix of a linearizable history is linearizable, so bisection finds
+ * the first invalid prefix.
  */
 import type { Answer, Progress } from './algorithm.ts';
 import type { Budget } from './budget.ts';
@@ -13,20 +13,20 @@ import { isUnknown } from './jit/compile.ts';
 import type { Model, Operation } from './model.ts';
 
 export interface FirstViolation<I, O> {
-  /** The history up to its completion. */
+  /** The history up to the completion of `blocked`. */
   readonly operations: readonly Operation<I, O>[];
-  /** The operation that completes. */
+  /** The operation whose completion cannot be explained. */
   readonly blocked: Operation<I, O>;
-  /** Ids of a linearization of the history up to the completion before. */
+  /** Ids of a linearization of the history up to the previous completion. */
   readonly longest: readonly number[];
-  /** Ids of operations that are likely to be enough to show it. */
+  /** Ids of operations that are probably enough to show the violation. */
   readonly suspects: readonly number[];
 }
 
-/** So many completions are tried one by one. */
+/** Number of single steps backward before the step size starts to double. */
 const SMALL_STEPS = 8;
 
-/** What is left of an operation of which only the call is known. */
+/** Returns the operation with an unknown outcome, or an empty array if the operation is read-only. */
 export function weaker<S, I, O>(model: Model<S, I, O>, operation: Operation<I, O>): Operation<I, O>[] {
   const { input, output } = operation;
   const kind = model.effect?.(input, output)?.kind;
@@ -36,8 +36,8 @@ export function weaker<S, I, O>(model: Model<S, I, O>, operation: Operation<I, O
 }
 
 /**
- * `operations` are invalid, `suspects` are likely to show it, and so many of their completions are
- * explained as `progress` says. `decide` decides a part of them. Throws `OutOfBudget`.
+ * Finds the first violation in `operations`, which must be invalid. `suspects` probably show the violation, `progress`
+ * gives the number of completions already explained, and `decide` checks a prefix. Throws `OutOfBudget`.
  */
 export function firstViolation<S, I, O>(
   model: Model<S, I, O>,
@@ -59,7 +59,7 @@ export function firstViolation<S, I, O>(
     else longest = answer.witness;
     return answer.kind === 'valid';
   };
-  // Everything up to completed[low - 1] is explained, and not everything up to completed[high].
+  // Invariant: the prefix up to completed[low - 1] is valid, and the prefix up to completed[high] is invalid.
   let low = Math.min(progress.explained, completed.length - 1);
   let high = completed.length - 1;
   const narrow = (probe: number): void => {
@@ -70,14 +70,14 @@ export function firstViolation<S, I, O>(
     high = low;
     shownBy = progress.suspects;
   } else if (progress.isMost && low < high) narrow(low);
-  // From where it is likely to be: where the last suspect returned, or just after what is explained.
+  // Start at the likely position: the return of the last suspect, or just after the explained prefix.
   const shown = (): number => {
     const last = lastReturnOf(shownBy, operations);
     return last === undefined ? -1 : completed.findLastIndex((operation) => operation.return <= last);
   };
   if (low < high && shown() >= low) {
-    // A part that is invalid may have other suspects, who returned sooner. That a part is valid takes longer
-    // to find than that it is not, so the first steps down are small.
+    // An invalid prefix may have other suspects that returned earlier. Proving a prefix valid takes longer than proving
+    // it invalid, so the first steps backward are small.
     for (let steps = 0, explained = false; low < high && !explained;) {
       const suspected = shown();
       const from = high;
@@ -108,7 +108,7 @@ function lastReturnOf(ids: readonly number[], operations: readonly Operation[]):
   return last;
 }
 
-/** The history up to and with the return of `last`. Intervals are closed: a call at that time counts. */
+/** Returns the history up to and including the return of `last`. Intervals are closed, so calls at that time count. */
 function prefix<S, I, O>(
   model: Model<S, I, O>,
   operations: readonly Operation<I, O>[],
@@ -116,7 +116,7 @@ function prefix<S, I, O>(
 ): Operation<I, O>[] {
   const end = last.return;
   const before: Operation<I, O>[] = [];
-  // A loop: it is done for each probe, and `flatMap` takes ten times as long.
+  // This runs for every probe, and `flatMap` is ten times slower than a loop.
   for (const operation of operations) {
     if (operation.call > end) continue;
     if (operation.return <= end || isUnknown(operation)) before.push(operation);

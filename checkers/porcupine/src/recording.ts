@@ -1,8 +1,8 @@
 /**
- * A history that is written down while it becomes known, so that it can be judged at once when it is
- * complete, and again later: the operations were read, validated and split by then, and most of their
- * states have numbers, but where there are thousands of partitions (`WRITTEN`). What is kept of an operation is 32 bytes;
- * itself only where the caller does not keep it.
+ * Records a history incrementally, so that it can be checked as soon as it is complete, and again later. Operations are
+ * read, validated and partitioned as they arrive. Most states are numbered then too, unless there are thousands of
+ * partitions (see `WRITTEN`). Each operation's row takes 32 bytes. The operation object is retained only if the caller
+ * does not store it.
  */
 import { Validator } from './events.ts';
 import type { Model, Operation, Operations, Partition } from './model.ts';
@@ -10,26 +10,26 @@ import { chunkOf, ROW_BYTES, Rows, WRITTEN, type Chunk } from './rows.ts';
 import { partsOf, type Part } from './split.ts';
 import { hashing } from './states.ts';
 
-/** Rows for which room is made at once, at first and at most; most histories are short. */
+/** Initial and maximum number of rows per allocation. Most histories are short. */
 const FIRST_SLAB = 64;
 const LARGEST_SLAB = 1 << 16;
 const FLOATS = ROW_BYTES / Float64Array.BYTES_PER_ELEMENT;
 
 export interface RecordingOptions<I = unknown, O = unknown> {
   /**
-   * Where the operations are found that were added, in the order in which they were: each may be made when
-   * it is looked at, which mostly none is again. Without it the recording keeps them.
+   * The caller's store of the added operations, in insertion order. The store may create operations on access, since
+   * most are never accessed again. By default the recording stores the operations itself.
    */
   readonly operations?: Operations<I, O>;
-  /** How many partitions have rows from the beginning: as many as `WRITTEN` unless told. */
+  /** Number of partitions whose rows are written as operations arrive. Defaults to `WRITTEN`. */
   readonly written?: number;
 }
 
 interface Reading<S, I, O> {
-  /** Operations that had been added. */
+  /** Number of operations added at the time of reading. */
   readonly length: number;
   readonly partitions: readonly Part<I, O>[];
-  /** Of the first partitions. */
+  /** Rows of the first partitions. */
   readonly rows: readonly Rows<S, I, O>[];
 }
 
@@ -61,16 +61,16 @@ export class Recording<S = unknown, I = unknown, O = unknown> {
     this.#validator = new Validator(this.#operations);
   }
 
-  /** Operations that were added. */
+  /** Number of operations added. */
   get length(): number {
     return this.#length;
   }
 
   /**
-   * An operation whose outcome is known, or will never be. They may come in the order of their calls or of
-   * their returns. `label` says which partition it is of; without it, the model does. Throws
-   * `MalformedHistory` if it has no proper times, and `TypeError` where the model does not say what it is a part of; then
-   * this recording is of no further use.
+   * Adds an operation whose outcome is known or will never be known. Operations may arrive in call order or return
+   * order. `label` names the partition and defaults to the model's `keyOf`. Throws `MalformedHistory` for invalid
+   * times, and `TypeError` if the label is required but the model has no `keyOf`. The recording is unusable after an
+   * error.
    */
   add(operation: Operation<I, O>, label = this.#labelOf(operation)): void {
     this.#validator.look(operation);
@@ -81,12 +81,12 @@ export class Recording<S = unknown, I = unknown, O = unknown> {
     if (partition < this.#rows.length) this.#rows[partition]!.write(operation);
   }
 
-  /** Each brings its operations together when they are first read. Throws `MalformedHistory`, as `read`. */
+  /** The partitions, each of which collects its operations on first access. Throws `MalformedHistory`, like `read`. */
   get partitions(): readonly Partition<I, O>[] {
     return this.read().partitions;
   }
 
-  /** All that `checkRecording` needs. Throws `MalformedHistory` if an id occurs twice. */
+  /** Returns the data that `checkRecording` needs. Throws `MalformedHistory` if an id occurs twice. */
   read(): Readonly<Reading<S, I, O>> {
     if (this.#read?.length === this.#length) return this.#read;
     this.#validator.finish();
@@ -115,7 +115,7 @@ export class Recording<S = unknown, I = unknown, O = unknown> {
     return partition;
   }
 
-  /** All chunks of a slab share its memory: of an array each, thousands of keys would need more than rows. */
+  /** Allocates a chunk from a shared slab. With thousands of keys, separate buffers would cost more than the rows. */
   readonly #makeChunk = (rows: number): Chunk => {
     const floats = FLOATS * rows;
     if (this.#slabUsed + floats > this.#slab.length) {

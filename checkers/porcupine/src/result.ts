@@ -1,6 +1,4 @@
-/**
- * Options and results of a check. Results are plain data: to show them takes no model.
- */
+/** Options and results of a check. Results are plain data and can be displayed without the model. */
 import type { Annotation } from './annotation.ts';
 import type { Verdict } from './model.ts';
 
@@ -13,74 +11,82 @@ import type { Verdict } from './model.ts';
 export type AlgorithmName = 'general' | 'jit' | 'zones' | 'distinct';
 
 export interface CheckOptions {
-  /** Milliseconds for everything: search, witness and counterexample of all partitions. Default: no limit. */
+  /** Timeout in ms for the search, witness and counterexample of all partitions together. Defaults to no limit. */
   readonly timeout?: number;
-  /** Bytes that one partition's search may hold, about, besides the history. Default: 1 GiB. */
+  /** Approximate memory limit in bytes for one partition's search, excluding the history. Defaults to 1 GiB. */
   readonly memory?: number;
-  /** Looked at every few thousand steps; an `AbortSignal` fits. */
+  /** Cancels the check. Polled periodically during the search. An `AbortSignal` can be passed. */
   readonly signal?: { readonly aborted: boolean };
-  /** Called now and then while the check goes on, and after its last partition. */
+  /** Called periodically during the check, and after the last partition. */
   readonly onProgress?: (progress: CheckProgress) => void;
-  /** Give back the linearization of what is valid. It is built and verified in any case. */
+  /** Return the linearization of each valid partition. The linearization is built and verified either way. */
   readonly witness?: boolean;
-  /** Look for a minimal sub-history of what is invalid. */
+  /** Search for a minimal invalid sub-history of each invalid partition. */
   readonly counterexample?: boolean;
-  /** Whether it is found out how far what is invalid can be explained, if no counterexample is: true unless told. */
+  /** Find the longest linearizable prefix of an invalid partition. Defaults to true. Implied by `counterexample`. */
   readonly longest?: boolean;
-  /** Whether all partitions are decided when one is invalid: true unless told. Else the others are no part of the result. */
+  /**
+   * Continue after an invalid partition. Defaults to true. If false, unchecked partitions are omitted from the result.
+   */
   readonly exhaustive?: boolean;
-  /** The only one to be used, for comparing them. Default: whatever decides the history soonest. */
+  /** Forces one algorithm, for comparing algorithms. Defaults to `auto`, which tries the fastest algorithms first. */
   readonly algorithm?: AlgorithmName | 'auto';
-  /** What else happened, to show with the result. */
+  /** Other events to display with the result. */
   readonly annotations?: readonly Annotation[];
 }
 
 export interface CheckProgress {
-  /** How many partitions have their verdict, and how many there are. */
+  /** Number of partitions that have a verdict, out of `partitions`. */
   readonly decided: number;
   readonly partitions: number;
-  /** Label of the partition that is searched. */
+  /** Label of the partition being searched. */
   readonly label: string;
 }
 
-/** `invalid` beats `unknown` beats `valid`. */
+/** The overall verdict is the worst verdict of any partition: `invalid`, then `unknown`, then `valid`. */
 export interface CheckedHistory {
   readonly verdict: Verdict;
   readonly partitions: readonly CheckedPartition[];
   /** Milliseconds. */
   readonly elapsed: number;
-  /** As given. */
+  /** The annotations passed in the options. */
   readonly annotations: readonly Annotation[];
 }
 
 export interface ChosenAlgorithm {
   readonly name: AlgorithmName;
-  /** In words, with what the ones tried before it answered. */
+  /** Why the algorithm was chosen, including why earlier algorithms could not decide. */
   readonly why: string;
 }
 
 export interface CheckedPartition {
   readonly label: string;
   readonly verdict: Verdict;
-  /** The one that decided it, or was tried last. */
+  /** The algorithm that decided the partition, or the last algorithm tried. */
   readonly algorithm: ChosenAlgorithm;
-  /** How many operations it has. */
+  /** Number of operations in the partition. */
   readonly operations: number;
   /** Milliseconds. */
   readonly elapsed: number;
-  /** Ids in linearization order, verified; only when valid and asked for. */
+  /** Ids in verified linearization order. Set only if the partition is valid and `witness` was requested. */
   readonly witness?: readonly number[];
-  /** Ids of the longest prefix in time that has a linearization, in that order; only when not valid, unless told. */
+  /**
+   * Ids of the longest linearizable prefix found, in linearization order. Set only if the partition is not valid. See
+   * the `longest` option.
+   */
   readonly longest?: readonly number[];
-  /** When invalid, unless told or time ran out: the first completion that no order of operations explains. */
+  /**
+   * Id of the first completion that no order of operations explains. Set if the partition is invalid, unless the
+   * `longest` option disabled the search or time ran out.
+   */
   readonly blocked?: number;
   readonly counterexample?: Counterexample;
-  /** When unknown. */
+  /** Set if the verdict is `unknown`. */
   readonly reason?: UnknownReason;
 }
 
 export type UnknownReason = {
-  /** `inapplicable`: the algorithm that was asked for can't decide this history. */
+  /** `inapplicable` means that the requested algorithm cannot decide this history. */
   readonly kind: 'timeout' | 'memory' | 'aborted' | 'inapplicable' | 'internal';
   readonly message: string;
   /** Completions, in order of time, that are shown to be explained, out of `completions`. */
@@ -91,47 +97,47 @@ export type UnknownReason = {
 };
 
 /**
- * An operation of unknown outcome can be tried at any time after its call, each time leading to
- * configurations of its own: those are what a search has to wade through. Operations that do the same
- * can stand in for each other, and are tried as one: then the one called first is named.
+ * An operation of unknown outcome that was expensive to search. Such an operation can take effect at any time after its
+ * call, and each choice creates more configurations to explore. Equivalent operations are tried as one group, which is
+ * reported as the operation called first.
  */
 export interface CostlyOperation {
   readonly id: number;
   readonly description: string;
-  /** How often the search tried to let it, or one that does the same, take effect. */
+  /** Number of times the search tried to apply this operation or an equivalent one. */
   readonly tries: number;
 }
 
 /**
- * A part of the history that alone is invalid, and that follows from the history: whatever is left out
- * could not have made it valid.
+ * A sub-history that is invalid on its own and proves the whole history invalid: no omitted operation could have made
+ * it valid.
  */
 export interface Counterexample {
-  /** In order of their calls; among them the one whose completion no configuration survives. */
+  /** The operations in call order, including the operation whose completion rules out every configuration. */
   readonly operations: readonly KeptOperation[];
-  /** Everything the object may be just before it, each with the operations that may still come. */
+  /** The possible states just before the failing completion, each with its pending operations. */
   readonly configurations: readonly FinalConfiguration[];
   /** True when there are more configurations than were kept. */
   readonly more: boolean;
-  /** None of those that are needed can be left out by itself. False when the budget ended before that was shown. */
+  /** True if no single needed operation can be removed. False if the budget ran out before that was shown. */
   readonly minimal: boolean;
-  /** The plain search, without any hint of the model, finds it invalid as well. */
+  /** True if a search without the model's hints also finds the counterexample invalid. */
   readonly confirmed: boolean;
 }
 
 export interface KeptOperation {
   readonly id: number;
-  /** `unknown`: it was not known how it ended, or whether, when the violation showed. */
+  /** `unknown` if the operation had no known result at the time of the violation. */
   readonly outcome: 'known' | 'unknown';
-  /** False: the violation shows without it too; it is there to tell what went before. */
+  /** False if the operation is included only as context, and the violation shows without it. */
   readonly needed: boolean;
   readonly description: string;
 }
 
 export type FinalConfiguration = {
   readonly state: string;
-  /** Ids that took effect, in an order that leads to the state. */
+  /** Ids of the operations that took effect, in an order that leads to the state. */
   readonly linearized: readonly number[];
-  /** Ids of those that were called and may still take effect. */
+  /** Ids of the operations that were called and may still take effect. */
   readonly pending: readonly number[];
 };

@@ -1,18 +1,17 @@
 /**
- * What each operation of a partition does, and when: a row for each, written when the operation is looked
- * at, which is all that `zones` needs of it.
+ * Stores the effect and times of each operation of a partition as one fixed-size row, written when the operation is
+ * first read. `zones` needs only these rows. Byte offsets in a row:
  *
- *     bytes    0       call
- *              8       return
- *             16  20   the states that it leads from and to, by number
- *             24       what it does
+ * - 0: call time
+ * - 8: return time
+ * - 16 and 20: numbers of the source and target states
+ * - 24: operation kind
  *
- * One row is one place in memory: as many columns of a thousand partitions, written side by side, would be
- * more places than a processor keeps in view.
+ * Each row is contiguous in memory. Writing separate columns for a thousand partitions at once would touch more
+ * locations than the CPU cache holds.
  *
- * What the model says of an operation (`effect`) is held against what it does (`step`) with each row: in the
- * state that it leads from, and in one that came up before. So a linearization of the rows is one of the
- * operations (`verify-course.ts`).
+ * For each row, the model's declared `effect` is checked against its `step`, in the source state and in one previously
+ * seen state. So a linearization of the rows is a linearization of the operations (see `verify-course.ts`).
  */
 import {
   ATTEMPT,
@@ -40,32 +39,33 @@ const TO = 5;
 const KIND = 6;
 
 /**
- * Of more partitions no rows are written before they are decided, one after the other in the same place: those
- * of each take kilobytes, however few operations it has, and are each a place in memory of their own.
+ * Maximum number of partitions whose rows are written in advance. Further partitions get their rows when they are
+ * checked, one at a time in the same buffer, because each partition's rows take kilobytes and a separate memory region
+ * even for a few operations.
  */
 export const WRITTEN = 4096;
 
-/** Rows that lie together. */
+/** A contiguous block of rows. */
 export interface Chunk {
   readonly floats: Float64Array;
   readonly ints: Int32Array;
 }
 
-/** Gives room for so many rows. */
+/** Allocates a chunk for the given number of rows. */
 export type MakeChunk = (rows: number) => Chunk;
 
 export function chunkOf(floats: Float64Array): Chunk {
   return { floats, ints: new Int32Array(floats.buffer, floats.byteOffset, 2 * floats.length) };
 }
 
-/** At first, and at most, rows in a chunk, where it is not known how many there will be. */
+/** Initial and maximum number of rows per chunk, if the total is not known in advance. */
 const FIRST_CHUNK = 8;
 const LARGEST_CHUNK = 1024;
 
-/** Rows in numbers, one column for each. */
+/** The rows as one numeric array per field. */
 export interface Columns {
   readonly kindOf: Uint8Array;
-  /** The state that is read or rejected, or that a cas or an attempt leads from. */
+  /** The state that is read or rejected, or the source state of a cas or attempt. */
   readonly from: Int32Array;
   /** The state that a write, a cas or an attempt leads to. */
   readonly to: Int32Array;
@@ -74,34 +74,34 @@ export interface Columns {
   readonly return: Float64Array;
 }
 
-/** None yet, and room for so many. */
+/** Creates an empty `Rows` with capacity for `count` rows. */
 export function roomFor<S, I, O>(count: number, model: Model<S, I, O>, scratch: Scratch): Rows<S, I, O> {
   return new Rows(model, { count, makeChunk: (rows) => chunkOf(scratch.float64(FLOATS * rows)), scratch });
 }
 
-/** All of them at once, as they are given. */
+/** Creates the rows of `operations`, in the given order. */
 export function rowsOf<S, I, O>(
   model: Model<S, I, O>,
   operations: readonly Operation<I, O>[],
   scratch: Scratch,
 ): Rows<S, I, O> {
   const rows = roomFor(operations.length, model, scratch);
-  // Up to the first that they can't decide, which is where they give up.
+  // Stop at the first operation that `zones` cannot handle.
   operations.every((operation) => rows.write(operation));
   return rows;
 }
 
 export interface RowsOptions<S = unknown> {
-  /** How many there will be, where that is known. */
+  /** Expected number of rows, if known. */
   readonly count?: number;
   readonly makeChunk: MakeChunk;
-  /** Where the numbers of states are found, if that is gone with the rows. */
+  /** Memory for the state table, if the table need not outlive the rows. */
   readonly scratch?: Scratch;
-  /** That of `hashing`, where thousands of partitions can share one. */
+  /** A result of `hashing`, passed in so that thousands of partitions can share one function. */
   readonly hash?: (state: S) => number;
 }
 
-/** Of a partition that has none: there may be a million of them, most with a row or two. */
+/** Shared by all partitions without appends. There may be a million partitions, most with one or two rows. */
 const NO_APPENDS: ReadonlyMap<number, string> = new Map();
 const NO_FLOATS = new Float64Array();
 const NO_INTS = new Int32Array();
@@ -109,9 +109,9 @@ const NO_INTS = new Int32Array();
 export class Rows<S, I, O> {
   readonly states: StateTable<S>;
   readonly initial: number;
-  /** No operation comes before one that had returned when it was called. */
+  /** True if no operation in the rows precedes an operation that returned before its call. */
   inOrder = true;
-  /** The kind of the operation that zones can't decide, if there is one, and the operation: the last that has a row. */
+  /** Kind of the operation that `zones` cannot handle, or `NONE`. That operation is `culprit` and has the last row. */
   unfit: number = NONE;
   culprit: Operation<I, O> | undefined;
   readonly #model: Model<S, I, O>;
@@ -122,15 +122,15 @@ export class Rows<S, I, O> {
   #appends: Map<number, string> | undefined;
   #floats: Float64Array = NO_FLOATS;
   #ints: Int32Array = NO_INTS;
-  /** In the last chunk: rows, and those of them that have the numbers of their states; the others have hashes. */
+  /** Rows in the last chunk, and how many of them hold state numbers. The remaining rows still hold state hashes. */
   #written = 0;
   #numbered = 0;
-  /** The states of the others, in their order. */
+  /** States of the rows that are not yet numbered, in row order. */
   #states: S[] = [];
   #size: number;
   #length = 0;
   #lastCall = -Infinity;
-  /** One that came up before. */
+  /** A previously seen state, used to spot-check declared effects. */
   #some: S;
 
   constructor(model: Model<S, I, O>, { count, makeChunk, scratch, hash = hashing(model) }: RowsOptions<S>) {
@@ -138,13 +138,13 @@ export class Rows<S, I, O> {
     this.#equal = model.equal?.bind(model) ?? Object.is;
     this.#hash = hash;
     this.#makeChunk = makeChunk;
-    // About half of all operations make a state.
+    // About half of all operations produce a new state.
     this.states = new StateTable<S>(model, (count ?? 0) / 2, this.#hash, scratch);
     let initial = NONE;
     try {
       initial = this.states.intern(model.init());
     } catch {
-      // The next question to the model throws it again.
+      // The next call to the model throws the error again.
       this.unfit = FAILED;
     }
     this.initial = initial;
@@ -157,14 +157,14 @@ export class Rows<S, I, O> {
     return this.#length;
   }
 
-  /** By row, for those that append. */
+  /** The appended string of each append operation, by row. */
   get appends(): ReadonlyMap<number, string> {
     return this.#appends ?? NO_APPENDS;
   }
 
   /**
-   * Each operation once. What the model throws is the row's kind. False where zones can't decide a history
-   * with this operation: no more rows need to be written.
+   * Writes the row of an operation. Call once per operation. An error from the model is recorded as the kind `FAILED`.
+   * Returns false if `zones` cannot decide a history with this operation, so no more rows are needed.
    */
   write(operation: Operation<I, O>): boolean {
     if (this.unfit !== NONE) return false;
@@ -221,7 +221,7 @@ export class Rows<S, I, O> {
       if (effect.kind === 'update') return this.#append(effect);
       return this.#holds(effect, input, output) ? this.#row(effect, int) : FLAWED;
     } catch {
-      // It may be fit for another algorithm; the next question to the model throws it again.
+      // Another algorithm may still apply. The next call to the model throws the error again.
       return FAILED;
     }
   }
@@ -263,7 +263,7 @@ export class Rows<S, I, O> {
     this.#states.push(state);
   }
 
-  /** States are looked up for many rows of a partition at once: one by one, those of other partitions come between. */
+  /** Replaces state hashes with state numbers. Batched, so that lookups of different partitions do not interleave. */
   #number(): void {
     const ints = this.#ints;
     const states = this.#states;
@@ -280,7 +280,7 @@ export class Rows<S, I, O> {
     this.#states = [];
   }
 
-  /** Does `step` do what the effect says? Of appends that is seen when a linearization of them is verified. */
+  /** Returns whether `step` agrees with the effect. Appends are checked later, when their linearization is verified. */
   #holds(effect: Plain<S>, input: I, output: O | undefined): boolean {
     const some = this.#some;
     switch (effect.kind) {
@@ -321,7 +321,7 @@ function copy({ floats, ints }: Chunk, columns: Columns, begin: number, end: num
     const kind = ints[int + KIND]!;
     from[i] = ints[int + FROM]!;
     to[i] = ints[int + TO]!;
-    // From a state to itself, they only look.
+    // A cas or attempt from a state to the same state is read-only.
     const looks = (kind === CAS || kind === ATTEMPT) && from[i] === to[i];
     kindOf[i] = looks ? (kind === CAS ? READ : NOOP) : kind;
   }

@@ -1,17 +1,17 @@
 /**
- * Room for the numbers of a check, used again for the next one. Made anew each time they would be collected,
- * and what collects them looks at the whole history on its way, which takes longer than deciding it.
+ * Arena for the typed arrays of a check, reused by the next check. Fresh arrays would trigger garbage collection, which
+ * traverses the whole history and takes longer than the check itself.
  *
- * Some are needed to the end of the check, most while one partition is decided.
+ * Some arrays live until the check ends. Most live only while one partition is checked.
  */
 export class Scratch {
   #buffer: ArrayBuffer;
   #used = 0;
-  /** Up to here it is needed to the end. */
+  /** Bytes below this offset stay allocated until the check ends. */
   #kept = 0;
   #lease = 0;
 
-  /** `bytes`: about so many; there may be more. */
+  /** `bytes` is the initial capacity. The arena grows if necessary. */
   constructor(bytes: number) {
     this.#buffer = new ArrayBuffer(Math.max(bytes, 1024));
   }
@@ -20,36 +20,36 @@ export class Scratch {
     return this.#buffer.byteLength;
   }
 
-  /** What was taken so far stays as it is, whatever begins. */
+  /** Protects all allocations so far from being freed by `begin`. */
   keep(): void {
     this.#kept = this.#used;
   }
 
-  /** All else is free again. Arrays that were taken before are not to be looked at from now on. */
+  /** Frees all allocations not protected by `keep`. The freed arrays must not be used afterwards. */
   begin(): void {
     this.#used = this.#kept;
     this.#lease++;
   }
 
-  /** Nothing is needed any more. */
+  /** Frees all allocations. */
   clear(): void {
     this.#kept = 0;
     this.begin();
   }
 
-  /** As long as it is the same, arrays are what they were. */
+  /** A counter that `begin` increments. Allocated arrays remain valid while the counter is unchanged. */
   get lease(): number {
     return this.#lease;
   }
 
-  /** What `work` takes is free again after it. */
+  /** Runs `work`, then frees what `work` allocated. */
   within<T>(work: () => T): T {
     const buffer = this.#buffer;
     const used = this.#used;
     try {
       return work();
     } finally {
-      // What was taken before is in another buffer if there was not enough room.
+      // If the arena grew, the earlier allocations are in the old buffer.
       this.#used = buffer === this.#buffer ? used : 0;
     }
   }
@@ -66,7 +66,7 @@ export class Scratch {
     return this.rawUint8(length).fill(0);
   }
 
-  /** With whatever is in it, for who writes all of it. */
+  /** Allocates an uninitialized array. The caller must write every element. */
   rawInt32(length: number): Int32Array {
     const at = this.#take(Int32Array.BYTES_PER_ELEMENT * length);
     return new Int32Array(this.#buffer, at, length);
@@ -82,29 +82,29 @@ export class Scratch {
     return new Uint8Array(this.#buffer, at, length);
   }
 
-  /** Where they begin in the buffer that is there then. */
+  /** Allocates `bytes` and returns the offset. May replace `#buffer`. */
   #take(bytes: number): number {
     if (this.#used + bytes > this.#buffer.byteLength) {
-      // What is kept stays where it is.
+      // Existing arrays stay in the old buffer.
       this.#buffer = new ArrayBuffer(Math.max(2 * this.#buffer.byteLength, bytes));
       this.#used = 0;
       this.#kept = 0;
     }
     const at = this.#used;
-    // The next may be of doubles.
+    // Align to 8 bytes, since the next array may hold doubles.
     this.#used += (bytes + 7) & ~7;
     return at;
   }
 }
 
-/** From the last check, while the memory is not needed for anything else. */
+/** The arena of the previous check, unless it has been garbage collected. */
 let spare: WeakRef<Scratch> | undefined;
 
-/** `bytes`: about so many are needed. */
+/** Runs `work` with an arena. `bytes` is the estimated capacity needed. */
 export function withScratch<T>(bytes: number, work: (scratch: Scratch) => T): T {
   const found = spare?.deref();
   const scratch = found && found.bytes >= bytes ? found : new Scratch(bytes);
-  // One check within another has its own.
+  // A nested check gets its own arena.
   spare = undefined;
   try {
     return work(scratch);

@@ -1,8 +1,7 @@
 /**
- * A history in its partitions, and the order in which its operations lie in memory, which is that in which
- * they were recorded. Whatever looks at all of them does so in this order: taken one partition after the
- * other, each operation is waited for, and of what comes with it nothing is used; that takes three times
- * as long. An operation may even be made when it is looked at, so it is not kept.
+ * A partitioned history, together with the memory order of its operations, which is the recording order. Full passes
+ * use memory order, because iterating partition by partition misses the cache on every operation and takes three times
+ * as long. Operations may be created on access, so they are not retained.
  */
 import { validate, Validator } from './events.ts';
 import type { Model, Operation, Operations, Partition } from './model.ts';
@@ -10,21 +9,21 @@ import { byKey, keyOf } from './models/observe.ts';
 
 export interface Split<I, O> {
   readonly partitions: readonly Part<I, O>[];
-  /** Of all partitions, as they lie in memory; those of a partition are in its order. */
+  /** The operations of all partitions in memory order, which preserves the order within each partition. */
   readonly operations: Operations<I, O>;
-  /** By position in `operations`. */
+  /** Partition index of each operation, by position in `operations`. */
   readonly partitionOf: Int32Array;
-  /** Code that goes through all operations first calls these for each; absent where the history is known to be one. */
+  /** The first pass over the operations must call these validators. Absent if the history is already validated. */
   readonly validators?: Validators;
 }
 
-/** Brings the operations of a partition together, by its position. */
+/** Collects the operations of the partition with the given index. */
 type Bring<I, O> = (partition: number) => readonly Operation<I, O>[];
 
-/** A partition that brings its operations together when they are first read, which `zones` mostly does not do. */
+/** A partition that collects its operations on first access. `zones` usually never accesses them. */
 export class Part<I, O> implements Partition<I, O> {
   readonly label: string;
-  /** Operations. */
+  /** Number of operations. */
   readonly length: number;
   readonly #position: number;
   readonly #bring: Bring<I, O>;
@@ -41,13 +40,13 @@ export class Part<I, O> implements Partition<I, O> {
     return (this.#operations ??= this.#bring(this.#position));
   }
 
-  /** The same, not kept: for one look at each of a million partitions. */
+  /** Returns the operations without caching them, for a single pass over up to a million partitions. */
   once(): readonly Operation<I, O>[] {
     return this.#operations ?? this.#bring(this.#position);
   }
 }
 
-/** By partition, or one for all. */
+/** One validator per partition, or a single validator for all partitions. */
 class Validators {
   readonly #validators: readonly Validator[];
 
@@ -60,13 +59,13 @@ class Validators {
     this.#validators[this.#validators.length === 1 ? 0 : partition]!.look(operation);
   }
 
-  /** Once all were looked at. */
+  /** Checks for duplicate ids. Call after the last `look`. */
   finish(): void {
     for (const validator of this.#validators) validator.finish();
   }
 }
 
-/** A history as its model splits it. Throws `MalformedHistory`. */
+/** Partitions a history as the model specifies. Throws `MalformedHistory`. */
 export function split<S, I, O>(model: Model<S, I, O>, operations: Operations<I, O>): Split<I, O> {
   if ((model.partition as unknown) === byKey)
     return splitByKey(operations as Operations<{ readonly key?: string } & I, O>);
@@ -78,13 +77,13 @@ export function split<S, I, O>(model: Model<S, I, O>, operations: Operations<I, 
   return interleaved(model.partition(arrayOf(operations)));
 }
 
-/** A history that is split already. */
+/** Wraps a history that is already partitioned. */
 export function splitBefore<I, O>(partitions: readonly Partition<I, O>[]): Split<I, O> {
   const validators = new Validators(partitions.map(({ operations }) => operations));
   return { ...interleaved(partitions), validators };
 }
 
-/** What `byKey` and `validate` do, in one look at each operation. */
+/** Combines `byKey` and `validate` in one pass. */
 function splitByKey<I extends { readonly key?: string }, O>(operations: Operations<I, O>): Split<I, O> {
   const partitionOf = new Int32Array(operations.length);
   const labels = new Map<string, number>();
@@ -97,7 +96,7 @@ function splitByKey<I extends { readonly key?: string }, O>(operations: Operatio
   return partsOf(operations, [...labels.keys()], partitionOf);
 }
 
-/** `partitionOf`: by position of an operation, the position of its partition's label. */
+/** Builds a `Split`. `partitionOf` maps each operation's position to an index into `labels`. */
 export function partsOf<I, O>(
   operations: Operations<I, O>,
   labels: readonly string[],
@@ -110,8 +109,8 @@ export function partsOf<I, O>(
   let positions: Int32Array | undefined;
   const bring = (partition: number): readonly Operation<I, O>[] => {
     if (labels.length === 1) return arrayOf(operations);
-    // Those that are there, all partitions at once, in the order in which they lie in memory; those that
-    // are made when they are looked at, only where they are asked for.
+    // For an array, collect all partitions in one pass in memory order. If operations are created on access, collect
+    // only the requested partition.
     if (Array.isArray(operations))
       return (brought ??= broughtAll(operations, partitionOf, counts))[partition]!;
     positions ??= positionsOf(partitionOf, first);
@@ -136,10 +135,10 @@ function broughtAll<I, O>(
   return all;
 }
 
-/** Operations of all partitions in a stretch: few enough for a cache, enough of each of a thousand partitions. */
+/** Operations per batch, over all partitions: small enough for the cache, large enough for a thousand partitions. */
 const STRETCH = 32_768;
 
-/** Where it is not known how they lie in memory: as if all partitions had grown alike. */
+/** Builds a `Split` if the memory order is unknown, assuming that all partitions grew at a steady rate. */
 function interleaved<I, O>(given: readonly Partition<I, O>[]): Split<I, O> {
   const counts = given.map(({ operations }) => operations.length);
   const bring = (partition: number): readonly Operation<I, O>[] => given[partition]!.operations;
@@ -166,7 +165,7 @@ function firstOf(counts: readonly number[]): Int32Array {
   return first;
 }
 
-/** Of the operations, by their numbers. */
+/** Returns the positions of the operations, grouped by partition. */
 function positionsOf(partitionOf: Int32Array, first: Int32Array): Int32Array {
   const positions = new Int32Array(partitionOf.length);
   const next = first.slice();
@@ -174,7 +173,7 @@ function positionsOf(partitionOf: Int32Array, first: Int32Array): Int32Array {
   return positions;
 }
 
-/** Each operation once, with its partition. */
+/** Calls `visit` for each operation and its partition index, in memory order. */
 export function inMemoryOrder<I, O>(
   { operations, partitionOf }: Split<I, O>,
   visit: (operation: Operation<I, O>, partition: number) => void,

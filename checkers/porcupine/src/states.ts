@@ -1,22 +1,22 @@
 /**
- * States by number. Two states have the same number exactly when the model calls them equal; a hash
- * only finds the candidates, `equal` decides.
+ * Interns states as numbers. Two states get the same number if and only if the model considers them equal. The hash
+ * only finds candidates, and `equal` decides.
  */
 import type { Model } from './model.ts';
 import { EMPTY_HASH, extend, spread } from './models/hash.ts';
 import type { Scratch } from './scratch.ts';
 
-/** Of a look-up that found nothing. */
+/** Returned by `find` if the state is not in the table. */
 export const ABSENT = -1;
 
-/** That the table takes for each state that is expected, at most. */
+/** Maximum table size in bytes per expected state. */
 export const STATE_BYTES = 32;
 
 const FIRST_SLOTS = 8;
-/** Of each slot: a hash, and the number of the state from 1; 0 is none. */
+/** Array entries per slot: the hash, and the state number plus 1 (0 marks an empty slot). */
 const SLOT = 2;
 
-/** One array and open addressing: a Map of a million states takes twice as long. */
+/** Uses open addressing in one array, because a Map of a million states takes twice as long. */
 export class StateTable<S> {
   readonly #states: S[] = [];
   readonly #equal: (a: S, b: S) => boolean;
@@ -26,8 +26,8 @@ export class StateTable<S> {
   #mask: number;
 
   /**
-   * `expected`: about so many states there may be; there may be more. `hash`: as `hashing` gives it. With
-   * `scratch`, nothing but `get` is for later.
+   * `expected` is the estimated number of states, and the table grows if necessary. `hash` is a result of `hashing`. If
+   * `scratch` is given, only `get` may be used after the scratch memory is freed.
    */
   constructor(
     model: Pick<Model<S>, 'equal' | 'hash'>,
@@ -37,7 +37,7 @@ export class StateTable<S> {
   ) {
     let slots = FIRST_SLOTS;
     while (slots < 2 * expected) slots *= 2;
-    // Named first: assigned straight to a property, it would keep the scratch memory until the next full collection.
+    // Use a local: a closure assigned directly to a property would retain the scratch memory until the next full GC.
     const makeSlots = (length: number): Int32Array => scratch?.int32(length) ?? new Int32Array(length);
     this.#makeSlots = makeSlots;
     this.#slots = this.#makeSlots(SLOT * slots);
@@ -58,7 +58,7 @@ export class StateTable<S> {
     return this.#slots[this.#slotOf(state, this.#hash(state)) + 1]! - 1;
   }
 
-  /** `hash`: of the state, where it is known, by the function that the table has. */
+  /** Returns the state's number, adding the state if new. A given `hash` must come from the table's hash function. */
   intern(state: S, hash = this.#hash(state)): number {
     const slot = this.#slotOf(state, hash);
     const known = this.#slots[slot + 1]! - 1;
@@ -70,7 +70,7 @@ export class StateTable<S> {
     return count - 1;
   }
 
-  /** Of the state, or the empty one where it belongs. */
+  /** Returns the slot that holds the state, or the empty slot to insert it in. */
   #slotOf(state: S, hash: number): number {
     const slots = this.#slots;
     for (let at = spread(hash) & this.#mask; ; at = (at + 1) & this.#mask) {
@@ -96,8 +96,8 @@ export class StateTable<S> {
 }
 
 /**
- * Of any model, a number that is the same for equal states. Two such functions need not give the same
- * number for one state.
+ * Returns a function that maps equal states of the model to the same integer. Functions from separate calls may return
+ * different integers for the same state.
  */
 export function hashing<S>(model: Pick<Model<S>, 'equal' | 'hash'>): (state: S) => number {
   const given = model.hash?.bind(model);
@@ -107,9 +107,9 @@ export function hashing<S>(model: Pick<Model<S>, 'equal' | 'hash'>): (state: S) 
       return typeof hash === 'number' ? hash | 0 : extend(EMPTY_HASH, hash);
     };
   }
-  // All in one place, to be compared one by one.
+  // Put all states in one bucket, so that they are compared one by one.
   if (model.equal) return () => 0;
-  // A Map takes 0 and -0 for one: `Object.is` tells them apart.
+  // A Map gives 0 and -0 the same hash. `Object.is` then distinguishes them.
   const seen = new Map<S, number>();
   return (state) => {
     const known = seen.get(state) ?? seen.size;

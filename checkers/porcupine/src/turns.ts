@@ -1,22 +1,22 @@
 /**
- * Shares out the time of a check among its partitions, so that one which takes for ever doesn't keep the
- * others from their verdict, and no time is left over while a partition needs it.
+ * Divides the time of a check among its partitions, so that one slow partition does not starve the others, and no time
+ * goes unused while a partition needs it.
  *
- * In the first turn each may use its part of half the time. Those that need more share what is left, in as
- * many turns as there is time for.
+ * In the first round, each partition gets a share of half the time. Partitions that need more then share the remaining
+ * time, for as many rounds as fit.
  */
 import type { Budget } from './budget.ts';
 
 /**
- * A part of a minute for each of 60,000 partitions is less than a pause of the garbage collector takes. So
- * each may use this much, ms, while half of the time is not used up.
+ * Minimum share in ms, granted until half the time is used. One minute divided among 60,000 partitions would give each
+ * less time than a garbage collection pause.
  */
 const LEAST = 1;
 
-/** `late`: it needs more time · `enough`: the others need not be decided. */
+/** `late`: the partition needs more time. `enough`: the remaining partitions can be skipped. */
 export type Turn = 'decided' | 'late' | 'enough';
 
-/** Each part gets one turn at least, which may find that the time is over. */
+/** Calls `decide` at least once per part, even if the time is already up, unless a call returns `enough`. */
 export function inTurns<Part>(
   parts: readonly Part[],
   budget: Budget,

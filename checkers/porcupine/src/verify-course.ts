@@ -1,21 +1,22 @@
 /**
- * Checks a linearization against what is written down of the operations, sharing nothing with the search.
- * That each operation does what is written of it was held against the model when it was (`rows.ts`).
+ * Verifies a linearization against the recorded rows, independently of the search. Each row was checked against the
+ * model when the row was written (see `rows.ts`).
  */
 import { ATTEMPT, CAS, NOOP, READ, REJECT, WRITE } from './kinds.ts';
 import type { Columns } from './rows.ts';
 import type { faults } from './verify.ts';
 
-/** The operation at this position is at fault. */
+/** A verification error. `operation` is the position of the offending operation. */
 export interface Fault {
   readonly operation: number;
   readonly kind: keyof typeof faults;
 }
 
 /**
- * Why `order` is no linearization of these operations, which append nothing; undefined if it is one: every
- * step is legal, every known operation occurs once and every unknown one at most once, and none occurs
- * after one that was called only when it had returned. Operations by position, states by number.
+ * Returns why `order` is not a linearization, or undefined if it is one. In a linearization, every step is legal, every
+ * operation of known outcome occurs once, every other operation occurs at most once, and no operation follows an
+ * operation that was called after its return. Operations are positions and states are numbers. Appends are not
+ * supported.
  */
 export function verifyCourse(columns: Columns, initial: number, order: Int32Array): Fault | undefined {
   const { call, return: end } = columns;
@@ -25,7 +26,7 @@ export function verifyCourse(columns: Columns, initial: number, order: Int32Arra
   for (const operation of order) {
     if (isPlaced[operation] !== 0) return { operation, kind: 'occursTwice' };
     isPlaced[operation] = 1;
-    // Everything seen so far comes sooner in the linearization.
+    // `lastCall` covers the operations that come earlier in the linearization.
     if (end[operation]! < lastCall) return { operation, kind: 'tooLate' };
     if (call[operation]! > lastCall) lastCall = call[operation]!;
     state = after(columns, operation, state);

@@ -1,13 +1,11 @@
-/**
- * Checks a linearization against the model and the clock, sharing nothing with the search.
- */
+/** Verifies a linearization against the model and real-time order, independently of the search. */
 import { idsOf, UNKNOWN_ID } from './ids.ts';
 import { ILLEGAL, type Model, type Operation } from './model.ts';
 
 /**
- * Why `order` (ids) is no linearization of `operations`, or undefined if it is one: every step is
- * legal, every known operation occurs once and every unknown one at most once, and none occurs after
- * one that was called only when it had returned.
+ * Returns why `order` (ids) is not a linearization of `operations`, or undefined if it is one. In a linearization,
+ * every step is legal, every operation of known outcome occurs once, every other operation occurs at most once, and no
+ * operation follows an operation that was called after its return.
  */
 export function verifyWitness<S, I, O>(
   model: Model<S, I, O>,
@@ -37,14 +35,14 @@ export function verifyWitness<S, I, O>(
   }
   let firstReturn = Infinity;
   for (let i = order.length - 1; i >= 0; i--) {
-    // Everything seen so far comes later in the linearization.
+    // `firstReturn` covers the operations that come later in the linearization.
     if (firstReturn < calls[i]!) return faults.tooLate(order[i]!);
     firstReturn = Math.min(firstReturn, returns[i]!);
   }
   return undefined;
 }
 
-/** What is wrong with an operation of what is no linearization, by its id. */
+/** Error messages for a failed verification. Each function takes the id of the offending operation. */
 export const faults = {
   occursTwice: (id: number): string => `operation ${id} occurs twice or is not in the history`,
   illegal: (id: number): string => `operation ${id} is not legal in its place`,

@@ -1,14 +1,14 @@
 /**
- * An unordered queue: a dequeue removes any element that is there, and answers which.
+ * An unordered queue: a dequeue removes and returns any element.
  *
- * After a dequeue of unknown outcome the bag is one of many: it lacks one element, and it is not known
- * which. The state stands for exactly all of them. Elements are kept in levels by age; `lost` counts the
- * unknown dequeues that came when a level was the newest. Which elements they took is any choice in
- * which those of the first n levels together took as many, at least, as came when these were all there
- * was (Hall's theorem; levels only grow). Every such bag has the same size, so all or none are empty.
+ * After a dequeue of unknown outcome, the bag lacks one unknown element. The state represents exactly the set of
+ * possible bags. Elements are grouped into levels by age, and `lost` counts the unknown dequeues that happened while a
+ * level was the newest. Those dequeues may have removed any selection of elements in which, for every n, the first n
+ * levels lose at least as many elements as there were unknown dequeues while only those levels existed (Hall's theorem;
+ * the available levels only grow). All possible bags have the same size, so either all or none are empty.
  *
- * A dequeue that answers v takes the newest v: of equal elements the older ones are of use to every
- * unknown dequeue that the newer are of use to. It is legal if all unknown dequeues still find one.
+ * A dequeue that returns v removes the newest v, because an older equal element is available to every unknown dequeue
+ * that a newer one is available to. The dequeue is legal if every unknown dequeue can still be assigned an element.
  */
 import { ILLEGAL, type Illegal, type Model } from '../model.ts';
 import { container } from './container.ts';
@@ -19,14 +19,14 @@ import { entries, get, hashOf, put, sameMap, without, type TextMap } from './tex
 import { describeValue, type Value } from './value.ts';
 
 interface Level {
-  /** How many of each, by its text. */
+  /** Count of each element, keyed by its serialized value. */
   readonly elements: TextMap<number>;
   readonly size: number;
-  /** Of the newest level 0: the next element comes to a level of its own if anything was lost. */
+  /** Unknown dequeues while this level was the newest. Always 0 in the newest level, since a loss opens a new level. */
   readonly lost: number;
 }
 
-/** From old to new, and never without a newest one. */
+/** Levels from oldest to newest. There is always at least one level. */
 export type BagState = readonly Level[];
 
 const EMPTY_LEVEL: Level = { elements: null, size: 0, lost: 0 };
@@ -89,8 +89,8 @@ function changeAt(state: BagState, at: number, text: string, by: 1 | -1): BagSta
 }
 
 /**
- * Old levels of which everything is lost are no more; what was lost when a level that is empty now was
- * the newest was lost from those before it.
+ * Normalizes the levels. Drops old levels whose elements are all lost, and moves the losses of an empty level to the
+ * previous level. Returns `ILLEGAL` if there are too few elements for the losses.
  */
 function normal(levels: BagState): BagState | Illegal {
   const kept: Level[] = [];

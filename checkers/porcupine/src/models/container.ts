@@ -1,7 +1,7 @@
 /**
- * What containers declare of themselves (see `Collection`): whatever they are called, elements go in and
- * come out, one at a time. An element is known by its text. Null can't be told from "empty" when it comes
- * out, so nothing is said of one that goes in.
+ * Builds the `Collection` declaration of a container that inserts and removes one element at a time. Elements are
+ * identified by their serialized value. A removed null is indistinguishable from "empty", so inserting null has no
+ * collection event.
  */
 import type { Collection, CollectionEvent } from '../model.ts';
 import { taken, type Answer } from './observe.ts';
@@ -12,7 +12,7 @@ interface ContainerInput {
   readonly value?: Value;
 }
 
-/** `insert` is the function that puts in; the other one takes out. */
+/** `insert` is the name of the inserting function. Any other function is treated as a removal. */
 export function container<I extends ContainerInput>(
   kind: 'fifo' | 'lifo' | 'bag',
   insert: I['f'],

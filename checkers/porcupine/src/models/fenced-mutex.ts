@@ -1,10 +1,11 @@
 /**
- * A lock whose every acquire answers a fencing token, an integer greater than all before it, so that a
- * resource can turn away a holder that lost the lock without noticing.
+ * A lock whose every acquire returns a fencing token, an integer greater than all earlier tokens, so that a resource
+ * can reject a holder that lost the lock without noticing.
  *
- * An acquire whose answer is unknown, or tells no token, took some token above the last. The state says
- * the smallest: whatever is legal after a larger one is legal after it, as all that a token ever does is
- * to forbid those that are not above it. So a deterministic state stands for all of them, exactly.
+ * An acquire with an unknown result, or a result without a token, took some token above the last one. The state records
+ * the smallest possibility. A token only forbids later tokens that are not greater, so any sequence that is legal after
+ * a larger token is also legal after the smallest. One deterministic state therefore represents all possibilities
+ * exactly.
  */
 import { ILLEGAL, type Illegal, type Model } from '../model.ts';
 import { holderOf, type Holder, type LockInput } from './holder.ts';
@@ -13,14 +14,14 @@ import { byKey, change, keyOf, type Answer } from './observe.ts';
 
 export interface FencedState {
   readonly holder: Holder | null;
-  /** The greatest token so far, or the smallest that it can have been. */
+  /** The greatest token so far or, if that token is unknown, its smallest possible value. */
   readonly last: number;
 }
 
 export interface FencedMutexOptions {
-  /** Every token is above it. Default: -1. */
+  /** Exclusive lower bound for tokens. Defaults to -1. */
   readonly below?: number;
-  /** What an acquire answers that was given no token, and then takes none (0 in Hazelcast). */
+  /** The value that an acquire returns if it was given no token (0 in Hazelcast). Such an acquire uses up no token. */
   readonly noToken?: number;
 }
 

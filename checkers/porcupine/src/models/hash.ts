@@ -1,4 +1,4 @@
-/** Hashes of texts that grow with the text: the hash of `ab` is that of `a`, extended by `b` (FNV-1a). */
+/** Incremental string hashing (FNV-1a): the hash of `ab` is the hash of `a` extended by `b`. */
 export const EMPTY_HASH = 0x811c9dc5 | 0;
 
 export function extend(hash: number, text: string): number {
@@ -6,7 +6,7 @@ export function extend(hash: number, text: string): number {
   return hash;
 }
 
-/** Of a whole text, with its bits spread, for sums of hashes and for ranks. */
+/** Hashes a whole string and mixes the bits, for use in hash sums and as treap ranks. */
 export function hashOfText(text: string): number {
   let hash = extend(EMPTY_HASH, text);
   hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
@@ -14,7 +14,7 @@ export function hashOfText(text: string): number {
   return hash ^ (hash >>> 16);
 }
 
-/** Neighbouring hashes go far from each other: for tables with open addressing. */
+/** Scatters adjacent hash values, for tables with open addressing. */
 export function spread(hash: number): number {
   const mixed = Math.imul(hash, 0x9e3779b1);
   return mixed ^ (mixed >>> 15);

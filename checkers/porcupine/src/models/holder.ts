@@ -1,13 +1,13 @@
 /**
- * Who asks for a lock. A lock must know this of operations of unknown outcome too, so it is part of the
- * input: a client's own name, or else the process. Without either nothing can be said of the history.
+ * Identifies the requester of a lock operation: the client name, or else the process. The requester is part of the
+ * input because the model also needs it for operations of unknown outcome. A history with neither cannot be checked.
  */
 import type { Value } from './value.ts';
 
 export interface LockInput {
   readonly f: 'acquire' | 'release';
   readonly key?: string;
-  /** Who holds the lock, where that is not the process: connections may share a session. */
+  /** The lock holder, if different from the process. Several connections may share a session. */
   readonly client?: string | number;
   readonly process?: string | number;
   readonly value?: Value;

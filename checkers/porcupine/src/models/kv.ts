@@ -1,9 +1,9 @@
 /**
- * A key-value store with get, put, append, cas and delete: independent keys, each null until written.
+ * A key-value store with get, put, append, cas and delete. Keys are independent, and each is null until written.
  *
- * A state is the key's value. But a key that is only ever appended to has long texts, one for each append:
- * such a text carries a hash that grows with it, so that it costs only what is appended to tell it from
- * others; texts are compared where hashes agree, and nowhere else.
+ * A state is the value of one key. Repeated appends produce many long strings, so an appended string carries an
+ * incremental hash, which costs time proportional only to the appended part. Such strings are compared only if their
+ * hashes match.
  */
 import { ILLEGAL, type Model } from '../model.ts';
 import { EMPTY_HASH, extend } from './hash.ts';
@@ -13,7 +13,7 @@ import { describeValue, hashOfValue, sameValue, type Value } from './value.ts';
 export type KvInput = { readonly key?: string } & (
   | { readonly f: 'get' | 'delete' }
   | { readonly f: 'put'; readonly value: Value }
-  /** To a missing key as to an empty string; a value that is no string is left as it is. */
+  /** Treats a missing key as an empty string. Leaves a non-string value unchanged. */
   | { readonly f: 'append'; readonly value: string }
   /** `[expected, new]` */
   | { readonly f: 'cas'; readonly value: readonly [Value, Value] }
@@ -21,13 +21,13 @@ export type KvInput = { readonly key?: string } & (
 
 export type KvOutput = Answer;
 
-/** A key's value, null where it is missing. */
+/** The value of a key, or null if the key is missing. */
 export type KvState = Value | Appended;
 
-/** A text that was put together. */
+/** A string built by appending, with its cached hash. */
 class Appended {
   readonly text: string;
-  /** As `hashOfValue`. */
+  /** Equals `hashOfValue(text)`. */
   readonly hash: number;
 
   constructor(text: string, hash: number) {
@@ -90,7 +90,7 @@ export function kv(): Model<KvState, KvInput, KvOutput> {
   };
 }
 
-/** What a get finds. */
+/** Returns the value that a get would return in this state. */
 export function valueOf(state: KvState): Value {
   return state instanceof Appended ? state.text : state;
 }
@@ -116,7 +116,7 @@ function append(state: KvState, text: string): KvState {
   return before === undefined ? state : new Appended(before + text, extend(hashOf(state), text));
 }
 
-/** A string, its prefixes from long to short, and the missing key. */
+/** Yields the state and, for a string, its prefixes from longest to shortest, then null (the missing key). */
 function* prefixes(state: KvState): Iterable<KvState> {
   yield state;
   const text = textOf(state);

@@ -1,13 +1,13 @@
 /**
- * Immutable lists that share their tails, each with a hash that costs one step to extend: the states of
- * stacks and logs, and the halves of a queue.
+ * Immutable linked lists with shared tails and a hash that is extended in constant time. Used for the states of stacks
+ * and logs, and for the two halves of a queue.
  */
 import { hashOfText } from './hash.ts';
 import { describeValue, sameValue, type Value } from './value.ts';
 
 export interface List {
   readonly head: Value;
-  /** Undefined only of the empty list. */
+  /** Undefined only for the empty list. */
   readonly tail: List | undefined;
   readonly size: number;
   readonly hash: number;
@@ -26,7 +26,7 @@ export function joinHash(sequence: number, element: number): number {
   return (Math.imul(sequence, BASE) + element) | 0;
 }
 
-/** The hash of a sequence of `size` elements without the one that was joined first. */
+/** Removes the first element's contribution from the hash of a sequence of `size` elements. */
 export function withoutFirst(sequence: number, first: number, size: number): number {
   let power = 1;
   for (let factor = BASE, left = size - 1; left > 0; left >>>= 1, factor = Math.imul(factor, factor)) {
@@ -46,17 +46,17 @@ export function sameList(a: List, b: List): boolean {
   return true;
 }
 
-/** For sums of hashes, of an element. */
+/** Returns a well-mixed hash of an element, suitable for hash sums. */
 export function spreadHash(value: Value): number {
   return hashOfText(describeValue(value));
 }
 
-/** From the head on. */
+/** Yields the elements, starting at the head. */
 export function* elements(list: List): Iterable<Value> {
   for (let at = list; at.tail !== undefined; at = at.tail) yield at.head;
 }
 
-/** The list whose head was the last of these. */
+/** Builds a list in reverse order: the last value becomes the head. */
 export function reversed(values: Iterable<Value>): List {
   let list = EMPTY;
   for (const value of values) list = prepend(value, list);

@@ -1,8 +1,8 @@
 /**
- * An append-only log. `append` answers the offset of the entry, or nothing; `read` answers all entries
- * from an offset on, by default from 0.
+ * An append-only log. `append` returns the offset of the entry, or nothing. `read` returns all entries from an offset,
+ * which defaults to 0.
  *
- * Logs that grow from one another share all but their ends, and a log's prefixes are its lineage.
+ * A log shares its earlier entries with the log that it extends. The lineage of a log is its prefixes.
  */
 import { ILLEGAL, type Effect, type Model } from '../model.ts';
 import { elements, EMPTY, prepend, reversed, sameList, type List } from './list.ts';
@@ -57,13 +57,13 @@ function effect(input: LogInput, output: Answer | undefined): Effect<LogState> |
   return isWhole ? { kind: 'read', state: reversed(seen) } : undefined;
 }
 
-/** An answer that only repeats what was appended tells no offset, unless it is a number. */
+/** Returns the offset that an append reported, if any. A non-numeric echo of the appended value is not an offset. */
 function toldOffset(appended: Value, answer: Answer | undefined): Value | undefined {
   const told = answer?.value ?? undefined;
   return typeof told !== 'number' && told !== undefined && sameValue(told, appended) ? undefined : told;
 }
 
-/** Are these the entries from an offset on? None are from beyond the end. */
+/** Returns whether `entries` equals the log from offset `from` on. An offset past the end has no entries. */
 function isEnd(state: LogState, from: number, entries: Value): boolean {
   if (!isList(entries) || entries.length !== Math.max(0, state.size - from)) return false;
   let at = state;

@@ -1,8 +1,8 @@
 /**
- * All models by name, as a command line lists and makes them. What each function takes and answers, and
- * what is legal when, is in MODELS.md.
+ * Registry of all models by name, used by the command line to list and create them. MODELS.md documents the arguments,
+ * results and rules of each function.
  *
- * For every function, an answer `{}` (it happened, and nothing came back) and an unknown one are fine.
+ * Every function accepts an unknown result and the result `{}` (the operation succeeded and returned nothing).
  */
 import type { Model } from '../model.ts';
 import { atomicCounter } from './atomic-counter.ts';
@@ -24,29 +24,29 @@ import { stringAppend } from './string-append.ts';
 import { uniqueIds } from './unique-ids.ts';
 import { isList, type Value } from './value.ts';
 
-/** Each model takes those that it knows. */
+/** Each model ignores the options that it does not support. */
 export interface ModelOptions {
-  /** Registers: what they hold at first; `multi-register`: by key. A counter's is a number. */
+  /** Initial value of a register. An object with a value per key for `multi-register`, and a number for counters. */
   readonly initial?: Value;
   /** `semaphore`: the number of permits; defaults to `initial`, then to 1. */
   readonly permits?: number;
-  /** `reentrant-mutex`: how often its holder can hold it. */
+  /** `reentrant-mutex`: the maximum hold count. */
   readonly mostHolds?: number;
-  /** `fenced-mutex`: what an acquire answers that was given no token. */
+  /** `fenced-mutex`: the value that an acquire returns if it was given no token. */
   readonly noToken?: number;
-  /** `multi-register`: what a read of null says. */
+  /** `multi-register`: whether a read of null observed null or observed nothing. */
   readonly nullReads?: 'null' | 'unknown';
 }
 
 export interface ModelEntry {
   readonly name: string;
-  /** One line for people. */
+  /** One-line description for display. */
   readonly summary: string;
-  /** What each function takes and answers, by its name. */
+  /** Arguments and result of each function, by function name. */
   readonly functions: Readonly<Record<string, string>>;
-  /** What a refusal, `{ ok: false }`, says; undefined where the model has none. */
+  /** The meaning of the result `{ ok: false }`. Undefined if the model has no such result. */
   readonly refusal?: string;
-  /** Does it need the `client` or `process` in its inputs? */
+  /** True if inputs must include `client` or `process`. */
   readonly needsProcess?: boolean;
   make(options?: ModelOptions): Model;
 }

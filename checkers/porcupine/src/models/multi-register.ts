@@ -24,15 +24,15 @@ export interface MultiRegisterInput {
 }
 
 export interface MultiRegisterOptions {
-  /** What registers hold at first; null, those that aren't named. */
+  /** Initial value of each register. Unlisted registers start as null. */
   readonly initial?: Readonly<Record<string, Value>>;
   readonly nullReads?: 'null' | 'unknown';
 }
 
-/** By key; a register that holds null is not there. */
+/** Register values by key. Registers that hold null are omitted. */
 export type MultiRegisterState = TextMap<Value>;
 
-/** One access to one register; `seen` is undefined where the answer is unknown. */
+/** One access to one register. `seen` is undefined if the result is unknown. */
 type Access =
   | { readonly f: 'read'; readonly key: string; readonly seen: Value | undefined }
   | { readonly f: 'write'; readonly key: string; readonly value: Value };
@@ -93,7 +93,10 @@ function accessesOf(input: MultiRegisterInput, output: Answer | undefined): read
   return reads(value, input, output);
 }
 
-/** An answer repeats the steps; if none came back, it was the argument, in which null stands for open. */
+/**
+ * Returns the accesses of a transaction. The result repeats the steps with read values filled in. If the result has no
+ * value, the read values come from the argument, in which null means unknown.
+ */
 function steps(
   asked: readonly Step[],
   input: MultiRegisterInput,
@@ -111,7 +114,7 @@ function steps(
   });
 }
 
-/** An answer names what each register held; a register that is asked for and not named held null. */
+/** Returns the accesses of a multi-key read. A requested register that is missing from the result held null. */
 function reads(asked: Value, input: MultiRegisterInput, output: Answer | undefined): readonly Access[] {
   const names = isList(asked) ? asked.map(textOf) : isRecord(asked) ? Object.keys(asked) : [];
   const answer = output?.value ?? undefined;
@@ -137,7 +140,7 @@ const FUNCTIONS: ReadonlyMap<Value, Step['f']> = new Map([
   ['write', 'write'],
 ]);
 
-/** Undefined for what is no list of steps. */
+/** Parses a list of steps. Returns undefined if the value is not such a list. */
 function stepsOf(value: Value): readonly Step[] | undefined {
   if (!isList(value)) return undefined;
   const found = value.flatMap((step): Step[] => {

@@ -1,10 +1,10 @@
 /**
- * A lock that is free or held. `{ ok: false }` to an acquire means that it was held, to a release that
- * it was not (or not by the one who asks).
+ * A lock that is free or held. For an acquire, `{ ok: false }` means that the lock was held. For a release, it means
+ * that the lock was not held (or not held by the requester).
  *
- * `mutex` does not ask who holds it, as Knossos's: any process may release it. In `ownedMutex` only the
- * holder may. In either an acquire takes the lock from free to held, and nothing else does anything; so
- * one of unknown outcome does that too, or found the lock held.
+ * `mutex`, like the Knossos model, does not track the holder, so any process may release the lock. In `ownedMutex` only
+ * the holder may. In both, an acquire can only change the lock from free to held, so an acquire of unknown outcome
+ * either did that or found the lock held.
  */
 import type { Model } from '../model.ts';
 import { holderOf, type Holder, type LockInput } from './holder.ts';
@@ -13,7 +13,7 @@ import { describeValue } from './value.ts';
 
 const FREE = null;
 
-/** Null: free. The holder; true where that is not known. */
+/** Null if the lock is free. Otherwise the holder, or true if the holder is not tracked. */
 export type MutexState = Holder | true | null;
 
 export function mutex(): Model<MutexState, LockInput, Answer> {
@@ -50,7 +50,7 @@ function lockOf(
   };
 }
 
-/** `acquire by 3 → ok` */
+/** Formats a lock operation, e.g. `acquire by 3 → ok`. */
 export function describeLocking(input: LockInput, answer: Answer | undefined): string {
   const { f, key, client, process, value } = input;
   const by = client ?? process;

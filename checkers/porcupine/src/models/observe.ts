@@ -1,15 +1,13 @@
-/**
- * What models have in common: answers, what reads and compare-and-sets do, and how steps are written.
- */
+/** Helpers shared by the models: the result type, the effects of reads and compare-and-sets, and formatting. */
 import { ILLEGAL, type Effect, type Illegal, type Operation, type Partition } from '../model.ts';
 import { describeValue, type Value } from './value.ts';
 
 export interface Answer {
-  /** What a read saw. */
+  /** The value that a read returned. */
   readonly value?: Value;
   /**
-   * False: the object answered that it was not in the state for it (a compare-and-set found another
-   * value, a queue was empty, a lock was held). That is an observation; it changed nothing.
+   * False if the object refused the operation because of its state (a compare-and-set found another value, a queue was
+   * empty, a lock was held). A refusal observes the state and does not change it.
    */
   readonly ok?: boolean;
 }
@@ -27,25 +25,25 @@ export function keyOf({ key }: { readonly key?: string }): string {
   return key ?? '';
 }
 
-/** What is legal in `from` only, and leads to `to`. */
+/** Steps a conditional operation that leads from the current state `from` to `to` if its precondition `is` holds. */
 export function change<S>(from: S, to: S, is: boolean, answer: Answer | undefined): S | Illegal {
   if (answer?.ok === false) return is ? ILLEGAL : from;
   if (is) return to;
   return answer === undefined ? from : ILLEGAL;
 }
 
-/** The effect of such a change: an answer that tells nothing but that it happened is one. */
+/** Returns the effect of a change that is legal only in `from`. Any result except `ok: false` counts as success. */
 export function effectOfChange<S>(from: S, to: S, answer: Answer | undefined): Effect<S> {
   if (answer === undefined) return { kind: 'attempt', from, to };
   return answer.ok === false ? { kind: 'reject', state: from } : { kind: 'cas', from, to };
 }
 
-/** What was taken out of a container: null when it was empty. */
+/** Returns the element removed from a container, or null if the container was empty. */
 export function taken(answer: Answer): Value {
   return answer.ok === false ? null : (answer.value ?? null);
 }
 
-/** Keys are independent objects. */
+/** Partitions a history by key, treating keys as independent objects. */
 export function byKey<I extends { readonly key?: string }, O>(
   history: readonly Operation<I, O>[],
 ): readonly Partition<I, O>[] {
@@ -59,7 +57,7 @@ export function byKey<I extends { readonly key?: string }, O>(
   return [...keys].map(([label, operations]) => ({ label, operations }));
 }
 
-/** `put x 3`, `get x → 3`, `cas x 3 4 → mismatch`; `→ ?` where the answer is unknown. */
+/** Formats an operation: `put x 3 → ok`, `get x → 3`, `cas x 3 4 → mismatch`, or `→ ?` if the result is unknown. */
 export function describe(
   input: { readonly f: string; readonly key?: string; readonly value?: Value },
   answer: Answer | undefined,
@@ -75,7 +73,7 @@ export function describe(
   return answer.ok === false ? `${asked} → mismatch` : `${asked} → ok`;
 }
 
-/** As `describe`, for models whose refusals have a word of their own: `dequeue → empty`. */
+/** Like `describe`, but with a model-specific word for a refusal: `dequeue → empty`. */
 export function describeStep(
   { f, key, value }: { readonly f: string; readonly key?: string; readonly value?: Value },
   answer: Answer | undefined,

@@ -1,6 +1,6 @@
 /**
- * A priority queue of numbers: the smallest comes out first. Equal numbers can't be told apart, so the
- * state is the sorted list of what is in it, and a dequeue of unknown outcome took the smallest.
+ * A priority queue of numbers, smallest first. Equal numbers are indistinguishable, so the state is the sorted list of
+ * elements, and a dequeue of unknown outcome removes the smallest.
  */
 import type { Model } from '../model.ts';
 import { elements, EMPTY, prepend, sameList, type List } from './list.ts';

@@ -1,9 +1,9 @@
 /**
- * A first-in-first-out queue, without bound.
+ * An unbounded first-in-first-out queue.
  *
- * A dequeue answers what it removed; `{ ok: false }` and no value mean that the queue was empty. One of
- * unknown outcome removed the head if there was one, so the state after it is certain. A state is two
- * lists, so that both ends cost one step; its hash does not depend on how they are split.
+ * A dequeue returns the removed element. `{ ok: false }` or a missing value means that the queue was empty. A dequeue
+ * of unknown outcome removes the head, if any, so the next state is determined. A state consists of two lists, so that
+ * both ends are cheap to access. The hash does not depend on how the elements are split between the lists.
  */
 import { ILLEGAL, type Illegal, type Model } from '../model.ts';
 import { container } from './container.ts';
@@ -19,7 +19,7 @@ export type QueueInput = { readonly key?: string } & (
 export interface QueueState {
   /** The oldest first. */
   readonly front: List;
-  /** The newest first; all newer than those in front. */
+  /** Newest first. All elements are newer than the elements of `front`. */
   readonly back: List;
   readonly size: number;
   readonly hash: number;

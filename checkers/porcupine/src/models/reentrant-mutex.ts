@@ -1,7 +1,7 @@
 /**
- * A lock that its holder may acquire again, and must release as many times. `{ ok: false }` to an
- * acquire means that another held it, or that it was held `most` times already; to a release, that the
- * one who asks did not hold it.
+ * A lock that its holder may acquire repeatedly and must release as many times. For an acquire, `{ ok: false }` means
+ * that another client held the lock or the hold count was already `most`. For a release, it means that the requester
+ * did not hold the lock.
  */
 import type { Model } from '../model.ts';
 import { holderOf, type Holder, type LockInput } from './holder.ts';

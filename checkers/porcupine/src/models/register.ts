@@ -1,6 +1,4 @@
-/**
- * A register with read, write and compare-and-set; one for each key where there are keys.
- */
+/** A register with read, write and compare-and-set. If operations have keys, each key is a separate register. */
 import { ILLEGAL, type Model } from '../model.ts';
 import { byKey, describe, effectOfCas, effectOfRead, keyOf, type Answer } from './observe.ts';
 import { describeValue, hashOfValue, sameValue, type Value } from './value.ts';
@@ -14,7 +12,7 @@ export type RegisterInput = { readonly key?: string } & (
 
 export type RegisterOutput = Answer;
 
-/** `initial` is what a read finds before any write. */
+/** `initial` is the value before the first write. */
 export function register(initial: Value = null): Model<Value, RegisterInput, RegisterOutput> {
   return {
     name: 'register',

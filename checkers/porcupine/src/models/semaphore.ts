@@ -1,7 +1,7 @@
 /**
- * A semaphore: `acquire` and `release` of one permit, or of as many as `value` says. Who holds them is
- * not looked at, but no more are given back than are out. `{ ok: false }` to an acquire means that there
- * were too few, to a release that fewer were out.
+ * A semaphore. `acquire` and `release` take `value` permits, by default 1. Holders are not tracked, but no more permits
+ * can be released than are currently acquired. For an acquire, `{ ok: false }` means that too few permits were
+ * available. For a release, it means that too few were acquired.
  */
 import type { Model } from '../model.ts';
 import { byKey, change, describeStep, keyOf, type Answer } from './observe.ts';
@@ -12,7 +12,7 @@ export interface SemaphoreInput {
   readonly value?: number | null;
 }
 
-/** The state is how many permits are left. */
+/** The state is the number of available permits. */
 export function semaphore(permits: number): Model<number, SemaphoreInput, Answer> {
   if (!isCount(permits)) throw new TypeError(`a semaphore has a number of permits, not ${permits}`);
   return {

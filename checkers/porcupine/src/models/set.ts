@@ -1,8 +1,8 @@
 /**
- * A set: `add`, `remove`, `contains`, and `read` of the whole, in any order.
+ * A set with `add`, `remove`, `contains` and `read`, which returns all elements in any order.
  *
- * Adding what is there, or removing what isn't, is legal and changes nothing. A read that names an
- * element twice is no answer of a set. Without reads of the whole, elements are independent.
+ * Adding a present element or removing an absent element is legal and changes nothing. A read that returns a duplicate
+ * is illegal. If the history has no `read`, elements are independent.
  */
 import {
   ILLEGAL,
@@ -22,7 +22,7 @@ export type SetInput = { readonly key?: string } & (
   | { readonly f: 'read' }
 );
 
-/** By the texts of elements. */
+/** The elements, keyed by serialized value. */
 export type SetState = TextMap<true>;
 
 export function set(): Model<SetState, SetInput, Answer> {
@@ -67,7 +67,10 @@ function effect(input: SetInput, output: Answer | undefined): Effect<SetState> |
   return seen === undefined ? undefined : { kind: 'read', state: seen };
 }
 
-/** A removal is legal whether the element is there or not: that is left to the search. */
+/**
+ * Returns the collection event. `remove` has none, because it is legal for absent elements too, so the search handles
+ * it.
+ */
 function eventOf(input: SetInput, output: Answer | undefined): CollectionEvent | undefined {
   if (input.f === 'add') return { kind: 'insert', element: elementOf(input.value) };
   if (input.f === 'remove') return undefined;
@@ -81,7 +84,7 @@ function eventOf(input: SetInput, output: Answer | undefined): CollectionEvent |
   return new Set(elements).size === elements.length ? { kind: 'whole', elements } : undefined;
 }
 
-/** A number is found sooner than its text, and no other element has it for a text. */
+/** Numbers are used as keys directly, which is faster and cannot collide with the string keys of other elements. */
 function elementOf(value: Value): ElementKey {
   return typeof value === 'number' ? value : describeValue(value);
 }
@@ -92,19 +95,19 @@ function saysYes({ value, ok }: Answer): boolean {
   return answer;
 }
 
-/** Without making a state of what was seen, which may be a long list. */
+/** Returns whether the set equals `seen`, without building a state from that possibly long list. */
 function holdsExactly(state: SetState, seen: Value): boolean {
   const texts = textsOf(seen);
   return texts?.size === sizeOf(state) && hasOnly(state, texts);
 }
 
-/** Undefined for what is no set. */
+/** Converts a list to a state. Returns undefined if `seen` is not a list or has duplicates. */
 function setOf(seen: Value): SetState | undefined {
   const texts = textsOf(seen);
   return texts && [...texts].reduce<SetState>((all, text) => put(all, text, true), null);
 }
 
-/** Of the elements; undefined for what is no list, or names one twice. */
+/** Returns the serialized elements, or undefined if `seen` is not a list or has duplicates. */
 function textsOf(seen: Value): ReadonlySet<string> | undefined {
   if (!isList(seen)) return undefined;
   const texts = new Set(seen.map(describeValue));

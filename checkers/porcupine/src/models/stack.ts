@@ -1,6 +1,6 @@
 /**
- * A stack, without bound. A pop answers what it removed; `{ ok: false }` and no value mean that the
- * stack was empty. One of unknown outcome removed the top if there was one.
+ * An unbounded stack. A pop returns the removed element. `{ ok: false }` or a missing value means that the stack was
+ * empty. A pop of unknown outcome removes the top element, if any.
  */
 import { ILLEGAL, type Illegal, type Model } from '../model.ts';
 import { container } from './container.ts';
@@ -41,7 +41,7 @@ export function stack(): Model<List, StackInput, Answer> {
   };
 }
 
-/** Takes the head out, whether known or not. */
+/** Removes the head of the list. Returns `ILLEGAL` if a known result does not match. */
 export function removeHead(state: List, answer: Answer | undefined): List | Illegal {
   const expected = answer && taken(answer);
   if (state.tail === undefined) return expected === undefined || expected === null ? state : ILLEGAL;

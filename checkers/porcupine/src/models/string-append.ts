@@ -1,6 +1,6 @@
 /**
- * A text that is only appended to, empty at first: a key of a key-value store with two of its functions
- * (`append`, `read`), and its states. A read that answers nothing saw the empty text.
+ * An append-only string, initially empty, with `append` and `read`. Implemented as one key of the key-value model. A
+ * read that returns no value observed the empty string.
  */
 import type { Model } from '../model.ts';
 import { kv, type KvInput, type KvState } from './kv.ts';

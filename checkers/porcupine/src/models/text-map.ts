@@ -1,8 +1,8 @@
 /**
- * Immutable maps from texts to values: the states of sets, bags and several registers.
+ * Immutable maps from strings to values, used for the states of sets, bags and multi-registers.
  *
- * A treap whose ranks are hashes of the keys, so that its shape depends on nothing but the keys: equal
- * maps are compared node by node, and what they share is not looked at. A change copies one path.
+ * The map is a treap ranked by key hash, so its shape depends only on its keys. Maps are compared node by node,
+ * skipping shared subtrees. An update copies one path.
  */
 import { hashOfText } from './hash.ts';
 import { describeValue, sameValue, type Value } from './value.ts';
@@ -15,7 +15,7 @@ interface Node<V extends Value> {
   readonly rank: number;
   readonly left: TextMap<V>;
   readonly right: TextMap<V>;
-  /** Of the map, as are size and hash. The hash is a sum, whatever the order of entries. */
+  /** `size` and `hash` cover the whole subtree. The hash is a sum, so it does not depend on the order of entries. */
   readonly size: number;
   readonly hash: number;
   readonly ownHash: number;
@@ -71,12 +71,12 @@ export function sameMap<V extends Value>(a: TextMap<V>, b: TextMap<V>): boolean 
   return sameValue(a.value, b.value) && sameMap(a.left, b.left) && sameMap(a.right, b.right);
 }
 
-/** Is every key of the map among these? */
+/** Returns whether every key of the map is in `keys`. */
 export function hasOnly<V extends Value>(map: TextMap<V>, keys: ReadonlySet<string>): boolean {
   return map === null || (keys.has(map.key) && hasOnly(map.left, keys) && hasOnly(map.right, keys));
 }
 
-/** In the order of keys. */
+/** Yields the entries in key order. */
 export function* entries<V extends Value>(map: TextMap<V>): Iterable<readonly [string, V]> {
   if (map === null) return;
   yield* entries(map.left);
@@ -93,11 +93,11 @@ function join<V extends Value>(root: Node<V>, left: TextMap<V>, right: TextMap<V
   const { key, value, rank, ownHash } = root;
   const size = 1 + sizeOf(left) + sizeOf(right);
   const hash = (ownHash + hashOf(left) + hashOf(right)) | 0;
-  // Member by member: a spread takes several times as long, and this is what changes are made of.
+  // List the properties explicitly: a spread is several times slower, and every update runs this code.
   return { key, value, rank, left, right, size, hash, ownHash };
 }
 
-/** All keys of `left` are before those of `right`. */
+/** Merges two maps. Every key of `left` must be less than every key of `right`. */
 function merge<V extends Value>(left: TextMap<V>, right: TextMap<V>): TextMap<V> {
   if (left === null) return right;
   if (right === null) return left;

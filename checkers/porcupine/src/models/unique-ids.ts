@@ -1,6 +1,6 @@
 /**
- * A generator of ids, none of which is ever given twice. One whose answer is unknown gave an id that
- * no other operation need have been given: there is always one more. Each id is an object of its own, given or not.
+ * An id generator that never returns the same id twice. An operation with an unknown result is always legal, because an
+ * unused id always exists. Each id is an independent object that is either issued or not.
  */
 import { ILLEGAL, type Effect, type Model, type Operation, type Partition } from '../model.ts';
 import { byKey, describeStep, keyOf, type Answer } from './observe.ts';
@@ -12,7 +12,7 @@ export interface UniqueIdsInput {
   readonly key?: string;
 }
 
-/** Those given, by their texts. */
+/** The issued ids, keyed by serialized value. */
 export type UniqueIdsState = TextMap<true>;
 
 export function uniqueIds(): Model<UniqueIdsState, UniqueIdsInput, Answer> {

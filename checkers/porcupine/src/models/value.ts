@@ -1,6 +1,4 @@
-/**
- * Values of registers and keys: whatever JSON can carry, compared by what it holds.
- */
+/** The value of a register or key: any JSON value, compared by content. */
 import { EMPTY_HASH, extend } from './hash.ts';
 
 export type Value = string | number | boolean | null | readonly Value[] | { readonly [name: string]: Value };
@@ -11,16 +9,16 @@ export function sameValue(a: Value, b: Value): boolean {
   return describeValue(a) === describeValue(b);
 }
 
-/** The same number for the same value; of a text, one that grows with it. */
+/** Hashes a value by content. The hash of a string can be extended incrementally with `extend`. */
 export function hashOfValue(value: Value): number {
   if (typeof value === 'string') return extend(EMPTY_HASH, value);
   if (typeof value === 'number') return Number.isInteger(value) ? value | 0 : extend(1, String(value));
   return value === null ? 0 : extend(1, describeValue(value));
 }
 
-/** The same text for the same value, whatever the order of names. */
+/** Serializes a value canonically, independently of property order. */
 export function describeValue(value: Value): string {
-  // As JSON has them, but sooner.
+  // Same result as `JSON.stringify`, but faster.
   if (typeof value === 'number' && Number.isFinite(value)) return String(value);
   if (typeof value !== 'object' || value === null) return JSON.stringify(value);
   if (isList(value)) return `[${value.map(describeValue).join(',')}]`;
