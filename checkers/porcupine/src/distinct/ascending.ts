@@ -1,16 +1,16 @@
-/** Searches in ascending numbers. */
+/** Binary searches in sorted arrays of numbers. */
 
-/** How many of them are less than `bound`. */
+/** Returns the number of values less than `bound`. */
 export function countBelow(ascending: ArrayLike<number>, bound: number): number {
   return count(ascending, (value) => value < bound);
 }
 
-/** How many of them are at most `bound`. */
+/** Returns the number of values less than or equal to `bound`. */
 export function countUpTo(ascending: ArrayLike<number>, bound: number): number {
   return count(ascending, (value) => value <= bound);
 }
 
-/** How many hold, where all that hold come first. */
+/** Returns the number of values that satisfy `holds`. Those values must all come first. */
 function count(ascending: ArrayLike<number>, holds: (value: number) => boolean): number {
   let low = 0;
   let high = ascending.length;

@@ -1,7 +1,7 @@
 /**
- * How many intervals cover each point: intervals are added and taken away, and the first point that none
- * covers is found, in O(log n) each. A node of the tree holds what covers all points below it, and the
- * least of what covers some of them besides.
+ * A segment tree that counts the intervals covering each point. Adding or removing an interval and finding the first
+ * uncovered point each take O(log n). Each node stores the count that applies to its whole range (`whole`) and the
+ * minimum additional count within the range (`least`).
  */
 export class Coverage {
   readonly #size: number;
@@ -14,12 +14,12 @@ export class Coverage {
     this.#least = new Int32Array(2 * this.#size);
   }
 
-  /** Adds `by` to the points from `from` up to before `to`. */
+  /** Adds `by` to the count of each point in [from, to). */
   add(from: number, to: number, by: number): void {
     if (from < to) this.#add(1, 0, this.#size, from, to, by);
   }
 
-  /** The first point from `from` on that nothing covers; the size of the tree if there is none. */
+  /** Returns the first uncovered point at or after `from`, or the size of the tree if there is none. */
   firstFree(from: number): number {
     return this.#firstFree(1, 0, this.#size, from);
   }

@@ -1,8 +1,9 @@
 /**
- * By when elements that are not known to have been removed have to be out of a stack:
- *  - by the end of the removal of an element that is certainly below it;
- *  - by the end of what saw the stack empty after it was certainly inside.
- * They are necessary, each by itself, and not sufficient together.
+ * Deadlines for stack elements with no known removal. Such an element must be removed:
+ * - before the removal of an element that is certainly below it returns;
+ * - before an operation returns that saw the stack empty after the element was certainly inserted.
+ *
+ * Each deadline is necessary, but meeting all deadlines is not sufficient.
  */
 import type { Budget } from '../budget.ts';
 import { countUpTo } from './ascending.ts';
@@ -12,11 +13,11 @@ import { Tournament } from './tournament.ts';
 
 export interface Deadline {
   readonly stay: Stay;
-  /** Infinity if it may stay. */
+  /** The deadline, or Infinity if the element may stay on the stack. */
   readonly by: number;
 }
 
-/** The earliest first; of those that may stay, the last one in first. */
+/** Returns the deadlines, earliest first. Among equal deadlines, the element inserted last comes first. */
 export function deadlines({ stays, empties }: Reading, budget: Budget): Deadline[] {
   const removed = stays.filter(({ remove }) => remove).map(lifetime);
   const byEnd = [...removed].sort((a, b) => a.removeFrom - b.removeFrom);

@@ -1,6 +1,6 @@
 /**
- * Collections of distinct elements in polynomial time: each element is inserted once, so it is known which
- * insertion a removal answers to, and what is left is about times. Everything else is undecided.
+ * Decides histories of collections with distinct elements in polynomial time. Each element is inserted once, so each
+ * removal matches a known insertion and only timing constraints remain. Other histories are undecided.
  */
 import type { Algorithm, Answer } from '../algorithm.ts';
 import type { Budget } from '../budget.ts';
@@ -13,7 +13,7 @@ import { stack } from './stack.ts';
 export function distinct<S, I, O>(model: Model<S, I, O>, given: Given<I, O>, budget: Budget): Algorithm {
   return {
     run: () => decide(model, given, budget),
-    // It doesn't go through the history in the order of time.
+    // This algorithm does not process the history in time order, so it has no progress to report.
     progress: () => ({ explained: 0, longest: [] }),
   };
 }

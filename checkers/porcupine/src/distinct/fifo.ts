@@ -1,26 +1,25 @@
 /**
- * The order in which elements pass through a queue.
+ * Finds the order in which elements pass through a queue.
  *
- * One passes before another if it certainly goes in first, or certainly comes out first. Elements go in
- * in the order in which they come out, so both together have to be free of cycles; and then any order
- * that respects both will do: each element goes in, and comes out, as soon as it can after the ones before
- * it.
+ * An element must precede another if it is certainly enqueued first or certainly dequeued first. Enqueue order equals
+ * dequeue order, so the union of both relations must be acyclic. Any order that respects both relations then works:
+ * enqueue and dequeue each element as early as possible after its predecessors.
  */
 import type { Budget } from '../budget.ts';
 import type { Lifetime } from './lifetime.ts';
 
 export type Passage =
   | { readonly kind: 'order'; readonly order: readonly Lifetime[] }
-  /** The first certainly goes in before the second, and certainly comes out after it. */
+  /** `first` is certainly enqueued before `second` and certainly dequeued after `second`. */
   | { readonly kind: 'overtaken'; readonly first: Lifetime; readonly second: Lifetime };
 
 /**
- * Takes away, again and again, an element that none of the others has to pass before. An element is ready
- * to go in when no other one's insertion has to end before its own begins, and ready to come out likewise.
+ * Topological sort: repeatedly removes an element that no remaining element must precede. An element is ready to be
+ * enqueued if no other element's insertion must end before its own insertion begins, and likewise for dequeuing.
  *
- * If none is ready for both, consider the one whose insertion has to end first: it is ready to go in, so
- * it certainly comes out after the one whose removal has to end first; which is ready to come out, so it
- * certainly goes in after the former. So a cycle shows as two elements, whatever its length.
+ * Suppose that no element is ready for both. Let A be the element whose insertion must end first, and B the element
+ * whose removal must end first. A is ready to be enqueued, so A is certainly dequeued after B. B is ready to be
+ * dequeued, so B is certainly enqueued after A. So a cycle of any length implies a cycle of two elements.
  */
 export function passage(lifetimes: readonly Lifetime[], budget: Budget): Passage {
   const insertFrom = Float64Array.from(lifetimes, (lifetime) => lifetime.insertFrom);
@@ -51,7 +50,7 @@ export function passage(lifetimes: readonly Lifetime[], budget: Budget): Passage
   return { kind: 'order', order };
 }
 
-/** Lets through the elements that may be first among those that are left, at one end of the queue. */
+/** Admits the remaining elements that may be first at one end of the queue. */
 class Gate {
   readonly #from: Float64Array;
   readonly #by: Float64Array;
@@ -76,20 +75,20 @@ class Gate {
     }
   }
 
-  /** Of those that are left, the one that has to be through first. */
+  /** Returns the remaining element with the earliest deadline. */
   first(gone: Uint8Array): number {
     while (gone[this.#byBy[this.#gone]!]) this.#gone++;
     return this.#byBy[this.#gone]!;
   }
 }
 
-/** Positions, in the order of their keys. */
+/** Returns the indices of `keys`, sorted by key. */
 function sorted(keys: Float64Array): Uint32Array {
   const positions = Uint32Array.from(keys, (_, i) => i);
   return positions.sort((a, b) => compare(keys[a]!, keys[b]!));
 }
 
-/** Infinity equals itself. */
+/** Comparator that, unlike subtraction, treats Infinity as equal to itself. */
 function compare(a: number, b: number): number {
   return a < b ? -1 : a > b ? 1 : 0;
 }

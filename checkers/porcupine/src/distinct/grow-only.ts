@@ -1,10 +1,11 @@
 /**
- * Sets that only grow, read as a whole and by element. Every read of the whole saw one of a chain of sets,
- * each a part of the next; so reads, and the insertions of what they saw first, form layers, and a history
- * has a linearization exactly if no operation was over when one of an earlier layer began. What no read saw
- * comes last, or, if its outcome is unknown, never. An element is inserted before the end of what found
- * it, and after the beginning of what missed it; these can then be placed whatever happens to others. In
- * time linear in the elements that were read, but for sorting.
+ * Checks grow-only sets with full reads and membership tests. The sets returned by full reads must form a chain under
+ * inclusion. So the reads, and the insertions that each read is first to see, form layers. The history is linearizable
+ * if and only if no operation ended before an operation of an earlier layer began.
+ *
+ * An insertion that no read saw comes last or, if its outcome is unknown, never. An element must be inserted before the
+ * end of each test that found it, and after the start of each test that missed it. Those tests can then be placed
+ * independently of other elements. Apart from sorting, the time is linear in the number of elements read.
  */
 import type { Answer } from '../algorithm.ts';
 import type { Budget } from '../budget.ts';
@@ -13,7 +14,7 @@ import { inLayers, type Read, type Step } from './layers.ts';
 import type { Span } from './reading.ts';
 import type { Moment } from './sequence.ts';
 
-/** One element that is inserted, and what looked for it. */
+/** The insertion of one element, and the membership tests that found or missed the element. */
 interface Story {
   readonly insert: Span;
   readonly found: Span[];
@@ -87,7 +88,7 @@ function decide(
     for (const { id, call } of seen.get(next.step.id)?.found ?? [])
       found.push({ id, at: Math.max(call, at) });
   }
-  // Where moments are the same, what missed an element comes first, and what found it last.
+  // At equal times, tests that missed an element come first and tests that found it come last.
   const moments = [...loose, ...placed, ...found].sort((a, b) => a.at - b.at);
   return { kind: 'valid', witness: moments.map(({ id }) => id) };
 }

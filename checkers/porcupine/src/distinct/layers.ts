@@ -1,12 +1,9 @@
-/**
- * The layers of a set that only grows: between two sets that reads saw, the elements that only the larger
- * one has.
- */
+/** Layers of a grow-only set. A layer holds the elements that were added between two consecutive observed sets. */
 import type { Answer } from '../algorithm.ts';
 import type { Budget } from '../budget.ts';
 import type { ElementKey } from '../model.ts';
 
-/** What happens to the whole set within a time, and whose calls and returns say so. */
+/** An operation on the set, the interval in which it must take effect, and the ids that determine the interval. */
 export interface Step {
   readonly id: number;
   readonly from: number;
@@ -27,13 +24,13 @@ interface Layered {
 
 export interface Layers {
   readonly kind: 'layers';
-  /** By layer; within one, by when they can begin. */
+  /** Sorted by layer, then by earliest start. */
   readonly steps: readonly Layered[];
-  /** A read that saw an earlier layer of insertions, and not the later one. */
+  /** Returns a read that saw the insertions of layer `earlier` but not those of layer `later`. */
   readBetween(earlier: number, later: number): Step | undefined;
 }
 
-/** Gives each insertion the layer of the smallest read that saw it; the last one, if none did. */
+/** Assigns each insertion to the layer of the smallest read that saw it, or to the last layer if no read did. */
 export function inLayers(
   inserts: ReadonlyMap<ElementKey, Step>,
   reads: readonly Read[],
@@ -62,7 +59,7 @@ export function inLayers(
         steps.push({ step: inserts.get(element)!, layer });
       }
     }
-    // What a smaller set held is missing from this one.
+    // This read lacks an element that the previous, no larger read contained.
     if (missing > 0) return { kind: 'invalid', suspects: [bySize[i - 1]!.step.id, step.id] };
     steps.push({ step, layer: layer + 1 });
     size = elements.length;

@@ -1,13 +1,13 @@
 /**
- * When an element may go in and come out, once both are looked at together: it goes in before it comes
- * out, so it goes in before its removal returns, and comes out after its insertion is called. Nothing is
- * lost by that, and the element is certainly inside from `insertBy` to `removeFrom`.
+ * The intervals in which an element may be inserted and removed, narrowed by each other. Insertion precedes removal, so
+ * the element is inserted before its removal returns, and removed after its insertion is called. The narrowing loses no
+ * linearization, and the element is certainly present from `insertBy` to `removeFrom`.
  */
 import type { Span, Stay } from './reading.ts';
 
 export interface Lifetime {
   readonly insert: Span;
-  /** Of an element that may be inside for ever none, or one that need not take place. */
+  /** If the element may stay forever, this is undefined or a removal that need not take effect. */
   readonly remove: Span | undefined;
   readonly insertFrom: number;
   readonly insertBy: number;
@@ -27,16 +27,15 @@ export function lifetime({ insert, remove }: Stay): Lifetime {
 }
 
 /**
- * Lifetimes in which the removals of unknown outcome are used as well as they can be in a queue or a bag:
- * of the elements that are not known to have been removed, the one that was inserted first, by the end of its
- * insertion, is removed by the removal that was called first, and so on.
+ * Returns the lifetimes with the optimal assignment of removals of unknown outcome, for a queue or a bag. Among the
+ * elements with no known removal, the element whose insertion returned first gets the removal that was called first,
+ * and so on.
  *
- * Why that is best: such an element never has to come out *late*, as its removal does not return; it may
- * have to come out *by* some time, because a removal of an element that was inserted certainly after it
- * returned then (in a queue), or because the collection was seen empty then after its insertion. The
- * earlier an insertion returned, the more of both holds for it. So the times by which elements have to come
- * out are in the order of the ends of their insertions, and where any assignment of removals satisfies
- * them, the one in order does.
+ * The assignment is optimal because such an element is never forced to stay *until* some time, as its removal does not
+ * return. The element may have to be removed *by* some time: either the removal of an element that was certainly
+ * inserted later returned then (in a queue), or the collection was seen empty then, after the insertion. The earlier an
+ * insertion returned, the more of these constraints apply. So the deadlines are ordered like the returns of the
+ * insertions, and if any assignment meets the deadlines, the in-order assignment does.
  */
 export function lifetimes(stays: readonly Stay[], takes: readonly Span[]): Lifetime[] {
   const left = stays.filter(({ remove }) => !remove).sort((a, b) => a.insert.return - b.insert.return);

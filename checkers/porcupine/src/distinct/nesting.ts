@@ -1,18 +1,15 @@
 /**
- * How elements are stacked upon one another.
+ * Finds a valid nesting of the elements of a stack.
  *
- * Consider a stretch of time, as long as can be, at each moment of which some element is certainly inside.
- * Something is at the bottom of the stack all that time, and always the same, as the bottom only changes
- * when the stack is empty. So there has to be an element that can go in when the stretch begins and come
- * out when it ends; and any such element will do: take it out of whatever order there is, let the others
- * begin no earlier and end no later than the stretch, which each of them can, and put it beneath.
- * What is left of the stretch without the bottom is one or several shorter ones, one after another, on
- * which the same is done again.
+ * A *stretch* is a maximal time interval during which some element is always certainly present. One element is at the
+ * bottom of the stack for the whole stretch, because the bottom changes only when the stack is empty. So some element
+ * must be pushable at the start of the stretch and poppable at its end. Any such element works: remove it from any
+ * valid order, confine the other elements to the stretch (which each allows), and put it beneath them. Without the
+ * bottom element, the stretch splits into consecutive shorter stretches, which are handled recursively.
  *
- * This is the argument of Lee and Mathur for stacks ("Efficient decrease-and-conquer linearizability
- * monitoring", 2025), in O(n log n): a stretch is a range of elements in the order of the times by which
- * they have to be in; elements that can go in when it begins can do so in each part of it, so they are
- * admitted once.
+ * This is the argument of Lee and Mathur for stacks ("Efficient decrease-and-conquer linearizability monitoring",
+ * 2025). It takes O(n log n): a stretch is a range of elements sorted by insertion deadline, and an element that can be
+ * pushed at the start of a stretch can also be pushed at the start of each sub-stretch, so it is admitted only once.
  */
 import type { Budget } from '../budget.ts';
 import { countBelow } from './ascending.ts';
@@ -20,7 +17,7 @@ import { Coverage } from './coverage.ts';
 import type { Lifetime } from './lifetime.ts';
 import { Tournament } from './tournament.ts';
 
-/** Goes in or out. */
+/** A push or a pop at a given time. */
 export interface Move {
   readonly lifetime: Lifetime;
   readonly at: number;
@@ -29,29 +26,29 @@ export interface Move {
 
 export type Nesting =
   | { readonly kind: 'moves'; readonly moves: readonly Move[] }
-  /** None of these can be below the others all the time that one of them is certainly inside. */
+  /** No element of `stretch` can be at the bottom for the whole stretch. */
   | { readonly kind: 'bottomless'; readonly stretch: readonly Lifetime[] };
 
-/** `lifetimes` are certainly inside at some time. */
+/** Nests the elements. Each of `lifetimes` must be certainly present at some time. */
 export function nest(lifetimes: readonly Lifetime[], budget: Budget): Nesting {
   return new Stretches(lifetimes, budget).run();
 }
 
-/** What is still to be done, the next thing last: a range of elements, or an element that comes out. */
+/** An entry of the work stack: a range of elements to nest, or a pop to emit. */
 type Task = Move | { readonly from: number; readonly end: number };
 
 class Stretches {
   readonly #budget: Budget;
-  /** In the order of the times by which they have to be in. */
+  /** Sorted by insertion deadline (`insertBy`). */
   readonly #lifetimes: readonly Lifetime[];
-  /** The times at which elements begin or end to be certainly inside. */
+  /** The sorted times at which elements start or stop being certainly present. */
   readonly #times: Float64Array;
   readonly #coverage: Coverage;
-  /** By how early they can go in, those that are not admitted yet. */
+  /** Elements not yet admitted, ranked by how early they can be pushed. */
   readonly #early: Tournament;
-  /** By how late they can come out, those that are. */
+  /** Admitted elements, ranked by how late they can be popped. */
   readonly #late: Tournament;
-  /** By element: itself, if it is not placed yet, or one between it and the next that is not. */
+  /** Skip pointers: an unplaced element points to itself, and a placed element points toward the next unplaced one. */
   readonly #next: Int32Array;
   readonly #tasks: Task[] = [];
   readonly #moves: Move[] = [];
@@ -89,7 +86,7 @@ class Stretches {
     return { kind: 'moves', moves: this.#moves };
   }
 
-  /** Puts an element beneath the others of a stretch; is there one? */
+  /** Places an element at the bottom of a stretch. Returns false if no element fits. */
   #place(from: number, end: number): boolean {
     const begins = this.#lifetimes[from]!.insertBy;
     const ends = this.#times[this.#coverage.firstFree(this.#pointOf(begins) + 1)]!;
@@ -110,7 +107,7 @@ class Stretches {
     return true;
   }
 
-  /** What is left of the elements in a range, as stretches. */
+  /** Splits the unplaced elements of a range into stretches and schedules each stretch. */
   #split(from: number, end: number): void {
     const stretches: Task[] = [];
     for (let first = this.#left(from); first < end;) {
@@ -131,7 +128,7 @@ class Stretches {
     return countBelow(this.#times, time);
   }
 
-  /** The first element that has to be in by `time` or later. */
+  /** Returns the first element whose insertion deadline is at or after `time`. */
   #firstFrom(time: number, end: number): number {
     let low = 0;
     let high = end;
@@ -147,7 +144,7 @@ class Stretches {
     return this.#next[element] === element;
   }
 
-  /** The first element from this one on that is not placed yet. */
+  /** Returns the first unplaced element at or after `element`. */
   #left(element: number): number {
     let last = element;
     while (this.#next[last] !== last) last = this.#next[last]!;

@@ -1,15 +1,17 @@
 /**
- * The times at which a collection is certainly not empty: the open intervals in which some element is
- * certainly inside, and what they cover together.
+ * The times at which a collection is certainly not empty: the union of the open intervals in which an element is
+ * certainly present.
  *
- * A point that none of them covers splits a history: what has to go in before it can come out before it,
- * and everything else can go in after it.
+ * A point outside the union splits the history: every element that must be inserted before the point can also be
+ * removed before it, and every other element can be inserted after it.
  */
 import { countBelow } from './ascending.ts';
 import type { Lifetime } from './lifetime.ts';
 
 export class Occupied {
-  /** Of maximal intervals, in order. Two that only touch are two: at that time it may be empty. */
+  /**
+   * Bounds of the maximal intervals, in order. Touching intervals stay separate: the collection may be empty between.
+   */
   readonly #starts: number[] = [];
   readonly #ends: number[] = [];
 
@@ -27,7 +29,7 @@ export class Occupied {
     }
   }
 
-  /** The first time from `time` on at which the collection may be empty; Infinity if there is none. */
+  /** Returns the first time at or after `time` at which the collection may be empty, or Infinity if there is none. */
   freeFrom(time: number): number {
     const before = countBelow(this.#starts, time) - 1;
     return before < 0 ? time : Math.max(time, this.#ends[before]!);
@@ -35,8 +37,8 @@ export class Occupied {
 }
 
 /**
- * A few lifetimes, one handing over to the next, because of which the collection is certainly not empty
- * from `time` to `end`, or for as long as that is so.
+ * Returns a short chain of overlapping lifetimes that proves the collection non-empty from `time` to `end`, or for as
+ * long as it is certainly non-empty.
  */
 export function coverOf(lifetimes: readonly Lifetime[], time: number, end: number): Lifetime[] {
   const byStart = [...lifetimes].sort((a, b) => a.insertBy - b.insertBy);

@@ -1,19 +1,20 @@
 /**
- * Queues, and bags: a history of a queue has a linearization exactly if
- *  - no element comes out before it goes in, or twice, or without having gone in (`reading.ts`);
- *  - no two elements certainly go in in one order and come out in the other (`fifo.ts`);
- *  - whatever saw it empty could do so at a time at which no element is certainly inside (`occupied.ts`).
- * These are the violations that Henzinger, Sezgin and Vafeiadis name ("Aspect-oriented linearizability
- * proofs", 2013), which Bouajjani, Emmi, Enea and Hamza show to be all ("On reducing linearizability to
- * state reachability", 2015). Abdulla and others ("Efficient linearizability monitoring", 2025), and Lee
- * and Mathur ("Efficient decrease-and-conquer linearizability monitoring", 2025) look for them in
- * O(n log n), as is done here. In a bag the second can't be violated.
+ * Checks queues and bags. A queue history is linearizable if and only if:
+ * - no element is removed before its insertion, twice, or without an insertion (`reading.ts`);
+ * - no two elements are certainly inserted in one order and removed in the other (`fifo.ts`);
+ * - every operation that saw the queue empty spans a time at which no element is certainly present (`occupied.ts`).
  *
- * Why the first two suffice without the third, and with it: `fifo.ts` gives an order of elements such that
- * going in, and coming out, each as soon as it can after the ones before it, each is in time, and in
- * before it is out. Glimpses of the empty queue divide the elements without touching that order: if u has to
- * pass before v, and v has to go in before a time at which nothing is certainly inside, so has u.
- * Unknown outcomes: `reading.ts`, `lifetime.ts`.
+ * Henzinger, Sezgin and Vafeiadis identified these violations ("Aspect-oriented linearizability proofs", 2013), and
+ * Bouajjani, Emmi, Enea and Hamza proved the list complete ("On reducing linearizability to state reachability", 2015).
+ * Abdulla and others ("Efficient linearizability monitoring", 2025) and Lee and Mathur ("Efficient decrease-and-conquer
+ * linearizability monitoring", 2025) detect them in O(n log n), as this code does. The second condition does not apply
+ * to a bag.
+ *
+ * Sufficiency: given the first two conditions, `fifo.ts` orders the elements so that, if each is inserted and removed
+ * as early as possible after its predecessors, every operation falls within its interval and every insertion precedes
+ * its removal. Observations of the empty queue split the elements without affecting that order: if u must precede v,
+ * and v must be inserted before a time at which no element is certainly present, then so must u. For unknown outcomes,
+ * see `reading.ts` and `lifetime.ts`.
  */
 import type { Answer } from '../algorithm.ts';
 import type { Budget } from '../budget.ts';
@@ -45,8 +46,8 @@ function glimpsed(order: readonly Lifetime[], reading: Reading, isQueue: boolean
 }
 
 /**
- * An element that is not known to have been removed counts as still inside only because others, inserted
- * before it, took the removals of unknown outcome that were called by then: they are part of the reason.
+ * Builds an `invalid` answer. An element with no known removal counts as present only because earlier elements used up
+ * the removals of unknown outcome called by then, so those insertions and removals are suspects too.
  */
 function invalid({ stays, takes }: Reading, lifetimes: readonly Lifetime[], ...seen: Span[]): Answer {
   const suspects = new Set<number>(seen.map(({ id }) => id));

@@ -1,22 +1,22 @@
 /**
- * A history of a queue, a stack or a bag, read by element: when each goes in and when it comes out.
+ * Groups the history of a queue, stack or bag by element, pairing each insertion with its removal.
  *
- * What is of unknown outcome and can be left out is left out here, exactly. Leaving out all operations of
- * one element keeps a sequence of a collection legal, so where a history has a linearization it has one
- *  - without an insertion of unknown outcome that no known removal answers to;
- *  - in which a removal of unknown outcome removes an element that was certainly inserted, or is missing.
+ * Unnecessary operations of unknown outcome are dropped here without changing the verdict. Dropping all operations on
+ * one element keeps a sequence legal, so a linearizable history has a linearization in which:
+ * - every insertion of unknown outcome is omitted, unless a known removal returned its element;
+ * - every removal of unknown outcome either removes an element that was certainly inserted or is omitted.
  */
 import type { Budget } from '../budget.ts';
 import type { Collection, ElementKey, Operation } from '../model.ts';
 
-/** When an operation happened, and which. */
+/** The id and time interval of an operation. */
 export interface Span {
   readonly id: number;
   readonly call: number;
   readonly return: number;
 }
 
-/** An element that was inserted, and what removed it, if that is known. */
+/** The insertion of an element, and its removal if known. */
 export interface Stay {
   readonly insert: Span;
   readonly remove: Span | undefined;
@@ -24,13 +24,13 @@ export interface Stay {
 
 export interface Reading {
   readonly kind: 'reading';
-  /** Of these each was certainly inserted. */
+  /** The elements that were certainly inserted. */
   readonly stays: readonly Stay[];
   /** Removals of unknown outcome. */
   readonly takes: readonly Span[];
-  /** Saw the collection empty. */
+  /** Operations that saw the collection empty. */
   readonly empties: readonly Span[];
-  /** Took place, and that is all. */
+  /** Completed no-ops, which only need a place in the linearization. */
   readonly others: readonly Span[];
 }
 

@@ -1,17 +1,16 @@
 /**
- * From times to a linearization: everything that happens gets a moment within its interval, and moments
- * are put in order.
+ * Builds a linearization by assigning each operation a time within its interval and sorting by time.
  *
- * What sees the collection empty does so at a time at which nothing is certainly inside. Such a glimpse
- * divides the elements: those that have to go in before it can all be out by then; all others go in after
- * it. So between two glimpses each element goes in and comes out as soon as it can, in a queue after those
- * that pass before it, and is out in time.
+ * A *glimpse* is an operation that saw the collection empty, placed at a time when no element is certainly present. A
+ * glimpse splits the elements: those that must be inserted before the glimpse can all be removed by then, and all
+ * others are inserted after it. So between two glimpses, each element is inserted and removed as early as possible (in
+ * a queue, after its predecessors), and is removed in time.
  */
 import { countUpTo } from './ascending.ts';
 import type { Lifetime } from './lifetime.ts';
 import type { Span } from './reading.ts';
 
-/** What saw the collection empty, and when. */
+/** An operation that saw the collection empty, and the time assigned to the operation. */
 export interface Glimpse {
   readonly empty: Span;
   readonly at: number;
@@ -22,15 +21,15 @@ export interface Moment {
   readonly at: number;
 }
 
-/** Between two glimpses (even) or at one (odd), insertions first where moments are the same. */
+/** `section` is even between glimpses and odd at a glimpse. At equal times, insertions come first. */
 interface Placed extends Moment {
   readonly section: number;
   readonly isRemoval: boolean;
 }
 
 /**
- * Ids in the order of a linearization. `lifetimes` are in an order in which they can pass through a queue;
- * or in any, if it is none.
+ * Returns the ids in linearization order. If `isQueue`, `lifetimes` must be in a valid queue order. Otherwise any order
+ * works.
  */
 export function sequence(
   lifetimes: readonly Lifetime[],
@@ -62,7 +61,7 @@ export function sequence(
   return merge(placed, others);
 }
 
-/** Puts in what may be at any time from its call on: at its call. */
+/** Merges `others`, which are legal at any time, into `moments` at their call times. Returns the ids in order. */
 export function merge(moments: readonly Moment[], others: readonly Span[]): number[] {
   const waiting = [...others].sort((a, b) => a.call - b.call);
   const ids: number[] = [];

@@ -1,11 +1,12 @@
 /**
- * Stacks: a history has a linearization exactly if elements can be nested (`nesting.ts`), and whatever saw
- * the stack empty could do so at a time at which no element is certainly inside (`occupied.ts`). An element
- * that is never certainly inside can go in and come out at one moment, whatever is beneath.
+ * Checks stacks. A history is linearizable if and only if the elements can be nested (`nesting.ts`) and every operation
+ * that saw the stack empty spans a time at which no element is certainly present (`occupied.ts`). An element that is
+ * never certainly present can be pushed and popped at one instant, on top of anything.
  *
- * Removals of unknown outcome may have removed any of the elements that are left. A history that one for each
- * of these can't explain is invalid, and so is one in which they are too late. Otherwise it is guessed which
- * took which; where no guess explains the history, it is undecided.
+ * A pop of unknown outcome may have removed any element with no known removal. The history is invalid if it stays
+ * invalid when every such element gets the earliest unknown pop, or if the unknown pops come too late for the
+ * deadlines. Otherwise the algorithm guesses which pop removed which element. If no guess works, the history is
+ * undecided.
  */
 import type { Answer } from '../algorithm.ts';
 import type { Budget } from '../budget.ts';
@@ -16,7 +17,7 @@ import { coverOf, Occupied } from './occupied.ts';
 import type { Reading, Span, Stay } from './reading.ts';
 import { merge, type Glimpse, type Moment } from './sequence.ts';
 
-/** How often a guess is made. */
+/** Maximum number of guesses. */
 const ATTEMPTS = 20;
 
 export function stack(reading: Reading, budget: Budget): Answer {
@@ -34,12 +35,12 @@ export function stack(reading: Reading, budget: Budget): Answer {
 }
 
 /**
- * Gives the removals of unknown outcome to the elements with the earliest deadlines. Where these turn out to
- * be too late, as what has to nest can't, the elements concerned are tried with earlier ones.
+ * Assigns the pops of unknown outcome to the elements with the earliest deadlines. If the result cannot be nested,
+ * retries with earlier deadlines for the elements involved.
  */
 function guess(reading: Reading, called: readonly Span[], budget: Budget): Answer {
   let left = deadlines(reading, budget);
-  // The earliest deadline is for the removal that was called first: no other way can satisfy them all.
+  // Pair the earliest deadline with the earliest call. If this pairing misses a deadline, every pairing does.
   const isLate = ({ by }: Deadline, i: number): boolean => by < (called[i]?.call ?? Infinity);
   if (left.some(isLate)) return { kind: 'invalid' };
   for (let attempt = 0; attempt < ATTEMPTS && !left.some(isLate); attempt++) {
@@ -55,7 +56,7 @@ function guess(reading: Reading, called: readonly Span[], budget: Budget): Answe
   return { kind: 'undecided', why: 'which elements removals of unknown outcome took from the stack' };
 }
 
-/** Those that are suspect come out before the other suspects are all gone. */
+/** Tightens the deadline of each suspect element to the last return among the suspect pops and empty observations. */
 function hastened(left: readonly Deadline[], reading: Reading, suspects: ReadonlySet<number>): Deadline[] {
   let end = -Infinity;
   for (const { remove } of reading.stays)
@@ -81,7 +82,7 @@ function stacked(stays: readonly Stay[], { empties, others }: Reading, budget: B
   return { kind: 'valid', witness: merge(withGlimpses(nesting.moves, glimpses), [...others, ...passing]) };
 }
 
-/** A few of them that are a stretch as long as all of them: none of these can be below the others either. */
+/** Returns a few elements that span the whole stretch. None of those elements can be at the bottom either. */
 function chain(stretch: readonly Lifetime[]): Lifetime[] {
   const begins = stretch[0]!.insertBy;
   const first = stretch
@@ -94,12 +95,12 @@ function isCertain({ insertBy, removeFrom }: Lifetime): boolean {
   return insertBy < removeFrom;
 }
 
-/** At one moment, as soon as it can. */
+/** Returns the push and pop of an element, both at the earliest possible common instant. */
 function inAndOut({ insert, remove, removeFrom }: Lifetime): Span[] {
   return [insert, remove!].map((span) => ({ ...span, call: removeFrom }));
 }
 
-/** The stack is empty between the removals until then and the insertions from then on. */
+/** Merges the glimpses into the moves. At equal times, a glimpse comes after pops and before pushes. */
 function withGlimpses(moves: readonly Move[], glimpses: readonly Glimpse[]): Moment[] {
   const waiting = [...glimpses].sort((a, b) => a.at - b.at);
   const moments: Moment[] = [];

@@ -1,6 +1,6 @@
 /**
- * Numbers by position, and the largest within a range of positions: a complete binary tree in an array, in
- * which each inner node holds the position of the winner below it. O(log n) each.
+ * A tournament tree for range-maximum queries: a complete binary tree in an array, in which each inner node holds the
+ * position of the largest value below it. Updates and queries take O(log n).
  */
 export class Tournament {
   readonly #size: number;
@@ -8,7 +8,7 @@ export class Tournament {
   /** Node 1 is the root; the children of node i are 2 i and 2 i + 1. */
   readonly #winners: Int32Array;
 
-  /** All are -Infinity at first. */
+  /** All values start as -Infinity. */
   constructor(count: number) {
     this.#size = 1 << Math.ceil(Math.log2(Math.max(1, count)));
     this.#values = new Float64Array(this.#size).fill(-Infinity);
@@ -28,7 +28,7 @@ export class Tournament {
     }
   }
 
-  /** The position of the largest from `from` up to before `to`; -1 if there is none above -Infinity. */
+  /** Returns the position of the largest value in [from, to), or -1 if all those values are -Infinity. */
   best(from: number, to: number): number {
     let winner = -1;
     for (let [a, b] = [from + this.#size, to + this.#size]; a < b; a >>= 1, b >>= 1) {

@@ -1,12 +1,12 @@
 /**
- * The general search as an algorithm: for any model, without its hints.
+ * The `general` algorithm: a search that works for any model and ignores the model's hints.
  *
- * Where outcomes are unknown, two searches take turns. One lets operations of unknown outcome take effect
- * as soon as they can: most did so soon or not at all, and those that are out of the way are no longer an
- * alternative at every later step. So it finds most linearizations at once; but that there is none it
- * sees only after trying about every set of them. The other lets them take effect only where it makes a
- * difference at once, so that it has fewer sets to try. Either decides; alone, each takes exponentially
- * longer than the other on some histories.
+ * If some outcomes are unknown, two searches alternate. The `early` search applies operations of unknown outcome as
+ * soon as possible: most took effect soon or never, and an applied operation is no longer an alternative at every later
+ * step. That search finds most linearizations immediately, but must try almost every subset of those operations to
+ * prove that none exists. The `late` search applies such an operation only if it makes an immediate difference, so it
+ * has fewer subsets to try. Either search can decide the history, but each is exponentially slower than the other on
+ * some histories.
  */
 import type { Algorithm, Answer, Progress } from '../algorithm.ts';
 import type { Budget } from '../budget.ts';
@@ -15,11 +15,11 @@ import { layOut } from './layout.ts';
 import { Search, type Unknowns } from './search.ts';
 import { Steps } from './steps.ts';
 
-/** Steps of the first turn, for each operation and for any; and how much longer each turn is. */
+/** Steps in the first turn (an amount per operation plus a fixed amount), and the growth factor per turn. */
 const STEPS_PER_OPERATION = 8;
 const STEPS = 1000;
 const LONGER = 2;
-/** The early one gets more of them, as most histories are valid. */
+/** The `early` search gets this many times more steps, because most histories are valid. */
 const EARLY_SHARE = 2;
 
 export function general<S, I, O>(

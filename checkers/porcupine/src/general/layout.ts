@@ -1,46 +1,46 @@
 /**
- * A partition in numbers. Known operations (those that return) are numbered by their calls, and listed
- * once more by their returns; those of unknown outcome are kept apart, as they never have to happen.
+ * Numeric representation of a partition. Known operations (those that return) are numbered in call order and also
+ * listed in return order. Operations of unknown outcome are stored separately, because they never have to take effect.
  *
- * A search that has linearized everything up to some return may next linearize whatever was called
- * before the first return that is left: `called` says which those are.
+ * A search that has linearized everything up to some return may next linearize any operation called before the first
+ * remaining return. `called` identifies those operations.
  */
 import type { Budget } from '../budget.ts';
 import type { Operation } from '../model.ts';
 import type { Steps } from './steps.ts';
 
-/** Rivals that are looked at. Leaving some out costs repeated work, never a wrong verdict. */
+/** Maximum rivals recorded per operation. Omitting a rival causes repeated work, never a wrong verdict. */
 const MOST_RIVALS = 8;
 
 export interface Layout {
   readonly count: number;
-  /** By number: its id, class and lane, a place that no other operation has that is open meanwhile. */
+  /** Id, class and lane of each operation. A lane is a slot that no concurrently open operation shares. */
   readonly ids: readonly number[];
   readonly classOf: Int32Array;
   readonly laneOf: Int32Array;
   readonly lanes: number;
-  /** By number: others of the class that are open meanwhile and return earlier. */
+  /** Rivals of each operation: concurrent operations of the same class that return earlier. */
   readonly rivals: readonly (readonly number[])[];
-  /** The known operations in order of their returns, and how many of them were called before each. */
+  /** The known operations in return order and, for each return, the number of known operations called before it. */
   readonly returns: Int32Array;
   readonly called: Int32Array;
-  /** Those of unknown outcome, in order of their calls. */
+  /** Operations of unknown outcome, in call order. */
   readonly lost: readonly Lost[];
-  /** The same by class, in order of their first calls. */
+  /** Operations of unknown outcome grouped by class, in order of each group's first call. */
   readonly groups: readonly Group[];
 }
 
 /** An operation of unknown outcome. */
 export interface Lost {
   readonly id: number;
-  /** The first return, by its place in `returns`, that it was called before. */
+  /** Index in `returns` of the first return at or after this operation's call. */
   readonly since: number;
 }
 
-/** Operations of unknown outcome of one class: any may stand in for another, so the earliest goes first. */
+/** Operations of unknown outcome of one class. They are interchangeable, so the earliest is used first. */
 export interface Group {
   readonly of: number;
-  /** By place in `lost`. */
+  /** Indices into `lost`. */
   readonly members: readonly number[];
 }
 
@@ -62,7 +62,7 @@ export function layOut<S, I, O>(
   let lanes = 0;
   let next = 0;
   returns.forEach((back, k) => {
-    // Intervals are closed: of a call and a return at the same time, the call comes first.
+    // Intervals are closed: at equal times, a call comes before a return.
     for (; next < count && known[next]!.call <= known[back]!.return; next++) {
       budget.tick();
       classOf[next] = steps.classOf(known[next]!);
@@ -87,7 +87,7 @@ class Open {
     this.#known = known;
   }
 
-  /** Tells its rivals and those it is a rival of. */
+  /** Opens an operation and records its rivalries with the open operations of its class in `rivals`. */
   add(operation: number, of: number, rivals: readonly number[][]): void {
     const others = this.#byClass.get(of);
     if (!others) {

@@ -1,25 +1,25 @@
 /**
- * The configurations that were visited. One at the k-th return is (k, state, done, spent): everything
- * that returned before is linearized, nothing that is called after it, and `done` are those of the known
- * operations in between, by lane. So an entry takes as many bits as operations are open at once, however
- * long the history is.
+ * The set of visited configurations. A configuration at the k-th return is (k, state, done, spent). Every operation
+ * that returned earlier is linearized, no operation called later is, and `done` is a bit set by lane of the linearized
+ * known operations in between. So `done` needs one bit per concurrently open operation, regardless of the history's
+ * length.
  *
- * It covers another one that is the same but spent more operations of unknown outcome: those never have
- * to happen, so whatever the other can do, this one can.
+ * A configuration covers an otherwise equal configuration that spent a superset of its operations of unknown outcome.
+ * Those operations never have to take effect, so the first configuration can do anything the second can.
  *
- * Found by hash, compared exactly.
+ * Entries are located by hash and compared exactly.
  */
 import type { Sets } from './sets.ts';
 
 const HEAD = 4;
-/** Comparisons a look-up may make. Giving up earlier costs repeated work, never a wrong verdict. */
+/** Maximum comparisons per lookup. Giving up early causes repeated work, never a wrong verdict. */
 const MOST_COMPARED = 4096;
 
 export class Memo {
   readonly #words: number;
   readonly #size: number;
   readonly #spent: Sets;
-  /** Each entry: k, state, spent, next entry of the same hash; done. */
+  /** Entry layout: k, state, spent, offset of the next entry in the bucket, then the words of `done`. */
   #entries: Int32Array;
   #heads = new Int32Array(1 << 10).fill(-1);
   #end = 0;
@@ -40,7 +40,7 @@ export class Memo {
     return this.#entries.byteLength + this.#heads.byteLength;
   }
 
-  /** Is there one that covers this? If not, this one is added. */
+  /** Returns whether a visited configuration covers the given configuration, and adds the given one if not. */
   covers(k: number, state: number, spent: number, done: Int32Array): boolean {
     const entries = this.#entries;
     const head = this.#hash(k, state, done, 0);
@@ -85,7 +85,7 @@ export class Memo {
     }
   }
 
-  /** `done` begins at `from`. */
+  /** Hashes a configuration whose `done` words start at offset `from`. */
   #hash(k: number, state: number, done: Int32Array, from: number): number {
     let mixed = Math.imul(k, 0x9e3779b1) ^ Math.imul(state, 0x85ebca77);
     for (let w = 0; w < this.#words; w++)

@@ -1,15 +1,15 @@
 /**
- * The known operations that are not linearized: a doubly linked list in order of their calls, from which
- * they are lifted and into which they are put back in the opposite order (Wing & Gong).
+ * The known operations that are not yet linearized, as a doubly linked list in call order. Operations are removed with
+ * `lift` and restored in reverse order with `putBack` (Wing & Gong).
  */
 import type { Layout } from './layout.ts';
 
 export class Remaining {
-  /** The place in `returns` of the first return that is left; their number when none is. */
+  /** Index in `returns` of the first remaining return, or the number of returns if none remains. */
   k = 0;
-  /** By lane: what is linearized and returns later than the k-th return. */
+  /** Bit set by lane of the linearized operations that return after the k-th return. */
   readonly done: Int32Array;
-  /** A ring, closed by the number of operations. */
+  /** A circular list whose sentinel node has the index `count`. */
   readonly #next: Int32Array;
   readonly #previous: Int32Array;
   readonly #isDone: Uint8Array;
@@ -33,7 +33,7 @@ export class Remaining {
     return this.#next.byteLength * 3;
   }
 
-  /** The first one; it may be linearized next if its number is below `called` of the k-th return. */
+  /** The first remaining operation, which may be linearized next if its number is below `called[k]`. */
   get first(): number {
     return this.#next[this.#layout.count]!;
   }
@@ -42,7 +42,7 @@ export class Remaining {
     return this.#next[operation]!;
   }
 
-  /** Can another one that returns earlier stand in for this one? */
+  /** Returns whether a remaining, already called operation that returns earlier can substitute for `operation`. */
   hasRival(operation: number): boolean {
     for (const rival of this.#layout.rivals[operation]!)
       if (this.#isDone[rival] === 0 && rival < this.#layout.called[this.k]!) return true;
@@ -62,7 +62,7 @@ export class Remaining {
       this.#flip(laneOf[returns[this.k]!]!);
   }
 
-  /** Puts back the one that was lifted last, at the k-th return. */
+  /** Undoes the last `lift`. `k` is the value that `this.k` had before that lift. */
   putBack(operation: number, k: number): void {
     const { returns, laneOf } = this.#layout;
     if (this.k === k) this.#flip(laneOf[operation]!);

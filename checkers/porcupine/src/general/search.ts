@@ -1,18 +1,18 @@
 /**
- * The search of Wing & Gong ("Testing and verifying concurrent objects", 1993) with the memo of Lowe
- * ("Testing for linearizability", 2017), depth first: of the operations that were called before the first
- * return that is left, one is linearized next.
+ * Depth-first search of Wing & Gong ("Testing and verifying concurrent objects", 1993) with the memoization of Lowe
+ * ("Testing for linearizability", 2017). Each step linearizes one operation that was called before the first remaining
+ * return.
  *
- * Left out is what a linearization can do without. Suppose there is one, and the search gave up. Take, of
- * the configurations that were entered and have a way to the end, those with the shortest way, and of
- * these one that spent the fewest operations of unknown outcome. Its way leads on to a shorter one, which
- * was not entered; so the step was left out, and can't have been:
- *  - the memo covers where it leads: then what covers it was entered, and has a way as short;
- *  - another one of its class is open and returns earlier (or, of unknown outcome, was called earlier):
- *    let the two change places in the way, and take that one;
- *  - it is of unknown outcome and changes nothing: without it the way is shorter;
- *  - (`late` only) the step before was one of unknown outcome, and without it this one leads to the same
- *    state: then the configuration before it has a way as short, and spent fewer.
+ * Pruning never loses the last linearization. Suppose that a linearization exists and the search failed. Among the
+ * entered configurations that have a path to the end, take those with the shortest path, and among those one that spent
+ * the fewest operations of unknown outcome. The first step of its path leads to a configuration with a shorter path,
+ * which was therefore not entered. So that step was pruned, but each pruning rule gives a contradiction:
+ * - The memo covers the step's target. Then the covering configuration was entered and has an equally short path.
+ * - Another open operation of the same class returns earlier (or, if of unknown outcome, was called earlier). Swap the
+ *   two operations in the path and take the other one.
+ * - The operation has an unknown outcome and changes nothing. Then the path is shorter without it.
+ * - (`late` only) The previous step had an unknown outcome, and this step reaches the same state without it. Then the
+ *   configuration before the previous step has an equally short path and spent fewer operations.
  */
 import type { Budget } from '../budget.ts';
 import type { Layout } from './layout.ts';
@@ -21,22 +21,22 @@ import { Remaining } from './remaining.ts';
 import { EMPTY_SET, Sets } from './sets.ts';
 import { NO_STATE, type Steps } from './steps.ts';
 
-/** When operations of unknown outcome are tried: before the known ones, or after them and only if it matters. */
+/** When to try operations of unknown outcome: before known operations, or after them and only if it matters. */
 export type Unknowns = 'early' | 'late';
 
 /**
- * In this order the known ones are tried: those that leave the state as it is, the one that has to return
- * next, those that let it, the others. Any order would do; this one commits to least.
+ * Ranks for trying known operations: those that keep the state, the operation that must return next, those that make
+ * that operation legal, then the rest. Any order is correct. This order commits to the least.
  */
 const SAME = 0;
 const DUE = 1;
 const HELPS = 2;
 const OTHER = 3;
 
-/** After every return: of a group that is used up. */
+/** A return index after every real return. Marks an exhausted group. */
 const NONE_LEFT = 2 ** 31 - 1;
 
-/** Each frame: what was linearized; and k, state, spent, the next group and the end of pending before. */
+/** Frame layout: the linearized operation, then the previous group, k, state, spent and end of `#pending`. */
 const FRAME = 6;
 
 export class Search<S, I, O> {
@@ -50,27 +50,27 @@ export class Search<S, I, O> {
   readonly #remaining: Remaining;
   #state: number;
   #spent = EMPTY_SET;
-  /** Known operations not yet tried, by frame; and the group of unknown outcome to try next. */
+  /** Stack of untried known operations for all frames. `#group` is the next group of unknown outcome to try. */
   #pending = new Int32Array(1 << 8);
   #pendingEnd = 0;
   #group = 0;
-  /** By group: how many of it are linearized. They are so in order. */
+  /** Number of linearized members of each group. Members are linearized in order. */
   readonly #used: Int32Array;
-  /** By group: the first return that the next one of it was called before. */
+  /** For each group, the index of the first return at or after the call of its next member. */
   readonly #since: Int32Array;
-  /** For `collect`: what it found, and the rank of each. */
+  /** Buffers for `#collect`: the candidate operations and their ranks. */
   readonly #found: Int32Array;
   readonly #ranks: Int32Array;
   #frames = new Int32Array(FRAME << 8);
   #depth = 0;
-  /** The way that got furthest, of those that ended, and how many steps the present way shares with it. */
+  /** The furthest return reached by a dead-end path, that path, and the number of steps the current path shares. */
   #furthest = -1;
   #longest: number[] = [];
   #shared = 0;
-  /** By group: how often one of it was linearized. */
+  /** Number of times a member of each group was linearized. */
   readonly #tries: Float64Array;
 
-  /** `hold` is called when it may hold more than before. */
+  /** `hold` is a callback that checks the memory limit, called when memory use may have grown. */
   constructor(layout: Layout, unknowns: Unknowns, steps: Steps<S, I, O>, budget: Budget, hold: () => void) {
     this.#layout = layout;
     this.unknowns = unknowns;
@@ -89,32 +89,32 @@ export class Search<S, I, O> {
     if (layout.count > 0) this.#collect();
   }
 
-  /** Completions that some configuration explained, in order of time. */
+  /** Number of completions, in time order, that some configuration explained. */
   get explained(): number {
     return Math.max(this.#furthest, this.#remaining.k);
   }
 
-  /** Ids on the way there; after success, the linearization. */
+  /** Ids along the path that got furthest. After success, this is the linearization. */
   get longest(): number[] {
     return this.#remaining.k > this.#furthest ? this.#idsOf(this.#choices()) : this.#idsOf(this.#longest);
   }
 
-  /** By id of an operation of unknown outcome, the first of its group: how often one of it was linearized. */
+  /** Maps the id of each group's first operation to the number of times a member of the group was linearized. */
   get tries(): ReadonlyMap<number, number> {
     const { groups, lost } = this.#layout;
     const tried = [...groups.keys()].filter((i) => this.#tries[i]! > 0);
     return new Map(tried.map((i) => [lost[groups[i]!.members[0]!]!.id, this.#tries[i]!]));
   }
 
-  /** About; without what `steps` holds. */
+  /** Approximate memory use, excluding `steps`. */
   get bytes(): number {
     const stacks = this.#frames.byteLength + this.#pending.byteLength;
     return this.#memo.bytes + this.#sets.bytes + stacks + this.#remaining.bytes;
   }
 
   /**
-   * Is there a linearization? Undefined when it takes more than `most` steps to tell; then it can be asked
-   * to go on. Throws `OutOfBudget`.
+   * Returns whether a linearization exists, or undefined if the search is unfinished after `most` steps. Call again to
+   * resume. Throws `OutOfBudget`.
    */
   run(most: number): boolean | undefined {
     const { count } = this.#layout;
@@ -125,7 +125,7 @@ export class Search<S, I, O> {
     return true;
   }
 
-  /** Puts the known operations that may come next on the stack of choices, the best one on top. */
+  /** Pushes the known operations that may come next onto the stack of choices, with the best on top. */
   #collect(): void {
     const { called, returns, classOf } = this.#layout;
     const due = returns[this.#remaining.k]!;
@@ -153,7 +153,7 @@ export class Search<S, I, O> {
     return this.#steps.result(result, this.#layout.classOf[due]!) === NO_STATE ? OTHER : HELPS;
   }
 
-  /** Linearizes the next one that may come here. False when there is none left. */
+  /** Linearizes the next candidate operation. Returns false if no candidate is left. */
   #linearizeNext(): boolean {
     if (this.unknowns === 'early') return this.#nextUnknown() || this.#nextKnown();
     return this.#nextKnown() || this.#nextUnknown();
@@ -195,7 +195,7 @@ export class Search<S, I, O> {
     return false;
   }
 
-  /** One more, or one less, of the present group is linearized. */
+  /** Adjusts the number of linearized members of the current group by `more`. */
   #use(more: 1 | -1): void {
     const { groups, lost } = this.#layout;
     const used = (this.#used[this.#group]! += more);
@@ -209,14 +209,14 @@ export class Search<S, I, O> {
     this.#pending = larger;
   }
 
-  /** Was the step before one that never has to happen, and leads this one there without it as well? */
+  /** Returns whether the previous step had an unknown outcome and class `of` reaches `result` without that step. */
   #isWasted(of: number, result: number): boolean {
     const top = (this.#depth - 1) * FRAME;
     if (this.unknowns === 'early' || top < 0 || this.#frames[top]! >= 0) return false;
     return this.#steps.result(this.#frames[top + 3]!, of) === result;
   }
 
-  /** If not, goes back to where it came from. */
+  /** Returns whether the current configuration is new. If not, undoes the last step. */
   #isNew(): boolean {
     if (!this.#memo.covers(this.#remaining.k, this.#state, this.#spent, this.#remaining.done)) {
       if (this.#remaining.k < this.#layout.count) this.#collect();
@@ -254,7 +254,7 @@ export class Search<S, I, O> {
     return choice;
   }
 
-  /** To the last step that may have an alternative. False when there is none. */
+  /** Backtracks one step. Returns false if there is no step to undo. */
   #back(): boolean {
     if (this.#remaining.k > this.#furthest) {
       this.#furthest = this.#remaining.k;

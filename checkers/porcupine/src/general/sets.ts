@@ -1,14 +1,13 @@
 /**
- * Sets of small numbers, each by a number of its own: equal sets have equal numbers. A set is a binary tree
- * over 32-bit words, and equal subtrees are one; so to add to a set costs as many nodes as the tree is
- * deep, whatever the set holds.
+ * Interned sets of small integers: equal sets have the same number. A set is a binary tree over 32-bit words, and equal
+ * subtrees are shared. Adding an item creates at most one node per tree level, regardless of the set's size.
  */
 import { NO_ENTRY, Pairs } from '../pairs.ts';
 
 export const EMPTY_SET = 0;
 
 export class Sets {
-  /** Of each node, its halves; of a leaf, its word and nothing. Node 0 is the empty set, of any depth. */
+  /** The children of each node. A leaf stores its word in `#left`. Node 0 is the empty set at any depth. */
   #left = new Int32Array(1 << 8);
   #right = new Int32Array(1 << 8);
   #count = 1;
@@ -16,7 +15,7 @@ export class Sets {
   readonly #leaves = new Pairs();
   readonly #depth: number;
 
-  /** Of numbers below `size`. */
+  /** Items must be less than `size`. */
   constructor(size: number) {
     let depth = 0;
     while (32 << depth < size) depth++;
@@ -31,7 +30,7 @@ export class Sets {
     return this.#add(set, item, this.#depth);
   }
 
-  /** Is all of `a` in `b`? */
+  /** Returns whether `a` is a subset of `b`. */
   within(a: number, b: number): boolean {
     return this.#within(a, b, this.#depth);
   }

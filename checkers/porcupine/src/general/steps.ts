@@ -1,9 +1,9 @@
 /**
- * Operations and states by number, so that the model is asked once for each pair of them. Operations
- * with equal inputs and outputs share a class: `step` can't tell them apart.
+ * Numbers operations and states, so that the model's `step` is called once per pair. Operations with equal inputs and
+ * outputs share a class, because `step` cannot distinguish them.
  *
- * Asks the model for nothing but `init`, `step`, `equal` and `hash`: what it claims about its operations
- * is not believed, so that the verdict is evidence of its own.
+ * Uses only the model's `init`, `step`, `equal` and `hash`. The model's hints are not trusted, so the verdict is
+ * independent evidence.
  */
 import type { Budget } from '../budget.ts';
 import { Keys } from '../key.ts';
@@ -20,10 +20,10 @@ export class Steps<S, I, O> {
   readonly #budget: Budget;
   readonly #states: StateTable<S>;
   readonly #keys = new Keys();
-  /** By the numbers of an input and an output: the class. */
+  /** Maps (input number, output number) to a class. */
   readonly #byKeys = new Pairs();
   readonly #samples: Operation<I, O>[] = [];
-  /** By state and class: the state after it. */
+  /** Maps (state, class) to the next state. */
   readonly #results = new Pairs();
 
   constructor(model: Model<S, I, O>, budget: Budget) {
@@ -33,12 +33,12 @@ export class Steps<S, I, O> {
     this.initial = this.#states.intern(model.init());
   }
 
-  /** How many classes there are. */
+  /** Number of classes. */
   get classes(): number {
     return this.#samples.length;
   }
 
-  /** About. */
+  /** Approximate memory use. */
   get bytes(): number {
     return this.#results.bytes + (this.#states.size + this.classes) * 100;
   }

@@ -1,11 +1,10 @@
 /**
- * Blocks: a version that depends on none before, the versions that were made from it one by one, and
- * everyone who observed them. In a linearization nothing comes between the operations of a block, as
- * none of its versions is ever made again.
+ * A *block* is a version with no parent, the chain of versions derived from it, and all operations that observed those
+ * versions. The operations of a block are contiguous in a linearization, because no version is produced twice.
  *
- * A block needs the time from its first return (`first`) to its last call (`last`). In a *forward* one
- * the return is earlier, so that the object certainly was in the block all that time; a *backward* one
- * may be at any moment between the two.
+ * A block's zone lies between its first return (`first`) and its last call (`last`). In a *forward* block the return is
+ * earlier, so the object was certainly in the block for that whole interval. A *backward* block may be placed at any
+ * instant between the two times.
  */
 import type { Budget } from '../budget.ts';
 import type { Evidence, Violation } from './evidence.ts';
@@ -14,17 +13,17 @@ import { NONE } from '../kinds.ts';
 import { INITIAL, type Versions } from './versions.ts';
 
 export interface Blocks {
-  /** By version: the one that was made from it, or `NONE`. */
+  /** The version derived from each version, or `NONE`. */
   readonly next: Int32Array;
-  /** By version: first return and last call among those who made or observed it. */
+  /** For each version, the first return and last call among the operations that produced or observed the version. */
   readonly firstReturn: Float64Array;
   readonly lastCall: Float64Array;
-  /** The operation with that return, and the one with that call; each is looked for when it is asked for. */
+  /** Return the operation with a version's first return or last call. Each lookup scans the history. */
   readonly firstToReturn: (version: number) => number;
   readonly lastToCall: (version: number) => number;
-  /** The operations that make each of two blocks come before the other; of several, those that showed it first. */
+  /** Returns the operations that force each of two blocks before the other, choosing the earliest such evidence. */
   readonly conflict: (a: number, b: number) => Violation;
-  /** By block; the first is the initial one. */
+  /** The first version of each block. Block 0 is the initial block. */
   readonly root: Int32Array;
   readonly first: Float64Array;
   readonly last: Float64Array;
@@ -79,12 +78,12 @@ export function blocksOf(
   for (let b = 0; b < blocks; b++) {
     let f = Infinity;
     let s = -Infinity;
-    /** The version with that last call. */
+    /** The version whose last call is `s`. */
     let latest: number = NONE;
     for (let v = root[b]!; v !== NONE; v = next[v]!) {
       seen++;
       if (firstReturn[v]! < f) f = firstReturn[v]!;
-      // Who observed a version neither returned before it was made, nor before an earlier one was used.
+      // No operation on a version may return before its producer is called, or before a call on an earlier version.
       const by = maker[v]!;
       if (by !== NONE && firstReturn[v]! < call[by]!)
         return { suspects: [firstToReturn(v), by, shownBy[v]!] };
@@ -122,7 +121,7 @@ function conflictOf(
   const blockOf = scratch.int32(next.length, NONE);
   for (const block of [a, b]) for (let v = root[block]!; v !== NONE; v = next[v]!) blockOf[v] = block;
   const suspects: number[] = [];
-  // Of each block, called when the other had certainly begun.
+  // For each block, an operation called after the other block had certainly begun.
   let lateInA = NONE;
   let lateInB = NONE;
   for (let i = 0; i < versionOf.length; i++) {
@@ -135,11 +134,11 @@ function conflictOf(
     } else if (call[i]! > first[a]! && (lateInB === NONE || end[i]! < end[lateInB]!)) lateInB = i;
   }
   for (const by of [lateInA, lateInB]) if (by !== NONE) suspects.push(by);
-  // That an append made just this may only be known from who saw it.
+  // Include the observers, which may be the only evidence of which version an append produced.
   return { suspects: suspects.flatMap((by) => [by, shownBy[versionOf[by]!]!]) };
 }
 
-/** Versions that were made from each other, and the first of them from none. */
+/** Returns the suspects for a cycle of versions that derive from each other and are unreachable from any root. */
 function cycle(
   maker: Versions['maker'],
   { shownBy, parent }: Evidence,
@@ -157,7 +156,7 @@ function cycle(
   return [...versions].flatMap((v) => [maker[v]!, shownBy[v]!]);
 }
 
-/** The first operation that made or observed the version at this time; a loop, as a callback takes longer. */
+/** Returns the first operation on `version` whose entry in `times` equals `time`. A loop is faster than a callback. */
 function ofVersion(version: number, versionOf: Int32Array, times: Float64Array, time: number): number {
   for (let i = 0; i < versionOf.length; i++) if (versionOf[i] === version && times[i] === time) return i;
   return NONE;

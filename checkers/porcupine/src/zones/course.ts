@@ -1,6 +1,6 @@
 /**
- * From versions in their order to a linearization: who makes a version comes first, then those who observed
- * it or only looked while it was there, in an order that agrees with real time.
+ * Builds a linearization from ordered versions. Each version's producer comes first, followed by the operations that
+ * observed the version and the read-only operations placed in its slot, in an order consistent with real time.
  */
 import { NONE } from '../kinds.ts';
 import type { Scratch } from '../scratch.ts';
@@ -12,8 +12,8 @@ type Placed = Pick<Known<unknown, unknown, unknown>, 'versions' | 'evidence'> & 
 };
 
 /**
- * Operations by position, in the order of a linearization: all but those of unknown outcome that are not
- * needed. The array is its own.
+ * Returns the positions of the operations in linearization order, omitting unneeded operations of unknown outcome. The
+ * result is a new array, not scratch memory.
  */
 export function courseOf(
   { versions, evidence, history: { scratch } }: Placed,
@@ -24,7 +24,7 @@ export function courseOf(
   const slots = inOrder.length;
   const slotOfVersion = scratch.int32(maker.length);
   for (let slot = 0; slot < slots; slot++) slotOfVersion[inOrder[slot]!] = slot;
-  // Makers are counted by their slots, each of which has one but the first.
+  // Producers are counted separately: every slot except the first has exactly one.
   const slotOfOther = (i: number): number => {
     const version = versionOf[i]!;
     if (version === NONE) return slotOf[i]!;

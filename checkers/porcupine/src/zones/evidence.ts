@@ -1,13 +1,13 @@
 /**
- * What certainly happened up to some moment: the versions that are known to have been made, because
- * their operation returned or because another one observed them.
+ * Determines which versions certainly existed up to a given time, because their producer returned or another operation
+ * observed them.
  *
- * What can't be told is weakened, so that `invalid` stays right: a read of a state that more than one
- * operation may have made is left out, and a cas that found such a state counts as a write. What then
- * seems valid is in `doubt`.
+ * Ambiguous operations are weakened, so that an `invalid` verdict stays sound: a read of a state with several possible
+ * producers is dropped, and a cas that found such a state counts as a write. `doubt` is then set, because a history
+ * that appears valid may not be.
  *
- * An operation of unknown outcome whose version was never observed is left out: where it took effect,
- * it was not looked at until the next write, so the history is linearizable without it, rejects aside.
+ * An operation of unknown outcome whose version was never observed is dropped. If the operation took effect, nothing
+ * read its result before the next write, so the history is linearizable without it, apart from rejects.
  */
 import type { Budget } from '../budget.ts';
 import type { History } from './history.ts';
@@ -15,19 +15,19 @@ import { ATTEMPT, CAS, NONE, READ, UPDATE, WRITE } from '../kinds.ts';
 import { UNMADE } from './texts.ts';
 import { INITIAL, type Versions } from './versions.ts';
 
-/** Operations by position. */
+/** The positions of the operations that show a violation. */
 export interface Violation {
   readonly suspects: readonly number[];
 }
 
 export interface Evidence {
-  /** By version: the known operation that shows that it was made, or `NONE` if nothing does. */
+  /** For each version, the completed operation that proves that the version existed, or `NONE`. */
   readonly shownBy: Int32Array;
-  /** By operation: the version that it made, or that it observed; `NONE` where it doesn't matter. */
+  /** For each operation, the version that it produced or observed, or `NONE` if irrelevant. */
   readonly versionOf: Int32Array;
-  /** How many versions certainly were, without the initial one. */
+  /** Number of versions that certainly existed, excluding the initial version. */
   readonly live: number;
-  /** By version: the one it certainly depends on. */
+  /** For each version, the version that it certainly derives from. */
   readonly parent: Int32Array;
   readonly doubt: string | undefined;
 }
@@ -35,7 +35,7 @@ export interface Evidence {
 const REPEATED = 'a value that was observed may have been made by more than one operation';
 const ATTEMPTED = 'whether some cas took effect is unknown';
 
-/** Of the history up to `until`: the operations that were called by then, and their returns by then. */
+/** Collects the evidence from the calls and returns up to the time `until`. */
 export function evidenceOf(
   history: Pick<
     History<unknown, unknown, unknown>,
@@ -53,7 +53,7 @@ export function evidenceOf(
   let live = 0;
   let doubt: string | undefined;
 
-  /** What `observer` shows about a version and those that it depends on. */
+  /** Records that `observer` proves the existence of a version and its ancestors. Returns a violation, if any. */
   const show = (version: number, observer: number): Violation | undefined => {
     for (let v = version; v !== INITIAL && shownBy[v] === NONE;) {
       const by = maker[v]!;
@@ -61,7 +61,7 @@ export function evidenceOf(
       shownBy[v] = observer;
       live++;
       const other = versionOf[by]!;
-      // An update takes effect once, and made two versions.
+      // An update takes effect only once, but this update would have produced two versions.
       if (other !== NONE) return { suspects: [observer, shownBy[other]!, by] };
       versionOf[by] = v;
       const before = parentOf[v]!;
@@ -78,7 +78,7 @@ export function evidenceOf(
   };
 
   budget.spend(count);
-  /** Writes whose operation was the first to show them. */
+  /** Number of written versions whose first evidence is the write itself. */
   let writes = 0;
   let areOthers = false;
   for (let i = 0; i < count; i++) {
@@ -90,12 +90,12 @@ export function evidenceOf(
       if (version < 0) doubt = REPEATED;
       else {
         versionOf[i] = version;
-        // Mostly another operation showed it before.
+        // Usually another operation has already proved this version.
         const wrong = shownBy[version] === NONE ? show(version, i) : undefined;
         if (wrong) return wrong;
       }
     } else if (kind === WRITE) {
-      // As `show` has it, of what depends on nothing.
+      // `show`, inlined for a version without a parent.
       const version = own[i]!;
       if (shownBy[version] !== NONE) continue;
       shownBy[version] = i;

@@ -1,6 +1,6 @@
 /**
- * When a failed cas was certainly wrong: the object was in the state that it expected from before its call
- * until after its return.
+ * Proves that a failed cas is a violation: the object was in the expected state from before the call of the cas until
+ * after its return.
  */
 import type { Model } from '../model.ts';
 import type { Blocks } from './blocks.ts';
@@ -10,7 +10,7 @@ import { ATTEMPT, CAS, NONE, UPDATE, WRITE } from '../kinds.ts';
 import type { Order } from './order.ts';
 import { INITIAL, type Versions } from './versions.ts';
 
-/** All that is known of a partition, and can be ordered. */
+/** The facts derived about a partition whose blocks can be ordered. */
 export interface Known<S, I, O> {
   readonly model: Model<S, I, O>;
   readonly history: History<S, I, O>;
@@ -18,13 +18,13 @@ export interface Known<S, I, O> {
   readonly evidence: Evidence;
   readonly blocks: Blocks;
   readonly order: Order;
-  /** What is known at this time. */
+  /** Only calls and returns up to this time are considered. */
   readonly until: number;
 }
 
 /**
- * An operation that returned before the cas was called shows the state that the cas expected, and so does one that
- * was called after the cas returned.
+ * Returns a violation if the expected state is proved both by an operation that returned before the cas was called and
+ * by an operation that was called after the cas returned.
  */
 export function certainAllTheTime<S, I, O>(known: Known<S, I, O>, reject: number): Violation | undefined {
   const { history, versions, evidence, blocks } = known;
@@ -41,8 +41,8 @@ export function certainAllTheTime<S, I, O>(known: Known<S, I, O>, reject: number
 }
 
 /**
- * An operation that returned before the cas was called shows the state that the cas expected, and all other changes
- * that were called before the cas returned came before that state.
+ * Returns a violation if an operation that returned before the cas was called proves the expected state, and every
+ * other change called before the cas returned must precede that state.
  */
 export function nothingElse<S, I, O>(known: Known<S, I, O>, reject: number): Violation | undefined {
   const { history, versions, evidence, blocks, until } = known;
@@ -66,7 +66,7 @@ export function nothingElse<S, I, O>(known: Known<S, I, O>, reject: number): Vio
   return { suspects: [blocks.firstToReturn(version), blocks.lastToCall(version), reject] };
 }
 
-/** The version that a cas expected, if it was there before the call. */
+/** Returns the version that a cas expected, if that version certainly existed before the call. */
 function certainBefore<S, I, O>(
   { history, versions, evidence, blocks }: Known<S, I, O>,
   reject: number,

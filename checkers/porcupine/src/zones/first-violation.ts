@@ -1,30 +1,30 @@
 /**
- * How much of an invalid history is explained: the longest prefix in time that is decided to be valid,
- * found from where the violation showed, for that is mostly where it began.
+ * Finds the longest prefix of an invalid history that can be decided valid. The search starts where the violation was
+ * detected, which is usually where it began.
  */
 import type { Violation } from './evidence.ts';
 import type { Model } from '../model.ts';
 import type { History, Undecided } from './history.ts';
 import { CAS, NOOP, READ, REJECT, UPDATE, WRITE } from '../kinds.ts';
 
-/** Of what is valid: positions in the order of a linearization. */
+/** The result for a prefix. A valid prefix gives the positions of its operations in linearization order. */
 export type Decision = Int32Array | Violation | Undecided;
 
 export interface Explained {
   readonly completions: number;
-  /** Is the next one decided to be wrong? */
+  /** True if the next completion is known to be a violation. */
   readonly isMost: boolean;
-  /** When the last of them returned, and the next one. */
+  /** Return times of the last explained completion and of the next completion. */
   readonly until: number;
   readonly next: number;
   readonly order: Int32Array;
-  /** What is wrong with the next one, if that was decided. */
+  /** The violation at the next completion, if a prefix check found one. */
   readonly violation: Violation | undefined;
 }
 
 type Times = Pick<History<unknown, unknown, unknown>, 'kindOf' | 'return'>;
 
-/** `violation` is one of the whole history. */
+/** Finds the explained prefix. `violation` is a violation of the whole history. */
 export function explainedBefore(
   history: Times,
   violation: Violation,
@@ -34,12 +34,12 @@ export function explainedBefore(
   let high = returns.length - 1;
   let low = -1;
   let order: Int32Array = new Int32Array();
-  /** Of what is known to be wrong, the least: what is wrong at `high`. */
+  /** The violation of the shortest prefix known to be invalid, which ends at `high`. */
   let wrong = violation;
-  /** Is there something new to look at in it? */
+  /** True if `wrong` is new, so its suspects can guide the next probe. */
   let isNew = true;
   let isDecided = false;
-  /** Undefined where it can't be told. */
+  /** Returns whether the prefix up to a completion is valid, or undefined if the prefix cannot be decided. */
   const isExplained = (completion: number): boolean | undefined => {
     const decision = decide(returns[completion]!);
     isNew = 'suspects' in decision;
@@ -54,12 +54,12 @@ export function explainedBefore(
     order = decision;
     return true;
   };
-  /** Where the last of those returned that show it, which is mostly where it is. */
+  /** Returns the completion at which the last suspect returned, which is usually the first violation. */
   const suspected = (): number => {
     const last = isNew ? lastReturn(history, wrong) : undefined;
     return last === undefined ? high : upTo(returns, last) - 1;
   };
-  // Where the first few can't be told, the next ones mostly can't either.
+  // Step back faster and faster: if the first few probes are undecided, the next ones usually are too.
   for (let step = 1; low < 0 && high >= step;) {
     const probe = suspected();
     if (probe < high) isExplained(probe);
@@ -84,8 +84,8 @@ export function explainedBefore(
 }
 
 /**
- * Does what was open at the end of a prefix do the same when its answer is unknown? So it was taken to,
- * and for common models it does; a model may see it otherwise.
+ * Returns whether each operation that is open at `until` has the same effect when its result is unknown. The prefix
+ * checks assume so, which holds for common models but need not hold for every model.
  */
 export function staySame<S, I, O>(
   model: Model<S, I, O>,
@@ -107,7 +107,7 @@ export function staySame<S, I, O>(
   return true;
 }
 
-/** In ascending order, as those of a recording mostly are. */
+/** Returns the finite return times in ascending order. Those of a recording are usually already sorted. */
 function returnsOf({ return: end }: Times): Float64Array {
   const returns = new Float64Array(end.length);
   let count = 0;
@@ -123,7 +123,7 @@ function returnsOf({ return: end }: Times): Float64Array {
   return ascending ? known : known.sort();
 }
 
-/** How many of these, in ascending order, are not greater. */
+/** Returns the number of values that are at most `limit`. */
 function upTo(ascending: Float64Array, limit: number): number {
   let low = 0;
   let high = ascending.length;
@@ -135,7 +135,7 @@ function upTo(ascending: Float64Array, limit: number): number {
   return low;
 }
 
-/** When the last of those that looked had seen it. */
+/** Returns the last return time of the read-only suspects or, if there are none, of all completed suspects. */
 function lastReturn({ kindOf, return: end }: Times, { suspects }: Violation): number | undefined {
   const known = suspects.filter((i) => i >= 0 && end[i] !== Infinity);
   const looked = known.filter((i) => kindOf[i] === READ || kindOf[i] === REJECT || kindOf[i] === NOOP);

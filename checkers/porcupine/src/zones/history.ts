@@ -1,7 +1,7 @@
 /**
- * A partition in numbers, as this algorithm needs it: what each operation does, by the number of the
- * states it is about, and when. Operations are named by their position in an order that agrees with real
- * time: none comes before one that had returned when it was called.
+ * Numeric representation of a partition for `zones`: each operation's kind, state numbers and times. Operations are
+ * identified by position, in an order consistent with real time: no operation precedes an operation that returned
+ * before its call.
  */
 import { FAILED, FLAWED, NONE, OTHER } from '../kinds.ts';
 import type { Given, Model, Operation } from '../model.ts';
@@ -9,26 +9,26 @@ import { ROW_BYTES, rowsOf, type Columns, type Rows } from '../rows.ts';
 import { Scratch } from '../scratch.ts';
 import type { StateTable } from '../states.ts';
 
-/** It does not apply here, or could not decide. */
+/** The algorithm does not apply or could not decide. */
 export interface Undecided {
   readonly kind: 'undecided';
   readonly why: string;
 }
 
 export interface History<S, I, O> extends Columns {
-  /** Operations that are looked at, from the first on: later ones are called later than is known. */
+  /** Number of leading operations to consider. The remaining operations are called after the end of the prefix. */
   readonly count: number;
   readonly given: Given<I, O>;
-  /** No state is added any more. */
+  /** The complete state table. No more states are added. */
   readonly states: StateTable<S>;
   readonly initial: number;
-  /** By operation, for those that append. */
+  /** The appended string of each append operation, by position. */
   readonly appends: ReadonlyMap<number, string>;
-  /** Where the arrays are, and what is made of them. */
+  /** The arena that holds the columns and all arrays derived from them. */
   readonly scratch: Scratch;
 }
 
-/** That an operation takes, here and in what is made of it, about. */
+/** Approximate bytes per operation, including derived arrays. */
 export const BYTES = 150;
 
 export function numbered<S, I, O>(model: Model<S, I, O>, given: Given<I, O>): History<S, I, O> | Undecided {
@@ -40,7 +40,7 @@ export function numbered<S, I, O>(model: Model<S, I, O>, given: Given<I, O>): Hi
   return numberedIn(rows, model, given, scratch);
 }
 
-/** The same of operations with these rows. What `scratch` was used for before is over. */
+/** Like `numbered`, for existing rows. Frees the previous temporary allocations in `scratch`. */
 export function numberedIn<S, I, O>(
   rows: Rows<S, I, O>,
   model: Model<S, I, O>,
@@ -54,7 +54,7 @@ export function numberedIn<S, I, O>(
     case OTHER:
       return undecided('there are updates other than appends');
     case FAILED:
-      // Once more, so that it is heard.
+      // Repeat the model calls, so that the error propagates.
       model.init();
       if (culprit) model.effect?.(culprit.input, culprit.output);
       return undecided('the model throws now and then');
@@ -63,13 +63,13 @@ export function numberedIn<S, I, O>(
     default:
       return undecided('only the model knows what some operations do');
   }
-  // In order of calls, or of returns, as they mostly are.
+  // Operations are usually in call or return order already. Otherwise sort by call.
   if (!rows.inOrder)
     return numbered(model, { operations: [...given.operations].sort((a, b) => a.call - b.call) });
   scratch.begin();
   const { kindOf, from, to, call, return: end } = rows.columns(scratch);
-  // All members by name: what begins with those of another object is made anew for each partition, and so
-  // is the code that reads it.
+  // List the properties explicitly: a spread would create a new hidden class for each partition, and the code that
+  // reads the object would be recompiled each time.
   return {
     count: length,
     given,
@@ -85,7 +85,7 @@ export function numberedIn<S, I, O>(
   };
 }
 
-/** Of the operations that were called until then, and a few others. */
+/** Returns a prefix that contains all operations called up to `until`, and possibly a few later ones. */
 export function knownBy<S, I, O>(history: History<S, I, O>, until: number): History<S, I, O> {
   const { call } = history;
   let { count } = history;

@@ -1,9 +1,9 @@
 /**
- * The order of blocks, after Gibbons & Korach ("Testing shared memories", 1997): there is one unless two
- * forward blocks overlap, or a backward block lies inside a forward one.
+ * Orders the blocks, following Gibbons & Korach ("Testing shared memories", 1997). An order exists unless two forward
+ * blocks overlap or a backward block lies inside a forward block.
  *
- * Of all orders this is the lazy one: a forward block begins at its first return, a backward block stands
- * at its own, or, where that is inside a forward block, just before that.
+ * The chosen order is the laziest one. A forward block begins at its first return. A backward block is placed at its
+ * first return or, if that time is inside a forward block, just before the forward block.
  */
 import type { Scratch } from '../scratch.ts';
 import type { Blocks } from './blocks.ts';
@@ -13,7 +13,7 @@ import type { Violation } from './evidence.ts';
 export interface Order {
   /** All blocks but the initial one. */
   readonly blocks: Int32Array;
-  /** By block: the last moment at which it can begin, if those after it in the order begin at theirs. */
+  /** The latest time at which each block can begin, given that all later blocks begin at their latest times. */
   readonly due: Float64Array;
 }
 
@@ -30,7 +30,7 @@ export function orderOf(blocks: Blocks, scratch: Scratch): Order | Violation {
   sortByTime(ascending, end);
   forwardFirst(ascending, end, isForward);
 
-  // From the end to the beginning.
+  // Process the blocks from last to first.
   const due = scratch.float64(count);
   let begin = Infinity;
   let covering = 0;
@@ -47,7 +47,7 @@ export function orderOf(blocks: Blocks, scratch: Scratch): Order | Violation {
   return { blocks: ascending, due };
 }
 
-/** Of a forward and a backward block that end together, the backward one is not inside. */
+/** Puts forward blocks before backward blocks with the same end time, because such a backward block is not inside. */
 function forwardFirst(ascending: Int32Array, end: Float64Array, isForward: (b: number) => boolean): void {
   for (let i = 1; i < ascending.length; i++) {
     const b = ascending[i]!;

@@ -1,12 +1,12 @@
 /**
- * From the order of blocks to a linearization, with a place for what says nothing about the order: a
- * failed cas has to find a moment, between its call and its return, at which the object is in another
- * state than the one it expected.
+ * Builds a linearization from the block order, and places the operations that do not constrain that order (no-ops and
+ * failed cas, called *lookers*). A failed cas needs an instant between its call and return at which the object is not
+ * in the expected state.
  *
- * Time is swept once. Every version begins as late as it can, so that a failed cas called before it still
- * finds the one before. One that has found nothing when it returns *forces* another version: the next of
- * the block, a write of unknown outcome that was never seen, or a block that was due later. That may be the
- * wrong choice: then it is `undecided`, unless it can be shown that there was none (`failed-cas.ts`).
+ * One sweep over time starts every version as late as possible, so that a failed cas called earlier still finds the
+ * previous version. A failed cas that has no place by its return *forces* another version: the next version of the
+ * block, an unobserved write of unknown outcome, or a block that was due later. The choice may be wrong. A failed
+ * placement is therefore `undecided`, unless `failed-cas.ts` proves that no choice works.
  */
 import type { Budget } from '../budget.ts';
 import { sortByTime } from '../by-time.ts';
@@ -18,10 +18,10 @@ import { ATTEMPT, NONE, NOOP, REJECT, UPDATE, WRITE } from '../kinds.ts';
 import { Slots } from './slots.ts';
 import { INITIAL } from './versions.ts';
 
-/** How many blocks are looked at for one that may come earlier. */
+/** Maximum number of blocks examined when looking for a block that can begin early. */
 const LOOK = 256;
 
-/** All of them, but those of unknown outcome that are not needed. */
+/** Places all operations, except unneeded operations of unknown outcome. */
 export function place<S, I, O>(known: Known<S, I, O>, budget: Budget): Decision {
   const { history, until } = known;
   const { count, kindOf, return: end, scratch } = history;
@@ -41,27 +41,27 @@ export function place<S, I, O>(known: Known<S, I, O>, budget: Budget): Decision 
 }
 
 class Sweep<S, I, O> {
-  /** The first that found no place. */
+  /** The first looker that could not be placed. */
   stuck = NONE;
   readonly slots: Slots;
   readonly #known: Known<S, I, O>;
   readonly #budget: Budget;
   #version = INITIAL;
-  /** `NONE` after what was never seen. */
+  /** The current block, or `NONE` after an unobserved version. */
   #block = 0;
-  /** After an unseen append. */
+  /** The current string, if the current version comes from an unobserved append. */
   #text: string | undefined;
   #byText: Map<string, number> | undefined;
   #state: number;
-  /** By version, but the first of a block: when it is due. */
+  /** The latest start time of each version, except the first version of a block. */
   readonly #dueOf: Float64Array;
-  /** By block. */
+  /** Whether each block has begun. */
   readonly #begun: Uint8Array;
-  /** Everything before it in the order has begun. */
+  /** Index in the block order. All earlier blocks have begun. */
   #position = 0;
-  /** Called, and found only the state that they reject. */
+  /** Failed cas operations that were called and have so far found only the state that they reject. */
   #open: number[] = [];
-  /** Writes, cas and appends of unknown outcome that were never seen, the first to be called last. */
+  /** Unobserved writes, appends and (by source state) cas operations of unknown outcome, latest call first. */
   readonly #unseenWrites: number[] = [];
   readonly #unseenAttempts = new Map<number, number[]>();
 
@@ -76,7 +76,7 @@ class Sweep<S, I, O> {
     this.#schedule(0);
   }
 
-  /** Can all `lookers` be placed? */
+  /** Returns whether all `lookers` could be placed. */
   run(lookers: Int32Array): boolean {
     const { call, return: end } = this.#known.history;
     if (lookers.length > 0) this.#findUnseen();
@@ -88,7 +88,7 @@ class Sweep<S, I, O> {
       const looker = returning[i]!;
       while (called < lookers.length && call[lookers[called]!]! <= end[looker]!) {
         const next = lookers[called++]!;
-        // What is due at the time of a call comes after it.
+        // A version that is due exactly at the time of a call comes after the call.
         if (!this.#until(call[next]!, false)) return false;
         this.#look(next);
       }
@@ -120,7 +120,7 @@ class Sweep<S, I, O> {
     for (const attempts of this.#unseenAttempts.values()) attempts.sort(latestFirst);
   }
 
-  /** Enters what is due before that moment. False where something is due that can't come yet. */
+  /** Enters the versions that are due before `time`. Returns false if a due block cannot begin yet. */
   #until(time: number, inclusive: boolean): boolean {
     const { blocks, order } = this.#known;
     for (;;) {
@@ -140,7 +140,7 @@ class Sweep<S, I, O> {
     }
   }
 
-  /** The present block is there at least until then. */
+  /** Returns the earliest time at which the current block can end. */
   #lasts(): number {
     return this.#block === NONE ? -Infinity : this.#known.blocks.last[this.#block]!;
   }
@@ -151,7 +151,7 @@ class Sweep<S, I, O> {
     else this.#open.push(looker);
   }
 
-  /** Another state for one that returns. */
+  /** Forces a state change for a failed cas that returns without a place. Returns whether the cas was placed. */
   #force(looker: number): boolean {
     const { history, versions, blocks } = this.#known;
     const now = history.return[looker]!;
@@ -178,8 +178,8 @@ class Sweep<S, I, O> {
   }
 
   /**
-   * Of the blocks that were called, the first to be due of those that could be over by now; or else of those
-   * that are over before another one is due.
+   * Begins a block early. Among the blocks whose first producer was called, prefers the first block that can be over by
+   * `now`, then a block that is over before another is due. Returns whether a block was begun.
    */
   #beginEarly(now: number): boolean {
     const { history, versions, blocks, order } = this.#known;
@@ -192,7 +192,7 @@ class Sweep<S, I, O> {
       if (first === NONE) first = block;
       if (history.call[versions.maker[blocks.root[block]!]!]! > now) continue;
       const isOver = blocks.last[block]! <= now;
-      // The first may begin sooner as well: the others are due after it.
+      // The first block may always begin early, because the other blocks are due after it.
       if (isOver || (found === NONE && (block === first || blocks.last[block]! <= order.due[first]!)))
         found = block;
       if (isOver) break;
@@ -210,7 +210,7 @@ class Sweep<S, I, O> {
     return true;
   }
 
-  /** After the present block, which is over. */
+  /** Enters the remaining versions of the current block, then begins `block`. */
   #begin(block: number): void {
     const { blocks } = this.#known;
     for (let next = blocks.next[this.#version]!; next !== NONE; next = blocks.next[next]!) this.#enter(next);
@@ -255,7 +255,9 @@ class Sweep<S, I, O> {
     for (const looker of looking) this.#look(looker);
   }
 
-  /** What an unseen append made was never read, but a cas may have failed on just that. */
+  /**
+   * Returns the current string. An unobserved append's result was never read, but a failed cas may have expected it.
+   */
   #textNow(): string {
     const { model, history, versions } = this.#known;
     if (this.#text !== undefined) return this.#text;

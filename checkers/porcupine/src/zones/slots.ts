@@ -1,12 +1,12 @@
 /**
- * The versions of a linearization in their order, as far as it is known: each in a slot, with those who
- * only looked while it was there.
+ * The ordered versions of the linearization built so far. Each version has a slot, which also holds the *lookers*
+ * (no-ops and failed cas operations) placed while the version was current.
  *
- * A block that need not have come so soon can be put last again, which makes room for a failed cas. Writes
- * that were never read, say, come in the order in which they returned:
+ * A block that was placed earlier than necessary can be moved to the end, to make room for a failed cas. For example,
+ * writes that were never read are initially placed in return order:
  *
- *     put 1   |---------|            lazily 2, 1: nothing explains the failed cas.
- *     put 2     |----|               As 1 was called before 2 returned, it can as well be 1, 2.
+ *     put 1   |---------|            The lazy order 2, 1 cannot explain the failed cas.
+ *     put 2     |----|               Put 1 was called before put 2 returned, so 1, 2 is also allowed.
  *     cas 1 → mismatch    |--|
  */
 import type { Blocks } from './blocks.ts';
@@ -14,9 +14,9 @@ import type { History } from './history.ts';
 import { NONE } from '../kinds.ts';
 import { INITIAL, type Versions } from './versions.ts';
 
-/** How many slots are looked back at. */
+/** Maximum number of slots that `putLast` looks back. */
 const BACK = 32;
-/** Of one who looked: no slot yet. */
+/** Marks a looker that has no slot yet but may get one later. */
 const LATER = -2;
 
 export class Slots {
@@ -25,12 +25,12 @@ export class Slots {
   readonly #stateOf: Int32Array;
   readonly #makerOf: Int32Array;
   readonly versions: number[] = [INITIAL];
-  /** By slot: its block; `NONE` for what was never seen. */
+  /** The block of each slot, or `NONE` for an unobserved version. */
   readonly #blockIn: number[] = [0];
-  /** By slot: the one that looked last; by operation, the one that looked before it. */
+  /** Linked lists of lookers: the last looker of each slot, and the previous looker of each operation. */
   readonly #lookerIn: number[] = [NONE];
   readonly #lookedBefore: Int32Array;
-  /** By operation that only looked. */
+  /** The slot of each looker, by operation. */
   readonly slotOf: Int32Array;
 
   constructor(
@@ -46,23 +46,23 @@ export class Slots {
     this.#lookedBefore = history.scratch.int32(history.count, NONE);
   }
 
-  /** `block`: `NONE` for a version that was never seen. */
+  /** Appends a slot. `block` is `NONE` for an unobserved version. */
   push(version: number, block: number): void {
     this.versions.push(version);
     this.#blockIn.push(block);
     this.#lookerIn.push(NONE);
   }
 
-  /** In the last slot. */
+  /** Places a looker in the last slot. */
   look(looker: number): void {
     this.#put(looker, this.versions.length - 1);
   }
 
   /**
-   * Puts the last block last again that may come after all that came after it, and ends in another state
-   * than `state`, and gives it back; `NONE` where there is none. Not across what was never seen: an append, say,
-   * makes another text where it is put. Who looked there and has no place then, but returns only after
-   * `now`, is no longer in a slot, and in `again`.
+   * Moves a block to the end: the latest block that may follow all its successors and ends in a state other than
+   * `state`. Returns that block, or `NONE`. Never moves a block across an unobserved version, because an append, for
+   * example, would then produce a different string. Lookers that lose their place but return after `now` are removed
+   * from their slots and added to `again`.
    */
   putLast(state: number, now: number, again: number[]): number {
     const count = this.versions.length;
@@ -82,8 +82,8 @@ export class Slots {
   }
 
   /**
-   * The block in slots from `begin` up to `end`, if those who looked there or later have a place then, or
-   * may still find one. What came after it lasts until `lasts`.
+   * Moves the block in slots [begin, end) to the end, if every looker from `begin` on keeps a place or may still find
+   * one. Returns whether the block was moved. The blocks after it last until `lasts`.
    */
   #move(begin: number, end: number, lasts: number, now: number, again: number[]): boolean {
     const count = this.versions.length;
@@ -93,18 +93,20 @@ export class Slots {
     const over = Math.max(lasts, this.#blocks.last[this.#blockIn[begin]!]!);
     const { call, return: returned, from } = this.#history;
     const lookers = this.#lookers(begin, count).sort((a, b) => call[a]! - call[b]!);
-    /** Who was called after it comes after one that went on to the slot that is at `begin` then. */
+    /**
+     * Earliest return among lookers moved forward to the new slot `begin`. Lookers called later cannot precede them.
+     */
     let wentOn = Infinity;
     const places = lookers.map((looker) => {
       const slot = this.slotOf[looker]!;
-      // No operation of the block had returned when it was called, so it may be before it.
+      // No operation of the block had returned when the looker was called, so the looker may precede the block.
       if (call[looker]! <= due) {
         if (slot >= end) return slot - shift;
         const place = this.#placeWithout(begin, end, looker, wentOn < call[looker]!);
         if (place === begin) wentOn = Math.min(wentOn, returned[looker]!);
         if (place !== NONE) return place;
       }
-      // Or it goes with the block, if what came after it had been called by then.
+      // Otherwise the looker moves with the block, if all later blocks' operations were called by its return.
       if (slot < end && returned[looker]! >= lasts) return slot + count - end;
       if (returned[looker]! >= over && from[looker] !== last) return count - 1;
       return returned[looker]! > now ? LATER : NONE;
@@ -122,20 +124,21 @@ export class Slots {
   }
 
   /**
-   * A slot, as they are without those from `begin` up to `end`, for one who looked there: the one before, or,
-   * where that has the state that it rejects or `isLate`, the one after.
+   * Returns a new slot for a looker from slots [begin, end), numbered as if those slots were removed. That is the
+   * preceding slot or, if the preceding slot has the rejected state or `isLate` is set, the following slot. Returns
+   * `NONE` if neither fits.
    */
   #placeWithout(begin: number, end: number, looker: number, isLate: boolean): number {
     const { call, return: returned, from } = this.#history;
     const rejected = from[looker];
     if (!isLate && this.#stateOf[this.versions[begin - 1]!] !== rejected) return begin - 1;
-    // Of those in its slot, only the maker has to come before it.
+    // Of the operations in the following slot, only the producer must precede the looker.
     const next = this.versions[end]!;
     const mayBeThere = call[this.#makerOf[next]!]! <= returned[looker]! && this.#stateOf[next] !== rejected;
     return mayBeThere ? begin : NONE;
   }
 
-  /** `lookers` in order of their calls: does none come after one that was called when it had returned? */
+  /** Returns whether `places` respects the real-time order of `lookers`, which must be sorted by call. */
   #areInTime(lookers: readonly number[], places: readonly number[]): boolean {
     const { call, return: returned } = this.#history;
     const returning = [...lookers.keys()].sort((a, b) => returned[lookers[a]!]! - returned[lookers[b]!]!);
@@ -148,7 +151,7 @@ export class Slots {
     });
   }
 
-  /** Who looked in slots from `begin` up to `end`. */
+  /** Returns the lookers in slots [begin, end). */
   #lookers(begin: number, end: number): number[] {
     const found: number[] = [];
     for (let slot = begin; slot < end; slot++)

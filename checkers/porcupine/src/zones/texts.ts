@@ -1,31 +1,31 @@
 /**
- * How a text came about: a base, and what was appended to it.
+ * Decomposes a string into a base and the appends that produced it.
  *
- * Texts may be ambiguous: `ab` may be `a` with `b` appended, or `ab` appended to nothing. So every way
- * to make a text is looked for; only where there is exactly one is it told.
+ * A string may be ambiguous: `ab` may be `a` with `b` appended, or `ab` appended to the empty string. So all
+ * decompositions are searched, and a version is returned only if there is exactly one.
  */
 import type { Budget } from '../budget.ts';
 import { NONE } from '../kinds.ts';
 
-/** Nothing makes it. */
+/** No operation can produce the state. */
 export const UNMADE = -2;
-/** There is more than one way to make it. */
+/** The state can be produced in more than one way. */
 export const SEVERAL = -3;
 
 /** A version (see `versions.ts`), `UNMADE` or `SEVERAL`. */
 export type Made = number;
 
-/** What may follow what: a last piece, and the text before it. */
+/** A candidate decomposition: the last append, and the string before that append. */
 interface Split {
   readonly append: number;
   readonly before: string;
 }
 
 export class Texts {
-  /** Versions by text, and `SEVERAL`. */
+  /** Maps each base string to its version, or to `SEVERAL`. */
   readonly #bases: ReadonlyMap<string, Made>;
   readonly #baseLengths: ReadonlySet<number>;
-  /** Operations by what they append; `SEVERAL` where more than one do. */
+  /** Maps each appended string to its operation, or to `SEVERAL` if several operations append that string. */
   readonly #appends = new Map<string, number>();
   readonly #lengths: readonly number[];
   readonly #made = new Map<string, Made>();
@@ -47,7 +47,7 @@ export class Texts {
     this.#budget = budget;
   }
 
-  /** Texts grow long, and so do chains: no recursion. */
+  /** Returns the version that produces `text`. Iterative, because chains of appends can be long. */
   made(text: string): Made {
     const waiting = [text];
     for (;;) {
@@ -77,7 +77,7 @@ export class Texts {
     return splits;
   }
 
-  /** A cheap look that spares most texts that nothing makes. */
+  /** A cheap filter that rejects most strings that cannot be produced. */
   #mayBeMade(text: string): boolean {
     if (this.#isBase(text)) return true;
     return this.#lengths.some(

@@ -1,7 +1,7 @@
 /**
- * What the object may have been, one version for each operation that may have made it: the state after
- * a write or a successful cas, or the text after an append. A version of a cas or an append has a
- * parent, the version that it found.
+ * A *version* is a possible state of the object together with the operation that produced it: the state after a write
+ * or a successful cas, or the string after an append. The version of a cas or an append has a parent, which is the
+ * version that the operation found.
  */
 import type { Budget } from '../budget.ts';
 import type { Model } from '../model.ts';
@@ -9,23 +9,23 @@ import { undecided, type History, type Undecided } from './history.ts';
 import { ATTEMPT, CAS, NONE, UPDATE, WRITE } from '../kinds.ts';
 import { UNMADE, SEVERAL, Texts, type Made } from './texts.ts';
 
-/** The version before anything happened. */
+/** The version before any operation. */
 export const INITIAL = 0;
 
-/** Of a state, on average, for which it is worth looking: some are made once, and may show a violation. */
+/** Maximum average producers per state. Up to this, some states may have only one producer and reveal a violation. */
 const MOST_MAKERS = 4;
 const REPEATED = 'a few values are written again and again';
 
 export interface Versions {
-  /** The operation that makes it; `NONE` for the initial one. */
+  /** The operation that produces each version, or `NONE` for the initial version. */
   readonly maker: Int32Array;
-  /** `Made`; `NONE` for what doesn't depend on what was before. */
+  /** The parent of each version as a `Made`, or `NONE` if the version does not depend on the previous state. */
   readonly parent: Int32Array;
-  /** `NONE` where it is never observed. */
+  /** The state of each version, or `NONE` for an append result that is never observed. */
   readonly state: Int32Array;
-  /** By state that is observed: its version, if there is just one. */
+  /** For each observed state, its version if unique. Otherwise `UNMADE` or `SEVERAL`. */
   readonly made: Int32Array;
-  /** By operation: what it makes; for an update, what it makes if that is never seen. */
+  /** The version that each operation produces. For an update, the version used if its result is never observed. */
   readonly own: Int32Array;
 }
 
@@ -68,7 +68,7 @@ export function versionsOf<S, I, O>(
   return all;
 }
 
-/** With the versions that texts tell of, after the others. */
+/** Returns the versions, followed by the append versions that the observed strings imply. */
 function withTexts<S, I, O>(
   model: Model<S, I, O>,
   history: History<S, I, O>,
@@ -102,7 +102,7 @@ function withTexts<S, I, O>(
   };
 }
 
-/** The texts that are there without any append. */
+/** Returns the strings that exist without any append, with their versions. */
 function basesOf<S, I, O>(
   model: Model<S, I, O>,
   { states, initial }: History<S, I, O>,

@@ -1,12 +1,11 @@
 /**
- * Histories in which each state that an operation observed can have been made by one operation only, as
- * where every written value is different: then which operation observed which state says almost everything,
- * and nothing needs to be searched (Gibbons & Korach, "Testing shared memories", 1997; see `order.ts`).
- * Extended to chains of cas and appends (`versions.ts`), unknown outcomes (`evidence.ts`) and failed cas
- * (`placement.ts`).
+ * Decides histories in which each observed state has only one possible producer, for example because all written values
+ * are distinct. The reads-from relation then determines almost everything, so no search is needed (Gibbons & Korach,
+ * "Testing shared memories", 1997; see `order.ts`). Extended to chains of cas and appends (`versions.ts`), unknown
+ * outcomes (`evidence.ts`) and failed cas (`placement.ts`).
  *
- * Near linear, in memory too, so the limit on what a search may hold is none of its concern. What it can't decide it
- * leaves to a search.
+ * Time and memory are nearly linear, so the search memory limit is not enforced. Histories that this algorithm cannot
+ * decide are left to a search.
  */
 import { Linearized, type Algorithm, type Answer, type Progress } from '../algorithm.ts';
 import { OutOfBudget, type Budget } from '../budget.ts';
@@ -20,7 +19,7 @@ import { orderOf } from './order.ts';
 import { place } from './placement.ts';
 import { versionsOf, type Versions } from './versions.ts';
 
-/** `read` gives what was read of these operations before. */
+/** Creates the algorithm. `read` returns the numeric history, if the operations were already recorded as rows. */
 export function zones<S, I, O>(
   model: Model<S, I, O>,
   given: Given<I, O>,
@@ -92,7 +91,7 @@ class Zones<S, I, O> implements Algorithm {
   }
 
   #valid(history: History<S, I, O>, order: Int32Array): Answer {
-    // The history may be in another order than what was given, and what was appended has no number.
+    // Verification by position needs the original operation order and no appends, whose results have no numbers.
     const isRead = this.#read !== undefined && history.given === this.#given && history.appends.size === 0;
     const course = isRead ? { order, columns: history, initial: history.initial } : undefined;
     return new Linearized(() => idsOf(history, order), course);
@@ -111,7 +110,7 @@ class Zones<S, I, O> implements Algorithm {
   }
 }
 
-/** Of operations; what has no operation, as the initial version, is left out. */
+/** Converts positions to ids, skipping `NONE` (such as the producer of the initial version). */
 function idsOf(
   { given: { operations } }: Pick<History<unknown, unknown, unknown>, 'given'>,
   some: Iterable<number>,
