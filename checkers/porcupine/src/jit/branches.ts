@@ -1,24 +1,24 @@
 /**
- * What may be linearized next, at the return of an operation that is not linearized yet.
+ * Computes the choices at a *deadline*: the return of an operation that is not yet linearized.
  *
- * Operations are linearized just in time (Lowe, "Testing for linearizability", 2017): only when one
- * returns, and it the last of its batch; what would come after it can wait. Of the ways to fill the
- * batch, only those are tried that a shortest linearization can need:
+ * Operations are linearized just in time (Lowe, "Testing for linearizability", 2017): only at a deadline, in a batch
+ * that ends with the returning operation. Anything that would follow that operation can wait. Only batches that a
+ * shortest linearization may need are tried:
  *
- *  - A write, update or attempt that is followed by a write before an operation observes the difference
- *    need not be tried: if its outcome is unknown it may be left out, and if it is known it hides before
- *    that write (`Position.either`). So each run of operations from one write to the next must contain what
- *    makes a difference: an open operation that becomes legal, a cas, or the deadline's own operation,
- *    where that depends on the state. What can't lead there is left out (`#useful`).
+ * - A write, update or attempt that is overwritten before any operation observes it need not be tried. If its outcome
+ *   is unknown it can be omitted, and otherwise it can hide before the overwriting write (`Position.either`). So each
+ *   run of operations from one write to the next must contain something that makes a difference: an open operation that
+ *   becomes legal, a cas, or the returning operation if that depends on the state. Choices that cannot lead to one of
+ *   those are pruned (`#useful`).
  *
- *        w?(1) w?(2) … w?(99) of unknown outcome; r → 7 returns     only w?(7) is tried
+ *       w?(1) w?(2) … w?(99) of unknown outcome; r → 7 returns     only w?(7) is tried
  *
- *  - Rejects (a failed cas) are satisfied by any other state, so with one open and not yet legal
- *    anything that leads away may be needed. Writes of unknown outcome to dead states (see `Horizon`)
- *    are then all alike: one of them is tried.
+ * - A reject (a failed cas) is satisfied by any other state. So while a reject is open and not yet legal, any operation
+ *   that changes the state may be needed. Writes of unknown outcome to dead states (see `Horizon`) are then equivalent,
+ *   and only one is tried.
  *
- *  - Where the deadline's operation is a hidden write to a dead state, taking it openly gains nothing
- *    over leaving the state as it is (`#canWait`).
+ * - If the returning operation is a hidden write to a dead state, applying it visibly is no better than leaving the
+ *   state unchanged (`#canWait`).
  */
 import { NO_STATE } from './classes.ts';
 import { ATTEMPT, CAS, REJECT, UPDATE, WRITE } from '../kinds.ts';
@@ -29,7 +29,7 @@ import { LANE, PASS, TAKE, type Position } from './position.ts';
 
 const NONE = -1;
 
-/** Ranks of choices; between them are positions of returns. */
+/** Special ranks of choices. The ranks between `OWN` and `UNASKED` are event positions of returns. */
 const NOW = -2;
 const OWN = -1;
 const UNASKED = 2 ** 30;
@@ -38,26 +38,26 @@ const LAST = 2 ** 31 - 1;
 export class Branches {
   readonly choices: Int32Array;
   count = 0;
-  /** By choice: the lower, the sooner it is tried. */
+  /** The rank of each choice. Lower ranks are tried first. */
   readonly #ranks: Int32Array;
   readonly #position: Position;
   readonly #problem: Problem;
   readonly #foresight: Foresight;
   readonly #updates: boolean;
   readonly #knownAttempts: boolean;
-  /** Classes of operations of unknown outcome; of those that write, by the state. */
+  /** Classes of operations of unknown outcome. `#writers` maps a state to the class among them that writes it. */
   readonly #unknown: readonly number[];
   readonly #writers: Int32Array;
-  /** Classes of attempts, by the state that they lead to and from. */
+  /** Classes of attempts, indexed by target state and by source state. */
   readonly #attemptsTo: Chains;
   readonly #attemptsFrom: Chains;
-  /** The latest return of an operation that rejects what one of unknown outcome leads to. */
+  /** The latest return of an operation that rejects a state that an operation of unknown outcome leads to. */
   #unknownRejected = -1;
-  /** Of this deadline: the states that make a difference, and whether just any may. */
+  /** The states that make a difference at the current deadline. `#any` is true if any state may. */
   readonly #targets: Int32Array;
   #targetCount = 0;
   readonly #targeted: Int32Array;
-  /** By state: when the first one returns that waits for it, in that round only. */
+  /** For each state, the first return of an operation waiting for it. Valid only if `#awaitedIn` equals `#round`. */
   readonly #awaitedUntil: Int32Array;
   readonly #awaitedIn: Int32Array;
   #round = 0;
@@ -91,7 +91,7 @@ export class Branches {
         knownAttempts = laneOf[i]! >= 0 && classes.kind[classOf[i]!] === ATTEMPT;
     }
     this.#knownAttempts = knownAttempts;
-    // From the last one on: a chain begins with what was added last.
+    // Iterate backward, because a chain starts with the class added last.
     for (let of = classes.size - 1; of >= 0; of--) {
       if (classes.kind[of] !== ATTEMPT) continue;
       this.#attemptsTo.add(classes.to[of]!, of);
@@ -100,14 +100,16 @@ export class Branches {
   }
 
   /**
-   * Fills `choices` for the deadline that the position stands at, best guesses first: a cas that has its
-   * state now, which may not come again; the deadline's own operation; operations that lead to a state that
-   * an open read or cas waits for, by when the first of these returns; the others; and last to count the
-   * deadline's operation as done before (`PASS`), which gives up the state that it leads to now.
+   * Fills `choices` for the current deadline, most promising first:
+   * - a cas whose expected state is current, since that state may not recur;
+   * - the returning operation;
+   * - operations leading to a state that an open read or cas waits for, ordered by the first waiting return;
+   * - other operations;
+   * - `PASS`, which counts the returning operation as already done and gives up the state that it would lead to.
    */
   collect(): void {
     this.count = 0;
-    // Mostly it does, and then there is nothing to be seen in leaving it.
+    // Usually the current state can recur, and then leaving it needs no lookahead.
     const comesAgain = this.#foresight.comesAgain();
     if (!comesAgain && this.#foresight.isDeadEnd()) return;
     this.#gather();
@@ -137,7 +139,7 @@ export class Branches {
     else this.#addUnknownProducers();
   }
 
-  /** Of a deadline's operation that may count as done. False when nothing else needs to be tried. */
+  /** Adds the choices for a returning operation that may count as done. Returns false if no others are needed. */
   #passOrTake(kind: number, result: number): boolean {
     const { horizon, opaque } = this.#problem;
     const { state, event } = this.#position;
@@ -146,12 +148,12 @@ export class Branches {
       if (seen && result !== state) this.#add(TAKE, OWN);
       this.#add(PASS, LAST);
       if (!seen && result !== NO_STATE && result !== state) this.#add(TAKE, OWN);
-      // A cas is hidden only where it leads from a state to itself: it makes no difference anywhere.
+      // A cas is hidden only if it leads from a state to the same state, so its position makes no difference.
       return kind !== CAS;
     }
     const dead = horizon.lastOf(result) <= event;
     if (result === state || (dead && horizon.lastOf(state) <= event)) {
-      // The same state or as good as that, and more is hidden before the write.
+      // The write leads to the same or an equivalent state, and lets more operations hide before it.
       this.#add(TAKE, OWN);
       return true;
     }
@@ -162,10 +164,10 @@ export class Branches {
   }
 
   /**
-   * Is the present state at least as good as a dead one with everything hidden? No operation reads a dead
-   * state, so a run from there consists of operations that are legal anywhere, until a write brings both
-   * runs together; what is hidden there can be taken openly here, at its return. Except that the run from
-   * here may come through a state that an operation still rejects.
+   * Returns whether the current state is at least as good as a dead state with all open operations hidden. No operation
+   * reads a dead state, so a run from the dead state consists of always-legal operations until a write makes both runs
+   * converge. An operation hidden in that run can be applied visibly in this run, at its return. The exception is that
+   * this run may pass through a state that an operation still rejects.
    */
   #canWait(): boolean {
     const { horizon, classes, classOf } = this.#problem;
@@ -185,11 +187,11 @@ export class Branches {
     return true;
   }
 
-  /** Finds the states in which something happens that makes a difference. */
+  /** Finds the target states: the states in which an operation can make a difference. */
   #aim(kind: number): void {
     const { opaque, horizon, classes, classOf, returnedAt } = this.#problem;
     const position = this.#position;
-    // The state that an update leaves behind depends on the one before, so does that of an attempt.
+    // The result of an update or an attempt depends on the previous state.
     const shapes = kind === UPDATE && horizon.latestReject > position.event;
     this.#any = opaque || kind === ATTEMPT || shapes;
     this.#round++;
@@ -210,7 +212,7 @@ export class Branches {
         }
       }
     }
-    // What an attempt leads to a target from is a target, if there is one to be made now.
+    // The source of an attempt that leads to a target is also a target, if such an attempt may be available now.
     const attempts = this.#attemptsTo;
     for (let i = 0; i < this.#targetCount; i++) {
       for (let of = attempts.first(this.#targets[i]!); of >= 0; of = attempts.next(of)) {
@@ -233,7 +235,7 @@ export class Branches {
     this.#awaitedUntil[state] = until;
   }
 
-  /** Where no operation waits for the state, far behind. */
+  /** Returns the rank of a choice leading to `state`. States that no operation waits for rank late. */
   #rankOf(state: number): number {
     return this.#awaitedIn[state] === this.#round ? this.#awaitedUntil[state]! : UNASKED;
   }
@@ -244,7 +246,7 @@ export class Branches {
     const { horizon } = this.#problem;
     const { event } = this.#position;
     const last = horizon.lastOf(state);
-    // Some observer, maybe through updates, is open; or an update is to be made on it that is seen later.
+    // Useful if an observer (possibly through updates) is open, or the returning update's result may be seen later.
     return (last >= event && horizon.firstOf(state) < event) || (deadlineKind === UPDATE && last > event);
   }
 
@@ -284,7 +286,7 @@ export class Branches {
         continue;
       }
       const { first, last } = seen.get(of)!;
-      // Whatever it changes, the result is dead: all such are alike.
+      // Any change by this class leads to a dead state, so all such classes of one kind are equivalent.
       const dead = !opaque && last < event;
       if (dead && (!this.#any || (kind === WRITE ? deadWrite : kind === UPDATE ? deadUpdate : deadAttempt)))
         continue;
@@ -298,7 +300,7 @@ export class Branches {
     }
   }
 
-  /** Only what leads to a target, without looking at the others: there may be thousands. */
+  /** Adds only the operations of unknown outcome that lead to a target, without scanning possibly thousands more. */
   #addUnknownProducers(): void {
     const { classes, lanes } = this.#problem;
     const { state } = this.#position;
@@ -316,14 +318,15 @@ export class Branches {
     }
   }
 
-  /** Was one of the class called, of unknown outcome, that is not spent? */
+  /** Returns whether the class has an operation of unknown outcome that was called and is not spent. */
   #isThere(of: number): boolean {
     return this.#position.called[of]! > this.#position.used[of]!;
   }
 
   /**
-   * A write of the present state changes nothing, but hides others before it. Worth a try if there are
-   * any to hide, and if then comes what depends on the state: a cas, an attempt, an update.
+   * Returns whether a write of the current state is worth trying. Such a write changes nothing but lets other
+   * operations hide before it. That helps only if there are operations to hide and a state-dependent operation (a cas,
+   * attempt or update) can follow.
    */
   #hidesForMore(lane: number, deadlineLane: number): boolean {
     const position = this.#position;
@@ -361,7 +364,7 @@ export class Branches {
   }
 }
 
-/** Classes by state, without a list for each state: from a class to the next one of the same state. */
+/** Linked lists of classes by state, stored in two arrays to avoid allocating a list per state. */
 class Chains {
   readonly #first: Int32Array;
   readonly #next: Int32Array;
@@ -376,7 +379,7 @@ class Chains {
     this.#first[state] = of;
   }
 
-  /** Negative if there is none; so at the end of the chain. */
+  /** Returns the first class of a state, or a negative number if there is none. `next` is negative at the end. */
   first(state: number): number {
     return this.#first[state] ?? NONE;
   }

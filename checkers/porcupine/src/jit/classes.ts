@@ -1,7 +1,6 @@
 /**
- * What operations do, by number: operations that do the same share a class. The search only knows
- * classes and state numbers; the model is asked once for each pair of the two, and never for effects
- * that say their result.
+ * Groups operations with the same behavior into numbered classes. The search sees only class and state numbers. The
+ * model's `step` is called once per (state, class) pair, and never for effects that declare their result.
  */
 import type { Budget } from '../budget.ts';
 import { Keys } from '../key.ts';
@@ -11,21 +10,21 @@ import { ABSENT, type StateTable } from '../states.ts';
 
 /** The result of a step that is not allowed. */
 export const NO_STATE = -1;
-/** The result of a step to a state that has no number, so that it is never observed. */
+/** The result of a step to a state that has no number and is therefore never observed. */
 const NAMELESS = -2;
 
 export class Classes<S, I, O> {
   readonly kind: number[] = [];
-  /** The state that is read or rejected, or that a cas or an attempt leads from. */
+  /** The state that is read or rejected, or the source state of a cas or attempt. */
   readonly from: number[] = [];
   /** The state that a write, a cas or an attempt leads to. */
   readonly to: number[] = [];
-  /** One of those that only the model can take a step of. */
+  /** A representative operation, for classes whose result only the model's `step` can compute. */
   readonly sample: (Operation<I, O> | undefined)[] = [];
-  /** Of an update: may it be part of the making of this state? */
+  /** For updates: a predicate that returns whether the update may have contributed to a state. */
   readonly shows: (((state: S) => boolean) | undefined)[] = [];
   readonly #byKey = new Map<string, number>();
-  /** By kind, from and to: classes from 1; 0 is none. Open addressing. */
+  /** Open-addressing table keyed by (kind, from, to). Holds the class number plus 1, or 0 for an empty slot. */
   #byStates = new Int32Array(1 << 6);
   #inTable = 0;
   readonly #keys = new Keys();
@@ -46,7 +45,7 @@ export class Classes<S, I, O> {
     return this.kind.length;
   }
 
-  /** Bytes of the remembered steps, about. */
+  /** Approximate bytes used by the cached steps and the classes. */
   get bytes(): number {
     return this.#results.size * 40 + this.size * 100;
   }
@@ -66,8 +65,8 @@ export class Classes<S, I, O> {
       }
       case 'cas':
       case 'attempt': {
-        // A cas that may never take effect can just as well be said to take effect, and to change
-        // nothing where its state is another one.
+        // A cas that may never take effect is equivalent to an attempt, which always takes effect but changes nothing
+        // in other states.
         const certain = effect.kind === 'cas' && operation.return !== Infinity;
         const from = this.#states.intern(effect.from);
         return this.#add(certain ? CAS : ATTEMPT, from, this.#states.intern(effect.to), operation);
@@ -99,7 +98,7 @@ export class Classes<S, I, O> {
     }
   }
 
-  /** As `result`, but gives NAMELESS, and no number, to an update's result that has none yet. */
+  /** Like `result`, but returns `NAMELESS` instead of numbering a new state that an update produces. */
   peek(state: number, of: number): number {
     return this.kind[of] === UPDATE ? this.#step(state, of, false) : this.result(state, of);
   }
@@ -109,21 +108,21 @@ export class Classes<S, I, O> {
     const known = this.#results.get(key);
     if (known !== undefined) return known;
     this.#budget.tick();
-    const { input, output } = this.sample[of]!; // what was read before is of no such kind
+    const { input, output } = this.sample[of]!; // Classes built from rows have no sample, but their kinds never reach this method.
     const next = this.#model.step(this.#states.get(state), input, output);
     let result: number;
     if (next === ILLEGAL) result = NO_STATE;
     else if (name) result = this.#states.intern(next);
     else {
       result = this.#states.find(next);
-      // Not remembered: the state may get its number later.
+      // Not cached, because the state may get a number later.
       if (result === ABSENT) return NAMELESS;
     }
     this.#results.set(key, result);
     return result;
   }
 
-  /** Of one that was read before, and does not append; see `kinds.ts`. */
+  /** Returns the class of a recorded row that is not an append. See `kinds.ts`. */
   with(kind: number, from: number, to: number, isKnown: boolean): number {
     return this.#add(kind === CAS && !isKnown ? ATTEMPT : kind, from, to, undefined);
   }
@@ -147,7 +146,7 @@ export class Classes<S, I, O> {
     return id;
   }
 
-  /** Of the class, or the empty one where it belongs. */
+  /** Returns the slot that holds the class, or the empty slot to insert it in. */
   #slotOf(kind: number, from: number, to: number): number {
     const mask = this.#byStates.length - 1;
     for (let slot = hash(kind, from, to) & mask; ; slot = (slot + 1) & mask) {

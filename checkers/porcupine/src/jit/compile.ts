@@ -1,19 +1,18 @@
 /**
- * A partition made ready for the search: events in order of time, classes instead of inputs and
- * outputs, and without the operations that can make no difference.
+ * Prepares a partition for the search: sorts events by time, replaces inputs and outputs with classes, and drops
+ * operations that cannot affect the verdict.
  *
- * What is left out, and why that is right:
- *  - an operation of unknown outcome that changes nothing: whether it ran says nothing;
- *  - a write, update or attempt of unknown outcome whose result is never observed (see `Horizon`),
- *    unless a reject may need it. Take a linearization that contains it, and leave it out, so that the
- *    state before it stands. No operation observes its result, so all others up to the next write are
- *    writes, updates and attempts, which are legal in any state, and rejects. Of these, a reject of the
- *    state before may be legal only because of the operation that is left out.
+ * Dropping the following operations is sound:
+ * - A read-only operation of unknown outcome. Whether it ran is unobservable.
+ * - A write, update or attempt of unknown outcome whose result is never observed (see `Horizon`), unless a reject may
+ *   need it. Remove the operation from a linearization, so that the previous state persists. No operation observes its
+ *   result, so all operations up to the next write are either writes, updates and attempts, which are legal in any
+ *   state, or rejects. Only a reject of the previous state may depend on the removed operation.
  *
- *        w(1) ok · w?(2) · cas(1→3) failed        valid only because of w?(2)
+ *       w(1) ok · w?(2) · cas(1→3) failed        valid only because of w?(2)
  *
- *    Each that stays in serves a reject of its own. So with r rejects, r of them are enough: those that
- *    were called first, as they are open whenever the others are.
+ *   Each such operation that is needed serves a different reject. So with r rejects, r interchangeable operations
+ *   are enough. The r called first are kept, because they are available whenever the others are.
  */
 import type { Budget } from '../budget.ts';
 import { Classes } from './classes.ts';
@@ -25,18 +24,18 @@ import type { Given, Model, Operation } from '../model.ts';
 import { StateTable } from '../states.ts';
 import type { History } from '../zones/history.ts';
 
-/** Of an operation that is left out. */
+/** Class of a dropped operation. */
 const NO_CLASS = -1;
 
-/** A partition in numbers: all that the search looks at. Operations are named by position. */
+/** The numeric form of a partition, which is all that the search uses. Operations are identified by position. */
 export interface Problem {
   /** operation * 2 for its call, operation * 2 + 1 for its return. */
   readonly events: Int32Array;
   readonly classOf: Int32Array;
-  /** Known operations only: a place that no other open operation has. */
+  /** For known operations only: a slot that no concurrently open operation shares. */
   readonly laneOf: Int32Array;
   readonly lanes: number;
-  /** By operation: the position of its return among the events. */
+  /** The event position of each operation's return. */
   readonly returnedAt: Int32Array;
   readonly classes: Pick<
     Classes<unknown, unknown, unknown>,
@@ -50,18 +49,18 @@ export interface Problem {
   >;
   readonly demand: Demand;
   /**
-   * By class of an operation of unknown outcome: when the first operation that may observe its effect is
-   * called, and when the last one returns.
+   * For each class of unknown outcome: the first call and the last return among the operations that may observe its
+   * effect.
    */
   readonly seen: ReadonlyMap<number, { readonly first: number; readonly last: number }>;
-  /** Something is in it of which only `step` knows what it does: nothing can be said ahead. */
+  /** True if some operation's behavior is known only through `step`, which disables lookahead. */
   readonly opaque: boolean;
 }
 
-/** A problem, and what its numbers stand for. */
+/** A `Problem` with the operations, classes and states that its numbers refer to. */
 export interface Compiled<S, I, O> extends Problem {
   readonly given: Given<I, O>;
-  /** By operation, which are in order of their calls: where it is in what was given. */
+  /** The index in `given` of each operation. Operations are numbered in call order. */
   readonly positions: Int32Array;
   readonly classes: Classes<S, I, O>;
   readonly states: StateTable<S>;
@@ -71,7 +70,7 @@ export function isUnknown(operation: Operation): boolean {
   return operation.return === Infinity;
 }
 
-/** What is left of what was given. */
+/** Returns the operations that compilation kept. */
 export function operationsOf<S, I, O>({ given, positions }: Compiled<S, I, O>): Operation<I, O>[] {
   const { operations } = given;
   return Array.from(positions, (position) => operations[position]!);
@@ -100,7 +99,7 @@ export function compile<S, I, O>(
   return compiled(model, { operations }, columns, { states, classes, initial }, budget);
 }
 
-/** The same of operations that were read before, none of which appends. */
+/** Like `compile`, for operations already recorded as rows. Appends are not supported. */
 export function compileRead<S, I, O>(
   model: Model<S, I, O>,
   { given, kindOf, from, to, call, return: end, states, initial }: History<S, I, O>,
@@ -136,7 +135,7 @@ function compiled<S, I, O>(
   const seen = seenClasses(classes, horizon, telling);
   const kept = opaque ? telling : dropUnseen(telling, seen, classes);
   const laid = kept === telling ? all : layOut(kept);
-  // Their positions have moved; the horizon speaks of positions.
+  // Dropping operations shifts the event positions, so the horizon must be rebuilt.
   const final = kept === telling ? horizon : new Horizon(model, states, classes, laid, budget);
   const seenNow = kept === telling ? seen : seenClasses(classes, final, kept);
   if (!opaque) mergeUnseen(kept, seenNow, classes.kind);
@@ -194,7 +193,7 @@ function dropUnseen(columns: Columns, seen: Seen, { kind, from }: Problem['class
   for (let i = 0; i < classOf.length; i++) {
     const of = classOf[i]!;
     if (end[i] === Infinity && seen.get(of)!.last < 0) {
-      // Attempts from the same state, and any two writes or updates, can stand in for each other.
+      // Attempts from the same state are interchangeable, as are any two writes or any two updates.
       const alike = kind[of] === ATTEMPT ? from[of]! : -kind[of]!;
       const before = kept.get(alike) ?? 0;
       kept.set(alike, before + 1);
@@ -205,7 +204,7 @@ function dropUnseen(columns: Columns, seen: Seen, { kind, from }: Problem['class
   return staying === classOf.length ? columns : chosen(columns, stays.subarray(0, staying));
 }
 
-/** Of unknown outcome, unseen writes always lead to a dead state: one is as good as another. So with updates. */
+/** Merges unobserved writes of unknown outcome into one class, as all lead to dead states. Likewise for updates. */
 function mergeUnseen({ classOf, return: end }: Columns, seen: Seen, kind: readonly number[]): void {
   if (!isAnyUnseen(seen)) return;
   const one = new Map<number, number>();

@@ -1,13 +1,13 @@
 /**
- * Which states must come up again, and until when can they?
+ * Computes which states are needed later, and until when each state can still be produced.
  *
- * An operation that is not called yet will read 1. If none that may still take effect leads to 1, then
- * an order that leaves 1 now will fail, however far away that read is:
+ * Suppose that an operation not yet called will read 1. If no operation that may still take effect leads to 1, then any
+ * order that leaves state 1 now will fail, however distant the read is:
  *
  *     w(1) ok · w(2) |-------| ·········· r → 1       w(2) can only have hidden before w(1)
  *
- * With updates, the read of a state demands its lineage too, back to the last state that something else
- * than an update leads to; and an operation that leads anywhere in the lineage may still bring it about.
+ * With updates, a read of a state also demands the state's lineage, back to the last state that a non-update leads to.
+ * An operation that leads to any state in the lineage may still produce the state.
  */
 import type { Classes } from './classes.ts';
 import { ATTEMPT, CAS, READ, WRITE } from '../kinds.ts';
@@ -15,18 +15,18 @@ import type { Horizon, Observed } from './horizon.ts';
 
 const NEVER = -1;
 const UNSET = -2;
-/** Of operations: none, or more than one. */
+/** Supplier values for no operation and for more than one operation. */
 const NO_SUPPLIER = -1;
 const SEVERAL = -2;
 
 export class Demand {
-  /** By state: when the last known operation is called that reads it or leads from it. */
+  /** For each state, the last call of a known operation that reads the state or is a cas from the state. */
   readonly #called: Int32Array;
-  /** The same, of it or of what updates alone can make of it. */
+  /** Like `#called`, but also covering the states that updates alone can derive from the state. */
   readonly #due: Int32Array;
-  /** By state: when the last operation returns that leads to it or to any of its lineage. */
+  /** For each state, the last return of an operation that leads to any state in its lineage, including itself. */
   readonly #supplied: Int32Array;
-  /** By state: the only operation that leads to it or to any of its lineage. */
+  /** For each state, the only operation that leads to any state in its lineage, including itself. */
   readonly #supplier: Int32Array;
   readonly #horizon: Pick<Horizon<unknown, unknown, unknown>, 'parentOf'>;
 
@@ -52,7 +52,7 @@ export class Demand {
       }
       if (kind[of] !== WRITE && kind[of] !== CAS && kind[of] !== ATTEMPT) continue;
       source[to[of]!] = 1;
-      // Without updates, writes of unknown outcome are up to `Foresight`, which counts them.
+      // Without updates, `Foresight` handles writes of unknown outcome by counting them.
       if (kind[of] === WRITE && !horizon.updates && operations.laneOf[i]! < 0) continue;
       direct[to[of]!] = Math.max(direct[to[of]!]!, operations.returnedAt[i]!);
       this.#supplier[to[of]!] = both(this.#supplier[to[of]!]!, i);
@@ -63,22 +63,24 @@ export class Demand {
     }
   }
 
-  /** When the last one is called who needs the state, or what updates alone can make of it. */
+  /** Returns the last call of an operation that needs the state, or a state derived from it by updates alone. */
   dueUntil(state: number): number {
     return this.#due[state] ?? NEVER;
   }
 
-  /** When the last one is called who needs this very state. */
+  /** Returns the last call of an operation that needs exactly this state. */
   calledUntil(state: number): number {
     return this.#called[state] ?? NEVER;
   }
 
-  /** The only operation that leads to the state or to any of its lineage; negative if there is no such. */
+  /**
+   * Returns the only operation that leads to the state or its lineage, or a negative number if not exactly one does.
+   */
   supplierOf(state: number): number {
     return this.#supplier[state] ?? NO_SUPPLIER;
   }
 
-  /** Has the last one returned at or before this event that could lead to the state or its lineage? */
+  /** Returns whether every operation that could lead to the state or its lineage returned at or before `event`. */
   isExhausted(state: number, event: number): boolean {
     return (this.#supplied[state] ?? NEVER) <= event;
   }

@@ -1,7 +1,6 @@
 /**
- * Sees dead ends that lie further ahead: a choice after which some operation that must be linearized
- * never can be, as `Demand` says. The search would find out anyway, at that operation's return, and would
- * have tried everything in between.
+ * Detects dead ends early: choices after which, according to `Demand`, a required operation can never be linearized.
+ * Without this lookahead the search would fail only at that operation's return, after trying everything in between.
  */
 import { CAS, READ, UPDATE, WRITE } from '../kinds.ts';
 import type { Problem } from './compile.ts';
@@ -13,7 +12,7 @@ const NONE = -1;
 export class Foresight {
   readonly #position: Position;
   readonly #problem: Problem;
-  /** By state: the class that writes it with unknown outcome, if any, and how many there are. */
+  /** For each state, the class that writes it with unknown outcome (if any), and the number of such writes. */
   readonly #writers: Int32Array;
   readonly #writes: Int32Array;
 
@@ -27,19 +26,19 @@ export class Foresight {
       const of = classOf[operation]!;
       if (laneOf[operation]! >= 0 || classes.kind[of] !== WRITE) continue;
       const to = classes.to[of]!;
-      // All that write a state are of one class.
+      // All writes of the same state belong to one class.
       this.#writers[to] = of;
       this.#writes[to]!++;
     }
   }
 
-  /** May an operation lead to the present state after this event? Then it is neither a dead end nor left for good. */
+  /** Returns whether the current state can recur after this event. If so, it is no dead end and is safe to leave. */
   comesAgain(): boolean {
     const { state, event } = this.#position;
     return this.#problem.opaque || !this.#isLastTime(state, event);
   }
 
-  /** May the deadline's operation be reached by this choice, as far as can be seen? */
+  /** Returns false if lookahead shows that the choice leads to a dead end. */
   permits(choice: number): boolean {
     const { opaque, classes, classOf, laneOf, lanes } = this.#problem;
     if (opaque) return true;
@@ -52,10 +51,10 @@ export class Foresight {
   }
 
   /**
-   * Is there no way on from here? If an operation yet to be called needs the present state, and that can't
-   * come up again, then it has to stay until the call; so every operation that returns before the call must
-   * be done already. If the one yet to be called needs what updates make of the state, then until its call
-   * only updates change the state, and reads see only what these lead to.
+   * Returns whether the current configuration is a dead end. If a future operation needs the current state and the
+   * state cannot recur, the state must persist until that operation's call, so every operation that returns before the
+   * call must already be done. If the future operation needs a state derived by updates, only updates may change the
+   * state until the call, and reads can see only the results of those updates.
    */
   isDeadEnd(): boolean {
     const { opaque, demand, returnedAt, classes, classOf } = this.#problem;
@@ -72,7 +71,7 @@ export class Foresight {
         if (returnedAt[operation]! >= due) continue;
         if (returnedAt[operation]! < called) return true;
         const kind = classes.kind[classOf[operation]!]!;
-        // An attempt may still find another state than its own.
+        // Attempts are exempt, because an attempt may still find a state other than its source.
         if (kind === WRITE || kind === CAS) return true;
         if (kind === READ && !this.#leadsTo(state, classes.from[classOf[operation]!]!)) return true;
       }
@@ -83,19 +82,19 @@ export class Foresight {
   #mayLeave(choice: number, kind: number, lane: number): boolean {
     const { demand, horizon } = this.#problem;
     const { state, event } = this.#position;
-    // The deadline's own operation is still to come, and might lead back. With updates, it might lead to
-    // another state of the lineage, even now.
+    // The returning operation is still to come and might restore the state. With updates, it might lead to another
+    // state of the lineage, even if taken now.
     const until = choice !== TAKE || horizon.updates ? event - 1 : event;
     if (!this.#isLastTime(state, until)) return true;
     const result = this.#position.resultOf(choice);
     if (result === state) return true;
     const due = demand.dueUntil(state);
-    // Calls have positions of their own: with the same last call, it is the same state that is due.
+    // Each call has a unique position, so an equal last call means that the same state is needed.
     if (due > event && !(kind === UPDATE && demand.dueUntil(result) === due)) return false;
     return !this.#isAwaited(state, lane);
   }
 
-  /** May the deadline's operation, a write to this state, have been hidden? */
+  /** Returns whether the returning operation, a write of state `to`, may have been hidden. */
   #mayPass(to: number): boolean {
     const { demand } = this.#problem;
     const { state, event } = this.#position;
@@ -104,7 +103,7 @@ export class Foresight {
     return this.#leadsTo(state, to) || this.#leadsTo(to, state);
   }
 
-  /** Can no operation lead to the state again, whose return is after this event? */
+  /** Returns whether no operation that returns after `event` can lead to the state again. */
   #isLastTime(state: number, event: number): boolean {
     const { demand, laneOf } = this.#problem;
     if (!demand.isExhausted(state, event)) {
@@ -117,13 +116,13 @@ export class Foresight {
     return !this.#isWrittenAgain(state);
   }
 
-  /** Will there be a write of it of unknown outcome that is not spent? */
+  /** Returns whether an unspent write of unknown outcome, now or later, can produce the state. */
   #isWrittenAgain(state: number): boolean {
     const writer = this.#writers[state] ?? NONE;
     return writer !== NONE && this.#position.used[writer]! < this.#writes[state]!;
   }
 
-  /** Is an open operation, other than that of the lane, only legal in this state? */
+  /** Returns whether an open operation outside lane `except` is legal only in this state. */
   #isAwaited(state: number, except: number): boolean {
     const position = this.#position;
     const { classes, classOf } = this.#problem;

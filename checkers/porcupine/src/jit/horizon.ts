@@ -1,16 +1,16 @@
 /**
- * Looking ahead: which states will an operation still tell from others?
+ * Lookahead that determines which states a remaining operation can still distinguish.
  *
- * An observer of a state is an operation for which it makes a difference: a read of it, a cas from it,
- * a cas that failed because of it. States whose observers have all returned are *dead*. Any two dead
- * states allow the same futures: each operation still to come is legal in both or in none, and leads from
- * both to the same state or to dead ones again. So the search may take them for one.
+ * An *observer* of a state is an operation whose behavior depends on that state: a read of the state, a cas from the
+ * state, or a failed cas that expected the state. A state whose observers have all returned is *dead*. Any two dead
+ * states allow the same futures: each remaining operation is legal in both or in neither, and leads from both to the
+ * same state or to dead states. So the search may treat all dead states as one.
  *
- *     w(1) ok · w(2) ok · w(3) ok · r → 3      after w(2): was it w(1) or w(2) that came last? No matter.
+ *     w(1) ok · w(2) ok · w(3) ok · r → 3      after w(2), it is irrelevant whether w(1) or w(2) came last
  *
- * A state is also observed through what it can become. By an update: `a` is observed by a read of
- * `ab`, as an append of `b` may come between; hence the `lineage` of a model. By an attempt from 1 to 2,
- * which makes a read of 2 an observer of 1.
+ * A state is also observed through the states that it can become. With updates, a read of `ab` observes `a`, because an
+ * append of `b` may come in between. This is why models have a `lineage`. Likewise, an attempt from 1 to 2 makes a read
+ * of 2 an observer of 1.
  */
 import type { Budget } from '../budget.ts';
 import type { Classes } from './classes.ts';
@@ -25,21 +25,21 @@ const NO_PARENT = -1;
 export interface Observed {
   readonly count: number;
   readonly classOf: Int32Array;
-  /** Negative of unknown outcome. */
+  /** Negative for an operation of unknown outcome. */
   readonly laneOf: Int32Array;
   readonly calledAt: Int32Array;
   readonly returnedAt: Int32Array;
 }
 
 export class Horizon<S, I, O> {
-  /** By state: when the first observer is called, and when the last one returns. */
+  /** For each state, the first call and the last return among its observers. */
   readonly first: number[] = [];
   readonly last: number[] = [];
-  /** By state: when the last one that rejects it returns. */
+  /** For each state, the last return of an operation that rejects the state. */
   readonly lastReject: number[] = [];
-  /** Of all states. */
+  /** The maximum of `lastReject` over all states. */
   latestReject = NEVER;
-  /** Are there updates whose lineage is known? */
+  /** True if the history has updates and the model provides a lineage. */
   readonly updates: boolean;
   readonly #parent: number[] = [];
   #leaves: readonly number[] | undefined;
@@ -83,17 +83,17 @@ export class Horizon<S, I, O> {
     return this.lastReject[state] ?? NEVER;
   }
 
-  /** The state before the last update, -1 where there is none or it was not asked for. */
+  /** Returns the state before the last update, or -1 if there is none or the lineage was not computed. */
   parentOf(state: number): number {
     return this.#parent[state] ?? NO_PARENT;
   }
 
-  /** When the first is called and the last returns that observes any of these states; -1 if none does. */
+  /** Returns the first call and last return among observers of states matching `of`. `last` is -1 if there are none. */
   window(of: (state: S) => boolean): { first: number; last: number } {
     const window = { first: Infinity, last: NEVER };
     for (const state of this.#furthest()) {
       if (!of(this.#states.get(state))) continue;
-      // Who observes a state observes its lineage, so of these the last one says the most.
+      // An observer of a state also observes its lineage, so the earliest matching ancestor has the widest window.
       let earliest = state;
       for (let at = this.parentOf(state); at >= 0 && of(this.#states.get(at)); at = this.parentOf(at))
         earliest = at;
@@ -104,7 +104,7 @@ export class Horizon<S, I, O> {
     return window;
   }
 
-  /** The states that are observed and that are in no other observed state's lineage. */
+  /** Returns the observed states that are not in the lineage of another observed state. */
   #furthest(): readonly number[] {
     if (this.#leaves === undefined) {
       const hasChild = new Set(this.#parent);
@@ -119,7 +119,7 @@ export class Horizon<S, I, O> {
     this.#grow();
     if (this.#lineage && this.#parent[state] === undefined) this.#seed(state);
     for (let at = state; at !== NO_PARENT; at = this.#parent[at] ?? NO_PARENT) {
-      // Whatever observes a state observes its lineage: from where nothing is news, nothing further is.
+      // An observer of a state also observes its lineage. If this window needs no widening, no ancestor's does.
       if (this.firstOf(at) <= called && this.lastOf(at) >= returned) return;
       this.first[at] = Math.min(this.firstOf(at), called);
       this.last[at] = Math.max(this.lastOf(at), returned);
@@ -127,7 +127,7 @@ export class Horizon<S, I, O> {
     }
   }
 
-  /** Numbers the states of a lineage up to the first that was met before. */
+  /** Numbers the states of a lineage and links their parents, stopping at the first state seen before. */
   #seed(state: number): void {
     let child = NO_PARENT;
     for (const ancestor of this.#lineage!(this.#states.get(state))) {

@@ -1,6 +1,4 @@
-/**
- * The just-in-time search as an algorithm: compile, search, and tell the way that was found.
- */
+/** The `jit` algorithm: compiles the partition, runs the just-in-time search and builds the witness. */
 import { Linearized, type Algorithm, type Answer, type Progress, type Read } from '../algorithm.ts';
 import type { Budget } from '../budget.ts';
 import type { Given, Model } from '../model.ts';
@@ -9,7 +7,7 @@ import { compile, compileRead, isUnknown, operationsOf, type Compiled } from './
 import { Search } from './search.ts';
 import { linearize } from './witness.ts';
 
-/** `read` gives what was read of these operations before. */
+/** Creates the algorithm. `read` returns the numeric history, if the operations were already recorded as rows. */
 export function jit<S, I, O>(
   model: Model<S, I, O>,
   given: Given<I, O>,
@@ -62,14 +60,16 @@ class Jit<S, I, O> implements Algorithm {
     return { explained, longest, tries };
   }
 
-  /** Undefined where not all that matters is in numbers: of what appends it is not. */
+  /**
+   * Returns the numeric history, or undefined if it is unavailable or has appends, which rows do not fully describe.
+   */
   #history(): History<S, I, O> | undefined {
     const read = this.#read?.();
     return read && !('why' in read) && read.appends.size === 0 ? read : undefined;
   }
 }
 
-/** Under the first operation of unknown outcome of each class. */
+/** Converts try counts by class to counts by id, using the first operation of unknown outcome of each class. */
 function triesById<S, I, O>(compiled: Compiled<S, I, O>, tries: Float64Array): ReadonlyMap<number, number> {
   const { classOf } = compiled;
   const first = new Map<number, number>();
@@ -80,10 +80,10 @@ function triesById<S, I, O>(compiled: Compiled<S, I, O>, tries: Float64Array): R
   return new Map([...first].map(([of, id]) => [id, tries[of]!]));
 }
 
-/** In what was given, in the order of the linearization. */
+/** Returns the indices in `given` of the operations, in linearization order. */
 function positionsOf<S, I, O>(compiled: Compiled<S, I, O>, choices: Int32Array): Int32Array {
   const { order } = linearize(compiled, choices);
-  // In place; `Int32Array.from` takes as long as the search.
+  // Map in place, because `Int32Array.from` takes as long as the search.
   for (let i = 0; i < order.length; i++) order[i] = compiled.positions[order[i]!]!;
   return order;
 }

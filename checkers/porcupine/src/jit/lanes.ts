@@ -1,10 +1,10 @@
-/** Sets of lanes: a bit for each, 32 in a word. */
+/** Bit sets of lanes, with 32 lanes per word. */
 
 export function has(lanes: Int32Array, lane: number): boolean {
   return (lanes[lane >> 5]! & (1 << (lane & 31))) !== 0;
 }
 
-/** The lowest lane of a word's part of a set. */
+/** Returns the lowest lane in `lanes`, which is word number `word` of a set. */
 export function lowest(word: number, lanes: number): number {
   return word * 32 + 31 - Math.clz32(lanes & -lanes);
 }

@@ -1,18 +1,18 @@
 /**
- * Operations in order of their calls, and their calls and returns as one row of events.
+ * Sorts operations by call and merges their calls and returns into one sequence of events.
  *
- * They are read once; from then on there are only columns of numbers, by position in the order of calls.
+ * Operations are read once. After that, only numeric columns are used, indexed by position in call order.
  */
 import type { Observed } from './horizon.ts';
 import { sortByTime } from '../by-time.ts';
 
-/** The position of a return that never comes. */
+/** The return position of an operation that never returns. */
 export const NEVER_RETURNS = 2 ** 31 - 1;
 
 const NO_LANE = -1;
 
 export interface Columns {
-  /** Where the operation is in what was given. */
+  /** The index of each operation in the input. */
   readonly positions: Int32Array;
   readonly classOf: Int32Array;
   readonly call: Float64Array;
@@ -26,7 +26,7 @@ export interface Layout extends Observed {
   readonly lanes: number;
 }
 
-/** Of these columns, in any order; a negative class is that of what is to be left out. */
+/** Sorts the columns by call, dropping operations with a negative class. */
 export function inOrderOfCalls(columns: Columns): Columns {
   const { positions, classOf, call } = columns;
   const order = new Int32Array(positions.length);
@@ -45,7 +45,7 @@ export function inOrderOfCalls(columns: Columns): Columns {
   return chosen(columns, places);
 }
 
-/** Those at these places only, in this order. */
+/** Returns the rows at `places`, in that order. */
 export function chosen(from: Columns, places: Int32Array): Columns {
   const columns = columnsFor(places.length);
   const { positions, classOf, call, return: end } = columns;
@@ -59,7 +59,7 @@ export function chosen(from: Columns, places: Int32Array): Columns {
   return columns;
 }
 
-/** Room for so many operations. */
+/** Allocates columns for `count` operations. */
 export function columnsFor(count: number): Columns {
   return {
     positions: new Int32Array(count),
@@ -82,7 +82,7 @@ export function layOut({ classOf, call, return: end }: Columns): Layout {
   let called = 0;
   let returned = 0;
   for (let e = 0; e < events.length; e++) {
-    // Intervals are closed: of a call and a return at the same time, the call comes first.
+    // Intervals are closed: at equal times, a call comes before a return.
     if (called < count && (returned === returns.length || call[called]! <= end[returns[returned]!]!)) {
       events[e] = called * 2;
       calledAt[called] = e;

@@ -1,26 +1,25 @@
 /**
- * The configurations that were visited, and the question whether one of them can do all that another
- * can.
+ * The set of visited configurations, with a test for whether one of them covers (can do everything of) a new one.
  *
- * A configuration at event `e` is (state, D, K, spent). D are the open known operations that are
- * linearized. K, disjoint from D, are those that may count as linearized or as still to come, each as
- * one likes: the configuration stands for all of these cases at once. So A covers B when every case of
- * B is one of A (for each operation: K in A, or D in both, or neither in both) and A spent no more.
- * Operations that change nothing are better done than not: A may have done more of them.
+ * A configuration at event `e` is (state, D, K, spent). D is the set of open known operations that are linearized. K,
+ * disjoint from D, is the set of operations that may each independently count as linearized or pending, so one
+ * configuration represents all those cases. A covers B if every case of B is a case of A (each operation is in A's K,
+ * in both D sets, or in neither D nor K of both) and A spent no more than B. For a read-only operation, done is better
+ * than pending, so A may have done more of those.
  *
- * Found by hash of (e, state), compared exactly.
+ * Entries are located by the hash of (e, state) and compared exactly.
  */
 import type { SpentTable } from './spent.ts';
 
 const HEAD = 4;
-/** Comparisons a look-up may make. Giving up earlier costs repeated work, never a wrong verdict. */
+/** Maximum comparisons per lookup. Giving up early causes repeated work, never a wrong verdict. */
 const MOST_COMPARED = 4096;
 
 export class Memo {
   readonly #words: number;
   readonly #size: number;
   readonly #spent: SpentTable;
-  /** Each entry: e, state, spent, next entry of the same hash; D; K. */
+  /** Entry layout: e, state, spent, offset of the next entry in the bucket, then the words of D and of K. */
   #entries: Int32Array;
   #heads = new Int32Array(1 << 10).fill(-1);
   #end = 0;
@@ -41,7 +40,10 @@ export class Memo {
     return this.#entries.byteLength + this.#heads.byteLength;
   }
 
-  /** Is there one that covers this? If not, this one is added. `pure`: the lanes of operations that change nothing. */
+  /**
+   * Returns whether a visited configuration covers the given configuration, and adds the given one if not. `pure` holds
+   * the lanes of read-only operations.
+   */
   covers(
     e: number,
     state: number,
@@ -86,7 +88,7 @@ export class Memo {
     this.#entries[at + 1] = state;
     this.#entries[at + 2] = spent;
     this.#entries[at + 3] = this.#heads[head]!;
-    // One or two words: calling `set` takes longer.
+    // For one or two words, a loop is faster than `set`.
     for (let w = 0, to = at + HEAD; w < this.#words; w++, to++) {
       this.#entries[to] = done[w]!;
       this.#entries[to + this.#words] = either[w]!;

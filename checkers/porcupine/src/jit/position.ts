@@ -1,20 +1,19 @@
 /**
- * Where the search stands: an event, and a configuration just before it.
+ * The current position of the search: an event, and a configuration just before that event.
  *
- * A configuration is a state, what is linearized of the open known operations (`done`), what may count
- * as linearized or not as one likes (`either`), and what is spent of the unknown ones. It stands for
- * all concrete configurations that one gets by deciding about `either`, and moves so that this stays
- * exact:
+ * A configuration consists of a state, the open known operations that are linearized (`done`), those that may count as
+ * either linearized or pending (`either`), and the operations of unknown outcome used so far (`spent`). It represents
+ * all concrete configurations obtained by resolving `either`. These rules keep that representation exact:
  *
- *  - An operation that changes nothing in the present state may have run here, or not: `either`.
- *  - A write hides whatever ran just before it. So when one is linearized, every open operation that is
- *    legal in any state may have run before it, or not: `either`.
+ * - An operation that leaves the current state unchanged may or may not have run here, so it joins `either`.
+ * - A write hides whatever ran just before it. So when a write is linearized, every open operation that is legal in any
+ *   state may or may not have run before it, and joins `either`.
  *
- *        w(1) |------------|
- *        w(2)    |------|         after w(2) the state is 2, and w(1) may be done or still come
+ *       w(1) |------------|
+ *       w(2)    |------|         after w(2) the state is 2, and w(1) may be done or pending
  *
- *  - An operation that never changes anything is linearized as soon as it is legal: an order that does it
- *    later could have done it here, with the same states. So it is simply `done`.
+ * - A read-only operation is linearized as soon as it is legal. Any order that runs it later could run it here with the
+ *   same states, so it joins `done`.
  */
 import { NO_STATE } from './classes.ts';
 import { ATTEMPT, CAS, OPAQUE, UPDATE, WRITE } from '../kinds.ts';
@@ -22,11 +21,11 @@ import type { Problem } from './compile.ts';
 import { NOTHING_SPENT, SpentTable } from './spent.ts';
 import { lowest } from './lanes.ts';
 
-/** The deadline's operation counts as linearized before. */
+/** Choice: the returning operation counts as already linearized. */
 export const PASS = 0;
-/** The deadline's operation is linearized now. */
+/** Choice: the returning operation is linearized now. */
 export const TAKE = 1;
-/** LANE + lane: another open operation is linearized first; LANE + lanes + class: an unknown one is. */
+/** Choice LANE + lane linearizes another open operation first, and LANE + lanes + class one of unknown outcome. */
 export const LANE = 2;
 
 export class Position {
@@ -36,13 +35,13 @@ export class Position {
   readonly words: number;
   readonly done: Int32Array;
   readonly either: Int32Array;
-  /** Lanes of open operations that never change anything, that are legal everywhere, and of the others. */
+  /** Lanes of the open operations that are read-only (`pure`), always legal (`total`), or neither (`partial`). */
   readonly pure: Int32Array;
   readonly total: Int32Array;
   readonly partial: Int32Array;
-  /** By lane: the open operation. */
+  /** The open operation in each lane. */
   readonly occupant: Int32Array;
-  /** By class: how many of unknown outcome were called, and of those, how many are spent, as `spent` says. */
+  /** For each class, how many operations of unknown outcome were called, and how many of those are in `spent`. */
   readonly called: Int32Array;
   readonly used: Int32Array;
   readonly spentTable = new SpentTable();
@@ -62,12 +61,12 @@ export class Position {
     this.used = new Int32Array(problem.classes.size);
   }
 
-  /** The operation whose deadline is at this event. */
+  /** The operation that returns at the current event. */
   get deadline(): number {
     return this.problem.events[this.event]! >> 1;
   }
 
-  /** Goes on to the next return of an operation that is not linearized. False at the end of the history. */
+  /** Advances to the next return of an operation that is not linearized. Returns false at the end of the history. */
   advance(): boolean {
     const { events, classOf, laneOf } = this.problem;
     for (; this.event < events.length; this.event++) {
@@ -95,8 +94,8 @@ export class Position {
       if (choice === TAKE) this.#linearize(classOf[operation]!, -1);
       return;
     }
-    // What comes before the deadline's operation says that this one is not linearized yet; and it will
-    // be the last of this batch, as whatever comes after it can wait.
+    // Linearizing another operation first implies that the returning operation is not yet linearized. The returning
+    // operation will end this batch, since anything after it can wait.
     const word = lane >> 5;
     this.either[word] = this.either[word]! & ~(1 << (lane & 31));
     if (choice < LANE + lanes) {
@@ -121,13 +120,13 @@ export class Position {
     return classes.peek(this.state, choice - LANE - lanes);
   }
 
-  /** What the choice has spent is there again; all else of the configuration is up to the caller. */
+  /** Undoes the choice's change to `used`. The caller restores the rest of the configuration. */
   takeBack(choice: number): void {
     const of = choice - LANE - this.problem.lanes;
     if (of >= 0) this.used[of]!--;
   }
 
-  /** Back to an earlier event; the configuration there is up to the caller. */
+  /** Rewinds to an earlier event. The caller restores the configuration. */
   rewind(event: number): void {
     const { events, classOf, laneOf } = this.problem;
     while (this.event > event) {
@@ -166,7 +165,7 @@ export class Position {
     }
   }
 
-  /** What the operation of the lowest of these lanes leads to. */
+  /** Returns the result of applying the operation in the lowest of `lanes` to the current state. */
   #here(word: number, lanes: number): number {
     const lane = lowest(word, lanes);
     const { classes, classOf } = this.problem;

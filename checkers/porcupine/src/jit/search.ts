@@ -1,15 +1,14 @@
 /**
- * The search: depth first through the configurations of a partition, from deadline to deadline.
+ * Depth-first search through the configurations of a partition, from one deadline to the next.
  *
- * At each return of an operation that is not linearized, `Branches` says what may come next; the search
- * takes the first and remembers the rest. A configuration that can do no more than one that was visited
- * is not entered again (`Memo`). Together with what `Position` and `Branches` argue, that makes the
- * search complete: it gives up only when no linearization exists. Steps only lead on in time or
- * linearize one more of finitely many operations, so it ends.
+ * At each return of an operation that is not linearized, `Branches` lists the choices. The search takes the first and
+ * saves the rest. A configuration that is covered by a visited configuration is skipped (`Memo`). Together with the
+ * arguments in `Position` and `Branches`, this makes the search complete: it fails only if no linearization exists. The
+ * search terminates, because each step advances in time or linearizes one more of finitely many operations.
  *
- * An entry of the memo may still be on the way when it covers another configuration. That is sound: if
- * the covered one had a run to the end, the covering one has a run of no more steps, and the shortest
- * such run never leads through the covered one again.
+ * A memo entry may cover another configuration while still on the current path. That is sound: if the covered
+ * configuration has a run to the end, the covering configuration has a run that is no longer, and its shortest such run
+ * never passes through the covered configuration.
  */
 import type { Budget } from '../budget.ts';
 import { Branches } from './branches.ts';
@@ -17,12 +16,12 @@ import type { Problem } from './compile.ts';
 import { Memo } from './memo.ts';
 import { LANE, Position } from './position.ts';
 
-/** The state of all dead states in the memo. */
+/** The state number that represents all dead states in the memo. */
 const DEAD = -1;
 const FRAME = 5;
 const SAMPLES = 64;
 
-/** A way that ended: the choices that led there, one for each time `Position.apply` was called. */
+/** A path of the search: one choice for each call of `Position.apply`. */
 export type Choices = Int32Array;
 
 export class Search {
@@ -34,20 +33,20 @@ export class Search {
   readonly #choices = new Stack();
   /** Choices not yet tried, by frame. */
   readonly #pending = new Stack();
-  /** Each frame: event, state, spent, length of #choices, start in #pending; then D and K. */
+  /** Frame layout: event, state, spent, length of #choices, start in #pending, then `done` and `either`. */
   readonly #frames = new Stack();
   readonly #frameSize: number;
-  /** The deadline that no configuration has passed so far. */
+  /** The furthest deadline reached by a dead-end path. */
   #furthest = -1;
-  /** A way that ended there, and how much of it the present way has in common with it. */
+  /** A path that ended at `#furthest`, and the number of choices that the current path shares with it. */
   #longest = new Stack();
   #common = 0;
-  /** When asked for: ways to configurations that stood there. */
+  /** If true, the search collects paths to the configurations at the furthest deadline. */
   readonly #sampling: boolean;
   #sampled = -1;
   #samples: Choices[] = [];
   #moreSamples = false;
-  /** By class: how often one of unknown outcome was linearized. */
+  /** For each class, the number of times an operation of unknown outcome was linearized. */
   readonly tries: Float64Array;
 
   constructor(problem: Problem, budget: Budget, sampling = false) {
@@ -61,27 +60,27 @@ export class Search {
     this.tries = new Float64Array(problem.classes.size);
   }
 
-  /** The events before this one are explained; when the search has failed, the one at it can't be. */
+  /** The furthest event reached. Earlier events are explained. After a failed search, this event is unexplainable. */
   get furthest(): number {
     return Math.max(this.#furthest, this.#position.event);
   }
 
-  /** A way to `furthest`. */
+  /** A path to `furthest`. */
   get longest(): Choices {
     return this.#position.event > this.#furthest ? this.#choices.copy() : this.#longest.copy();
   }
 
-  /** Ways to configurations at `furthest`, from some number on not all of them. */
+  /** Up to `SAMPLES` paths to configurations at `furthest`. `more` is true if there were more paths. */
   get samples(): { readonly ways: readonly Choices[]; readonly more: boolean } {
     return { ways: this.#samples, more: this.#moreSamples };
   }
 
-  /** The choices of the present way; after success, of the linearization. */
+  /** The choices of the current path. After success, they describe the linearization. */
   get choices(): Choices {
     return this.#choices.copy();
   }
 
-  /** Is there a linearization? Throws `OutOfBudget`. */
+  /** Returns whether a linearization exists. Throws `OutOfBudget`. */
   run(): boolean {
     const position = this.#position;
     const branches = this.#branches;
@@ -127,7 +126,7 @@ export class Search {
     if ((this.#memo.count & 1023) === 0) this.#budget.hold(this.#bytes());
   }
 
-  /** To the last choice not yet tried. False when there is none. */
+  /** Backtracks to the most recent untried choice and applies it. Returns false if there is none. */
   #back(): boolean {
     this.#end();
     if (this.#frames.length === 0) return false;
@@ -150,7 +149,7 @@ export class Search {
     return true;
   }
 
-  /** No configuration is left on the present way. */
+  /** Records the current dead-end path if it got further than all earlier paths. */
   #end(): void {
     const { event } = this.#position;
     if (event > this.#furthest) {
@@ -209,7 +208,7 @@ class Stack {
     return this.items[--this.length]!;
   }
 
-  /** Becomes like `other`, with which it has the first `common` items in common. */
+  /** Copies `other` into this stack, skipping the first `common` items, which are already equal. */
   follow(other: Stack, common: number): void {
     this.length = common;
     this.append(other.items.subarray(common, other.length));

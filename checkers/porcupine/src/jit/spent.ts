@@ -1,29 +1,29 @@
 /**
- * How many operations of unknown outcome a configuration has spent, by class; each such multiset has a
- * number. They have no deadline, so of two configurations that are otherwise the same, the one that
- * spent less of each can do whatever the other can: `within` is that order.
+ * Interned multisets that count, by class, the operations of unknown outcome that a configuration has spent. Those
+ * operations have no deadline, so of two otherwise equal configurations, the one that spent no more of each class can
+ * do anything the other can. `within` tests that order.
  *
- * All multisets lie in one array, one behind the other: there may be a hundred thousand, and as objects of
- * their own they would all have to be collected. A hash finds them, an exact comparison decides.
+ * All multisets are stored consecutively in one array, because a hundred thousand separate objects would burden the
+ * garbage collector. They are located by hash and compared exactly.
  */
 import { spread } from '../models/hash.ts';
 import { NO_ENTRY, Pairs } from '../pairs.ts';
 
 export const NOTHING_SPENT = 0;
 
-/** Of each multiset: where it ends, how much it is in all, and its hash. It begins where the last one ends. */
+/** Header of each multiset: end offset, total count and hash. A multiset starts at the end of the previous one. */
 const HEAD = 3;
 const TOTAL = 1;
 const HASH = 2;
 
 export class SpentTable {
-  /** Of each multiset: class, count, class, count, …; classes ascending. */
+  /** Each multiset as (class, count) pairs, in ascending class order. */
   #items = new Int32Array(1 << 8);
   #heads = new Int32Array(HEAD << 5);
   #size = 1;
-  /** By hash. Nothing leads to the empty multiset, so its number stands for none. */
+  /** Hash table of multiset numbers. The empty multiset is never looked up, so its number marks an empty slot. */
   #numbers = new Int32Array(1 << 6);
-  /** From a multiset and a class to the multiset with one more of it. */
+  /** Cache for `spend`, keyed by (multiset, class). */
   readonly #steps = new Pairs();
 
   get bytes(): number {
@@ -31,7 +31,7 @@ export class SpentTable {
     return byteLength + this.#heads.byteLength + this.#numbers.byteLength + this.#steps.bytes;
   }
 
-  /** The number of the multiset with one more of the class. */
+  /** Returns the number of multiset `id` with one more operation of class `of`. */
   spend(id: number, of: number): number {
     const known = this.#steps.get(id, of);
     if (known !== NO_ENTRY) return known;
@@ -40,10 +40,10 @@ export class SpentTable {
     return next;
   }
 
-  /** Did `less` spend no more of anything than `more`? */
+  /** Returns whether `less` is a sub-multiset of `more`. */
   within(less: number, more: number): boolean {
     if (less === more || less === NOTHING_SPENT) return true;
-    // With as much in all it would be the same one.
+    // A sub-multiset with the same total would be the same multiset.
     if (this.#heads[HEAD * less + TOTAL]! >= this.#heads[HEAD * more + TOTAL]!) return false;
     const items = this.#items;
     const end = this.#end(less);
@@ -80,7 +80,7 @@ export class SpentTable {
     return number;
   }
 
-  /** Writes the multiset with one more of the class behind all others; gives where it ends. */
+  /** Writes multiset `id` plus one operation of class `of` after all stored multisets. Returns the end offset. */
   #write(start: number, id: number, of: number): number {
     let from = this.#end(id - 1);
     const fromEnd = this.#end(id);
@@ -126,7 +126,7 @@ function doubled(items: Int32Array): Int32Array<ArrayBuffer> {
   return larger;
 }
 
-/** What one of the class adds to the hash of a multiset. */
+/** Returns the contribution of one operation of the class to a multiset's hash. */
 function mixed(of: number): number {
   const half = Math.imul(of + 1, 0x9e3779b1);
   return Math.imul(half ^ (half >>> 15), 0x2c1b3c6d);

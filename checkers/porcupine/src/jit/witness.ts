@@ -1,9 +1,8 @@
 /**
- * From the search's choices to a linearization: the way is walked once more, this time with a list in
- * which each operation gets its place.
+ * Converts the search's choices to a linearization by replaying them and inserting each operation into a linked list.
  *
- * An operation that counted as done is put where it came to count so: right behind what led to a state
- * that it does not change, or right before the write that hides it.
+ * An operation that counted as done is inserted at the point that justified it: right after the operation that led to a
+ * state that it does not change, or right before the write that hides it.
  */
 import { NO_STATE } from './classes.ts';
 import { ATTEMPT, NOOP, PURE, READ, REJECT, UPDATE, WRITE } from '../kinds.ts';
@@ -13,36 +12,36 @@ import type { Choices } from './search.ts';
 import { has, lowest } from './lanes.ts';
 
 export interface Way {
-  /** Operations by position, in the order of their linearization. */
+  /** Positions of the operations, in linearization order. */
   readonly order: Int32Array;
-  /** The state that they lead to. */
+  /** The state after the last operation. */
   readonly state: number;
 }
 
-/** As far as the choices lead. */
+/** Replays `choices`. The result covers only as much of the history as the choices do. */
 export function linearize(problem: Problem, choices: Choices): Way {
   return new Walk(problem).follow(choices);
 }
 
 const NONE = -1;
-/** The place before all operations; that of an operation is its number + 1. */
+/** The list's head node. The node of an operation is its number + 1. */
 const HEAD = 0;
 
 class Walk {
   readonly #problem: Problem;
   #state: number;
-  /** By place: the list. */
+  /** The doubly linked list, indexed by node. */
   readonly #next: Int32Array;
   readonly #previous: Int32Array;
   #tail = HEAD;
   #placed = 0;
-  /** Lanes of known operations that are called and not linearized for certain. */
+  /** Lanes of known operations that were called and are not definitely linearized. */
   readonly #open: Int32Array;
   readonly #byLane: Int32Array;
-  /** By lane: the place behind which an open operation may have run, or before which, or NONE. */
+  /** For each lane, the node after which (or before which) the open operation may have run, or `NONE`. */
   readonly #behind: Int32Array;
   readonly #before: Int32Array;
-  /** By class: the last one of unknown outcome that was called and not used; by operation: the one before. */
+  /** Stacks of called, unused operations of unknown outcome: the top per class, and the entry below each operation. */
   readonly #unused: Int32Array;
   readonly #unusedBefore: Int32Array;
 
@@ -139,7 +138,9 @@ class Walk {
     }
   }
 
-  /** What the present state means to an open operation. */
+  /**
+   * Updates an open operation for the current state: places it if read-only and legal, or notes that it may have run.
+   */
   #settle(lane: number): void {
     const { classes, classOf } = this.#problem;
     const operation = this.#byLane[lane]!;

@@ -1,16 +1,16 @@
 /**
- * Several registers, read and written together, in one step. They are one object: there are no
- * partitions. Ops come in the shapes of Jepsen:
+ * Several registers that are read and written atomically. They form one object, so there are no partitions. Operations
+ * use Jepsen's formats:
  *
- *     txn    [['read', 'x', null], ['write', 'y', 2]]   → the same, with what was read filled in
+ *     txn    [['read', 'x', null], ['write', 'y', 2]]   → the same, with the read values filled in
  *     read   { x: null, y: null } or ['x', 'y']         → { x: 1, y: 2 }
  *     write  { x: 1, y: 2 }
  *
- * and `read` and `write` take the steps of a `txn` as well, or a `key` and what a register takes.
- * `r` and `w` are short for the two. A transaction reads what it wrote itself before.
+ * `read` and `write` also accept the steps of a `txn`, or a `key` with the arguments of a single register. In steps,
+ * `r` and `w` abbreviate `read` and `write`. A transaction sees its own earlier writes.
  *
- * A register holds null until written, and a read of null saw that. With `nullReads: 'unknown'` it says
- * nothing, as in Knossos, whose histories can't tell the one from the other.
+ * A register holds null until written, and a read of null observes that. With `nullReads: 'unknown'`, a read of null
+ * observes nothing, as in Knossos, whose histories cannot distinguish null from an unknown result.
  */
 import { ILLEGAL, type Model } from '../model.ts';
 import { describeStep, type Answer } from './observe.ts';

@@ -1,21 +1,21 @@
 /**
- * What an operation does, as far as is known at the moment. It changes once, when the operation returns:
- * until then a read may answer anything and so says nothing, and a compare-and-set is an attempt.
+ * The effect of an operation, as far as currently known. The action changes once, when the operation returns. Until
+ * then, a read may return anything and imposes no constraint, and a compare-and-set is an attempt.
  */
 import { ATTEMPT, CAS, OPAQUE, PURE, READ, REJECT, UPDATE, WRITE } from '../kinds.ts';
 import { ILLEGAL, type Model } from '../model.ts';
 import type { State, StatePool } from './state-pool.ts';
 
 export class Action<S> {
-  /** Kinds up to and with PURE never change the state. */
+  /** Kinds up to and including `PURE` never change the state. */
   readonly kind: number;
-  /** The state that is read or rejected, or that a cas or an attempt leads from. */
+  /** The state that is read or rejected, or the source state of a cas or attempt. */
   readonly from: State<S> | undefined;
   /** The state that a write, a cas or an attempt leads to. */
   readonly to: State<S> | undefined;
-  /** Of an update: may it have had a part in the making of this state? */
+  /** For updates: returns whether the update may have contributed to a state. */
   readonly shows: ((state: S) => boolean) | undefined;
-  /** Of an update, and of what only `step` knows. */
+  /** Computes the next state, for updates and for operations with no declared effect. */
   readonly #step: ((state: State<S>) => State<S> | undefined) | undefined;
 
   constructor(
@@ -36,12 +36,12 @@ export class Action<S> {
     return this.kind <= PURE;
   }
 
-  /** Legal in any state, as far as is known. */
+  /** True if the action is known to be legal in every state. */
   get isTotal(): boolean {
     return this.kind === WRITE || this.kind === ATTEMPT || this.kind === UPDATE;
   }
 
-  /** The state that it leads to, or undefined where it is not legal. */
+  /** Returns the next state, or undefined if the action is illegal in `state`. */
   result(state: State<S>): State<S> | undefined {
     switch (this.kind) {
       case READ:
@@ -61,8 +61,8 @@ export class Action<S> {
 }
 
 /**
- * What an operation does that answered `output`, or that did not return so far. Undefined where that
- * says nothing: it is legal anywhere and changes nothing, or never changes anything and may never run.
+ * Returns the action of an operation, which is still open if `returned` is undefined. Returns undefined if the
+ * operation imposes no constraint: it is always legal and changes nothing, or it is read-only and may never run.
  */
 export function actionOf<S, I, O>(
   model: Model<S, I, O>,
@@ -87,7 +87,7 @@ export function actionOf<S, I, O>(
       return new Action(WRITE, undefined, states.intern(effect.state));
     case 'cas':
     case 'attempt': {
-      // What may never run can just as well run without an effect.
+      // A cas that may never run is equivalent to an attempt, which may run without effect.
       const kind = effect.kind === 'cas' && returned ? CAS : ATTEMPT;
       return new Action(kind, states.intern(effect.from), states.intern(effect.to));
     }

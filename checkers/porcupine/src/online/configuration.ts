@@ -1,32 +1,32 @@
 /**
- * What the object may be at one moment of a history: its state, which of the open operations took
- * effect already, and which of those of unknown outcome.
+ * A configuration is one possible situation at a point in the history: the object's state, the open operations that
+ * already took effect, and the operations of unknown outcome that took effect.
  *
- * As in `jit/position.ts`, one configuration stands for several: an operation marked `EITHER` may count
- * as done or as still to come, because it could have run where it made no difference.
+ * As in `jit/position.ts`, one configuration represents several. An operation marked `EITHER` may count as done or as
+ * pending, because it could have run at a point where it made no difference.
  */
 import type { State } from './state-pool.ts';
 import type { UnknownClass } from './unknown.ts';
 
-/** Of an open operation, by its lane. */
+/** Marks of an open operation, stored by lane. */
 export const PENDING = 0;
 export const DONE = 1;
 export const EITHER = 2;
 
-/** A state that was gone through, and since which event. Newest first. */
+/** A state that a configuration passed through and the event at which it was entered. Linked newest first. */
 export interface Visit<S> {
   readonly state: State<S>;
   readonly at: number;
   previous: Visit<S> | undefined;
 }
 
-/** Never changed once it is made: the configurations of several moments share them. */
+/** Immutable, because configurations are shared between points in time. */
 export class Configuration<S> {
   readonly lanes: readonly number[];
-  /** In order of classes; one twice that is spent twice. */
+  /** The spent operations of unknown outcome, sorted by class. A class appears once per spent operation. */
   readonly spent: readonly UnknownClass<S>[];
   readonly path: Visit<S>;
-  /** Its state will not be observed: see `Outlook`. */
+  /** True if the state will not be observed again. See `Outlook`. */
   readonly isDead: boolean;
 
   constructor(lanes: readonly number[], spent: readonly UnknownClass<S>[], path: Visit<S>, isDead = false) {
@@ -51,7 +51,7 @@ export class Configuration<S> {
     return isDead === this.isDead ? this : new Configuration(this.lanes, this.spent, this.path, isDead);
   }
 
-  /** Did it go through such a state at or after the given event? */
+  /** Returns whether the configuration was in a state matching `test` at or after event `since`. */
   visited(since: number, test: (state: State<S>) => boolean): boolean {
     for (let visit: Visit<S> | undefined = this.path; visit; visit = visit.previous) {
       if (test(visit.state)) return true;
@@ -61,7 +61,7 @@ export class Configuration<S> {
   }
 }
 
-/** A copy with so many lanes at least. */
+/** Returns a copy of `lanes`, padded with `PENDING` to at least `length`. */
 export function padded(lanes: readonly number[], length: number): number[] {
   const copy = lanes.slice();
   while (copy.length < length) copy.push(PENDING);
@@ -82,7 +82,7 @@ export function countOf<S>(spent: readonly UnknownClass<S>[], one: UnknownClass<
   return count;
 }
 
-/** Is nothing spent in `less` that is not spent in `more`, but for one of `extra`? */
+/** Returns whether `less`, plus one `extra` if given, is a sub-multiset of `more`. */
 export function spendsNoMore<S>(
   less: readonly UnknownClass<S>[],
   more: readonly UnknownClass<S>[],

@@ -1,13 +1,12 @@
 /**
- * Which operations of unknown outcome make a key hard: those that some configurations depend on, and
- * others don't.
+ * Finds the operations of unknown outcome that make a key expensive: those spent in some but not all configurations.
  */
 import type { Configuration } from './configuration.ts';
 import type { UnknownClass } from './unknown.ts';
 
 const MOST = 5;
 
-/** Ids, the worst first. */
+/** Returns the ids, most expensive first. */
 export function costly<S>(configurations: readonly Configuration<S>[]): readonly number[] {
   const counts = new Map<UnknownClass<S>, number>();
   for (const { spent } of configurations)

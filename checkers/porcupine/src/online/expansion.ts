@@ -1,22 +1,20 @@
 /**
- * From a configuration, just before the return of an operation that is not done, to all that it may be
- * just after.
+ * Expands a configuration just before the return of a pending operation into all configurations just after that return.
  *
- * Operations are linearized just in time (Lowe, "Testing for linearizability", 2017): only when one
- * returns, it the last of its batch; what would come after it can wait. Within a batch:
+ * Operations are linearized just in time (Lowe, "Testing for linearizability", 2017): only at a return, in a batch that
+ * ends with the returning operation. Anything that would follow that operation can wait. Within a batch:
  *
- *  - What never changes anything is done as soon as it is legal; what changes nothing here may have run
- *    here (`EITHER`).
- *  - A write hides whatever may run just before it: every open operation that is legal in any state may
- *    have done so. So a write, update or attempt that another write follows before an operation observes
- *    the difference need not be tried: it hides, or, of unknown outcome, is left out.
- *  - That leaves what leads to a state that an open operation waits for: the one that a read saw, the
- *    origin of a cas, that of an attempt that leads to such a state; and, where there are updates, the
- *    states that such a one may have grown from (`Model.lineage`). Where the returning operation itself
- *    depends on the state in other ways (a reject, an update), or only `step` knows what is going on,
- *    anything is tried.
+ * - A read-only operation is done as soon as it is legal. An operation that leaves the current state unchanged may have
+ *   run here (`EITHER`).
+ * - A write hides whatever ran just before it, which may be any open operation that is legal in every state. So a
+ *   write, update or attempt that is overwritten before any operation observes it need not be tried: it hides or, if
+ *   its outcome is unknown, is omitted.
+ * - The remaining candidates lead to a state that an open operation waits for: the state that a read returned, the
+ *   source of a cas, or the source of an attempt that leads to such a state. With updates, the ancestors of those
+ *   states count too (`Model.lineage`). Every candidate is tried if the returning operation depends on the state in
+ *   another way (a reject, an update), or if an operation has no declared effect.
  *
- * There is no looking ahead: of what is open and did not return so far, nothing is expected.
+ * There is no lookahead: nothing is assumed about operations that have not returned yet.
  */
 import { ATTEMPT, CAS, OPAQUE, PURE, READ, REJECT, UPDATE, WRITE } from '../kinds.ts';
 import type { Model } from '../model.ts';
@@ -27,10 +25,10 @@ import type { OnlineOperation } from './operation.ts';
 import type { State, StatePool } from './state-pool.ts';
 import type { UnknownClass, UnknownOperations } from './unknown.ts';
 
-/** Takes a configuration; true when no more are needed. */
+/** Callback that receives a configuration and returns true to stop the expansion. */
 export type Take<S> = (configuration: Configuration<S>) => boolean;
 
-/** As a power of two: comparing so many configurations counts as a step. */
+/** Comparing 2 ** COMPARED_PER_STEP configurations counts as one step. */
 export const COMPARED_PER_STEP = 4;
 
 export class Expansion<S, I> {
@@ -44,7 +42,9 @@ export class Expansion<S, I> {
   #take!: Take<S>;
   #entered: Configuration<S>[] = [];
   #left = 0;
-  /** The states that operations wait for in the configuration at hand; with `#any`, any other may help as well. */
+  /**
+   * The states that operations wait for in the current configuration. If `#any` is set, any other state may help too.
+   */
   #wanted = new Set<State<S>>();
   #origins: ReadonlySet<unknown> | undefined;
   #any = false;
@@ -63,9 +63,9 @@ export class Expansion<S, I> {
   }
 
   /**
-   * Gives `take` what may follow, best guesses first; some of it may be covered by other. `steps` is how
-   * many configurations may be entered; false when that was too few. Unless it has to be `exact`, some
-   * of what takes an effort to find is left out.
+   * Calls `take` with each successor of `from`, most promising first. Some successors may cover others. `steps` limits
+   * the number of configurations entered. Returns false if that limit was exceeded. Unless `exact` is set, some
+   * successors that are expensive to find are skipped.
    */
   run(
     from: Configuration<S>,
@@ -84,12 +84,12 @@ export class Expansion<S, I> {
     return this.#left >= 0;
   }
 
-  /** How many steps are left over. */
+  /** Number of unused steps. */
   get left(): number {
     return Math.max(0, this.#left);
   }
 
-  /** True when no more is needed. */
+  /** Explores a configuration. Returns true if the expansion should stop. */
   #enter(from: Configuration<S>): boolean {
     const { lane, action } = this.#deadline;
     const mark = from.lanes[lane] ?? PENDING;
@@ -108,7 +108,7 @@ export class Expansion<S, I> {
     this.#left -= 1 + (this.#entered.length >> COMPARED_PER_STEP);
     if (this.#left < 0) return true;
     this.#entered.push(from);
-    // What is tried next says that the deadline's operation is not done yet.
+    // Linearizing another operation first implies that the returning operation is not done yet.
     const before = mark === EITHER ? from.withLane(lane, PENDING) : from;
     return this.#candidates(before).some((candidate) => this.#enter(candidate));
   }
@@ -124,7 +124,7 @@ export class Expansion<S, I> {
     });
     for (const one of this.#unknownCandidates()) {
       if (found.length > this.#left) {
-        // An exact expansion has failed.
+        // Skipping candidates makes an exact expansion incomplete.
         if (this.#exact) this.#left = -1;
         break;
       }
@@ -160,7 +160,7 @@ export class Expansion<S, I> {
   }
 
   #helps(from: Configuration<S>, { kind }: Action<S>, next: State<S>, lane: number): boolean {
-    // What leads back to the same state is marked already, but for what a write hides.
+    // An operation that keeps the state is already marked `EITHER`, so it helps only as a write that hides others.
     if (next === from.state && (kind !== WRITE || !this.#wouldHide(from, lane))) return false;
     if (this.#any || kind === CAS || this.#wanted.has(next)) return true;
     if (this.#anyLive && !this.#isDead(next, from.lanes)) return true;
@@ -206,7 +206,7 @@ export class Expansion<S, I> {
     return outlook?.isDead(state, lanes, at, at) === true;
   }
 
-  /** An attempt that may still return must say whether it took effect: it hides only where it had none. */
+  /** Returns whether an operation can hide before a write. An open attempt cannot: its result may reveal its effect. */
   #hides({ status }: OnlineOperation<S, I>, action: Action<S>): boolean {
     return action.isTotal && (action.kind !== ATTEMPT || status !== 'open');
   }
@@ -225,11 +225,11 @@ export class Expansion<S, I> {
       switch (action.kind) {
         case READ:
         case CAS:
-          // Of a cas also where it is legal here: there may be a way round that does more.
+          // Want the source of a cas even if the cas is legal now, because a detour may linearize more operations.
           wanted.add(action.from!);
           break;
         case REJECT:
-          // Whatever leads away will do, and the deadline's operation does, unless it leads back here.
+          // Any state change satisfies a reject. The returning operation provides one, unless it keeps the state.
           if (isDeadline || this.#deadline.action!.result(state) === state) this.#any = true;
           break;
         case PURE:
@@ -254,8 +254,8 @@ export class Expansion<S, I> {
   }
 
   /**
-   * What an update leads to depends on the state before it; but that matters only if an operation is to observe
-   * the result.
+   * Widens the search for a returning update. Its result depends on the previous state, but that matters only if an
+   * operation will observe the result.
    */
   #aimOfUpdate(state: State<S>, action: Action<S>): void {
     if (!this.#exact) return;
@@ -265,10 +265,10 @@ export class Expansion<S, I> {
     else this.#any = true;
   }
 
-  /** What an attempt leads from is wanted where what it leads to is. */
+  /** Adds to `#wanted` the source of every attempt whose target is wanted. */
   #reachBack(): void {
     const wanted = this.#wanted;
-    // A Set is walked with what is added on the way.
+    // Set iteration also visits the entries that are added during the loop.
     for (const state of wanted) {
       for (const { action } of this.#unknown.attemptsTo(state)) wanted.add(action.from!);
       for (const operation of this.#open) {
@@ -278,14 +278,14 @@ export class Expansion<S, I> {
     }
   }
 
-  /** The same where what is wanted may grow from other states, by updates. */
+  /** Like `#reachBack`, but also follows the lineage of each wanted state, for histories with updates. */
   #growBack(lineage: (state: S) => Iterable<S>): void {
     const wanted = this.#wanted;
     const origins = new Set<unknown>();
     const attempts = [...this.#unknown.attempts()].map(({ action }) => action);
     for (const operation of this.#open)
       if (operation?.action?.kind === ATTEMPT) attempts.push(operation.action);
-    // A Set is walked with what is added on the way.
+    // Set iteration also visits the entries that are added during the loop.
     for (const state of wanted) {
       for (const origin of lineage(state.value)) origins.add(this.#states.bucketOf(origin));
       for (const { from, to } of attempts)

@@ -1,11 +1,11 @@
 /**
- * All that the object may be at one moment, without what can do no more than something else in it.
+ * The possible configurations at one point in time, excluding those that another configuration covers.
  *
- * A configuration covers another in the same state if each open operation is at least as far (`EITHER`
- * is as good as either; what never changes anything had better be done) and no more unknown ones are
- * spent. It also covers one that has spent a write of unknown outcome to get where it is, and nothing
- * else that is of use: it can spend that write later, when an operation needs the state that it leads to.
- * For more, see `Outlook`.
+ * A configuration covers another with the same state if each open operation is at least as advanced and no more
+ * operations of unknown outcome are spent. `EITHER` is as good as both other marks, and a read-only operation is better
+ * done than pending. A configuration also covers one whose only advantage is a state reached by spending a write of
+ * unknown outcome, because it can spend that write later, when an operation needs the state. See `Outlook` for further
+ * rules.
  */
 import { ATTEMPT, UPDATE } from '../kinds.ts';
 import { DONE, EITHER, PENDING, spendsNoMore, type Configuration } from './configuration.ts';
@@ -15,7 +15,7 @@ import type { UnknownOperations } from './unknown.ts';
 
 export type Open<S, I> = readonly (OnlineOperation<S, I> | undefined)[];
 
-/** How one compares configurations: at an event, or just after it (`since` is later than `at`). */
+/** Context for comparing configurations, either at an event or just after it (`since` is later than `at`). */
 export interface Moment<S, I> {
   readonly open: Open<S, I>;
   readonly outlook: Outlook<S, I> | undefined;
@@ -62,12 +62,12 @@ export class Frontier<S, I> {
   }
 }
 
-/** What may run at once in the one, if it ran in the other already. */
+/** Which operations may still be pending in the covering configuration if they already ran in the covered one. */
 const NOTHING = 0;
 const WHAT_LEAVES_IT_DEAD = 1;
 const ANYTHING_TOTAL = 2;
 
-/** Is what `b` can do, in the rest of this batch and later, no more than what `a` can? */
+/** Returns whether `a` can do everything that `b` can, in the rest of this batch and later. */
 export function isAtLeast<S, I>(moment: Moment<S, I>, a: Configuration<S>, b: Configuration<S>): boolean {
   if (!spendsNoMore(a.spent, b.spent)) return false;
   if (!b.isDead) return a.state === b.state && coversLanes(moment, a, b, NOTHING);

@@ -1,26 +1,25 @@
 /**
- * One key, checked while its history grows.
+ * Checks one key while its history grows.
  *
- * What an operation did is known when it returns, and may concern any moment since its call. So two
- * things are kept. `#base` is exact: all that the object may have been at an earlier moment, at which
- * all that was open has been resolved since; the events from there on are kept with it. `#front` is
- * some of what it may be now. So long as that is not empty the history is linearizable. When it runs
- * empty, the recent events are gone through again with what is known by now: from when the returning
- * operation was called, in a narrow way, and if that ends as well from the base, exactly. Nothing left
- * after that means that no linearization exists.
+ * An operation's result is known only at its return, but may constrain any time since its call. So the checker keeps
+ * two sets of configurations. `#base` is exact: all configurations at an earlier point, whose open operations have all
+ * been resolved since. The events after that point are stored too. `#front` is a subset of the current configurations.
+ * While the front is not empty, the history is linearizable. If the front becomes empty, the recent events are replayed
+ * with the results known by now: first with a narrow search from the call of the returning operation, and if that fails
+ * too, exactly from the base. If no configuration survives the exact replay, no linearization exists.
  *
  *     base ──exact──────────────────────────▶┐
  *            |  |  | call r |  |  |  | return r → 3
  *                  └─narrow─────────▶ front
  *
- * The base moves on, at most to the call of the oldest operation that is still open, and rather to a
- * read before it, after which little is left that the object may have been (`Outlook`). So what is kept
- * depends on how much happens while one operation is open, and not on the length of the history. One that
- * stays open too long is taken for one of unknown outcome. That only allows more, so a violation stays
- * one; but if it returns after all, its answer was not checked, and the verdict is `unknown` at best.
+ * The base advances at most to the call of the oldest open operation, and preferably to an earlier read, which leaves
+ * few configurations (`Outlook`). So memory use depends on how much happens while one operation is open, not on the
+ * length of the history. An operation that stays open too long is treated as having an unknown outcome. That only
+ * allows more linearizations, so reported violations remain real. But if the operation returns after all, its result is
+ * unchecked and the verdict is at best `unknown`.
  *
- * What is unknown for good only counts: see `UnknownOperations`. As the base is exact, what is spent in
- * all of its configurations is spent in any linearization.
+ * Operations whose outcome stays unknown are only counted (see `UnknownOperations`). Because the base is exact, an
+ * operation that is spent in every base configuration is spent in every linearization.
  */
 import type { Keys } from '../key.ts';
 import type { Model } from '../model.ts';
@@ -40,9 +39,9 @@ const DEFAULT_MEMORY = 2 ** 26;
 const DEFAULT_CONFIGURATIONS = 2000;
 const NARROW: Extent = { width: 16, steps: 64, exact: false };
 const DEFAULT_CHUNK = 64;
-/** So many times that number, if no read shows where to move it. */
+/** Number of chunks of events to wait for a suitable read before the base is advanced without one. */
 const PATIENCE = 8;
-/** Steps of exact search: for each event, and at once. */
+/** Step allowance of the exact search: the amount added per event, and the maximum that can accumulate. */
 const EFFORT = 200;
 const MOST_EFFORT = 200_000;
 const SWEEP_AT_LEAST = 256;
@@ -68,7 +67,7 @@ export class KeyChecker<S, I, O> {
   #base: readonly Configuration<S>[];
   #front: readonly Configuration<S>[];
   #explained = 0;
-  /** When there are so many events, the base is moved, if it can be. */
+  /** Number of stored events at which the checker next tries to advance the base. */
   #moveAt: number;
   #sweepAt = SWEEP_AT_LEAST;
   #ended: Ended | undefined;
@@ -90,12 +89,12 @@ export class KeyChecker<S, I, O> {
     this.#base = this.#front = [new Configuration([], [], path)];
   }
 
-  /** Nothing more is learned about this key. */
+  /** True once the verdict of this key is final. */
   get isOver(): boolean {
     return this.#ended !== undefined;
   }
 
-  /** What is held, for measurements. */
+  /** Counts of retained objects, for measurements. */
   get held(): { readonly configurations: number; readonly states: number; readonly events: number } {
     return {
       configurations: this.#base.length + this.#front.length,
@@ -132,7 +131,7 @@ export class KeyChecker<S, I, O> {
     if (!this.#ended) this.#explained++;
   }
 
-  /** Its outcome will never be known. */
+  /** Marks an operation's outcome as permanently unknown. */
   giveUp(operation: OnlineOperation<S, I>): void {
     if (this.#ended || operation.status === 'unknown') return;
     this.#freeLanes.push(operation.lane);
@@ -142,7 +141,7 @@ export class KeyChecker<S, I, O> {
     this.#append({ kind: 'unknown', operation });
   }
 
-  /** It certainly never took effect. */
+  /** Marks an operation as certainly never having taken effect. */
   fail(operation: OnlineOperation<S, I>): void {
     if (this.#ended) return;
     if (operation.status === 'unknown') {
@@ -166,7 +165,7 @@ export class KeyChecker<S, I, O> {
     if (!this.#ended && this.#recent.length >= this.#moveAt) this.#moveBase();
   }
 
-  /** The front ran empty when this operation was resolved. */
+  /** Replays the recent events after resolving `operation` left the front empty. */
   #again(operation: OnlineOperation<S, I>): void {
     const recent = this.#recent;
     if (operation.before.length > 0) {
@@ -192,7 +191,7 @@ export class KeyChecker<S, I, O> {
     recent.unwind();
   }
 
-  /** To the last read that shows what there was before; without any, up to the oldest call that is open. */
+  /** Advances the base to the last read that pins down the earlier state or, without one, to the oldest open call. */
   #moveBase(): void {
     const recent = this.#recent;
     const { start, length } = recent;
@@ -218,7 +217,7 @@ export class KeyChecker<S, I, O> {
     }
     recent.unwind();
     if (this.#ended) return;
-    // What has a front has a base.
+    // A non-empty front implies a non-empty base.
     if (this.#base.length === 0) throw new Error('the base ran empty before the front');
     recent.drop(target);
     this.#moveAt = Math.max(this.#chunk, recent.length * 2);
@@ -234,7 +233,7 @@ export class KeyChecker<S, I, O> {
     return oldest;
   }
 
-  /** What is spent in every configuration of the base is spent whatever happened. */
+  /** Discards the operations of unknown outcome that every base configuration spent, as every linearization does. */
   #settleSpent(): void {
     const [first, ...others] = this.#base;
     const settled = new Map<UnknownClass<S>, number>();
@@ -247,7 +246,7 @@ export class KeyChecker<S, I, O> {
     }
     if (settled.size === 0) return;
     this.#base = this.#base.map((configuration) => without(configuration, settled)!);
-    // One that got by without is covered by one that did not: it may go, as the front is not complete.
+    // A front configuration that did not spend them is covered by one that did. The front may be partial, so drop it.
     this.#front = this.#front.flatMap((configuration) => without(configuration, settled) ?? []);
     for (const open of this.#recent.open) if (open) open.before = [];
     for (const [one, count] of settled) {
@@ -256,7 +255,7 @@ export class KeyChecker<S, I, O> {
     }
   }
 
-  /** All configurations that are kept anywhere. */
+  /** Yields all retained configurations. */
   *#held(): IterableIterator<Configuration<S>> {
     yield* this.#base;
     yield* this.#front;
@@ -295,13 +294,13 @@ export class KeyChecker<S, I, O> {
       this.#endUnknown('memory', costly(this.#base));
       return;
     }
-    // They are taken for unknown, so that the base can move on.
+    // Treat the oldest open operations as having an unknown outcome, so that the base can advance.
     this.#moveAt = Infinity;
     for (const open of oldest) if (open) this.giveUp(open);
     this.#moveAt = this.#recent.length;
   }
 
-  /** It was taken for one of unknown outcome, and has one after all. */
+  /** Records that an operation was resolved after the checker had given up on its outcome. */
   #tooLate({ id }: OnlineOperation<S, I>): void {
     this.#late ??= {
       kind: 'late',
@@ -325,14 +324,14 @@ export class KeyChecker<S, I, O> {
   }
 }
 
-/** What was before this event is not needed any more. */
+/** Truncates a path, dropping the states that were left before event `before`. */
 function cut<S>(path: Visit<S>, before: number): void {
   let visit = path;
   while (visit.at >= before && visit.previous) visit = visit.previous;
   visit.previous = undefined;
 }
 
-/** Undefined where these are not spent. */
+/** Removes `settled` from a configuration's spent operations. Returns undefined if not all of them were spent. */
 function without<S>(
   { lanes, spent, path }: Configuration<S>,
   settled: ReadonlyMap<UnknownClass<S>, number>,

@@ -1,7 +1,6 @@
 /**
- * A linearizability check that goes along with a run: events in, and a violation out as soon as there is
- * one. It gives the same verdicts as the checks of whole histories, and keeps no history: see
- * `KeyChecker`.
+ * An incremental linearizability check that consumes events during a run and reports a violation as soon as one occurs.
+ * It gives the same verdicts as the whole-history checks, without storing the history. See `KeyChecker`.
  */
 import { MalformedHistory, type Event } from '../events.ts';
 import { Keys } from '../key.ts';
@@ -12,20 +11,22 @@ import type { OnlineOptions, OnlineVerdict, OnlineViolation } from './result.ts'
 
 export type OnlineEvent<I = unknown, O = unknown> =
   | Event<I, O>
-  /** It will never be known how it ended, or whether: it may take effect at any time from its call on. */
+  /** The outcome will never be known. The operation may take effect at any time after its call, or never. */
   | { readonly kind: 'unknown'; readonly id: number }
-  /** It was refused: it never took effect, and never will. */
+  /** The operation failed: it did not and will not take effect. */
   | { readonly kind: 'fail'; readonly id: number };
 
 export interface OnlineChecker<I = unknown, O = unknown> {
   /**
-   * The next event, in order of real time. Gives the violation that it completes, if it does; the other
-   * keys go on. Throws `MalformedHistory` for what can't come next.
+   * Processes the next event in real-time order. Returns the violation that the event completes, if any. Other keys
+   * continue to be checked. Throws `MalformedHistory` if the event cannot come next.
    */
   push(event: OnlineEvent<I, O>): OnlineViolation | undefined;
-  /** Of what was pushed so far; what is open counts as of unknown outcome. */
+  /** Returns the verdict for the events so far. Open operations count as having an unknown outcome. */
   verdict(): OnlineVerdict;
-  /** What is held, for measurements: it depends on what is open or unknown, not on what was pushed. */
+  /**
+   * Returns counts of retained objects. They depend on the open and unknown operations, not on the history's length.
+   */
   held(): { readonly configurations: number; readonly states: number; readonly events: number };
 }
 
@@ -34,7 +35,7 @@ interface Pending<S, I, O> {
   readonly operation: OnlineOperation<S, I>;
 }
 
-/** Throws `TypeError` for a model that has partitions and does not say of an input which it belongs to. */
+/** Creates an online checker. Throws `TypeError` if the model has `partition` but no `keyOf`. */
 export function online<S, I, O>(model: Model<S, I, O>, options: OnlineOptions = {}): OnlineChecker<I, O> {
   if (model.partition && !model.keyOf)
     throw new TypeError(`an online check of ${model.name} needs keyOf, as it has partition`);

@@ -1,36 +1,34 @@
-/**
- * One operation, from its call until nothing depends on it any more.
- */
+/** An operation as tracked by the online checker, from its call until nothing depends on it. */
 import type { Action } from './action.ts';
 import type { Configuration } from './configuration.ts';
 import type { UnknownClass } from './unknown.ts';
 
 export type Status =
-  /** Called, and nothing else is known. */
+  /** Called and not yet resolved. */
   | 'open'
   | 'returned'
-  /** It may take effect at any time, or never. */
+  /** The operation may take effect at any time, or never. */
   | 'unknown'
-  /** It never took effect. */
+  /** The operation never took effect. */
   | 'failed';
 
 export class OnlineOperation<S, I> {
   readonly id: number;
   readonly input: I;
-  /** A place that no other open operation of its key has. */
+  /** A slot that no other open operation of the same key shares. */
   readonly lane: number;
-  /** The position of its call among the events of its key. */
+  /** Position of the call among the key's events. */
   readonly call: number;
   status: Status = 'open';
-  /** The position of the event that says how it ended. */
+  /** Position of the event that resolved the operation. */
   end = Infinity;
-  /** What was known of it while it was open. */
+  /** The action assumed while the operation was open. */
   readonly asked: Action<S> | undefined;
-  /** What is known now. */
+  /** The action as currently known. */
   action: Action<S> | undefined;
-  /** When its outcome is unknown, and it may change something. */
+  /** The operation's class, if its outcome is unknown and it may change the state. */
   unknown: UnknownClass<S> | undefined;
-  /** While it is open: some configurations just before its call. */
+  /** Some of the configurations just before the call. Kept only while the operation is open. */
   before: readonly Configuration<S>[];
 
   constructor(
@@ -51,7 +49,7 @@ export class OnlineOperation<S, I> {
   }
 }
 
-/** A call, a return, or the news that its client gave up or was refused: by the status of then. */
+/** A call, a return, or notice of an unknown outcome or a failure. `kind` reflects the status at that time. */
 export interface OnlineEvent<S, I> {
   readonly kind: 'call' | 'return' | 'unknown' | 'fail';
   readonly operation: OnlineOperation<S, I>;

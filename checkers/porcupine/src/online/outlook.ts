@@ -1,19 +1,19 @@
 /**
- * What the recent events say about what will be observed. A second pass over them knows what
- * comes next, up to some event. A state that is not observed from now on, neither itself nor what grows
- * from it by updates, is `dead`: until it is overwritten all such states are alike.
+ * Lookahead for replays. A second pass over the recent events knows which states will be observed, up to some event. A
+ * state is *dead* if neither the state nor any state derived from it by updates is observed again. All dead states are
+ * equivalent until they are overwritten.
  *
- *  - A dead state pleases every reject, no read and no cas; an update leads to another dead state.
- *  - Where nothing that is rejected can come up, any state is as good as a dead one: what runs in a dead
- *    state until it is overwritten is legal anywhere, so it can run here. What is done or hidden there
- *    can run openly here.
- *  - Where nothing is rejected at all, a write of a state that is not observed any more had better be
- *    done: a run with it is one without it, too.
+ * - A dead state satisfies every reject, and no read or cas. An update of a dead state gives another dead state.
+ * - If no rejected state can occur, any state is as good as a dead state. Operations that run in a dead state before it
+ *   is overwritten are legal in every state, so they can run in the other state too. Operations that are done or hidden
+ *   in the dead state can run visibly in the other state.
+ * - If nothing is rejected at all, a write of a state that is no longer observed is better done than pending: a run
+ *   that includes the write is also a run without it.
  *
- * To decide about the events up to now, what is known now is all there is. To say what the object may be
- * at some moment before, whatever may come, takes a read that was called after it and that returned
- * before the oldest call that is still open: all that is called before its return is resolved, and what
- * none of that observes must be overwritten before the read takes effect, as the read saw another state.
+ * To decide the events so far, the current knowledge is complete. To compute the configurations at an earlier point
+ * regardless of future events, the outlook needs a read that was called after that point and returned before the oldest
+ * open call. Every operation called before the read's return is then resolved. A state that none of those operations
+ * observes must be overwritten before the read takes effect, because the read saw a different state.
  */
 import { ATTEMPT, CAS, OPAQUE, PURE, READ, REJECT, UPDATE, WRITE } from '../kinds.ts';
 import type { Model } from '../model.ts';
@@ -24,9 +24,9 @@ import type { RecentEvents } from './recent.ts';
 import type { State, StatePool } from './state-pool.ts';
 import type { UnknownClass, UnknownOperations } from './unknown.ts';
 
-/** Who observes a state, and from when to when that one is open. */
+/** An operation that observes a state, and the interval during which the operation is open. */
 interface Observer {
-  /** Where it says whether it is done; what grows is observed by too many to ask them all. */
+  /** The lane that records whether the observer is done. `NO_LANE` with updates, as there are too many observers. */
   readonly lane: number;
   readonly call: number;
   readonly end: number;
@@ -35,14 +35,14 @@ interface Observer {
 const NO_LANE = -1;
 
 export class Outlook<S, I> {
-  /** It holds for events before this one. */
+  /** The outlook is valid for events before this position. */
   readonly limit: number;
   readonly #open: readonly (OnlineOperation<S, I> | undefined)[];
   readonly #observers: ReadonlyMap<State<S>, readonly Observer[]>;
-  /** By state: when it, or what grows from it, is last rejected. */
+  /** For each state, the last time that the state or a state derived from it is rejected. */
   readonly #rejected: ReadonlyMap<State<S>, number>;
   readonly #lastReject: number;
-  /** Of unknown outcome, and in the making of some state that is observed. */
+  /** Lazily computes the updates of unknown outcome that may have contributed to an observed state. */
   readonly #shown: () => ReadonlySet<UnknownClass<S>>;
 
   private constructor(
@@ -61,8 +61,9 @@ export class Outlook<S, I> {
   }
 
   /**
-   * To decide about all recent events, or to say what the object may be at some moment before the event
-   * `settled`, when everything called before that is resolved. The cursor stands at the start.
+   * Builds the outlook for deciding all recent events or, if `settled` is given, for computing the configurations at a
+   * point before that event. All operations called before `settled` must be resolved, and the cursor must be at the
+   * start. Returns undefined if no lookahead is possible.
    */
   static of<S, I>(
     model: Pick<Model<S>, 'lineage'>,
@@ -97,7 +98,9 @@ export class Outlook<S, I> {
     };
     const grown = (state: State<S>): State<S>[] =>
       Array.from(model.lineage!(state.value), (origin) => states.intern(origin));
-    /** What has an observer of the same or a later end has it with its lineage. */
+    /**
+     * Returns a state's lineage, up to the first state with an observer that ends no earlier and so covers the rest.
+     */
     const origins = (state: State<S>, { end }: Observer): State<S>[] => {
       const found: State<S>[] = [];
       for (const origin of model.lineage!(state.value)) {
@@ -120,12 +123,12 @@ export class Outlook<S, I> {
     return new Outlook(limit, recent.open, observers, rejected, shown);
   }
 
-  /** Updates of unknown outcome that may have had a part in what is observed. */
+  /** Returns the updates of unknown outcome that may have contributed to an observed state. */
   shown(): ReadonlySet<UnknownClass<S>> {
     return this.#shown();
   }
 
-  /** Is it not observed at `since` or later? What is done in these lanes doesn't. */
+  /** Returns whether the state has no observer at or after `since`. Observers that are done in `lanes` do not count. */
   isDead(state: State<S>, lanes: readonly number[], at: number, since: number): boolean {
     if (at >= this.limit) return false;
     const observers = this.#observers.get(state);
@@ -134,7 +137,7 @@ export class Outlook<S, I> {
     );
   }
 
-  /** Is it as good as a dead state to leave this one as it is, and to run openly what is open? */
+  /** Returns whether keeping `state` and running the open operations visibly is as good as having a dead state. */
   isAsGoodAsDead(state: State<S>, at: number): boolean {
     if (at >= this.limit) return false;
     if (this.#lastReject < at) return true;
@@ -164,7 +167,7 @@ export class Outlook<S, I> {
   }
 }
 
-/** What is called last of the reads that returned before this event. */
+/** Returns the last-called read among those that returned before event `before`. */
 function lastRead<S, I>(
   operations: readonly OnlineOperation<S, I>[],
   before: number,
@@ -177,7 +180,7 @@ function lastRead<S, I>(
   return last;
 }
 
-/** What is not resolved, or of unknown outcome, may run at any time. */
+/** Returns the last event at which an operation can take effect: its return, or Infinity if it has not returned. */
 function lastMoment<S, I>({ status, end }: OnlineOperation<S, I>): number {
   return status === 'returned' ? end : Infinity;
 }

@@ -1,7 +1,7 @@
 /**
- * Takes configurations over events: exactly, or only so many of them and so far as is cheap. What is
- * left is, in either case, what the object really may be, so long as any is left the history up to there
- * is linearizable. Only where the passage was exact, and nothing is left, it is not.
+ * Advances configurations over events, either exactly or with limits that keep the search cheap. In both modes every
+ * resulting configuration is really possible, so the history so far is linearizable if any remains. An empty result
+ * proves a violation only in exact mode.
  */
 import { CAS } from '../kinds.ts';
 import type { Action } from './action.ts';
@@ -15,17 +15,17 @@ import type { RecentEvents } from './recent.ts';
 import type { UnknownOperations } from './unknown.ts';
 
 export interface Extent {
-  /** So many configurations at one moment. */
+  /** Maximum number of configurations at one point in time. */
   readonly width: number;
-  /** So many steps from one configuration at one return. */
+  /** Maximum number of steps from one configuration at one return. */
   readonly steps: number;
-  /** More than that: an error, or some are left out. */
+  /** If true, exceeding a limit throws `TooWide`. Otherwise some configurations are dropped. */
   readonly exact: boolean;
 }
 
-/** An exact passage takes more than it may. */
+/** Thrown if an exact passage exceeds its limits. */
 export class TooWide extends Error {
-  /** Ids of operations of unknown outcome that make it so. */
+  /** Ids of the operations of unknown outcome that contribute most. */
   readonly costly: readonly number[];
 
   constructor(costly: readonly number[]) {
@@ -40,7 +40,7 @@ export class Passage<S, I> {
   readonly #unknown: UnknownOperations<S>;
   readonly #expansion: Expansion<S, I>;
   #outlook: Outlook<S, I> | undefined;
-  /** Exact passages may take so many more steps. */
+  /** Remaining step allowance for exact passages. */
   #effort = 0;
 
   constructor(recent: RecentEvents<S, I>, unknown: UnknownOperations<S>, expansion: Expansion<S, I>) {
@@ -49,12 +49,12 @@ export class Passage<S, I> {
     this.#expansion = expansion;
   }
 
-  /** Allows for more effort, but never for more than `most` at a time. */
+  /** Adds `steps` to the allowance, capped at `most`. */
   allow(steps: number, most: number): void {
     this.#effort = Math.min(most, this.#effort + steps);
   }
 
-  /** From the cursor to another position. */
+  /** Advances the configurations from the cursor to position `to`. */
   run(
     from: readonly Configuration<S>[],
     to: number,
@@ -68,7 +68,7 @@ export class Passage<S, I> {
     return configurations;
   }
 
-  /** Over the next event. */
+  /** Advances the configurations over the next event. */
   step(from: readonly Configuration<S>[], extent: Extent): readonly Configuration<S>[] {
     const { kind, operation } = this.#recent.next;
     if (operation.status === 'failed') {
@@ -125,7 +125,7 @@ export class Passage<S, I> {
       if (configuration.lanes[lane] !== DONE) late.push(configuration);
       else take(configuration.withLane(lane, PENDING));
     }
-    // A few that need no effort are enough where not all are asked for.
+    // In inexact mode, the configurations that need no expansion are enough.
     if (!exact && after.size > 0 && operation.action!.isPure) return after.configurations;
     const now = { open, outlook, at, since: at };
     for (const configuration of late) {
@@ -155,8 +155,8 @@ export class Passage<S, I> {
   }
 
   /**
-   * Configurations from when an operation was open, in the light of what is known of it now: those that
-   * certainly still are some.
+   * Updates configurations computed while `operation` was open with what is now known about the operation. Returns only
+   * the configurations that certainly remain possible.
    */
   resolve(from: readonly Configuration<S>[], operation: OnlineOperation<S, I>): readonly Configuration<S>[] {
     const { lane, asked, action, call } = operation;
@@ -169,7 +169,7 @@ export class Passage<S, I> {
     return resolved;
   }
 
-  /** Configurations in which this operation, which is known to have failed, took no effect. */
+  /** Returns the configurations in which the failed operation in `lane` did not take effect, with the lane cleared. */
   without(from: readonly Configuration<S>[], lane: number): readonly Configuration<S>[] {
     const kept = from.filter(({ lanes }) => lanes[lane] !== DONE);
     return map(kept, (configuration) => configuration.withLane(lane, PENDING));
@@ -194,7 +194,7 @@ function resolvedMark<S>(
   return configuration.visited(call, (state) => action.result(state) !== undefined) ? DONE : PENDING;
 }
 
-/** The same list where nothing changes. */
+/** Like `Array.map`, but returns the original array if no item changes. */
 function map<T>(list: readonly T[], change: (item: T) => T): readonly T[] {
   let changed: T[] | undefined;
   list.forEach((item, i) => {

@@ -1,15 +1,15 @@
 /**
- * The events of one key that still matter, and a cursor among them: what is open there, and how many of
- * unknown outcome were called. It says of operations what is known now, wherever it stands; those that
- * are known to have failed are not there at all.
+ * The retained events of one key, with a cursor that tracks the open operations and the number of called operations of
+ * unknown outcome. Operations always reflect current knowledge, regardless of the cursor's position. Operations known
+ * to have failed are skipped.
  */
 import type { OnlineEvent, OnlineOperation } from './operation.ts';
 
 export class RecentEvents<S, I> {
-  /** By lane: what is open at the cursor. */
+  /** The operation that is open at the cursor in each lane. */
   readonly open: (OnlineOperation<S, I> | undefined)[] = [];
   #events: OnlineEvent<S, I>[] = [];
-  /** The position of the first event, and of the next one. */
+  /** Positions of the first retained event and of the next event at the cursor. */
   #start = 0;
   #at = 0;
 
@@ -47,7 +47,7 @@ export class RecentEvents<S, I> {
     if (kind === 'unknown' && operation.unknown) operation.unknown.called++;
   }
 
-  /** Nothing failed between the two, or it is known by now. */
+  /** Moves the cursor back to `at`. Any operation that failed in between must already have the status `failed`. */
   rewind(at: number): void {
     while (this.#at > at) {
       this.#at--;
@@ -59,23 +59,23 @@ export class RecentEvents<S, I> {
     }
   }
 
-  /** Moves to the end. */
+  /** Moves the cursor to the end. */
   unwind(): void {
     while (this.#at < this.end) this.forward();
   }
 
-  /** It never took effect; the cursor stands at the end. */
+  /** Removes an open operation that never took effect. The cursor must be at the end. */
   remove(operation: OnlineOperation<S, I>): void {
     this.open[operation.lane] = undefined;
   }
 
-  /** Forgets what is before. */
+  /** Discards the events before position `before`. */
   drop(before: number): void {
     this.#events = this.#events.slice(before - this.#start);
     this.#start = before;
   }
 
-  /** What is open at the cursor, and what is called in all events. */
+  /** Yields the operations open at the cursor, then the operations of all retained call events. */
   *calls(): IterableIterator<OnlineOperation<S, I>> {
     for (const operation of this.open) if (operation) yield operation;
     for (const { kind, operation } of this.#events) if (kind === 'call') yield operation;

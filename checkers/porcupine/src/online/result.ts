@@ -4,23 +4,23 @@
 import type { Verdict } from '../model.ts';
 
 export interface OnlineOptions {
-  /** Bytes that one key may hold, about. Default: 64 MiB. */
+  /** Approximate memory limit per key, in bytes. Defaults to 64 MiB. */
   readonly memory?: number;
-  /** What one key may be at one moment, in so many ways. Default: 2000. */
+  /** Maximum number of configurations per key at one point in time. Defaults to 2000. */
   readonly maxConfigurations?: number;
-  /** Events of a key that are collected before it is tried to forget them. Default: 64. */
+  /** Number of events of a key to collect before trying to discard old events. Defaults to 64. */
   readonly chunk?: number;
 }
 
-/** A completion that nothing explains: the history is not linearizable, whatever comes. */
+/** A completion that no linearization explains. The history is not linearizable, regardless of later events. */
 export interface OnlineViolation {
   readonly key: string;
-  /** The operation whose completion it is. */
+  /** Id of the completing operation. */
   readonly operation: number;
 }
 
 export interface OnlineVerdict {
-  /** `invalid` beats `unknown` beats `valid`. */
+  /** The worst verdict of any key: `invalid`, then `unknown`, then `valid`. */
   readonly verdict: Verdict;
   readonly keys: readonly OnlineKeyVerdict[];
 }
@@ -28,23 +28,24 @@ export interface OnlineVerdict {
 export interface OnlineKeyVerdict {
   readonly key: string;
   readonly verdict: Verdict;
-  /** How many completions are explained. */
+  /** Number of explained completions. */
   readonly explained: number;
-  /** When invalid: the operation of the first completion that nothing explains. */
+  /** If the verdict is `invalid`, the id of the first operation whose completion cannot be explained. */
   readonly blocked?: number;
-  /** When unknown. */
+  /** Set if the verdict is `unknown`. */
   readonly reason?: OnlineUnknownReason;
 }
 
 export interface OnlineUnknownReason {
   /**
-   *  - `configurations`  the object may be too much at one moment;
-   *  - `memory`          of configurations, states and open or unknown operations;
-   *  - `late`            an operation was open for longer than could be remembered, was then taken for one of
-   *                      unknown outcome, and was resolved after all. Violations are still found.
+   * Why the verdict is unknown:
+   * - `configurations`: too many configurations were possible at one point in time.
+   * - `memory`: configurations, states and open or unknown operations exceeded the memory limit.
+   * - `late`: an operation stayed open too long, was treated as having an unknown outcome, and was then resolved.
+   *   Violations are still detected.
    */
   readonly kind: 'configurations' | 'memory' | 'late';
   readonly message: string;
-  /** Ids of some operations of unknown outcome that the most configurations differ in. */
+  /** Ids of the operations of unknown outcome in which the most configurations differ. */
   readonly costly: readonly number[];
 }

@@ -1,14 +1,13 @@
 /**
- * States by identity: one object for each state that is in use, so that two states are the same exactly
- * when they are the same object. A run has no end, so what is no longer in use must be forgotten:
- * `sweep` keeps what its caller still holds, and nothing else. A state that comes up again afterwards
- * gets a new object, which can't be mistaken for the old one, as that is not referenced any more.
+ * Interns states: each state in use has one object, so two states are equal if and only if they are the same object. A
+ * run can be unbounded, so `sweep` discards every state that the caller no longer holds. A discarded state that recurs
+ * gets a new object, which cannot be confused with the old object because that is no longer referenced.
  */
 import type { Model } from '../model.ts';
 
 export class State<S> {
   readonly value: S;
-  /** The sweep in which it was last found in use. */
+  /** Number of the last sweep that found this state in use. */
   seen = 0;
 
   constructor(value: S) {
@@ -25,7 +24,7 @@ export class StatePool<S> {
 
   constructor(model: Pick<Model<S>, 'equal' | 'hash'>) {
     this.#equal = model.equal?.bind(model) ?? Object.is;
-    // A Map takes 0 and -0 for one key: `equal` tells them apart.
+    // A Map treats 0 and -0 as one key. `equal` then distinguishes them.
     this.#bucket = model.hash?.bind(model) ?? (model.equal ? () => 0 : (state) => state);
   }
 
@@ -33,7 +32,7 @@ export class StatePool<S> {
     return this.#size;
   }
 
-  /** Different states rarely have the same one, equal states always. */
+  /** Returns a state's bucket key. Equal states always share a key, and different states rarely do. */
   bucketOf(value: S): unknown {
     return this.#bucket(value);
   }
@@ -52,7 +51,7 @@ export class StatePool<S> {
     return state;
   }
 
-  /** Forgets all states but these. */
+  /** Discards all states except `used`. */
   sweep(used: Iterable<State<S>>): void {
     this.#sweeps++;
     this.#buckets = new Map();

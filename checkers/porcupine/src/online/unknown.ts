@@ -1,7 +1,7 @@
 /**
- * The operations of unknown outcome. They may take effect at any later time, or never; those that do the
- * same are interchangeable, so they are counted: how many were called, and in each configuration how
- * many of them are spent. What is spent in every configuration is spent for good, and forgotten.
+ * Operations of unknown outcome, which may take effect at any later time or never. Operations with the same effect are
+ * interchangeable, so they are only counted: the number called and, per configuration, the number spent. Operations
+ * that every configuration has spent are discarded.
  */
 import { ATTEMPT, WRITE } from '../kinds.ts';
 import type { Action } from './action.ts';
@@ -10,9 +10,9 @@ import type { State } from './state-pool.ts';
 export class UnknownClass<S> {
   readonly order: number;
   readonly action: Action<S>;
-  /** What tells it from others, where its states don't. */
+  /** Identifies the class if its kind and states do not. */
   readonly key: string;
-  /** One of them, for people. */
+  /** Id of one operation of the class, for messages. */
   readonly example: number;
   called = 0;
 
@@ -30,7 +30,7 @@ export class UnknownOperations<S> {
   readonly #others = new Map<string, UnknownClass<S>>();
   #classes = 0;
 
-  /** By what they do. */
+  /** Returns the class of an action, creating the class if necessary. */
   classOf(action: Action<S>, key: () => string, example: number): UnknownClass<S> {
     switch (action.kind) {
       case WRITE: {
@@ -59,22 +59,22 @@ export class UnknownOperations<S> {
     }
   }
 
-  /** Those that write this state. */
+  /** Returns the class that writes `state`. */
   writerOf(state: State<S>): UnknownClass<S> | undefined {
     return this.#writers.get(state);
   }
 
-  /** Those that may lead to this state from one other. */
+  /** Returns the classes of attempts that lead to `state`. */
   attemptsTo(state: State<S>): readonly UnknownClass<S>[] {
     return this.#attempts.get(state) ?? [];
   }
 
-  /** Updates, and what only `step` knows. */
+  /** Returns the classes of updates and of operations with no declared effect. */
   others(): IterableIterator<UnknownClass<S>> {
     return this.#others.values();
   }
 
-  /** Those of them that may have had a part in the making of this state. */
+  /** Yields the classes among `others` that may have contributed to `state`. */
   *showing(state: State<S>): IterableIterator<UnknownClass<S>> {
     for (const one of this.#others.values()) if (one.action.shows?.(state.value) !== false) yield one;
   }
@@ -97,7 +97,7 @@ export class UnknownOperations<S> {
     yield* this.#others.values();
   }
 
-  /** All of them are spent for good. */
+  /** Removes a class whose operations are all permanently spent. */
   forget(spent: UnknownClass<S>): void {
     const { action, key } = spent;
     if (action.kind === WRITE) this.#writers.delete(action.to!);
