@@ -35,8 +35,8 @@ export interface Model<S = unknown, I = unknown, O = unknown> {
   /** Returns the label of an operation's partition, given only the input. */
   keyOf?(input: I): string;
   /**
-   * True only if every sequence of steps that is legal from state `b` is also legal from state `a`. Keeps counterexamples
-   * short for a model with very many states; verdicts do not depend on it.
+   * True only if every sequence of steps that is legal from state `b` is also legal from state `a`. Keeps
+   * counterexamples short for a model with very many states; verdicts do not depend on it.
    */
   subsumes?(a: S, b: S): boolean;
   /** Must return true only if `step` leaves every state unchanged for this input and output. */

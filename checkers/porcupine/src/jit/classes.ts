@@ -108,7 +108,7 @@ export class Classes<S, I, O> {
     const known = this.#results.get(key);
     if (known !== undefined) return known;
     this.#budget.tick();
-    const { input, output } = this.sample[of]!; // Classes built from rows have no sample, but their kinds never reach this method.
+    const { input, output } = this.sample[of]!; // classes from rows have no sample, but never get here
     const next = this.#model.step(this.#states.get(state), input, output);
     let result: number;
     if (next === ILLEGAL) result = NO_STATE;
