@@ -1,4 +1,7 @@
-/** Repeats a final read until it has returned every acknowledged append, so that a lagging replica is not taken for a loss. */
+/**
+ * Repeats a final read until it has returned every acknowledged append, so that replica lag is not reported as data
+ * loss.
+ */
 import { identity } from '../checkers/identity.ts';
 import { listSteps } from '../checkers/transactions/durability.ts';
 import { keyOf } from '../checkers/transactions/steps.ts';

@@ -1,6 +1,6 @@
 /**
- * A bank: money moves between accounts, and no transfer makes any or loses any. So every read of all accounts
- * must come to the same total, whatever transfers were under way. All accounts are one object.
+ * The bank workload. Transfers move money between accounts without creating or destroying any, so every read of all
+ * accounts must sum to the same total, even during transfers. All accounts form one object.
  */
 import { extended } from '../history/extended.ts';
 import type { Completion, Invocation, Json } from '../systems/contract.ts';
@@ -26,7 +26,7 @@ export const bank: Workload = {
   inTransactions,
 };
 
-/** What `keys` counts is the accounts. */
+/** The `keys` option sets the number of accounts (at least 2). */
 class BankGenerator implements Generator {
   readonly #weights: Weights;
   readonly #random: Random;
@@ -57,7 +57,7 @@ function fromClient({ f }: Invocation, { value, ...completion }: Completion): Co
   return extended(completion, { value: balances(value ?? {}) });
 }
 
-/** An account is then the list of all that came to it and left it. */
+/** Maps bank operations to transactions. Each account is stored as a list of its credits and debits. */
 function inTransactions({ keys }: Pick<WorkloadOptions, 'keys'>): Words {
   const accounts = Array.from({ length: accountsOf(keys) }, (_, at) => accountName(at));
   return {
@@ -96,7 +96,7 @@ function accountName(at: number): string {
   return `a${at + 1}`;
 }
 
-/** Databases answer large integers as texts. */
+/** Converts balances to numbers, because databases return large integers as strings. */
 function balances(value: Json): Json {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
   return Object.fromEntries(Object.entries(value).map(([account, balance]) => [account, integer(balance)]));

@@ -1,4 +1,4 @@
-/** Counters that clients add to and read. Each read must be a sum that the counter may have been just then. */
+/** The counter workload. Each read must return a sum that the counter could have had during the read. */
 import { extended } from '../history/extended.ts';
 import { counter as counterModel } from 'porcupine-ts';
 import type { Completion, Invocation } from '../systems/contract.ts';
@@ -6,7 +6,7 @@ import { integer, keyName } from './objects.ts';
 import type { Generator, Random, Workload, WorkloadOptions } from './types.ts';
 import { Weights } from './weights.ts';
 
-/** Additions differ, so that a sum says more about which of them it has. */
+/** The largest increment. Increments vary so that a sum reveals more about which of them it includes. */
 const MOST = 5;
 
 const FUNCTIONS = { add: 1, read: 1 };
@@ -46,7 +46,7 @@ class CounterGenerator implements Generator {
   }
 }
 
-/** What an addition answers, often the new sum, is not looked at. A counter that is not there yet is at 0. */
+/** Discards the result of `add`, which is often the new sum. A missing counter reads as 0. */
 function fromClient({ f }: Invocation, { value, ...completion }: Completion): Completion {
   if (f !== 'read' || completion.type !== 'ok') return completion;
   return extended(completion, { value: integer(value ?? 0) });

@@ -1,7 +1,7 @@
 /**
- * Tokens that the system draws itself: each draw puts a fresh one in the place of the key's last, and
- * answers with it. No client knows it before, so what reads show after a failover was decided by one
- * replica and must be known to the other.
+ * The draw workload. Each `draw` makes the system generate a random token, store it under the key and return it.
+ * Clients cannot know the token in advance, so a read after a failover tests that a value chosen by one replica reached
+ * the other.
  */
 import { extended } from '../history/extended.ts';
 import { KeyedGenerator, type Vocabulary } from './keyed.ts';

@@ -1,4 +1,4 @@
-/** What clients can be made to do. */
+/** The built-in workloads, by name. */
 import { gfsAppend } from './gfs/gfs-append.ts';
 import { gfsFile } from './gfs/gfs-file.ts';
 import { gfsNamespace } from './gfs/gfs-namespace.ts';
@@ -54,7 +54,7 @@ export const workloads: Record<string, Workload> = {
   'unique-ids': uniqueIds,
 };
 
-/** The one that a plan names, or describes. */
+/** Returns the workload that a plan names or defines inline. */
 export function workloadOf({
   name,
   own,

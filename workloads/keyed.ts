@@ -1,43 +1,43 @@
 /**
- * Draws operations on keys that are objects of their own: a function by weight, a key uniformly, and
- * arguments that make the history telling:
+ * Generates operations on independent keys. Functions are chosen by weight and keys uniformly. Arguments are chosen to
+ * make the history informative:
  *
- *  - every value written to a key is written once, so a read says exactly which write it saw;
- *  - a cas expects what its key likely holds, so it often succeeds, and sometimes what it held shortly
- *    before, so that a stale node that lets it through is caught.
+ * - Each value is written to a key only once, so a read identifies the write that it saw.
+ * - A cas usually expects the key's likely current value, so it often succeeds. It sometimes expects a recent value, to
+ *   catch a stale node that accepts it.
  */
 import { MISMATCH } from '../history/op.ts';
 import type { Completion, Invocation, Json } from '../systems/contract.ts';
 import type { Generator, Random, WorkloadOptions } from './types.ts';
 import { Weights } from './weights.ts';
 
-/** `draw`: the system itself writes what it draws, and answers with it. */
+/** The kind of operation. With `draw`, the system generates a value, stores it and returns it. */
 type Kind = 'read' | 'write' | 'cas' | 'append' | 'delete' | 'draw';
 
-/** The words of a workload. */
+/** Describes a workload's function names and values. */
 export interface Vocabulary {
-  /** What each of its functions does. */
+  /** The kind of each function. */
   readonly kinds: { readonly [f: string]: Kind };
-  /** The function of the final reads. */
+  /** The function used for final reads. */
   readonly read: string;
-  /** The `n`th value of a key; those from 1 on are written, 0 never is. */
+  /** Returns the `n`th value of a key. Writes start at 1, so value 0 is never written. */
   value(n: number): Json;
 }
 
-/** So many of the values last written to a key may be what a cas expects. */
+/** The number of recently written values that a cas may expect. */
 const RECENT = 4;
-/** Divides by every number up to `RECENT`: a draw below it picks evenly from that many. */
+/** Divisible by every number up to `RECENT`, so that a random pick modulo the list length is uniform. */
 const PICKS = 12;
-/** A cas expects what was last seen this often, in percent, where something was seen. */
+/** The percentage of cas operations that expect the last observed value, if there is one. */
 const EXPECT_SEEN = 75;
 
 interface KeyState {
   readonly key: string;
-  /** How many values were written or appended, or tried to. */
+  /** The number of writes and appends attempted. */
   count: number;
-  /** The values last asked to be written, oldest first. */
+  /** The values of the most recent write attempts, oldest first. */
   readonly recent: Json[];
-  /** What it held by the last completion that says; undefined when none does. */
+  /** The key's value according to the latest completion, or undefined if unknown. */
   seen: Json | undefined;
 }
 
@@ -87,7 +87,7 @@ export class KeyedGenerator implements Generator {
     const kind = this.#vocabulary.kinds[f];
     if (type === 'fail' && error !== MISMATCH) return;
     if (type !== 'ok') {
-      // What was expected is not there, or what was seen may have been replaced.
+      // A cas mismatched, or an operation with an unknown outcome may have replaced the observed value.
       if (kind !== 'read') state.seen = undefined;
       return;
     }
@@ -123,7 +123,10 @@ export class KeyedGenerator implements Generator {
     return value;
   }
 
-  /** As many draws whatever the system answered: or one other answer would change all later operations. */
+  /**
+   * Chooses the expected value of a cas. Always consumes two random numbers, so that a different response from the
+   * system does not change all later operations.
+   */
   #expected({ seen, recent }: KeyState): Json {
     const [chance, picked] = [this.#random.int(100), this.#random.int(PICKS)];
     if (seen !== undefined && seen !== null && chance < EXPECT_SEEN) return seen;
@@ -132,7 +135,7 @@ export class KeyedGenerator implements Generator {
   }
 }
 
-/** What a key holds after an append; undefined where what it held before is not known. */
+/** Returns a key's value after an append, or undefined if the previous value is unknown. */
 function appended(seen: Json | undefined, value: Json | undefined): Json | undefined {
   if (typeof value !== 'string') return undefined;
   if (seen === null) return value;

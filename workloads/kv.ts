@@ -1,8 +1,8 @@
 /**
- * A key-value store of strings: get, put, cas, and where weights switch them on append and delete.
+ * The key-value workload on strings: get, put and cas, plus append and delete if given a weight.
  *
- * A value is tokens between blanks, each written to its key once: puts and cas write one (`17`), an
- * append adds a blank and one (`17 18`), so that a value shows the writes that made it.
+ * A value is a list of space-separated tokens, each written to its key only once. Put and cas write one token (`17`)
+ * and append adds a space and a token (`17 18`), so a value identifies the writes that produced it.
  */
 import { extended } from '../history/extended.ts';
 import { kv as kvModel } from 'porcupine-ts';

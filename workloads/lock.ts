@@ -1,10 +1,10 @@
 /**
- * Locks: a client takes one that is free, does a few other things, and gives it back. `acquire` is a try: it
- * fails where another holds the lock. Where it answers a number, that is a fencing token, which must be above
- * all that were given before.
+ * The lock workload. A client acquires a lock, performs a few other operations and releases the lock. `acquire` does
+ * not block: it fails if another client holds the lock. A numeric result is a fencing token, which must exceed all
+ * earlier tokens.
  *
- * A lock whose holder no longer knows whether it has it may be held for ever, or until it expires. Both are
- * right, and no client can tell: such a lock is left alone, and a new one takes its place.
+ * After an operation with an unknown outcome, a lock may stay held forever or until it expires. Both are valid and
+ * clients cannot distinguish them, so the generator retires that lock and uses a new one.
  */
 import { extended } from '../history/extended.ts';
 import { fencedMutex } from 'porcupine-ts';
@@ -34,14 +34,14 @@ interface Attempt {
 }
 
 class LockGenerator implements Generator {
-  /** A lock is worth its name only where several clients want it. */
+  /** Rotates through the clients, because a lock is tested only if several clients contend for it. */
   readonly takesTurns = true;
   readonly #weights: Weights;
   readonly #random: Random;
-  /** Those that are known to work, by name. */
+  /** The names of the locks that have not been retired. */
   readonly #locks: string[];
   #made: number;
-  /** What each process holds. */
+  /** The locks held by each process. */
   readonly #held = new Map<number, string[]>();
   readonly #open = new Map<Invocation, Attempt>();
 
@@ -52,7 +52,7 @@ class LockGenerator implements Generator {
     this.#made = keys;
   }
 
-  /** Who holds nothing has nothing to release, and who holds all has nothing to acquire. */
+  /** A process that holds no lock always acquires, and a process that holds every lock always releases. */
   next(process: number): Invocation {
     const drawn = this.#weights.draw(this.#random);
     const pick = this.#random.int(PICKS);
@@ -77,7 +77,7 @@ class LockGenerator implements Generator {
     const { process, key } = attempt;
     const held = this.#held.get(process) ?? [];
     if (type === 'info') {
-      // This process ends here, and only it could give its locks back.
+      // An unknown outcome ends the process, and no other process can release its locks.
       this.#held.delete(process);
       for (const lost of new Set([...held, key])) this.#replace(lost);
     } else if (type === 'ok') {
@@ -86,7 +86,7 @@ class LockGenerator implements Generator {
     }
   }
 
-  /** A lock that was never taken: of the others some are held, by clients that do nothing more. */
+  /** Acquires a new lock, because existing locks may be held by clients that have stopped. */
   final(): readonly Invocation[] {
     return [{ f: 'acquire', key: keyName(this.#made + 1), value: 'the last' }];
   }
@@ -97,18 +97,15 @@ class LockGenerator implements Generator {
   }
 }
 
-/** More than there are locks; each is picked about as often. */
+/** Much larger than the number of locks, so that a random pick modulo that number is nearly uniform. */
 const PICKS = 2 ** 20;
 
-/** Connections may be shared, so a client says for whom it asks. */
+/** Returns the owner name sent with each request, because processes may share a connection. */
 function holderName(process: number): string {
   return `p${process}`;
 }
 
-/**
- * A release that was refused leaves the lock to its expiry, where it has one: from then on it is not known
- * whether it is held.
- */
+/** Records a failed release as an unknown outcome: the lock may still expire, so its state is unknown from then on. */
 function fromClient({ f }: Invocation, { value, ...completion }: Completion): Completion {
   if (f === 'release') return completion.type === 'fail' ? { ...completion, type: 'info' } : completion;
   if (completion.type !== 'ok' || value === undefined) return completion;

@@ -1,14 +1,14 @@
 /**
- * Jobs for MapReduce: runs of jobs that did not run before, now and then of one that was asked for already,
- * and looks at their outputs. Every key is a job; its input is made from a seed wherever it is needed.
+ * The MapReduce workload. Clients submit new jobs, occasionally resubmit one, and read job outputs. Each key is a job,
+ * whose input is generated from a seed.
  *
- * In the end the output of every job is read, and the job is run sequentially by the client itself: so the
- * history holds what the outputs have to be, and can be judged without running anything.
+ * The final reads fetch every job's output and also run the job sequentially in the client. The history therefore
+ * contains the expected outputs and can be checked without running any job.
  */
 import type { Invocation, Json } from '../systems/contract.ts';
 import type { Generator, Random, Workload, WorkloadOptions } from './types.ts';
 
-/** Of a run: a job that was asked for before, in percent. */
+/** The percentage of `run` operations that resubmit an earlier job. */
 const AGAIN = 20;
 const GRID = 2 ** 30;
 const SYLLABLES = ['ka', 'ro', 'mi', 'ten', 'sul', 'vel'];
@@ -39,7 +39,7 @@ class JobGenerator implements Generator {
     const f = this.#drawFunction();
     if (f === 'run' || f === 'run-module') return this.#run(f);
     const known = this.#jobs.length === 0 ? undefined : this.#jobs[this.#random.int(this.#jobs.length)]!;
-    // Before anything was run, there is nothing to look at but that nothing is there.
+    // No job has been submitted yet, so `output` can only check that a job is absent.
     if (known === undefined) return f === 'output' ? { f, key: 'k1' } : this.#run('run');
     return f === 'output' ? { f, key: known.key } : sequential(known);
   }
@@ -54,7 +54,7 @@ class JobGenerator implements Generator {
     return this.#jobs.flatMap((job) => [sequential(job), { f: 'output', key: job.key }]);
   }
 
-  /** As many draws whatever there was before, so that one more job changes no later one. */
+  /** Consumes the same random numbers regardless of earlier jobs, so that an extra job does not change later jobs. */
   #run(f: 'run' | 'run-module'): Invocation {
     const [again, which] = [this.#random.int(100), this.#random.int(GRID)];
     const spec = this.#drawSpec(f);

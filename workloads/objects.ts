@@ -1,18 +1,18 @@
-/** What the workloads of sets, counters, queues and locks have in common: several objects, named as keys are. */
+/** Helpers shared by the set, counter, queue and lock workloads, whose objects are named like keys. */
 import type { Json } from '../systems/contract.ts';
 
 export function keyName(n: number): string {
   return `k${n}`;
 }
 
-/** 0 for what is no name of ours. */
+/** Returns the number in a key made by `keyName`, or 0 for any other key. */
 export function keyNumber(key: string | undefined): number {
   return Number(/^k(\d+)$/.exec(key ?? '')?.[1] ?? 0);
 }
 
 /**
- * An integer, also from its digits: stores of texts answer with those. What is not exactly an integer's
- * digits stays as it is: no object of integers can hold it, and the checker says so.
+ * Converts a decimal string to an integer, for stores that hold only strings. Anything but the canonical form of a safe
+ * integer is returned unchanged, so that the checker reports it as an invalid value.
  */
 export function integer(value: Json): Json {
   if (typeof value !== 'string') return value;

@@ -1,4 +1,4 @@
-/** Draws the one function that a workload has, which takes no argument. */
+/** The generator for a workload with a single function that takes no argument. */
 import type { Invocation } from '../systems/contract.ts';
 import type { Generator, WorkloadOptions } from './types.ts';
 

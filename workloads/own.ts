@@ -1,6 +1,6 @@
 /**
- * Operations that a plan describes: which model its objects are, which of the model's functions are invoked and how
- * often, what the client calls them, and what their values look like.
+ * Workloads defined inline in a plan. The plan specifies the model, the functions to invoke, their weights, their
+ * operation names in the client, and their argument values.
  */
 import { extended } from '../history/extended.ts';
 import { models } from 'porcupine-ts';
@@ -9,24 +9,27 @@ import { integer, keyName } from './objects.ts';
 import type { Generator, Random, Workload, WorkloadOptions } from './types.ts';
 import { Weights } from './weights.ts';
 
-/** One of a list; a whole number of a range; or a text in which `{n}` counts up, so that each is written once. */
+/**
+ * The source of argument values: a list, an integer range, or a template in which `{n}` is a counter that makes each
+ * value unique.
+ */
 export type Values = readonly Json[] | { readonly min: number; readonly max: number } | string;
 
 export interface OwnFunction {
   readonly weight: number;
-  /** What the system's client calls it; as the model does where absent. */
+  /** The operation name in the system's client. Defaults to the model's function name. */
   readonly word?: string | undefined;
-  /** Undefined: what the model says of its argument decides. */
+  /** The argument values. By default they are derived from the function's signature in the model. */
   readonly value?: Values | undefined;
 }
 
 export interface OwnWorkload {
   readonly model: string;
-  /** By the model's names. */
+  /** Keyed by the model's function names. */
   readonly functions: { readonly [f: string]: OwnFunction };
 }
 
-/** What a model says of a function: `value → true or false`. */
+/** A model function's parsed signature, such as `value → true or false`. */
 interface Signature {
   readonly takes: string;
   readonly answers: string;
@@ -37,16 +40,16 @@ function signatureOf(model: string, f: string): Signature {
   return { takes: takes.trim(), answers: answers.trim() };
 }
 
-/** Arguments that can be drawn where the plan does not say what they look like. */
+/** The argument types that can be generated if the plan specifies no values. */
 const COUNTED = ['value', 'number', 'integer', 'text', '[expected, new]'];
 
-/** All functions of a model whose values need no words, each as often as the others. */
+/** Returns all functions of a model that need no explicit values, with equal weights. */
 export function usualFunctions(model: string): OwnWorkload['functions'] {
   const names = Object.keys(models[model]?.functions ?? {}).filter((f) => !needsValues(model, f));
   return Object.fromEntries(names.map((f) => [f, { weight: 1 }]));
 }
 
-/** Whether a plan has to say what the values of this function look like. */
+/** Returns whether the plan must specify argument values for this function. */
 export function needsValues(model: string, f: string): boolean {
   const { takes } = signatureOf(model, f);
   return takes !== '' && !isOptional(takes) && !COUNTED.includes(takes);
@@ -80,12 +83,12 @@ const isNumeric = (value: Values | undefined): boolean =>
 
 const isList = (value: Values): value is readonly Json[] => Array.isArray(value);
 
-/** What is appended to is a text from the start. */
+/** Returns whether a function takes text, as append does, in which case all generated writes are strings. */
 function isOfTexts({ model, functions }: OwnWorkload): boolean {
   return Object.keys(functions).some((f) => signatureOf(model, f).takes === 'text');
 }
 
-/** Who answers nothing to a question says that there is nothing; stores of texts answer numbers as digits. */
+/** Normalizes a result: a missing value becomes null, and numeric workloads convert decimal strings to integers. */
 function fromClient({ answers }: Signature, isOfNumbers: boolean, completion: Completion): Completion {
   if (answers === '' || completion.type !== 'ok') return completion;
   const value = completion.value ?? null;
@@ -94,13 +97,13 @@ function fromClient({ answers }: Signature, isOfNumbers: boolean, completion: Co
 }
 
 interface ObjectState {
-  /** Undefined where the model knows of only one object. */
+  /** Undefined if the model has only one object. */
   readonly key: string | undefined;
-  /** How many values were made for it. */
+  /** The number of values generated for this object. */
   made: number;
-  /** So many elements may be in it, where it is something that gives them out. */
+  /** An upper bound on the number of elements, for containers such as queues and stacks. */
   held: number;
-  /** What was last written to it, as far as is known. */
+  /** The last value known to have been written. */
   last: Json;
 }
 
@@ -109,7 +112,7 @@ class OwnGenerator implements Generator {
   readonly #weights: Weights;
   readonly #random: Random;
   readonly #objects: readonly ObjectState[];
-  /** What shows the state: takes nothing, and answers something. */
+  /** The functions that reveal the state: they need no argument and return a result. */
   readonly #reads: readonly string[];
   readonly #isOfTexts: boolean;
 
@@ -154,7 +157,7 @@ class OwnGenerator implements Generator {
     object.last = signatureOf(this.#own.model, f).takes === '[expected, new]' ? (value as Json[])[1]! : value;
   }
 
-  /** What gives out elements is emptied: only then it shows what is missing. */
+  /** Reads every object. Containers are drained, because only an empty container reveals lost elements. */
   final(): readonly Invocation[] {
     return this.#objects.flatMap((object) =>
       this.#reads.flatMap((f) =>
@@ -185,7 +188,7 @@ class OwnGenerator implements Generator {
     }
     const { takes, answers } = signatureOf(this.#own.model, f);
     if (!COUNTED.includes(takes)) return undefined;
-    // What is asked about should be there as often as not.
+    // Query a value that is plausibly present, so that both hits and misses occur.
     if (answers !== '') return 1 + this.#random.int(object.made + 1);
     const made = ++object.made;
     const written = this.#isOfTexts ? ` ${made}` : made;

@@ -1,9 +1,9 @@
 /**
- * Queues: every element goes in once, and each dequeue gets one, or nothing where the queue is empty. In
- * the end the queues are emptied, so that what is missing then is lost.
+ * The queue workload. Each element is enqueued once, and a dequeue returns one element, or null if the queue is empty.
+ * The final reads drain the queues, so any element still missing was lost.
  *
- * Held against what every queue promises: what goes in comes out. Queues that also keep the order and
- * deliver once are held to that by `checks: [linearizable]`.
+ * The default check requires only that enqueued elements are dequeued. Use `checks: [linearizable]` to also require
+ * FIFO order and exactly-once delivery.
  */
 import { extended } from '../history/extended.ts';
 import { fifoQueue } from 'porcupine-ts';
@@ -31,7 +31,7 @@ export const queue: Workload = {
 interface QueueState {
   readonly key: string;
   enqueued: number;
-  /** So many elements may be in it. */
+  /** An upper bound on the number of elements in the queue. */
   held: number;
 }
 
@@ -70,7 +70,7 @@ class QueueGenerator implements Generator {
     if (isGone) queue.held--;
   }
 
-  /** For each element that may be there, and then once more: only an empty queue proves that all are out. */
+  /** Dequeues once per possible element, plus once more: only an empty result proves that the queue is drained. */
   final(): readonly Invocation[] {
     return this.#queues.flatMap(({ key, held }) =>
       Array.from({ length: Math.max(0, held) + 1 }, () => ({ f: 'dequeue', key })),
@@ -82,7 +82,7 @@ class QueueGenerator implements Generator {
   }
 }
 
-/** Nothing means that the queue was empty. */
+/** A dequeue without a value means that the queue was empty. */
 function fromClient({ f }: Invocation, { value, ...completion }: Completion): Completion {
   if (f !== 'dequeue' || completion.type !== 'ok') return completion;
   return extended(completion, { value: integer(value ?? null) });

@@ -1,6 +1,6 @@
 /**
- * Registers of integers, one a key: read, write and compare-and-set. Run on a key-value store, whose
- * values are the integers' decimal digits.
+ * The register workload: read, write and compare-and-set on one integer per key. It runs on a key-value store, with the
+ * integers stored as decimal strings.
  */
 import { extended } from '../history/extended.ts';
 import { register as registerModel } from 'porcupine-ts';

@@ -1,9 +1,9 @@
 /**
- * Sets that grow: every element is added once, reads answer all that a set has. A write that was acknowledged
- * and is gone shows nowhere more plainly.
+ * The grow-only set workload. Each element is added once and a read returns the whole set, which directly exposes lost
+ * acknowledged writes.
  *
- * A read is as long as its set. So a set that is full is left alone until the final reads, and another takes
- * its place: a long run reads no more a second than a short one.
+ * Reads grow with the set, so a full set is replaced by a new one and not used again until the final reads. This keeps
+ * the read volume per second independent of the run's length.
  */
 import { extended } from '../history/extended.ts';
 import { set as setModel } from 'porcupine-ts';
@@ -12,7 +12,7 @@ import { integer, keyName, keyNumber } from './objects.ts';
 import type { Generator, Random, Workload, WorkloadOptions } from './types.ts';
 import { Weights } from './weights.ts';
 
-/** Elements that are added to one set. */
+/** The number of elements added to a set before it is replaced. */
 const FULL = 1000;
 
 const FUNCTIONS = { add: 9, read: 1 };
@@ -33,7 +33,7 @@ export const set: Workload = {
 class SetGenerator implements Generator {
   readonly #weights: Weights;
   readonly #random: Random;
-  /** Those that are added to. */
+  /** The sets that currently receive additions. */
   readonly #growing: { key: string; added: number }[];
   #sets: number;
 
@@ -64,7 +64,7 @@ class SetGenerator implements Generator {
   }
 }
 
-/** A set without elements may be answered by nothing; a store of texts answers digits. */
+/** Treats a missing value as an empty set, and converts decimal strings to integers. */
 function fromClient({ f }: Invocation, { value, ...completion }: Completion): Completion {
   if (f !== 'read' || completion.type !== 'ok') return completion;
   const elements: Json = value ?? [];

@@ -1,4 +1,4 @@
-/** Asks the system for its time, all the time. It must never be earlier than one that a client was told before. */
+/** Repeatedly requests the system's time, which must never be earlier than a previously returned time. */
 import { OneFunction } from './one-function.ts';
 import type { Workload } from './types.ts';
 

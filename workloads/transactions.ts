@@ -1,14 +1,15 @@
 /**
- * Transactions of a few steps on a few hot keys. Every value is written once, so a read says whom it saw. A key that has had its
- * writes is left for a fresh one: what is read stays short, and hardly anything is left unread, as the final reads show all.
+ * Short transactions on a few hot keys. Each value is written to a key only once, so a read identifies its writer. A
+ * key is replaced after a fixed number of writes, which keeps reads short. The final reads cover every key, so few
+ * writes go unobserved.
  */
 import type { Completion, Invocation, Json } from '../systems/contract.ts';
 import { keyName, keyNumber } from './objects.ts';
 import type { Generator, Random, Workload, WorkloadOptions } from './types.ts';
 
-/** Writes to one key, unless the plan says otherwise. */
+/** The default number of writes per key. */
 const FULL = 32;
-/** Steps of one transaction, at most. */
+/** The default maximum number of steps per transaction. */
 const MOST = 4;
 
 const SHARED = {
@@ -48,7 +49,7 @@ export const longFork: Workload = {
 class TransactionGenerator implements Generator {
   readonly #write: 'append' | 'w';
   readonly #random: Random;
-  /** Those that are written to. */
+  /** The active keys and their write counts. */
   readonly #hot: { key: string; written: number }[];
   #keys: number;
   readonly #most: number;
@@ -85,11 +86,11 @@ class TransactionGenerator implements Generator {
   }
 }
 
-/** Each key is written once. Who reads while a group of keys is written sees some of them. */
+/** Writes each key of a group once, while reads of the whole group observe subsets of those writes. */
 class ForkGenerator implements Generator {
   readonly #random: Random;
   readonly #group: number;
-  /** Of the group under way, those that were not written yet. */
+  /** The keys of the current group that have not been written yet. */
   #left: string[] = [];
   #keys = 0;
 

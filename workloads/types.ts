@@ -1,46 +1,44 @@
-/**
- * A workload: what clients do, and what that should look like from a correct system. One file each.
- */
+/** Types for workloads. A workload defines the operations that clients perform and how their results are checked. */
 import type { Model } from 'porcupine-ts';
 import type { CheckerName } from '../checkers/catalogue.ts';
 import type { Invocation, Completion } from '../systems/contract.ts';
 
-/** Uniform draws from a seeded stream of the workload's own. */
+/** The workload's own seeded stream of uniform random numbers. */
 export interface Random {
   /** Uniform integer in [0, bound). */
   int(bound: number): number;
 }
 
 export interface WorkloadOptions {
-  /** How many keys; each is an object of its own. */
+  /** The number of keys. Each key is an independent object. */
   readonly keys: number;
-  /** Weight of each function that is drawn; functions with weight 0 are never invoked. */
+  /** The weight of each function. Functions with weight 0 are never invoked. */
   readonly ops: { readonly [f: string]: number };
-  /** Steps of a transaction at most, for those that draw them. */
+  /** The maximum number of steps per transaction, for transactional workloads. */
   readonly txnLength?: number;
-  /** After so many writes to a key, transactions turn to a fresh one. */
+  /** The number of writes after which a key is replaced by a new one. */
   readonly writesPerKey?: number;
 }
 
-/** Draws what clients do next. Deterministic in its options and its random stream. */
+/** Generates client operations. Must be deterministic given its options and random stream. */
 export interface Generator {
-  /** The client that has waited longest goes next. Otherwise few of them do all the work while the load is low. */
+  /** If true, the client that has been idle longest runs next. Otherwise a few clients do all the work at low load. */
   readonly takesTurns?: boolean;
   next(process: number): Invocation;
-  /** Told of what a plan lists, where nothing is drawn: what is known of it shows in `final`. */
+  /** Called for each operation that a plan lists explicitly, so that `final` can take the operation into account. */
   listed?(invocation: Invocation): void;
-  /** Told of every completion, in the workload's own words, so that what is drawn next fits what is there. */
+  /** Called with every completion, after `fromClient`, so that later operations can match the system's state. */
   completed?(invocation: Invocation, completion: Completion): void;
-  /** After the last heal, once each: what shows the state that everything led to. */
+  /** Returns the operations that read the final state. Each runs once after the last fault has healed. */
   final(): readonly Invocation[];
   /**
-   * Of a final read that was answered: whether it shows all that must arrive in the end. Where it does not it is done
-   * again, while there is time. Always true where absent.
+   * Returns whether a completed final read shows everything that must eventually be visible. If not, the read is
+   * retried while time remains. Defaults to true.
    */
   isSettled?(invocation: Invocation, completion: Completion): boolean;
 }
 
-/** How an invocation is said to a client, and its completion to us. */
+/** The functions that translate invocations to a client's format and completions back. */
 export type Words = Pick<Workload, 'toClient' | 'fromClient'>;
 
 export interface Workload {
@@ -49,23 +47,23 @@ export interface Workload {
   /** Function → default weight. */
   readonly functions: { readonly [f: string]: number };
   readonly defaultKeys: number;
-  /** What a system's client must offer, unless the weights of a plan do without it. */
+  /** The operations that the system's client must support, unless the plan's weights disable them. */
   readonly needs: readonly string[];
-  /** Functions for which the client has another word: `read` is a `get`. */
+  /** Maps function names to the client's operation names if they differ, for example `read` to `get`. */
   readonly words?: { readonly [f: string]: string };
   /** The type of its objects (`Invocation.object`). Defaults to the type that the model or the checks imply. */
   readonly object?: string | undefined;
   generator(options: WorkloadOptions, random: Random): Generator;
-  /** What its histories are held against, where a plan does not say. */
+  /** The checkers to use if the plan specifies none. */
   readonly checks: readonly CheckerName[];
-  /** A workload's invocation in the words of the system's client, and its completion back. */
+  /** Translates an invocation for the system's client. `fromClient` translates the completion back. */
   toClient(invocation: Invocation): Invocation;
   fromClient(invocation: Invocation, completion: Completion): Completion;
-  /** The same in transactions (`txn`), for clients that have those and no word for all of `needs`. */
+  /** An alternative translation to transactions, for clients that support `txn` but not all of `needs`. */
   readonly inTransactions?: (options: Pick<WorkloadOptions, 'keys'>) => Words;
   /**
-   * The sequential specification, for one key. Inputs and outputs as `checkers/linearizable/operations.ts` makes them.
-   * Undefined where there is none: then only checkers with functions of their own can judge it.
+   * The sequential specification of one key, with inputs and outputs as built by `checkers/linearizable/operations.ts`.
+   * Without a model, only checkers that do not need one can be used.
    */
   readonly model?: Model;
 }

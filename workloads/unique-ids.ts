@@ -1,4 +1,4 @@
-/** Asks for ids, all the time, of whichever node answers. No two answers may be the same. */
+/** Repeatedly requests IDs from any available node. All returned IDs must be distinct. */
 import { OneFunction } from './one-function.ts';
 import type { Workload } from './types.ts';
 

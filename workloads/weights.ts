@@ -1,14 +1,14 @@
-/** Draws a function by its weight. */
+/** Weighted random choice of a workload function. */
 import type { Random } from './types.ts';
 
-/** Weights may be fractions: draws are made on a grid this fine. */
+/** The resolution of the random choice, which allows fractional weights. */
 const GRID = 2 ** 30;
 
 export class Weights {
   readonly #weights: readonly (readonly [f: string, weight: number])[];
   readonly #total: number;
 
-  /** `known`: the functions of the workload. */
+  /** `known` lists the workload's functions. Throws if another function has a positive weight. */
   constructor(ops: { readonly [f: string]: number }, known: readonly string[]) {
     this.#weights = Object.entries(ops).filter(([, weight]) => weight > 0);
     for (const [f] of this.#weights) {

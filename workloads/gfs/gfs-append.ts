@@ -1,9 +1,9 @@
 /**
- * Files that are only appended to, by record append: `append` answers the offset that the record was given,
- * `records` all whole records of a file in order, each with its offset.
+ * The record append workload. `append` returns the record's offset. `records` returns all complete records of a file in
+ * order, with their offsets.
  *
- * Held against a log whose entries are the records, in the order of the file; each once, which is what the
- * strong mode promises. Where they lie is for the checker `record-append`.
+ * The model is a log that contains each record exactly once, in file order, as strong mode guarantees. The
+ * `record-append` checker verifies the offsets.
  */
 import { extended } from '../../history/extended.ts';
 import { isList } from '../../history/json.ts';
@@ -13,10 +13,10 @@ import { filled, tokenOf } from './gfs-bytes.ts';
 import { KeyedGenerator, type Vocabulary } from '../keyed.ts';
 import type { Workload } from '../types.ts';
 
-/** Bytes of a record: of many lengths, so that the ends of chunks are met in many ways. */
+/** The minimum record length in bytes. Lengths vary so that records reach chunk boundaries in many ways. */
 const SHORTEST = 12;
 const LENGTHS = 37;
-/** Has no factor in common with `LENGTHS`, so that neighbours differ and all lengths come up. */
+/** Coprime with `LENGTHS`, so that consecutive records differ in length and every length occurs. */
 const STRIDE = 11;
 
 const vocabulary: Vocabulary = {

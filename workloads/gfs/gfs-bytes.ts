@@ -1,19 +1,22 @@
 /**
- * What clients of a file system write: bytes that say themselves where they belong, so that an answer which
- * mixes two writes, or holds another region's, is no value of anything and shows.
+ * Self-describing test data for file system workloads. The bytes encode their key and a token, so a read that mixes two
+ * writes or returns another region's data is detectable.
  *
- * A history has only the token that was written. What can't be read back as one stays in it as
- * `{ torn: text }`, which no client ever wrote.
+ * The history records only the token. Data that does not decode to a token is recorded as `{ torn: text }`, a value
+ * that no client writes.
  */
 import type { Json } from '../../systems/contract.ts';
 
-/** `length` bytes (one a character): the key and the token, over and over. */
+/** Returns the key and token repeated to fill `length` bytes, one byte per character. */
 export function filled(key: string, token: string, length: number): string {
   const unit = `${key}=${token};`;
   return unit.repeat(Math.ceil(length / unit.length)).slice(0, length);
 }
 
-/** The token of `filled(key, token, length)`; `length` of the token, as records have each their own. */
+/**
+ * Decodes the token from the output of `filled`, or returns `{ torn }`. The `length` callback returns the expected
+ * length for a token, because records vary in length.
+ */
 export function tokenOf(key: string, bytes: Json, length: (token: string) => number): Json {
   if (typeof bytes !== 'string') return { torn: bytes };
   const token = /^[^=]*=(\d+);/.exec(bytes)?.[1];

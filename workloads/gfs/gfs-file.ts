@@ -1,11 +1,10 @@
 /**
- * Files whose regions are registers: `k1` … `k8` are the first eight regions of one file, `k9` begins the
- * next. A region is as long as what is written to it and begins at a multiple of that, so it lies within a
- * chunk wherever chunks hold whole regions, and each write is of one chunk.
+ * A workload that treats file regions as registers. Keys `k1` to `k8` are the regions of the first file, and `k9`
+ * starts the next file. Each write fills one aligned region, so it stays within one chunk if the chunk size is a
+ * multiple of the region size.
  *
- * Reads are often wide: they begin before the region and end behind it, at odd places, across the borders
- * of chunks, and the region is cut out of what came back. So a client that joins the parts of a split read
- * in the wrong way answers bytes from elsewhere.
+ * Most reads are wide: they extend a random distance on both sides of the region, possibly across chunk boundaries, and
+ * the region is extracted from the result. This detects clients that reassemble a split read incorrectly.
  */
 import { extended } from '../../history/extended.ts';
 import { register } from 'porcupine-ts';
@@ -14,11 +13,11 @@ import { filled, isEmpty, tokenOf } from './gfs-bytes.ts';
 import { KeyedGenerator, type Vocabulary } from '../keyed.ts';
 import type { Generator, Random, Workload, WorkloadOptions } from '../types.ts';
 
-/** Bytes. */
+/** The region size in bytes. */
 const REGION = 64;
-/** Of one file. */
+/** The number of regions per file. */
 const REGIONS = 8;
-/** Every so many reads is narrow. */
+/** On average, one in this many reads covers only its region. */
 const NARROW = 3;
 
 const vocabulary: Vocabulary = {
@@ -27,7 +26,7 @@ const vocabulary: Vocabulary = {
   value: String,
 };
 
-/** How many bytes more a wide read asks for on both sides: the argument of a `read`, if it has any. */
+/** The optional argument of `read`: the extra bytes to read before and after the region. */
 type Margins = { readonly before: number; readonly after: number };
 
 export const gfsFile: Workload = {
@@ -54,7 +53,7 @@ class RegionGenerator implements Generator {
 
   next(): Invocation {
     const invocation = this.#regions.next();
-    // As many draws for a write, so that what it is does not change all that follows.
+    // Writes consume the same random numbers as reads, so the choice of function does not shift later operations.
     const [chance, before, after] = [NARROW, 3 * REGION, 3 * REGION].map((bound) => this.#random.int(bound));
     if (invocation.f !== 'read' || chance === 0) return invocation;
     return extended(invocation, { value: { before: before!, after: after! } });
@@ -85,12 +84,12 @@ function fromClient({ f, key = '', value }: Invocation, completion: Completion):
   const bytes = completion.value;
   if (typeof bytes !== 'string') return extended(completion, { value: { torn: bytes ?? null } });
   const region = bytes.slice(before, before + REGION);
-  // A hole, or beyond the end of the file: nothing was written here yet. A file ends with a region.
+  // A hole or a read past the end of the file means the region is unwritten. Files end on a region boundary.
   const isUnwritten = isEmpty(region) && (region.length === REGION || region.length === 0);
   return extended(completion, { value: isUnwritten ? null : tokenOf(key, region, () => REGION) });
 }
 
-/** Of anything but a read nothing comes back that matters. */
+/** Removes the completion's value, which matters only for reads. */
 function without({ value: _, ...completion }: Completion): Completion {
   return completion;
 }
@@ -100,7 +99,7 @@ function placeOf(key: string): { readonly path: string; readonly offset: number 
   return { path: `/f${Math.floor(number / REGIONS)}`, offset: REGION * (number % REGIONS) };
 }
 
-/** Files have no bytes before the first. */
+/** Returns the start and margins of a read, clamped to the start of the file. */
 function span(offset: number, value: Json | undefined): Margins & { readonly from: number } {
   const margin = (name: keyof Margins): number => {
     const given =

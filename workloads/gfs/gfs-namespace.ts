@@ -1,7 +1,7 @@
 /**
- * The names of files: a few paths that clients create, delete, rename and snapshot, and look at one by one
- * or all together. All of them are one object, so operations have no key; refusals are answers, since a
- * file system that refuses to create a file says that it is there.
+ * The namespace workload. Clients create, delete, rename, snapshot, stat and list a few paths. All paths form one
+ * object, so operations have no key. Rejections are recorded as results, because they are observations: a rejected
+ * `create` shows that the file exists.
  */
 import { extended } from '../../history/extended.ts';
 import { isList } from '../../history/json.ts';
@@ -25,7 +25,7 @@ export const gfsNamespace: Workload = {
   checks: ['linearizable'],
 };
 
-/** What `keys` counts is the paths. */
+/** The `keys` option sets the number of paths. */
 class NamesGenerator implements Generator {
   readonly #paths: readonly string[];
   readonly #weights: Weights;
@@ -44,7 +44,7 @@ class NamesGenerator implements Generator {
     const path = this.#paths[from]!;
     if (f === 'list') return { f };
     if (f !== 'rename' && f !== 'snapshot') return { f, value: path };
-    // Never onto itself, but where there is only one path.
+    // The destination differs from the source unless there is only one path.
     return { f, value: [path, this.#paths[(from + 1 + further) % count]!] };
   }
 

@@ -1,7 +1,7 @@
 /**
- * Files that are written as a whole while snapshots are taken of them: each snapshot shows what the file
- * held at one moment between its beginning and its end, and goes on showing it, whatever is written after.
- * A file and its snapshots are one object.
+ * The snapshot workload. Clients overwrite whole files while taking snapshots. Each snapshot must hold the file's
+ * content at some instant during the snapshot operation, regardless of later writes. A file and its snapshots form one
+ * object.
  */
 import { extended } from '../../history/extended.ts';
 import { DONE, EXISTS, NO_SUCH_FILE } from './namespace-model.ts';
@@ -11,7 +11,7 @@ import { filled, isEmpty, tokenOf } from './gfs-bytes.ts';
 import type { Generator, Random, Workload, WorkloadOptions } from '../types.ts';
 import { Weights } from '../weights.ts';
 
-/** Bytes that are written: less than any chunk holds. */
+/** The write size in bytes, less than the minimum chunk size. */
 const SIZE = 64;
 const FUNCTIONS = { write: 4, read: 3, snapshot: 1, 'read-snapshot': 2 };
 
@@ -32,7 +32,7 @@ export const gfsSnapshot: Workload = {
 interface File {
   readonly key: string;
   written: number;
-  /** Snapshots asked for. */
+  /** The number of snapshots requested. */
   taken: number;
 }
 
@@ -59,12 +59,12 @@ class SnapshotGenerator implements Generator {
   }
 
   final(): readonly Invocation[] {
-    // Runs tell final reads apart by their key, so one each: of the file; a history has many of snapshots.
+    // Final reads are identified by key, so read only the file. The history already has many snapshot reads.
     return this.#files.map(({ key }) => ({ f: 'read', key }));
   }
 }
 
-/** A snapshot is read while it is one of the last few. */
+/** Reads choose among this many of the most recent snapshots. */
 const RECENT = 8;
 
 function toClient({ f, key = '', value }: Invocation): Invocation {

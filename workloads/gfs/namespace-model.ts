@@ -1,14 +1,14 @@
 /**
- * The names of a file system as one object: which paths there are. Every function answers one word, a
- * refusal too, since a refusal is an observation as good as any: `exists` says that the path was there.
+ * Models a file system namespace as a set of paths. Rejections are results too, because they are observations: `exists`
+ * shows that the path was present.
  *
- *  - `create path`, `delete path`        → `done`, `exists` or `no-such-file`;
- *  - `rename [from, to]`, `snapshot [from, to]`  → the same; where both are wrong, either may be said;
- *  - `stat path`                         → true or false;
- *  - `list`                              → all paths, sorted.
+ * - `create path`, `delete path` → `done`, `exists` or `no-such-file`.
+ * - `rename [from, to]`, `snapshot [from, to]` → the same. If both errors apply, either is allowed.
+ * - `stat path` → true or false.
+ * - `list` → all paths, sorted.
  *
- * One object and not one a path, as a rename is of two: that no client sees a file at both places, or at
- * neither, is what is checked.
+ * The whole namespace is one object because a rename affects two paths. The model checks that no client sees a renamed
+ * file at both paths or at neither.
  */
 import { isList } from '../../history/json.ts';
 import { ILLEGAL, type Answer, type Illegal, type Model, type Value } from 'porcupine-ts';
@@ -23,7 +23,7 @@ export interface NamespaceInput {
   readonly value?: Value;
 }
 
-/** All paths, sorted, a line each: no path has a line break in it. */
+/** All paths, sorted and joined by newlines. Paths never contain a newline. */
 export type NamespaceState = string;
 
 export function namespace(): Model<NamespaceState, NamespaceInput, Answer> {
@@ -60,7 +60,10 @@ export function namespace(): Model<NamespaceState, NamespaceInput, Answer> {
   };
 }
 
-/** What may be refused is not done, and the other way round; of unknown outcome, whichever it is. */
+/**
+ * Applies a change if `refusals` is empty, and otherwise requires one of those refusals as the result. An unknown
+ * result matches either case.
+ */
 function change(
   said: Value | undefined,
   refusals: readonly string[],

@@ -1,8 +1,7 @@
 /**
- * A file that is only appended to, record by record, as an object: porcupine-ts's `log`, in the words of a
- * file. `append` adds a record, and what it answers is where the record lies in the file, which depends on
- * padding and framing and so says nothing of the order; `records` answers all of them, `[offset, record]`
- * each, in order. That records lie where appends said, and ever further on, is for `record-append`.
+ * Models an append-only file of records by adapting porcupine-ts's `log` model. `append` adds a record and returns its
+ * offset, which the model ignores because it depends on padding and framing. `records` returns all `[offset, record]`
+ * pairs in order. The `record-append` checker verifies that offsets match and increase.
  */
 import { isList } from '../../history/json.ts';
 import { log, type Answer, type LogInput, type LogState, type Model, type Value } from 'porcupine-ts';
@@ -41,7 +40,7 @@ function inLog(input: RecordInput): LogInput {
   }
 }
 
-/** The same without where records lie. */
+/** Converts an output for the `log` model by removing the offsets. */
 function answer({ f }: RecordInput, output: Answer | undefined): Answer | undefined {
   if (output === undefined) return undefined;
   if (f === 'append') return {};
@@ -52,7 +51,7 @@ function recordOf(entry: Value): Value {
   return isList(entry) ? (entry[1] ?? null) : entry;
 }
 
-/** Of many records, the last: those before it are as they were. */
+/** The number of trailing records shown in the description of a read. Earlier records do not change. */
 const SHOWN = 4;
 
 function describeStep(

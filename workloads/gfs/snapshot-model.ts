@@ -1,13 +1,12 @@
 /**
- * A file with a content that is written as a whole, and its snapshots, as one object.
+ * Models a file that is overwritten as a whole, together with its snapshots, as one object.
  *
- *  - `write token`     the file holds it; what was a snapshot before stays as it was;
- *  - `read`            → the token that the file holds, null before any;
- *  - `snapshot n`      → `done`: the `n`th snapshot holds what the file holds at this moment; `exists` where
- *                      there is one already; and while nothing is written `no-such-file`, if it likes: a
- *                      write makes the file first, and then it is there and empty;
- *  - `read-snapshot n` → the token that it holds, null where the file was empty; `no-such-file` before it
- *                      was taken.
+ * - `write token` replaces the content. Existing snapshots are unchanged.
+ * - `read` → the current token, or null before the first write.
+ * - `snapshot n` → `done`, and snapshot `n` holds the current content; or `exists` if snapshot `n` already exists.
+ *   Before the first write `no-such-file` is also allowed, but not required: a write first creates an empty file.
+ * - `read-snapshot n` → the snapshot's token, null if the file was empty, or `no-such-file` if the snapshot does not
+ *   exist.
  */
 import { ILLEGAL, type Answer, type Model, type Value } from 'porcupine-ts';
 import { DONE, EXISTS, NO_SUCH_FILE } from './namespace-model.ts';
@@ -20,9 +19,9 @@ export interface SnapshotInput {
 
 export interface SnapshotState {
   readonly content: Value;
-  /** Of each that was taken, by its number. */
+  /** The content of each snapshot, by snapshot number. */
   readonly taken: ReadonlyMap<number, Value>;
-  /** All of the above. */
+  /** A string form of `content` and `taken`, for comparing and hashing states. */
   readonly text: string;
 }
 
@@ -67,7 +66,7 @@ export function snapshots(): Model<SnapshotState, SnapshotInput, Answer> {
   };
 }
 
-/** Snapshots in the order of their numbers, as equal states must have equal texts. */
+/** Builds a state. Snapshots are sorted by number so that equal states have the same `text`. */
 function stateOf(content: Value, taken: ReadonlyMap<number, Value>): SnapshotState {
   const inOrder = [...taken].sort(([a], [b]) => a - b);
   const held = inOrder.map(([n, value]) => `${n}: ${JSON.stringify(value)}`);

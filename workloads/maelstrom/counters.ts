@@ -1,6 +1,6 @@
 /**
- * Counters that every node has a copy of, as Maelstrom's `g-counter` and `pn-counter`: clients add integers and read,
- * each from its own node. What is read in the end must be the sum of all that was acknowledged.
+ * Maelstrom's `g-counter` and `pn-counter` workloads: a counter replicated on every node. Each client adds integers and
+ * reads on its own node. Final reads must include every acknowledged addition.
  */
 import { PossibleSums } from '../../checkers/objects/possible-sums.ts';
 import type { Completion, Invocation } from '../../systems/contract.ts';

@@ -1,8 +1,8 @@
-/** Maelstrom's `echo`: a node answers with what it was sent. */
+/** Maelstrom's `echo` workload: a node replies with the payload that it received. */
 import type { Workload } from '../types.ts';
 import { wording } from './wording.ts';
 
-/** As many different texts. */
+/** The number of distinct payloads. */
 const TEXTS = 128;
 
 export const echo: Workload = {

@@ -1,6 +1,6 @@
 /**
- * Maelstrom's `kafka` workload: one log per key. Clients send messages, poll, commit their positions and resume from the
- * committed offsets. A key is replaced by a new one after `writesPerKey` sends, so logs stay short.
+ * Maelstrom's `kafka` workload: one log per key. Clients send messages, poll, commit their positions and resume from
+ * the committed offsets. A key is replaced by a new one after `writesPerKey` sends, so logs stay short.
  */
 import { identity } from '../../checkers/identity.ts';
 import { isList, isObject, listAt } from '../../history/json.ts';
@@ -39,7 +39,7 @@ class LogGenerator implements Generator {
   readonly #writesPerKey: number;
   /** The keys that receive sends now. */
   readonly #active: { readonly key: string; sends: number }[];
-  /** By process. */
+  /** The consumer state of each process. */
   readonly #consumers = new Map<number, Consumer>();
   readonly #processOf = new WeakMap<Invocation, number>();
   /** The acknowledged offsets of every key that was sent to. */

@@ -1,4 +1,4 @@
-/** Maelstrom's `lin-kv`: integers by key, which nodes keep linearizable between them. */
+/** Maelstrom's `lin-kv` workload: a linearizable key-value store of integers. */
 import { register as registerModel } from 'porcupine-ts';
 import { KeyedGenerator, type Vocabulary } from '../keyed.ts';
 import type { Workload } from '../types.ts';

@@ -1,6 +1,6 @@
 /**
- * Sets that every node has a copy of, as Maelstrom's `broadcast` and `g-set`: clients add one integer after the other
- * and read, each from its own node. What was acknowledged must get to every node in the end.
+ * Maelstrom's `broadcast` and `g-set` workloads: a set replicated on every node. Each client adds increasing integers
+ * and reads on its own node. Every acknowledged element must eventually reach every node.
  */
 import { isList } from '../../history/json.ts';
 import { identity } from '../../checkers/identity.ts';

@@ -1,10 +1,10 @@
-/** Maelstrom's transactions: they append unique integers to lists, or write them to registers, and read them. */
+/** Maelstrom's transaction workloads, which read and write unique integers in lists or registers. */
 import type { Invocation, Json } from '../../systems/contract.ts';
 import type { Generator, Random, Workload, WorkloadOptions } from '../types.ts';
 import { wording } from './wording.ts';
 
 const MOST_STEPS = 4;
-/** Writes to one key before another takes its place, so that reads stay short. */
+/** The default number of writes before a key is replaced, which keeps reads short. */
 const FULL = 16;
 
 const SHARED = {
@@ -32,7 +32,7 @@ class TransactionGenerator implements Generator {
   readonly takesTurns = true;
   readonly #write: 'append' | 'w';
   readonly #random: Random;
-  /** Those that are written to, and how often each was. */
+  /** The active keys and their write counts. */
   readonly #hot: { key: number; written: number }[];
   #keys: number;
   readonly #most: number;
@@ -53,7 +53,7 @@ class TransactionGenerator implements Generator {
     return { f: 'txn', value: steps };
   }
 
-  /** Every key, so that as much as can be is known of the order of writes. */
+  /** Reads every key, to reveal as much of the write order as possible. */
   final(): readonly Invocation[] {
     return Array.from({ length: this.#keys }, (_, key) => ({ f: 'txn', value: [['r', key, null]] }));
   }

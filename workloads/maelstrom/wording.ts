@@ -1,4 +1,4 @@
-/** Workloads of Maelstrom's protocol: what their functions are called by the client that speaks it. */
+/** Returns the workload fields that map function names to the operation names of the Maelstrom client. */
 import type { Workload } from '../types.ts';
 
 export function wording(words: {

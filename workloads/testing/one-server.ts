@@ -1,6 +1,6 @@
 /**
- * A system with one of each object that workloads know: the first node keeps all of them in memory and answers
- * every client. Its bugs break each of them, so that a workload can show that it finds what it is for.
+ * A test system whose first node keeps sets, counters, queues, locks and other objects in memory and serves all
+ * clients. Its seeded bugs let tests verify that each workload detects the failures that it targets.
  */
 import type {
   Answer,
@@ -23,7 +23,7 @@ const BUGS = {
   'half-transfers': 'what leaves one account reaches the other a moment later',
 };
 
-/** ms until what is late comes. */
+/** The delay in ms before a bug's deferred effect. */
 const LATE = 5;
 
 class Server implements Node {

@@ -1,4 +1,4 @@
-/** A stack that a single node keeps in memory, in words of its own: what only a plan's own workload can drive. */
+/** A single-node in-memory stack. Its operation names are nonstandard, so it needs a custom workload. */
 import type { Completion, Invocation, Json, Message, System } from '../../systems/contract.ts';
 
 export const system: System = {

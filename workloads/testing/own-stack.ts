@@ -1,4 +1,4 @@
-/** A workload as a user's module exports it: what is pushed depends on what was popped, and the model is its own. */
+/** An example of a user's workload module, with a stateful generator and a custom model. */
 import { ILLEGAL } from 'porcupine-ts';
 import type { UserWorkload } from '../../harness/plan/index.ts';
 

@@ -1,17 +1,17 @@
-/** Plans for a system of the tests' own, on the simulated host. */
+/** Helpers that build plans for a test system on the simulated host. */
 import { formatProblems, loadCatalogue, type Catalogue, type Plan } from '../../harness/plan/index.ts';
 import { resolvePlan } from '../../harness/plan/resolve.ts';
 
 export interface World {
   readonly catalogue: Catalogue;
-  /** Of the system's module. */
+  /** The path of the system's module. */
   readonly path: string;
 }
 
 export interface Wanted {
   readonly seed: number;
   readonly bug?: string;
-  /** Lines of the plan. */
+  /** Additional YAML lines for the plan. */
   readonly more?: string;
 }
 
@@ -20,7 +20,7 @@ export async function catalogueOf(path: string): Promise<World> {
   return { path, catalogue: await loadCatalogue([{ file: 'p.yaml', text }]) };
 }
 
-/** Each object under the workload of its name. */
+/** Returns a plan that tests the given object type with the workload of the same name. */
 export function planOf({ path, catalogue }: World, object: string, { seed, bug, more = '' }: Wanted): Plan {
   const bugs = bug === undefined ? '' : bug;
   const text = `
