@@ -1,6 +1,6 @@
 /**
- * The seeded bugs: real ways in which systems of this kind have failed, each a few lines in the code that
- * does the work, off unless a plan names it. Grep for a name to see what it changes.
+ * The seeded bugs of mapreduce, modeled on real failures of such systems. Each is off unless a plan enables it. Search
+ * for a bug's name to find the code that it changes.
  */
 import { chosenBugs } from '../kit/chosen-bugs.ts';
 

@@ -1,10 +1,10 @@
 /**
- * A client: asks the coordinator, and asks again when no answer comes, until the operation's time is over.
- * A job is run once however often it is asked for, as its id is the same.
+ * The MapReduce client. It sends requests to the coordinator and retries until the operation times out. Retries reuse
+ * the job ID, so a job runs only once.
  *
- * `doubt` is the heart of it: whether a request may have arrived, so that the job may be run.
+ * `doubt` records whether a request may have arrived, in which case the job may run and the outcome is unknown.
  *
- * `sequential` asks no node: it runs the job here, in one go, and tells what a distributed run must give.
+ * `sequential` contacts no node. It runs the job locally and returns the result expected of a distributed run.
  */
 import type { Answer, Client, ClientEnv, Completion, Invocation, Json } from '../contract.ts';
 import { decode, encode, sumOf } from './files.ts';
@@ -14,7 +14,7 @@ import { parseResponse, type Response, type Result } from './requests.ts';
 import { ofJob } from './running-task.ts';
 import type { Settings } from './settings.ts';
 
-/** Wait before asking again, ms: between one and two of these. */
+/** The base retry delay in ms. The actual delay is random, between one and two times this value. */
 const BACKOFF = 20;
 
 interface Operation {
@@ -70,7 +70,7 @@ export class MapReduceClient implements Client {
     });
   }
 
-  /** No answer, or one that makes no sense, which says as little. */
+  /** Schedules a retry after a missing or malformed response. */
   #unanswered(operation: Operation, { kind }: Answer): void {
     if (kind !== 'not-sent') operation.doubt = true;
     operation.trouble = kind === 'not-sent' ? 'unreachable' : 'timeout';

@@ -1,13 +1,12 @@
 /**
- * The commit rule: of all attempts at a task, the first that is completed counts, and no other (§3.3). A
- * straggler that wakes up, the loser of a backup's race, a report that is sent again because its answer was
- * lost: all of these find the task done, and are told no more than that it is over.
+ * The commit rule: only the first completed attempt of a task counts (MapReduce paper §3.3). A straggler, the loser of
+ * a race with a backup, or a resent report finds the task done, and is told only that the attempt is over.
  */
 import type { Bugs } from './bugs.ts';
 import type { JobState } from './job-state.ts';
 import type { Mapped, TaskName } from './messages.ts';
 
-/** The task is one of the job's. */
+/** Returns whether the task number is in range for the job. */
 export function isTaskOf({ spec }: JobState, { phase, task }: TaskName): boolean {
   return task < (phase === 'map' ? spec.splits : spec.reducers);
 }

@@ -1,6 +1,6 @@
 /**
- * The coordinator (the paper's master): takes jobs, hands out their tasks, and says what counts. What it
- * promises is in the ledger before it says so; which worker does what it learns anew after a restart.
+ * The coordinator (the paper's master) accepts jobs, assigns tasks and decides which attempts count. Results are
+ * durable in the ledger before they are acknowledged. Task assignments are rebuilt from heartbeats after a restart.
  */
 import type { DiskCompletion, Json, Node, NodeId, NodeStatus, RequestId, TimerId } from '../contract.ts';
 import { CorruptFile } from '../kit/json-records.ts';
@@ -28,7 +28,7 @@ import { parseRequest, type Request, type Response, type Result } from './reques
 import { isSame, Scheduler } from './scheduler.ts';
 import type { Settings } from './settings.ts';
 
-/** Requests that wait for one job; the one that waited for longest makes room. */
+/** The limit on requests waiting for one job. The oldest request is dropped. */
 const MAX_WAITING = 1000;
 
 interface Waiting {
@@ -44,9 +44,9 @@ export class Coordinator implements Node {
   readonly #ledger: Ledger;
   readonly #store: OutputStore;
   readonly #scheduler: Scheduler;
-  /** The epoch is durable: numbers may be given out. */
+  /** True once the epoch is durable, so that job and attempt numbers can be allocated. */
   #isServing = false;
-  /** Attempts whose output is about to be in its place. */
+  /** The attempts whose output file is being renamed into place. */
   readonly #committing = new Set<number>();
   readonly #waiting = new Map<number, Waiting[]>();
 
@@ -175,7 +175,7 @@ export class Coordinator implements Node {
     else this.#answer(id, job, true);
   }
 
-  /** When the job is over, and all that says so is durable. */
+  /** Replies with the job's result once the job has ended and its log records are durable. */
   #answer(request: RequestId, job: JobState, withText: boolean): void {
     if (job.isOver) {
       this.#ledger.whenDurable(() => this.#reply(request, { ok: this.#resultOf(job, withText) }));
@@ -210,7 +210,7 @@ export class Coordinator implements Node {
     }
   }
 
-  /** False for what no worker says. */
+  /** Dispatches a message. Returns false if workers never send its type to the coordinator. */
   #take(from: NodeId, message: Message): boolean {
     switch (message.type) {
       case 'beat':
@@ -244,13 +244,13 @@ export class Coordinator implements Node {
     const assigned = scheduler.attemptOf(worker);
     if (assigned !== undefined) {
       if (running?.attempt === assigned.number || assigned.age === 0) return;
-      // The assignment may have got lost; a worker that knows it takes no notice.
+      // Resend the assignment in case it was lost. Workers ignore duplicates.
       if (assigned.told !== undefined) this.#send(worker, assigned.told);
       else scheduler.end(assigned.number);
     } else if (running !== null) this.#adopt(worker, running);
   }
 
-  /** A worker runs what this coordinator did not give it: one of before its restart did. */
+  /** Adopts a running attempt that the scheduler does not know, such as one assigned before a coordinator restart. */
   #adopt(worker: NodeId, { attempt, ...task }: NonNullable<Beat['running']>): void {
     const job = this.#registry.numbered(task.job);
     if (job === undefined || !isTaskOf(job, task) || job.isDone(task.phase, task.task)) {
@@ -289,13 +289,13 @@ export class Coordinator implements Node {
       this.#tooLate(worker, attempt, task);
     } else if (this.#committing.has(attempt)) return;
     else if (!this.#store.isWhole(attempt, task, message)) {
-      // What was there is gone with this coordinator's earlier life.
+      // The temporary file is incomplete, for example after a coordinator restart. Tell the worker where to resume.
       this.#send(worker, { type: 'wrote', attempt, size: this.#store.sizeOf(attempt) });
     } else {
       this.#committing.add(attempt);
       this.#store.rename(attempt, task, () => {
         this.#committing.delete(attempt);
-        // Another attempt may have been renamed meanwhile.
+        // Another attempt may have committed during the rename.
         if (commitCounts(job, attempt, task, this.#bugs)) this.#publish(job, worker, message);
         else this.#tooLate(worker, attempt, task);
       });
@@ -328,7 +328,7 @@ export class Coordinator implements Node {
     this.#ledger.whenDurable(() => this.#over(worker, attempt));
   }
 
-  /** The output of a map that is done can't be had, so it is not done (§3.3). */
+  /** Marks a completed map for re-execution because its output is unavailable (§3.3). */
   #lose(job: JobState, map: number): void {
     if (this.#bugs.has('lost-map-output-not-rerun')) return;
     this.#env.reached('map-lost');
@@ -357,7 +357,7 @@ export class Coordinator implements Node {
     for (const { request, withText } of waiting) this.#answer(request, job, withText);
   }
 
-  /** Other attempts at a task that is done. */
+  /** Cancels the other attempts of a completed task. */
   #endOthers(attempt: number, done: TaskName): void {
     for (const { number, worker, task } of this.#scheduler.running) {
       if (number === attempt || !isSame(task, done)) continue;

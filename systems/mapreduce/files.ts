@@ -1,21 +1,21 @@
-/** Files as the nodes name them, and how text goes through messages in pieces. */
+/** Helpers for naming files, checksumming them and splitting them into message-sized pieces. */
 import { crc32 } from '../kit/crc32.ts';
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 
-/** What a map leaves on its worker's disk, for one reduce. Names of different attempts differ. */
+/** Returns the name of a map's intermediate file for one partition. Each attempt uses different names. */
 export function bucketFile(job: number, map: number, attempt: number, partition: number): string {
   return `map-${job}-${map}-${attempt}-${partition}`;
 }
 
-/** The job that an intermediate file belongs to; undefined for any other file. */
+/** Returns the job number of an intermediate file, or undefined for any other file. */
 export function jobOfBucket(file: string): number | undefined {
   const match = /^map-(\d+)-/.exec(file);
   return match === null ? undefined : Number(match[1]);
 }
 
-/** Length in bytes and CRC-32: whether what was read is what was written. */
+/** A length in bytes and a CRC-32, used to verify file content. */
 export type Sum = {
   readonly length: number;
   readonly crc: number;
@@ -37,10 +37,10 @@ export function decode(bytes: Uint8Array): string {
   return decoder.decode(bytes);
 }
 
-/** At least one character, and about `size` bytes, from `offset` on, and where the next piece begins. */
+/** Returns about `size` bytes (at least one character) of text from `offset`, and the offset of the next piece. */
 export function pieceAt(bytes: Uint8Array, offset: number, size: number): { text: string; next: number } {
   let next = Math.min(bytes.length, offset + size);
-  // Never within a character: the bytes that go on with one are 10xxxxxx.
+  // Do not split a UTF-8 character. Continuation bytes have the form 10xxxxxx.
   while (next < bytes.length && (bytes[next]! & 0xc0) === 0x80) next++;
   return { text: decode(bytes.subarray(offset, next)), next };
 }

@@ -1,10 +1,9 @@
 /**
- * What the coordinator knows of one job. It counts what was completed instead of looking at every task each
- * time, so a task must be counted once: `mapped` is for maps that are not done. The code that makes the records
- * sees to that (`completion.ts`).
+ * The coordinator's state for one job. It keeps running totals instead of scanning tasks, so `mapped` must be called
+ * only for maps that are not done. `completion.ts` enforces this.
  *
- * A map whose output is lost is to be done again, and still counts among the counters until it is: the
- * reduces that had fetched it before may complete the job without it being run again.
+ * A map whose output is lost stays in the counters until it runs again, because reduces that already fetched the output
+ * may finish the job without a rerun.
  */
 import type { NodeId } from '../contract.ts';
 import type { Counters } from './jobs/job.ts';
@@ -17,13 +16,13 @@ export class JobState {
   readonly number: number;
   readonly spec: JobSpec;
   /**
-   * It was durable once that all maps are done: only then may reduces begin. Else a coordinator that has
-   * forgotten the last map would be told of partitions that were made of it.
+   * Set once the completion of all maps is durable. Reduces must wait for this, or a restarted coordinator could
+   * receive partitions built from a map that it has no record of.
    */
   mayReduce = false;
-  /** Why the job ended without an output. */
+  /** The error message, if the job failed. */
   failure: string | undefined;
-  /** By split: the last completion, and whether its output is still there. */
+  /** For each split, the latest completion and whether its output is still available. */
   readonly #maps: ({ readonly record: MapRecord; isThere: boolean } | undefined)[];
   readonly #published: PartRecord[] = [];
   #mapsDone = 0;
@@ -37,7 +36,7 @@ export class JobState {
     this.#maps = Array.from({ length: spec.splits }, () => undefined);
   }
 
-  /** Reduces may begin. */
+  /** Whether all maps are done. */
   get isMapped(): boolean {
     return this.#mapsDone >= this.spec.splits;
   }
@@ -46,7 +45,7 @@ export class JobState {
     return this.failure !== undefined || this.#published.length >= this.spec.reducers;
   }
 
-  /** In the order of their partitions. */
+  /** The published partitions, sorted by partition number. */
   get parts(): readonly PartRecord[] {
     return [...this.#published].sort((a, b) => a.partition - b.partition);
   }
@@ -67,20 +66,20 @@ export class JobState {
     return this.#published.find((part) => part.partition === partition);
   }
 
-  /** Done, or no longer to be done. */
+  /** Returns whether the task is complete or the job has ended. */
   isDone(phase: 'map' | 'reduce', task: number): boolean {
     if (this.isOver) return true;
     return (phase === 'map' ? this.mapOf(task) : this.partOf(task)) !== undefined;
   }
 
-  /** Where a reduce finds what the maps that are done left for it. */
+  /** Returns the locations of a partition's intermediate files, one for each completed map. */
   sources(partition: number): readonly Source[] {
     return this.#done.map(({ map, attempt, worker, buckets }) => {
       return { map, attempt, worker, ...buckets[partition]! };
     });
   }
 
-  /** Splits whose output is on this worker's disk. */
+  /** Returns the splits whose output is on this worker's disk. */
   mapsAt(worker: NodeId): readonly number[] {
     return this.#done.flatMap((done) => (done.worker === worker ? [done.map] : []));
   }
@@ -104,7 +103,7 @@ export class JobState {
     this.#published.push(record);
   }
 
-  /** What makes this state of nothing.. */
+  /** Returns log records that rebuild this state when replayed. */
   records(): readonly LogRecord[] {
     const { id, number, spec, failure } = this;
     return [

@@ -1,10 +1,10 @@
 /**
- * The coordinator's log and checkpoints. What a record says is promised to others only once it is durable:
- * they wait in `whenDurable`. One sync at a time; what is appended meanwhile waits for the next.
+ * The coordinator's log and checkpoints. Callers use `whenDurable` to delay acknowledgements until a record is on disk.
+ * Only one sync is in flight at a time; records appended meanwhile wait for the next.
  *
- * Every so many records the state goes into a checkpoint, which names the log that follows it, and later
- * records go into that one. A checkpoint begins only when all of the log before is durable. Until it is
- * itself, both logs are needed: recovery reads the checkpoint, the log it names and the one after that.
+ * After `checkpointEvery` records, the state is written to a checkpoint that names a new log for later records. A
+ * checkpoint starts only when the previous log is fully durable. Both logs are needed until the checkpoint is durable,
+ * so recovery reads the checkpoint, the log that it names, and the following log.
  */
 import type { Disk, DiskToken, Json } from '../contract.ts';
 import { CorruptFile, decodeText, encodeJson, parseJson } from '../kit/json-records.ts';
@@ -18,19 +18,19 @@ const logFile = (number: number): string => `log-${number}`;
 export interface LedgerOptions {
   readonly disk: Disk;
   readonly checkpointEvery: number;
-  /** Why a record makes no sense; undefined when it was applied. */
+  /** Applies a record. Returns an error message if the record is invalid. */
   readonly apply: (record: LogRecord) => string | undefined;
-  /** The state, as records. */
+  /** Returns the current state as a list of records. */
   readonly state: () => readonly LogRecord[];
   readonly onCheckpoint: () => void;
 }
 
 export class Ledger {
-  /** Records in the log, and of these durable ones, since the start of this process. */
+  /** The numbers of records written and made durable since this process started. */
   written = 0;
   durable = 0;
   readonly #options: LedgerOptions;
-  /** The log that is appended to, and the records in it. */
+  /** The number of the current log file, and its record count. */
   #log = 0;
   #inLog = 0;
   #syncing: { readonly token: DiskToken; readonly upTo: number } | undefined;
@@ -41,15 +41,15 @@ export class Ledger {
     this.#options = options;
   }
 
-  /** Applies all that was durable. Throws `CorruptFile`; true when a torn end was cut off. */
+  /** Replays the checkpoint and logs. Returns true if a torn tail was truncated. Throws `CorruptFile` on damage. */
   recover(): boolean {
     const { disk } = this.#options;
     const bytes = disk.read(CHECKPOINT);
     if (bytes !== undefined) this.#readCheckpoint(bytes);
-    // Older logs may be back: that they were removed was not synced.
+    // Old logs can reappear after a crash, because their removal is not synced.
     this.#removeOld();
     const torn = this.#readLog(this.#log);
-    // A log whose checkpoint did not become durable any more follows the one that the last one names.
+    // A later log exists if the process crashed before that log's checkpoint became durable.
     if (disk.read(logFile(this.#log + 1)) === undefined) return torn;
     if (torn)
       throw new CorruptFile(logFile(this.#log), 0, 'a torn end, though a later log begins only after a sync');
@@ -58,7 +58,7 @@ export class Ledger {
     return this.#readLog(this.#log);
   }
 
-  /** Applies a record and writes it down. */
+  /** Applies a record and appends it to the log. */
   append(record: LogRecord): void {
     const trouble = this.#options.apply(record);
     if (trouble !== undefined)
@@ -69,13 +69,13 @@ export class Ledger {
     this.#sync();
   }
 
-  /** Calls `then` once everything appended so far is durable; at once when it is. */
+  /** Calls `then` once everything appended so far is durable, which may be immediately. */
   whenDurable(then: () => void): void {
     if (this.durable === this.written) then();
     else this.#waiting.push({ upTo: this.written, then });
   }
 
-  /** True when the token was this one's. */
+  /** Handles a disk completion. Returns false if the token does not belong to the ledger. */
   completed(token: DiskToken): boolean {
     if (token === this.#checkpointing) {
       this.#checkpointing = undefined;
@@ -116,7 +116,7 @@ export class Ledger {
 
   #readCheckpoint(bytes: Uint8Array): void {
     const { records, end, ending } = scanRecords(bytes);
-    // The file is only ever replaced as a whole, so nothing of it can be torn.
+    // The checkpoint is replaced atomically, so it cannot be torn.
     if (ending !== 'clean' || records.length !== 1) throw new CorruptFile(CHECKPOINT, end, 'damaged record');
     const json = parseJson(decodeText(records[0]!.payload));
     if (!isObject(json) || !isCount(json.log) || !isList(json.records))
@@ -136,7 +136,7 @@ export class Ledger {
       this.#replay(parseJson(decodeText(payload)), file, offset);
       this.#inLog++;
     }
-    // A torn write was never whole on disk, so it was promised to no client or worker.
+    // A torn record was never durable, so it was never acknowledged and can be dropped.
     if (ending === 'torn') disk.truncate(file, end);
     return ending === 'torn';
   }

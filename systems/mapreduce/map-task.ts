@@ -1,7 +1,6 @@
 /**
- * A map on its worker. The intermediate files are appended and not synced: they can be made again, and most
- * of them are read within seconds, so waiting for the disk would be time lost. What a crash takes of them
- * shows by their lengths and checksums, which the coordinator keeps with the completion.
+ * A map task on a worker. Intermediate files are not synced, because they can be regenerated and are usually read
+ * within seconds. Data lost in a crash is detected by the lengths and checksums that the coordinator records.
  */
 import { bucketFile, encode, sumOf } from './files.ts';
 import { MapRun } from './jobs/map-run.ts';

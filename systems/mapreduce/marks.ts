@@ -1,4 +1,4 @@
-/** The interesting states that a node marks when it reaches one (`Env.reached`). Nothing else can be marked. */
+/** All marks that a node can report with `Env.reached`, and their descriptions. */
 import type { Env } from '../contract.ts';
 
 export const marks = {
@@ -30,7 +30,7 @@ export const marks = {
 
 export type Mark = keyof typeof marks;
 
-/** What a node of this system runs in: it marks nothing that isn't in the table. */
+/** An `Env` whose `reached` accepts only the names in `marks`. */
 export interface MarkingEnv extends Env {
   reached(mark: Mark): void;
 }

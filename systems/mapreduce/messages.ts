@@ -1,9 +1,8 @@
 /**
- * What nodes say to each other. Whatever comes in is parsed here, strictly: what does not fit is
- * `undefined`, and no other code of a node sees it.
+ * Messages between nodes. All incoming messages are validated here; malformed ones parse to `undefined`.
  *
- * An *attempt* is one try of one worker at one task. Its number is never used again, not by a restarted
- * coordinator either, and rises; so whatever is about an earlier attempt is known for that.
+ * An *attempt* is one execution of a task by one worker. Attempt numbers increase and are never reused, even across
+ * coordinator restarts, so messages about an earlier attempt can be recognized.
  */
 import { extended } from '../../history/extended.ts';
 import type { Message as AnyMessage, Json, NodeId } from '../contract.ts';
@@ -13,40 +12,40 @@ import type { Sum } from './files.ts';
 export type Phase = 'map' | 'reduce';
 
 export type TaskName = {
-  /** The coordinator's number of the job. */
+  /** The job number assigned by the coordinator. */
   readonly job: number;
   readonly phase: Phase;
-  /** Split or partition, from 0. */
+  /** The zero-based split or partition number. */
   readonly task: number;
 };
 
-/** Where a reduce finds its pairs of one map. */
+/** The location and checksum of one map's output for a reduce task. */
 export type Source = {
   readonly map: number;
   readonly attempt: number;
   readonly worker: NodeId;
 } & Sum;
 
-/** A worker is there, and what it does and keeps. `life` tells one process of it from the next. */
+/** Worker → coordinator: a heartbeat. `life` identifies the worker process and changes on restart. */
 export type Beat = {
   readonly type: 'beat';
   readonly life: number;
   readonly running: (TaskName & { readonly attempt: number }) | null;
-  /** Jobs that it has intermediate files of. */
+  /** The jobs for which the worker has intermediate files. */
   readonly keeps: readonly number[];
 };
 
-/** Coordinator → worker: run this. */
+/** Coordinator → worker: run a task. */
 export type Assign = {
   readonly type: 'assign';
   readonly attempt: number;
   readonly task: TaskName;
   readonly spec: Json;
-  /** Of a reduce. */
+  /** The inputs of a reduce task. Empty for a map task. */
   readonly sources: readonly Source[];
 };
 
-/** Worker → coordinator: the map is done; its file for each partition. */
+/** Worker → coordinator: a map is done. `buckets` has the length and checksum of each partition's file. */
 export type Mapped = {
   readonly type: 'mapped';
   readonly attempt: number;
@@ -56,7 +55,7 @@ export type Mapped = {
   readonly pairs: number;
 };
 
-/** Worker → coordinator: output of a reduce, from byte `offset` on. */
+/** Worker → coordinator: a piece of reduce output, starting at byte `offset`. */
 export type Write = {
   readonly type: 'write';
   readonly attempt: number;
@@ -65,7 +64,7 @@ export type Write = {
   readonly text: string;
 };
 
-/** Worker → coordinator: all of the output was written; put it in its place. */
+/** Worker → coordinator: all reduce output has been written and can be committed. */
 export type Reduced = {
   readonly type: 'reduced';
   readonly attempt: number;
@@ -76,7 +75,7 @@ export type Reduced = {
 
 /** Worker → coordinator: the attempt ended without a result. */
 export type Ended =
-  /** The output of this map can't be had. */
+  /** The output of this map is unavailable. */
   | {
       readonly type: 'fetch-failed';
       readonly attempt: number;
@@ -86,19 +85,19 @@ export type Ended =
     }
   /** The job's own code threw. */
   | { readonly type: 'failed'; readonly attempt: number; readonly job: number; readonly why: string }
-  /** It was given up, or is not known any more. */
+  /** The worker abandoned the attempt or no longer knows it. */
   | { readonly type: 'gave-up'; readonly attempt: number };
 
-/** Coordinator → worker: so many bytes of the attempt's output are there. */
+/** Coordinator → worker: `size` bytes of the attempt's output have been stored. */
 export type Wrote = { readonly type: 'wrote'; readonly attempt: number; readonly size: number };
 
-/** Coordinator → worker: the attempt is over, counted or not. */
+/** Coordinator → worker: the attempt is over, whether or not its result was used. */
 export type Over = { readonly type: 'over'; readonly attempt: number };
 
 /** Coordinator → worker: the intermediate files of these jobs are not needed any more. */
 export type Forget = { readonly type: 'forget'; readonly jobs: readonly number[] };
 
-/** Worker → worker, on behalf of the reduce attempt `reader`. */
+/** Worker → worker: requests a piece of an intermediate file for the reduce attempt `reader`. */
 export type Fetch = {
   readonly type: 'fetch';
   readonly reader: number;
@@ -109,7 +108,7 @@ export type Fetch = {
   readonly offset: number;
 };
 
-/** The answer: bytes up to `next`, which is the file's end or not. */
+/** Response to `fetch`: the content from `offset` to `next`. `end` is true for the last piece. */
 export type Piece = {
   readonly type: 'piece';
   readonly reader: number;
@@ -121,7 +120,7 @@ export type Piece = {
   readonly end: boolean;
 };
 
-/** The answer: there is no such file. */
+/** Response to `fetch`: the file does not exist. */
 export type Gone = {
   readonly type: 'gone';
   readonly reader: number;

@@ -1,11 +1,9 @@
 /**
- * The shared file system's part: where the output of a job ends up. The paper has GFS for it; here it is
- * kept on the coordinator's disk, behind the same three operations: a reduce task *writes* a temporary file
- * of its own, piece by piece; then it is *renamed* to the partition's file, at once, as a whole; and the
- * file can be *read*.
+ * Stores job output on the coordinator's disk, in place of the paper's GFS. A reduce attempt *writes* a temporary file
+ * piece by piece, the file is atomically *renamed* to the partition's output file, and the output can then be *read*.
  *
- * A temporary file belongs to one attempt. Two attempts at one task thus never meet in a file, and what a
- * worker left half written when it died is never seen.
+ * Each attempt has its own temporary file, so concurrent attempts cannot interfere and partial output from a dead
+ * worker is never visible.
  */
 import type { Disk, DiskToken } from '../contract.ts';
 import { CorruptFile } from '../kit/json-records.ts';
@@ -19,7 +17,7 @@ const TEMPORARY = 'tmp-';
 export class OutputStore {
   readonly #disk: Disk;
   readonly #inPlace: boolean;
-  /** By attempt: what it has written. */
+  /** The number of bytes written by each attempt. */
   readonly #sizes = new Map<number, number>();
   readonly #renaming = new Map<DiskToken, () => void>();
 
@@ -28,30 +26,30 @@ export class OutputStore {
     this.#inPlace = bugs.has('non-atomic-output');
   }
 
-  /** On start: temporary files of before are of no use, as it is not known any more what came in. */
+  /** Deletes all temporary files. Called at startup, when the progress of earlier writes is unknown. */
   clear(): void {
     for (const file of this.#disk.list()) if (file.startsWith(TEMPORARY)) this.#disk.remove(file);
   }
 
-  /** How many bytes the attempt has written. */
+  /** Returns the number of bytes that the attempt has written. */
   sizeOf(attempt: number): number {
     return this.#sizes.get(attempt) ?? 0;
   }
 
-  /** Adds a piece, if it is the one that follows; gives how many bytes are there then. */
+  /** Appends a piece if `offset` is the current size. Returns the resulting size in bytes. */
   write(attempt: number, task: TaskName, offset: number, text: string): number {
     const size = this.sizeOf(attempt);
     if (offset !== size) return size;
     const bytes = encode(text);
     const file = this.#fileOf(attempt, task);
-    // As a program that opens a file for writing and does not rename it in the end.
+    // Seeded bug: truncate the shared output file, as opening it for writing would.
     if (this.#inPlace && offset === 0) this.#disk.truncate(file, 0);
     this.#disk.append(file, bytes);
     this.#sizes.set(attempt, size + bytes.length);
     return size + bytes.length;
   }
 
-  /** The attempt's file has become this, and all of it is there. */
+  /** Returns whether the attempt's file matches `sum`. Discards the file if only the checksum differs. */
   isWhole(attempt: number, task: TaskName, sum: Sum): boolean {
     if (this.sizeOf(attempt) !== sum.length) return false;
     if (this.#inPlace) return true;
@@ -60,7 +58,7 @@ export class OutputStore {
     return false;
   }
 
-  /** Puts the attempt's file in the partition's place; `then` once that is durable. */
+  /** Installs the attempt's file as the partition's output, and calls `then` once that is durable. */
   rename(attempt: number, task: TaskName, then: () => void): void {
     const file = outputFile(task);
     const token = this.#inPlace
@@ -72,7 +70,7 @@ export class OutputStore {
     this.#renaming.set(token, then);
   }
 
-  /** True when the token was this one's. */
+  /** Handles a disk completion. Returns false if the token does not belong to the store. */
   completed(token: DiskToken): boolean {
     const then = this.#renaming.get(token);
     this.#renaming.delete(token);
@@ -80,20 +78,20 @@ export class OutputStore {
     return then !== undefined;
   }
 
-  /** The attempt is over. */
+  /** Deletes the temporary file of an attempt that has ended. */
   drop(attempt: number, task: TaskName): void {
     if (!this.#sizes.delete(attempt) || this.#inPlace) return;
     this.#disk.remove(this.#fileOf(attempt, task));
   }
 
-  /** A partition that was published. Throws `CorruptFile`. */
+  /** Reads a published partition. Throws `CorruptFile` if the file is missing or damaged. */
   read(job: number, partition: number): Uint8Array {
     const file = outputFile({ job, phase: 'reduce', task: partition });
     const bytes = this.#disk.read(file);
     if (this.#inPlace) return bytes ?? new Uint8Array();
     if (bytes === undefined) throw new CorruptFile(file, 0, 'the file is gone');
     const { records, end, ending } = scanRecords(bytes);
-    // The file is only ever put in its place as a whole, so nothing of it can be torn.
+    // The file is replaced atomically, so it cannot be torn.
     if (ending !== 'clean' || records.length !== 1) throw new CorruptFile(file, end, 'damaged record');
     return records[0]!.payload;
   }

@@ -1,6 +1,6 @@
 /**
- * What the coordinator writes down. Its whole state is what these records, one after the other, make of
- * nothing (`registry.ts`), so a checkpoint is a shorter list of them with the same effect.
+ * The coordinator's log records. Replaying them rebuilds its durable state (see `registry.ts`). A checkpoint is a
+ * shorter list of records with the same effect.
  */
 import type { Json, NodeId } from '../contract.ts';
 import { isCount, isList, isObject } from '../../history/json.ts';
@@ -8,17 +8,17 @@ import type { Sum } from './files.ts';
 import { parseSum } from './messages.ts';
 
 export type LogRecord =
-  /** The coordinator was started for the `epoch`th time; numbers of jobs and attempts begin anew from it. */
+  /** The coordinator started for the `epoch`th time. New job and attempt numbers are derived from the epoch. */
   | { readonly type: 'epoch'; readonly epoch: number }
   | { readonly type: 'accepted'; readonly job: number; readonly id: string; readonly spec: Json }
   | MapRecord
-  /** The output of the map can't be had: it counts as not done. */
+  /** The map's output is unavailable, so the map no longer counts as done. */
   | { readonly type: 'lost'; readonly job: number; readonly map: number }
   | PartRecord
   /** The job's own code threw. */
   | { readonly type: 'failed'; readonly job: number; readonly why: string };
 
-/** A map was completed: by whom, with which files. */
+/** Records a completed map, its worker and its intermediate files. */
 export type MapRecord = {
   readonly type: 'mapped';
   readonly job: number;
@@ -40,7 +40,7 @@ export type PartRecord = {
   readonly out: number;
 } & Sum;
 
-/** Undefined when it is none. */
+/** Parses a log record. Returns undefined if it is malformed. */
 export function parseRecord(json: Json | undefined): LogRecord | undefined {
   if (!isObject(json)) return undefined;
   const { type, epoch, job, map, id, spec, why } = json;

@@ -1,9 +1,9 @@
 /**
- * A reduce on its worker: fetches its partition of every map, merges and reduces, writes the output to a
- * temporary file in the output store and asks for it to be put in its place.
+ * A reduce task on a worker. It fetches its partition from every map, merges and reduces the pairs, writes the result
+ * to a temporary file in the output store, and requests a commit.
  *
- * A file is only taken for what its map left when its length and checksum are those that the map reported.
- * Else, or when its worker has it no more or does not answer, the attempt ends here and the map is run again.
+ * A fetched file must match the length and checksum that its map reported. If the file differs or is missing, or its
+ * worker does not respond, the attempt ends and the map is rerun.
  */
 import type { NodeId } from '../contract.ts';
 import { bucketFile, decode, encode, isSum, joined, pieceAt, sumOf } from './files.ts';
@@ -24,13 +24,13 @@ export class ReduceTask implements RunningTask {
   readonly #place: Workplace;
   readonly #spec: JobSpec;
   readonly #sources: readonly Source[];
-  /** What was fetched, by source; the next one is under way. */
+  /** The files fetched so far, in source order. The next source is the one being fetched. */
   readonly #files: string[] = [];
   #pieces: Uint8Array[] = [];
   #offset = 0;
-  /** Retries since the last piece came. */
+  /** The number of retries since the last piece arrived. */
   #unanswered = 0;
-  /** Bytes of output that the store was last heard to have. */
+  /** The output size in bytes that the store last reported. */
   #written = -1;
   #stage: Stage = { at: 'fetching' };
   readonly #asked: Repeated;
@@ -65,7 +65,7 @@ export class ReduceTask implements RunningTask {
 
   retry(): void {
     const { fetchTimeout, retry } = this.#place.settings;
-    // The first of them may come right after the question.
+    // Do not count the first retry tick, which may come immediately after the request.
     if (this.#stage.at === 'fetching' && this.#unanswered++ * retry >= fetchTimeout) {
       this.#place.env.reached('fetch-timed-out');
       this.#giveUp();
@@ -89,7 +89,7 @@ export class ReduceTask implements RunningTask {
     }
   }
 
-  /** Goes on to the next file that is elsewhere; true when all are there. */
+  /** Reads local files until it must request a remote one. Returns true if all are fetched and reducing can start. */
   #fetch(): boolean {
     const { env } = this.#place;
     for (;;) {
@@ -130,7 +130,7 @@ export class ReduceTask implements RunningTask {
     return this.#takeMissing() && this.#fetch();
   }
 
-  /** A file as it was read; false when that is not what its map left. */
+  /** Accepts a fetched file. Gives up and returns false if the length or checksum is wrong. */
   #takeFile(bytes: Uint8Array): boolean {
     const source = this.#sources[this.#files.length]!;
     if (isSum(bytes, source)) this.#files.push(decode(bytes));
@@ -145,7 +145,7 @@ export class ReduceTask implements RunningTask {
     return true;
   }
 
-  /** Its worker has no such file; false when that matters. */
+  /** Handles a missing intermediate file. Returns false if the attempt gave up. */
   #takeMissing(): boolean {
     if (this.#place.bugs.has('lost-map-output-not-rerun')) {
       this.#files.push('');
@@ -162,12 +162,12 @@ export class ReduceTask implements RunningTask {
     return 'value' in run;
   }
 
-  /** Goes on with the output from where the store has got to. */
+  /** Continues writing the output from byte `size`, or requests the commit if everything is written. */
   #write(size: number): void {
     const { attempt, name: task } = this;
     const stage = this.#stage;
     const place = this.#place;
-    // An answer that came twice must not be answered twice, or each copy goes on for itself.
+    // Ignore duplicate acknowledgements, or each one would start its own chain of writes.
     if (stage.at !== 'writing' || size === this.#written) return;
     this.#written = size;
     const { bytes, run } = stage;
@@ -180,7 +180,7 @@ export class ReduceTask implements RunningTask {
     }
   }
 
-  /** The file that is to be fetched can't be had. */
+  /** Ends the attempt and reports that the current source file is unavailable. */
   #giveUp(): void {
     const { map, attempt: mapAttempt } = this.#sources[this.#files.length]!;
     const { attempt, name } = this;

@@ -1,9 +1,9 @@
-/** All jobs, as the records make them, and the numbers that are given out. */
+/** Holds the state of all jobs, built from log records, and allocates job and attempt numbers. */
 import { JobState } from './job-state.ts';
 import { parseSpec } from './jobs/spec.ts';
 import type { LogRecord } from './records.ts';
 
-/** Numbers that one epoch can give out. */
+/** The size of the number range reserved for each epoch. */
 const EPOCH = 2 ** 32;
 
 export class Registry {
@@ -22,7 +22,7 @@ export class Registry {
     return this.#byId.size;
   }
 
-  /** Those that are not over, in the order in which they were accepted. */
+  /** The unfinished jobs, in the order accepted. */
   get open(): readonly JobState[] {
     return [...this.#openJobs.values()];
   }
@@ -35,12 +35,12 @@ export class Registry {
     return this.#byNumber.get(job);
   }
 
-  /** For a job or an attempt: higher than any before, in whatever life of the coordinator. */
+  /** Returns a new job or attempt number. Numbers increase even across coordinator restarts. */
   nextNumber(): number {
     return this.epoch * EPOCH + ++this.#given;
   }
 
-  /** Why the record does not fit what was there before it; undefined when it was applied. */
+  /** Applies a record. Returns an error message if the record is invalid in the current state. */
   apply(record: LogRecord): string | undefined {
     if (record.type === 'epoch') {
       this.epoch = record.epoch;
@@ -67,7 +67,7 @@ export class Registry {
     return undefined;
   }
 
-  /** What makes this state of nothing. */
+  /** Returns log records that rebuild this state when replayed. */
   records(): readonly LogRecord[] {
     return [
       { type: 'epoch', epoch: this.epoch },

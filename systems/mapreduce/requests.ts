@@ -1,4 +1,4 @@
-/** What clients ask and what they are told, on the wire: the one place that both ends share. */
+/** The wire format of client requests and responses, shared by the client and the coordinator. */
 import type { Json, Message } from '../contract.ts';
 import { isObject } from '../../history/json.ts';
 import type { Counters } from './jobs/job.ts';
@@ -8,18 +8,18 @@ export type Request =
   | { readonly f: 'run'; readonly key: string; readonly spec: JobSpec }
   | { readonly f: 'output'; readonly key: string };
 
-/** One partition of the output, as it was published. */
+/** One published partition of the output. */
 export type Part = {
   readonly partition: number;
   readonly length: number;
   readonly crc: number;
-  /** Left out by `run`, and where the output is large. */
+  /** Omitted for `run`, and if the output is larger than `inlineOutput`. */
   readonly text?: string;
 };
 
 /**
- * What became of a job; what `run` and `output` answer. `output` answers null where there is no such job.
- * `parts` are in the order of their partitions.
+ * The result of a job, returned by `run` and `output`, with `parts` sorted by partition. `output` returns null instead
+ * if the job does not exist.
  */
 export type Result =
   | { readonly parts: readonly Part[]; readonly counters: Counters }
@@ -27,15 +27,15 @@ export type Result =
 
 export type Response =
   | { readonly ok: Json }
-  /** It had no effect, and never will. */
+  /** The request was rejected and will never take effect. */
   | { readonly refused: 'bad-request' | 'job-differs' | 'too-many-jobs'; readonly why: string }
-  /** It had no effect; ask again. */
+  /** The request had no effect and can be retried. */
   | { readonly refused: 'starting' }
   | { readonly refused: 'not-coordinator' };
 
 const MAX_KEY = 200;
 
-/** The request in `body`, or what is wrong with it. */
+/** Parses a request, or returns an error message. */
 export function parseRequest(body: Message, module: string): Request | string {
   if (!isObject(body)) return 'a request is an object';
   const { f, key, value } = body;
@@ -47,7 +47,7 @@ export function parseRequest(body: Message, module: string): Request | string {
   return typeof spec === 'string' ? spec : { f, key, spec };
 }
 
-/** The coordinator's answer; `undefined` when it is none. */
+/** Parses the coordinator's response. Returns undefined if it is malformed. */
 export function parseResponse(body: Message): Response | undefined {
   if (!isObject(body)) return undefined;
   if (body.ok !== undefined) return { ok: body.ok };

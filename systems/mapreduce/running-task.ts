@@ -1,6 +1,6 @@
 /**
- * A task that a worker runs, slice by slice, so that it hears its messages meanwhile. Whatever it tells the
- * coordinator it tells again until it is told that the attempt is over.
+ * A task on a worker. It runs in slices so that the worker can handle messages in between. Reports are resent until the
+ * coordinator says that the attempt is over.
  */
 import type { NodeId } from '../contract.ts';
 import type { Bugs } from './bugs.ts';
@@ -11,25 +11,25 @@ import type { Settings } from './settings.ts';
 export interface RunningTask {
   readonly attempt: number;
   readonly name: TaskName;
-  /** Does the next slice; false when there is nothing to do until a message comes. */
+  /** Runs the next slice. Returns false if there is no more work until a message arrives. */
   work(): boolean;
-  /** Called now and then: what is unanswered is asked again. */
+  /** Called periodically to resend the unanswered message. */
   retry(): void;
-  /** True when there is work now. */
+  /** Handles a message. Returns true if the task now has work to do. */
   onMessage(from: NodeId, message: Message): boolean;
 }
 
-/** What a task has of its worker. */
+/** The context that a worker provides to its tasks. */
 export interface Workplace {
   readonly env: MarkingEnv;
   readonly settings: Settings;
   readonly bugs: Bugs;
-  /** Which partition a key is in. */
+  /** Returns the partition of a key. */
   readonly partition: (key: string, reducers: number) => number;
   readonly coordinator: NodeId;
 }
 
-/** A message that is sent again from the second `again` on. */
+/** Sends a message and resends it on each call to `again` except the first. */
 export class Repeated {
   readonly #env: MarkingEnv;
   #to: NodeId = '';
@@ -53,7 +53,7 @@ export class Repeated {
   }
 }
 
-/** What the job's own code gives; where it throws, its job has failed, and not this worker. */
+/** Runs job code and returns its value or error message, so that an exception fails the job and not the worker. */
 export function ofJob<T>(code: () => T): { readonly value: T } | { readonly why: string } {
   try {
     return { value: code() };

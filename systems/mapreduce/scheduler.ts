@@ -1,8 +1,8 @@
 /**
- * Which worker does what: none of it is written down, all of it can be found out again.
+ * Tracks task assignments. This state is not persisted, because it can be rebuilt from heartbeats.
  *
- * Time is counted in ticks of a timer, not read from a clock: a clock that jumps must not make every worker
- * look dead, and a coordinator that was paused must not blame the workers for it.
+ * Time is measured in timer ticks instead of by a clock, so that a clock jump or a coordinator pause does not make the
+ * workers appear dead.
  */
 import type { NodeId } from '../contract.ts';
 import type { JobState } from './job-state.ts';
@@ -12,9 +12,9 @@ export interface Attempt {
   readonly number: number;
   readonly worker: NodeId;
   readonly task: TaskName;
-  /** What the worker was told, to tell it the same again; undefined of an attempt that was found running. */
+  /** The assignment message, kept for resending. Undefined for an adopted attempt. */
   readonly told: Assign | undefined;
-  /** Ticks since it was given out. */
+  /** The number of ticks since the attempt was assigned. */
   age: number;
 }
 
@@ -26,17 +26,17 @@ export interface Next {
 
 interface Worker {
   readonly id: NodeId;
-  /** Of its process; undefined until it was heard of. */
+  /** Identifies the worker's process. Undefined until the first heartbeat. */
   life: number | undefined;
   alive: boolean;
-  /** Ticks since it was heard of. */
+  /** The number of ticks since the last heartbeat. */
   silent: number;
   attempt: Attempt | undefined;
 }
 
 export class Scheduler {
   readonly #workers: ReadonlyMap<NodeId, Worker>;
-  /** Ticks until a worker is dead, and until a task gets a backup. */
+  /** The timeouts, in ticks, for declaring a worker dead and for starting a backup attempt. */
   readonly #deadAfter: number;
   readonly #backupAfter: number;
 
@@ -48,7 +48,7 @@ export class Scheduler {
     this.#backupAfter = backupAfter;
   }
 
-  /** Workers that live and have nothing to do. */
+  /** The live workers that have no task. */
   get free(): readonly NodeId[] {
     return [...this.#workers.values()].flatMap(({ id, alive, attempt }) => (alive && !attempt ? [id] : []));
   }
@@ -61,7 +61,7 @@ export class Scheduler {
     return this.#workers.get(worker)?.attempt;
   }
 
-  /** A worker is heard of; true when it is not the process that it was. What that one did is over. */
+  /** Records a heartbeat. If the worker has restarted, drops its attempt and returns true. */
   heard(id: NodeId, life: number): boolean {
     const worker = this.#workers.get(id);
     if (worker === undefined) return false;
@@ -73,7 +73,7 @@ export class Scheduler {
     return isAnother;
   }
 
-  /** Time goes on; workers that are dead from now on. */
+  /** Advances time by one tick. Returns the workers newly declared dead. */
   tick(): readonly NodeId[] {
     const dead: NodeId[] = [];
     for (const worker of this.#workers.values()) {
@@ -98,8 +98,8 @@ export class Scheduler {
   }
 
   /**
-   * What a free worker should do. Maps before reduces, jobs in their order; when nothing is left that no worker
-   * does, a backup of what has been done for long (§3.6).
+   * Chooses a task for an idle worker: jobs in order, and maps before reduces. If every remaining task is already
+   * running, chooses a backup of a long-running task (§3.6).
    */
   next(worker: NodeId, jobs: readonly JobState[]): Next | undefined {
     const running = this.running;
@@ -119,7 +119,7 @@ export class Scheduler {
   }
 }
 
-/** What is to be done now, in order. */
+/** Returns the job's unfinished tasks that may run now, in order. */
 function tasksOf(job: JobState): readonly TaskName[] {
   const { number, spec } = job;
   const left = (phase: TaskName['phase'], count: number): TaskName[] => {

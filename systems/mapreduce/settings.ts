@@ -1,4 +1,4 @@
-/** What a plan may set, and the same in the shape that the code reads. */
+/** The options that a plan can set, and their conversion to `Settings`. */
 import type { OptionSpec, OptionValues } from '../contract.ts';
 
 export const options = {
@@ -121,7 +121,7 @@ export function settingsFrom(values: OptionValues): Settings {
   };
 }
 
-/** '' for none. */
+/** Returns the path of the user's job module, or '' if none is set. */
 export function moduleIn({ module }: OptionValues): string {
   return typeof module === 'string' ? module : '';
 }

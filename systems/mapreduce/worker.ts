@@ -1,6 +1,6 @@
 /**
- * A worker: runs one task at a time, keeps what its maps left, and gives it to the reducers. It decides
- * nothing: what it was not told to be over it goes on with, and what it is told last counts.
+ * A worker runs one task at a time, stores its map outputs and serves them to reducers. It continues a task until the
+ * coordinator ends the attempt or assigns a newer one.
  */
 import { extended } from '../../history/extended.ts';
 import type { DiskCompletion, Json, Node, NodeId, NodeStatus, RequestId, TimerId } from '../contract.ts';
@@ -20,12 +20,12 @@ export class Worker implements Node {
   readonly #settings: Settings;
   readonly #place: Workplace;
   readonly #life: number;
-  /** The highest attempt that was ever begun here. */
+  /** The highest attempt number that this process has started. */
   #lastAttempt = 0;
   #task: RunningTask | undefined;
-  /** Jobs that there are intermediate files of. */
+  /** The jobs for which this worker has intermediate files. */
   readonly #keeps = new Set<number>();
-  /** The file that was asked for last. */
+  /** Caches the most recently fetched file. */
   #served: { readonly file: string; readonly bytes: Uint8Array } | undefined;
   #beatTimer: TimerId | undefined;
   #workTimer: TimerId | undefined;
@@ -89,7 +89,7 @@ export class Worker implements Node {
     };
   }
 
-  /** False for messages that are not for workers. */
+  /** Dispatches a message. Returns false if its type or sender is unexpected. */
   #take(from: NodeId, message: Message): boolean {
     if (message.type === 'fetch') {
       this.#env.send(from, this.#fetched(message));

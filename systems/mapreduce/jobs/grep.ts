@@ -1,4 +1,4 @@
-/** The lines that match a pattern, by the line; `reduce` copies what the maps emitted (§2.3). */
+/** Returns a job that finds lines matching a pattern, keyed by line. `reduce` is the identity (§2.3). */
 import type { Job } from './job.ts';
 
 export function grep(pattern: RegExp): Job {

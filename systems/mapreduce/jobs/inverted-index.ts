@@ -1,4 +1,4 @@
-/** Where each word occurs: `split:line` of every line that has it, in order (§2.3). */
+/** Lists for each word the `split:line` position of every line that contains the word, in order (§2.3). */
 import type { Job } from './job.ts';
 
 export const invertedIndex: Job = {

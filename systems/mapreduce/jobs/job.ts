@@ -1,9 +1,9 @@
 /**
- * What a job computes (Dean & Ghemawat §2): `map` turns a line of input into pairs, `reduce` what all maps
- * emitted under one key into lines of output.
+ * The definition of a job (Dean & Ghemawat §2). `map` turns an input line into key-value pairs, and `reduce` turns all
+ * values of one key into output lines.
  *
- * Both must be deterministic and keep nothing between calls: a task is run again, and at once on two
- * workers, whenever that helps, and only then is the output that of one sequential run (§3.3).
+ * Both functions must be deterministic and stateless. Tasks may be rerun or run on two workers at once, and the output
+ * must still equal that of a sequential run (§3.3).
  */
 import type { Json } from '../../contract.ts';
 
@@ -11,18 +11,18 @@ export type Emit = (key: string, value: Json) => void;
 
 export interface Job {
   readonly name: string;
-  /** Called for each line, in order: its text, the split it is in, its number there from 0. */
+  /** Called for each line in order, with the text, the split number and the zero-based line number in the split. */
   map(line: string, split: number, number: number, emit: Emit): void;
   /**
-   * Joins two values of one key where they are emitted, so that fewer are kept and sent (§4.3). Has to be
-   * associative and commutative, and `reduce` has to give the same of joined values as of those emitted.
+   * Merges two values of one key on the map side, to reduce storage and traffic (§4.3). Must be associative and
+   * commutative, and must not change the result of `reduce`.
    */
   readonly combine?: ((one: Json, other: Json) => Json) | undefined;
-  /** Values in the order of the splits, those of one split as they were emitted. */
+  /** `values` are ordered by split, and within a split in the order emitted. */
   reduce(key: string, values: readonly Json[], emit: (text: string) => void): void;
 }
 
-/** Of one run of a job; equal to the sequential run's only if each task counted once. */
+/** The counters of a job. They match the sequential run only if each task was counted once. */
 export type Counters = {
   /** Lines read and pairs emitted by maps. */
   readonly lines: number;

@@ -1,6 +1,6 @@
 /**
- * The map of one split: reads it line by line, as far as it is told to at once, and in the end gives the
- * pairs by partition, each sorted by key, in the text of an intermediate file: a line `["key",value]` a pair.
+ * Runs the map function over one split incrementally. The result is one intermediate file per partition, sorted by key,
+ * with one `["key",value]` line per pair.
  */
 import type { Json } from '../../contract.ts';
 import type { Emit, Job } from './job.ts';
@@ -13,7 +13,7 @@ export class MapRun {
   readonly #split: number;
   readonly #text: string;
   #at = 0;
-  /** With `combine`: one value a key. Else: all that were emitted, in order. */
+  /** `#combined` holds one value per key if the job has `combine`. Otherwise `#emitted` holds all values in order. */
   readonly #combined = new Map<string, { value: Json }>();
   readonly #emitted = new Map<string, Json[]>();
   readonly #emit: Emit;
@@ -26,7 +26,7 @@ export class MapRun {
     this.#emit = combine === undefined ? (key, value) => this.#keep(key, value) : this.#combining(combine);
   }
 
-  /** Maps about `size` characters more; false when there is nothing left. */
+  /** Maps about `size` more characters. Returns false if no input remains. */
   advance(size: number): boolean {
     const text = this.#text;
     const job = this.#job;
@@ -46,7 +46,7 @@ export class MapRun {
     return at < text.length;
   }
 
-  /** The intermediate files, one a partition; '' for one without a pair. */
+  /** Returns the content of each partition's intermediate file, or '' for an empty partition. */
   buckets(reducers: number, partition: (key: string) => number): readonly string[] {
     const buckets: string[][] = Array.from({ length: reducers }, () => []);
     for (const key of [...this.#combined.keys(), ...this.#emitted.keys()].sort(byKey)) {

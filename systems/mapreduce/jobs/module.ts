@@ -1,13 +1,12 @@
 /**
- * A job of the user's own: a module that exports `map(line, split, number, emit)` and
- * `reduce(key, values, emit)`, and maybe `combine(one, other)`. It is loaded before anything starts, in
- * every process that needs it, and kept here by its path.
+ * User-defined jobs, cached by module path. A module exports `map(line, split, number, emit)`, `reduce(key, values,
+ * emit)` and optionally `combine(one, other)`. Each process that needs the module loads it before startup.
  */
 import type { Job } from './job.ts';
 
 const loaded = new Map<string, Job>();
 
-/** Makes the job of a module known; throws when it is none. */
+/** Registers a module as a job. Throws if its exports are invalid. */
 export function addModule(path: string, module: unknown): void {
   const exported = (name: string): unknown =>
     typeof module === 'object' && module !== null ? (module as Record<string, unknown>)[name] : undefined;

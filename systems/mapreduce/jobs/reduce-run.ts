@@ -1,6 +1,6 @@
 /**
- * The reduce of one partition: merges what each map sorted, key by key, and reduces what belongs together.
- * Values of one key come in the order of the maps, so the output does not depend on who ran them when.
+ * Reduces one partition by merging the sorted map outputs key by key. The values of a key are passed in map order, so
+ * the output does not depend on where or when the maps ran.
  */
 import type { Json } from '../../contract.ts';
 import type { Job } from './job.ts';
@@ -16,11 +16,11 @@ export class ReduceRun {
   keys = 0;
   out = 0;
   readonly #job: Job;
-  /** Those with a pair left, in the order of their maps. */
+  /** The inputs that still have pairs, in map order. */
   #runs: Run[];
   readonly #output: string[] = [];
 
-  /** `files`: intermediate files of one partition, by map. */
+  /** `files` holds the content of the partition's intermediate files, in map order. */
   constructor(job: Job, files: readonly string[]) {
     this.#job = job;
     this.#runs = files.flatMap((text) => {
@@ -29,13 +29,13 @@ export class ReduceRun {
     });
   }
 
-  /** Reduces so many keys more; false when there are none left. */
+  /** Reduces up to `count` more keys. Returns false if no keys remain. */
   advance(count: number): boolean {
     for (let left = count; left > 0 && this.#runs.length > 0; left--) this.#reduceNext();
     return this.#runs.length > 0;
   }
 
-  /** The partition's file. */
+  /** The content of the partition's output file. */
   get text(): string {
     return this.#output.join('');
   }
@@ -64,7 +64,7 @@ function outputLine(key: string, text: string): string {
   return `${key}\t${text}\n`;
 }
 
-/** Reads the run's next pair; false, and `next` negative, at its end. */
+/** Advances to the next pair. At the end of the input, sets `next` to -1 and returns false. */
 function step(run: Run): boolean {
   const line = run.lines[run.next];
   if (line === undefined || line === '') {

@@ -1,6 +1,6 @@
 /**
- * The job as one program would do it, after the other: what the output of the distributed run must equal,
- * byte for byte. Made of nothing but the job itself and the rule of partitions.
+ * The sequential reference implementation. The output of a distributed run must match it byte for byte. It shares only
+ * the job, the partitioner and the key order with the distributed implementation.
  */
 import type { Json } from '../../contract.ts';
 import type { Counters } from './job.ts';
@@ -8,12 +8,12 @@ import { byKey, partitionOf } from './partition.ts';
 import type { JobSpec } from './spec.ts';
 
 export interface SequentialRun {
-  /** A text a partition. */
+  /** The output text of each partition. */
   readonly output: readonly string[];
   readonly counters: Counters;
 }
 
-/** Throws what the job throws. */
+/** Runs a job sequentially. Errors thrown by the job propagate. */
 export function sequentialRun(spec: JobSpec, read: (file: string) => string | undefined): SequentialRun {
   const { job, splits, reducers } = spec;
   const { combine } = job;

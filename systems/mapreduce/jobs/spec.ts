@@ -1,12 +1,12 @@
 /**
- * A job as it is asked for: what to compute, of which input, into how many partitions. As JSON it is one
- * object, which travels from the client to the coordinator and with every task to the worker:
+ * A job specification: the computation, the input and the number of partitions. The client sends it to the
+ * coordinator as a JSON object, which is forwarded to workers with every task:
  *
  *     { "kind": "word-count", "reducers": 3, "seed": 7, "size": 2000, "splits": 4 }
  *     { "kind": "grep", "pattern": "ka", "reducers": 1, "texts": ["one split's lines\n", "another's\n"] }
  *     { "kind": "module", "reducers": 2, "files": ["input-0", "input-1"] }
  *
- * `files` are files on every worker's disk, put there before it started: a shared file system's part.
+ * `files` must be on every worker's disk before the worker starts. They stand in for a shared file system.
  */
 import type { Json } from '../../contract.ts';
 import { grep } from './grep.ts';
@@ -20,9 +20,9 @@ export interface JobSpec {
   readonly job: Job;
   readonly splits: number;
   readonly reducers: number;
-  /** The text of a split; `read` gives the content of a file. Throws when there is no such file. */
+  /** Returns the text of a split, using `read` to load files. Throws if an input file is missing. */
   textOf(split: number, read: (file: string) => string | undefined): string;
-  /** As it was asked for. */
+  /** The specification as submitted. */
   readonly json: Json;
 }
 
@@ -32,7 +32,7 @@ const MAX_SIZE = 64 * 1024 * 1024;
 const MAX_TEXTS = 1024 * 1024;
 const FILE = /^[A-Za-z0-9_][A-Za-z0-9._-]{0,99}$/;
 
-/** The job in `json`, or what is wrong with it; `module` is the path of the user's own, '' for none. */
+/** Parses a job specification, or returns an error message. `module` is the path of the user's job module, or ''. */
 export function parseSpec(json: Json | undefined, module: string): JobSpec | string {
   if (typeof json !== 'object' || json === null || !('kind' in json)) return 'a job is an object with a kind';
   const { kind, pattern, reducers } = json;

@@ -1,6 +1,6 @@
 /**
- * Input that is made from a seed, the same wherever it is made: lines of words, a few of them common and
- * most of them rare, so that every map emits some keys that all others emit too.
+ * Generates deterministic input text from a seed. A few words are common and most are rare, so every map emits some
+ * keys that the other maps also emit.
  */
 const WORDS = 400;
 const SYLLABLES = [
@@ -23,7 +23,7 @@ const SYLLABLES = [
 ];
 const WORDS_IN_LINE = { min: 2, more: 8 };
 
-/** Whole lines, together `size` characters or a little more. */
+/** Returns whole lines that total `size` characters or slightly more. */
 export function textFromSeed(seed: number, split: number, size: number): string {
   const draw = uniform(Math.imul(seed, 0x9e3779b1) ^ Math.imul(split + 1, 0x85ebca6b));
   const lines: string[] = [];
@@ -48,7 +48,7 @@ function word(rank: number): string {
   }
 }
 
-/** Uniform draws in [0, 1): a counter whose bits are mixed (Steele, Lea & Flood 2014, 32 bits wide). */
+/** Returns a generator of uniform numbers in [0, 1): a 32-bit SplitMix (Steele, Lea & Flood 2014). */
 function uniform(seed: number): () => number {
   let state = seed;
   return () => {

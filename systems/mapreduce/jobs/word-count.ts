@@ -1,4 +1,4 @@
-/** How often each word occurs; the paper's first example (§2.1). */
+/** Counts the occurrences of each word. This is the paper's first example (§2.1). */
 import type { Job } from './job.ts';
 
 const BLANK = 32;
@@ -8,7 +8,7 @@ const sum = (one: unknown, other: unknown): number => Number(one) + Number(other
 export const wordCount: Job = {
   name: 'word-count',
   map(line, _split, _number, emit) {
-    // By hand: `split(' ')` makes a list of every line first.
+    // Scan manually, because `split(' ')` would allocate an array for every line.
     let start = 0;
     for (let at = 0; at <= line.length; at++) {
       if (at < line.length && line.charCodeAt(at) !== BLANK) continue;

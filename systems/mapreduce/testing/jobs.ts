@@ -1,4 +1,4 @@
-/** Jobs on a cluster under a test's hand: run one, read one, compare it with the sequential run. */
+/** Test helpers that run jobs on a simulated cluster and fetch their actual and expected outputs. */
 import type { Completion, Json, OptionValues } from '../../contract.ts';
 import { Cluster, type ClusterOptions } from '../../testing/cluster.ts';
 import { system } from '../index.ts';
@@ -36,7 +36,7 @@ export function invoke(cluster: Cluster, f: string, key: string, value?: Json, t
   return pending;
 }
 
-/** Lets time pass until it is answered. */
+/** Runs the simulation until the operation completes. */
 export function answered(cluster: Cluster, pending: Pending): Completion {
   while (pending.completion === undefined) {
     if (!cluster.queue.step()) throw new Error('nothing happens any more, and there is no answer');
@@ -44,7 +44,7 @@ export function answered(cluster: Cluster, pending: Pending): Completion {
   return pending.completion;
 }
 
-/** Lets time pass until a mark was reached so often. */
+/** Runs the simulation until `mark` has been reached `count` times. */
 export function until(cluster: Cluster, mark: string, count = 1): void {
   while ((cluster.marks[mark] ?? 0) < count) {
     if (cluster.queue.now > 60_000) throw new Error(`no node reached ${mark} within a minute`);
@@ -52,7 +52,7 @@ export function until(cluster: Cluster, mark: string, count = 1): void {
   }
 }
 
-/** The output as it is now, and what it has to be. */
+/** Returns the job's actual output and the expected output from a sequential run. */
 export function outputs(cluster: Cluster, key: string, job: Json): { found: Json; sequential: Json } {
   return {
     found: answered(cluster, invoke(cluster, 'output', key)).value ?? null,
