@@ -1,8 +1,8 @@
 /**
  * The `NodeStatus.facts` that gfs nodes report for the invariants in `invariants.ts`.
  *
- * A chunkserver reports `{ chunks: { [handle]: ChunkFacts } }` for at most `MAX_CHUNKS` chunks. The master reports `{
- * leases: { [handle]: { version, primary } } }` for the leases that are unexpired on its clock.
+ * A chunkserver reports `{ chunks: { [handle]: ChunkFacts } }` for at most `MAX_CHUNKS` chunks. The master reports
+ * `{ leases: { [handle]: { version, primary } } }` for the leases that are unexpired on its clock.
  *
  * In relaxed mode replicas may differ in failed mutations, so `hash` and `last` are not reported.
  */

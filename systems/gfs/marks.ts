@@ -1,7 +1,4 @@
-/**
- * The interesting states that a node marks when it reaches one (`Env.reached`): what a run can be asked to
- * have shown, and what faults can wait for. Nothing else can be marked.
- */
+/** All marks that a node can report with `Env.reached`. A plan can require a mark or use it to trigger a fault. */
 import type { Env } from '../contract.ts';
 
 export const marks = {
@@ -41,7 +38,7 @@ export const marks = {
 
 export type Mark = keyof typeof marks;
 
-/** What a node of this system runs in: it marks nothing that isn't in the table. */
+/** An `Env` whose `reached` accepts only the names in `marks`. */
 export interface MarkingEnv extends Env {
   reached(mark: Mark): void;
 }

@@ -1,9 +1,8 @@
 /**
- * What nodes say to each other. Whatever comes in is parsed here, strictly: what does not fit is
- * `undefined`, and no other code of a node sees it.
+ * Messages between nodes. All incoming messages are validated here; malformed ones parse to `undefined`.
  *
- * On its way a message has all its data as the bytes beside it, in the order in which it names it: of a push
- * or an install its `data`, then that of its mutations, each of which says how long its own is.
+ * On the wire, binary data is concatenated in the message's `bytes`: first the `data` of a push or install, then the
+ * data of each mutation. The JSON part gives the length of each mutation's data.
  */
 import { extended } from '../../history/extended.ts';
 import { bytesOf, type Json, type Message as AnyMessage, type NodeId } from '../contract.ts';
@@ -16,8 +15,8 @@ export type Version = number;
 export type ClientId = number;
 
 /**
- * A mutation of a chunk in its place in the serial order; an array, as it goes to every replica and disk.
- * `pad` fills the chunk with zeros from `offset` on. Without `data`, the bytes are what its client pushed.
+ * A chunk mutation with its serial number, as a tuple because it is sent to every replica and written to disk. `pad`
+ * fills the chunk with zeros from `offset`. If `data` is null, the replica uses the data that the client pushed.
  */
 export type Mutation = readonly [
   serial: number,
@@ -28,7 +27,7 @@ export type Mutation = readonly [
   data: Uint8Array | null,
 ];
 
-/** The same on its way. */
+/** The wire form of a `Mutation`, with the data replaced by its size. */
 type Announced = readonly [
   serial: number,
   kind: Mutation[1],
@@ -38,10 +37,10 @@ type Announced = readonly [
   size: number | null,
 ];
 
-/** What a client did last to a chunk: which of its requests, and where. */
+/** A client's latest mutation of a chunk: its sequence number and offset. */
 export type Session = readonly [client: ClientId, seq: number, offset: number];
 
-/** A chunk's primary as of a version, and who else holds it; learners have yet to get its content. */
+/** A lease on one version of a chunk, with its replicas. Learners are new replicas that still need the content. */
 export type Grant = readonly [
   handle: Handle,
   version: Version,
@@ -49,30 +48,33 @@ export type Grant = readonly [
   learners: readonly NodeId[],
 ];
 
-/** What a chunkserver holds: whole, still learning the content, or damaged. */
+/** A replica that a chunkserver stores, with its version and state. */
 export type Holding = readonly [handle: Handle, version: Version, state: 'whole' | 'learning' | 'damaged'];
 
-/** A replica becomes one of the new version: by what it holds, empty, from the primary, or as a copy of another chunk. */
+/**
+ * Moves a replica to a new version. `how` selects the content: keep it (`hold`), start empty (`create`), receive it
+ * from the primary (`learn`), or copy another chunk (`copy`).
+ */
 export type Raise = {
   readonly type: 'raise';
   readonly handle: Handle;
   readonly version: Version;
-  /** The version that is in force: replicas of an earlier one missed something. */
+  /** The version currently in force. Replicas with an earlier version are stale. */
   readonly from: Version;
   readonly how: 'hold' | 'create' | 'learn' | 'copy';
-  /** With `copy`, the chunk whose content it begins with; else the chunk itself. */
+  /** The chunk to copy if `how` is `copy`; otherwise equal to `handle`. */
   readonly source: Handle;
 };
 
 export type FromMaster =
   | Raise
-  /** Answers a heartbeat, or a raise: leases that last for `duration` from the moment that the answered message was sent. */
+  /** Response to `heartbeat` or `raised`. The leases last for `duration` from `since`, that message's send time. */
   | {
       readonly type: 'lease';
       readonly since: number;
       readonly duration: number;
       readonly grants: readonly Grant[];
-      /** Replicas that are not needed, as of these versions. */
+      /** The replicas to delete, if they still have these versions. */
       readonly garbage: readonly (readonly [Handle, Version])[];
     }
   | { readonly type: 'revoke'; readonly handle: Handle; readonly version: Version };
@@ -82,7 +84,7 @@ export type ToMaster =
       readonly type: 'heartbeat';
       readonly sentAt: number;
       readonly holds: readonly Holding[];
-      /** The leases it believes to hold. */
+      /** The leases that the sender believes it holds. */
       readonly leads: readonly Grant[];
     }
   | {
@@ -93,9 +95,9 @@ export type ToMaster =
       readonly ok: boolean;
       readonly whole: boolean;
     }
-  /** It will never again act as the primary of that version. */
+  /** The sender will never again act as primary for this version. */
   | { readonly type: 'given-up'; readonly handle: Handle; readonly version: Version }
-  /** Replicas that owe their primary too much. */
+  /** Asks the master to remove replicas that did not respond to the primary in time. */
   | {
       readonly type: 'drop';
       readonly handle: Handle;
@@ -104,7 +106,7 @@ export type ToMaster =
     };
 
 export type FromPrimary =
-  /** The first word of a version's primary: what comes after `commit` is `tail`, and nothing else. */
+  /** The first message from a version's primary. `tail` replaces all mutations after `commit`. */
   | {
       readonly type: 'begin';
       readonly handle: Handle;
@@ -120,7 +122,7 @@ export type FromPrimary =
       readonly commit: number;
       readonly mutations: readonly Mutation[];
     }
-  /** A piece of the content at `commit`, for a learner; the last one with all that comes after `commit`. */
+  /** Sends a learner a piece of the content as of `commit`. The last piece includes the uncommitted tail. */
   | {
       readonly type: 'install';
       readonly handle: Handle;
@@ -134,16 +136,16 @@ export type FromPrimary =
     };
 
 export type ToPrimary =
-  /** All up to `serial` is on the sender's disk. */
+  /** All mutations up to `serial` are on the sender's disk. */
   | {
       readonly type: 'prepared';
       readonly handle: Handle;
       readonly version: Version;
       readonly serial: number;
     }
-  /** The data pushed for the mutation `serial` is not there any more, or not yet. */
+  /** The pushed data for mutation `serial` was evicted or has not arrived. */
   | { readonly type: 'lacks'; readonly handle: Handle; readonly version: Version; readonly serial: number }
-  /** A learner has the content up to `offset`. */
+  /** A learner has received the content up to `offset`. */
   | {
       readonly type: 'installed';
       readonly handle: Handle;
@@ -151,12 +153,12 @@ export type ToPrimary =
       readonly offset: number;
     };
 
-/** A piece of data on its way along the replicas, and the word of the last one that all have it. */
+/** `push` forwards a piece of data along the replica chain. `pushed` is the last replica's acknowledgement. */
 export type Pushing =
   | {
       readonly type: 'push';
       readonly id: string;
-      /** Of this piece, in all the data under this id. */
+      /** The offset of this piece within the pushed data. */
       readonly offset: number;
       readonly size: number;
       readonly data: Uint8Array;
@@ -231,7 +233,7 @@ const fields: { readonly [type in Message['type']]: { readonly [field: string]: 
   pushed: { id: isId, offset: isCount },
 };
 
-/** Undefined for what is no message of the protocol, or has other data than it says. */
+/** Parses a message. Returns undefined if it is malformed or its bytes do not match the declared sizes. */
 export function parseMessage(json: AnyMessage): Message | undefined {
   if (!isArrived(json)) return undefined;
   const beside = bytesOf(json) ?? NOTHING;
@@ -266,7 +268,7 @@ export function parseMessage(json: AnyMessage): Message | undefined {
   return taken === beside.length ? message : undefined;
 }
 
-/** The same message as it travels. */
+/** Converts a message to its wire form. */
 export function travelling(message: Message): AnyMessage {
   switch (message.type) {
     case 'push': {
@@ -306,7 +308,7 @@ function beside(json: { readonly [key: string]: Json }, data: readonly Uint8Arra
   return data.length === 0 ? json : extended(json, { bytes: joined(data) });
 }
 
-/** A message as it travels, apart from its bytes. */
+/** The JSON part of a message's wire form. */
 type Arrived<Kind = Message> = Kind extends { readonly type: 'push' }
   ? Omit<Kind, 'data'>
   : Kind extends { readonly type: 'begin' }

@@ -1,10 +1,9 @@
 /**
- * A client's writes and appends (paper §3.1): each is a mutation of a chunk, or one of each chunk that it
- * spans. Its data is pushed along the replicas, and then the primary is asked to order it, again and again
- * with the same number until that is done.
+ * Performs a client's writes and appends (GFS paper §3.1) as chunk mutations. The data is pushed to the replicas, and
+ * the primary is then asked to order the mutation. Retries reuse the sequence number.
  *
- * Of a long write the next mutations are pushed while one is ordered, and those that are there when that is done
- * are ordered together.
+ * Long writes are pipelined: later mutations are pushed while one is being ordered, and those whose push has finished
+ * are ordered together in the next request.
  */
 import { extended } from '../../history/extended.ts';
 import type { NodeId } from '../contract.ts';
@@ -15,10 +14,10 @@ import { DATA_IN_FRAME, framed } from './record-frames.ts';
 import { MAX_ORDERED, MAX_PIECE } from './requests.ts';
 import type { Settings } from './settings.ts';
 
-/** Mutations behind those that are being ordered whose data is on its way. */
+/** The number of mutations pushed ahead of those being ordered. */
 const PUSHED_AHEAD = 4;
 
-/** Which file, and whether it is made where there is none. */
+/** The target file, and whether to create it if it does not exist. */
 export interface File {
   readonly path: string;
   readonly create: boolean;
@@ -26,24 +25,24 @@ export interface File {
 
 /** The data of one mutation of one chunk. */
 interface Part {
-  /** Of the chunk in the file. */
+  /** The chunk's index in the file. */
   readonly index: number;
   readonly offset: number;
   readonly data: Uint8Array;
   readonly seq: number;
-  /** Its data, where that is on its way already. */
+  /** The push of this part's data, if already started. */
   push?: Push;
 }
 
-/** What is asked of a primary at once: one mutation, or several one behind the other. */
+/** One request to a primary, for one or more consecutive mutations. */
 interface Order {
   readonly f: 'write' | 'append';
-  /** -1 is the last chunk, until that is known. */
+  /** The chunk index, or -1 for the last chunk until its index is known. */
   index: number;
   parts: readonly [Part, ...Part[]];
-  /** Parts that come after it. */
+  /** The following parts, which are pushed ahead. */
   readonly behind: readonly Part[];
-  /** Data that was pushed was not there any more: so no more is pushed than the first part. */
+  /** Set after a `no-data` refusal. From then on only the first part is pushed, to avoid evicting it. */
   isTight: boolean;
   attempt: number;
 }
@@ -51,7 +50,7 @@ interface Order {
 export class Mutator {
   readonly #settings: Settings;
   readonly #locator: Locator;
-  /** Of the client. */
+  /** The client ID. */
   readonly #id: number;
   readonly #nextSeq: () => number;
 
@@ -69,7 +68,7 @@ export class Mutator {
       const first = all[which];
       if (first === undefined) return operation.finish({ type: 'ok' });
       const { index } = first;
-      // With those that are there already, for the price of one.
+      // Batch the following parts of this chunk whose push has finished.
       const ready = all.slice(which + 1, which + MAX_ORDERED);
       const end = ready.findIndex((part) => part.index !== index || part.push?.isOver !== true);
       const parts = [first, ...(end < 0 ? ready : ready.slice(0, end))] as const;
@@ -81,7 +80,7 @@ export class Mutator {
         file,
         { f: 'write', index, parts, behind, isTight: false, attempt: 0 },
         () => {
-          // The rest may fail: this part is there.
+          // The write has partly taken effect, so a later failure leaves its outcome unknown.
           if (after < all.length) operation.doubt = true;
           next(after);
         },
@@ -115,7 +114,7 @@ export class Mutator {
     return parts;
   }
 
-  /** Asks for it until it is done. */
+  /** Pushes the data and asks the primary to order it, retrying until the request succeeds or the operation ends. */
   #ask(
     operation: Operation,
     lane: Lane,
@@ -136,7 +135,7 @@ export class Mutator {
         this.#pushed(operation, lane, part, target),
       );
       if (!isTight) for (const part of behind) part.push = this.#pushed(operation, lane, part, target);
-      // Asked for again, they are pushed again.
+      // Forget the pushes so that a retry sends the data again.
       for (const part of parts) delete part.push;
       whenAllOver(pushes, () => {
         const attempt = ++order.attempt;
@@ -165,14 +164,14 @@ export class Mutator {
     });
   }
 
-  /** The push of its data to there: the one that was begun, or a new one. */
+  /** Returns the part's existing push if it has the same target, or starts a new push. */
   #pushed(operation: Operation, lane: Lane, { seq, data, push }: Part, target: Target): Push {
     if (push?.isTo(target) === true) return push;
     return new Push(operation, lane, target, `${this.#id}-${seq}`, data, this.#settings.attemptTimeout / 2);
   }
 }
 
-/** Of some data there may have been no more: the parts of a write behind the last one that was done. */
+/** Returns the parts of a write after sequence number `last`, which the primary skipped because data was missing. */
 function undone({ f, parts }: Order, last: number): readonly Part[] {
   const isPartly = f === 'write' && parts.some(({ seq }) => seq === last);
   return isPartly ? parts.filter(({ seq }) => seq > last) : [];

@@ -1,4 +1,4 @@
-/** A node of the file system: the master or a chunkserver, by its place. */
+/** Creates the master or a chunkserver, depending on the node ID. */
 import type { Node } from '../contract.ts';
 import type { Bugs } from './bugs.ts';
 import { Chunkserver } from './chunkserver/chunkserver.ts';

@@ -1,19 +1,19 @@
 /**
- * One operation of a client, from its invocation to its completion: its time, and what is in doubt.
+ * Tracks the deadline, retries and outcome of one client operation.
  *
- * `doubt` is the heart of it: whether an attempt of this operation may have had an effect, or may yet. Only
- * without it a refusal is the operation's end as `fail`.
+ * `doubt` records whether any attempt may have taken effect or may still do so. A refusal completes the operation as
+ * `fail` only if `doubt` is false, and as `info` otherwise.
  */
 import type { ClientEnv, Completion, Message, NodeId } from '../contract.ts';
 import { parseResponse, type Response } from './requests.ts';
 
-/** Wait before asking again, ms: between one and two of these. */
+/** The base retry delay in ms. The actual delay is random, between one and two times this value. */
 const BACKOFF = 10;
 
 export class Operation {
   readonly deadline: number;
   doubt = false;
-  /** Of the last refusal: what to say when time is over and nothing is in doubt. */
+  /** The latest error, reported if the operation times out and is known to have had no effect. */
   trouble = 'unavailable';
   readonly #env: ClientEnv;
   readonly #attemptTimeout: number;
@@ -34,8 +34,8 @@ export class Operation {
   }
 
   /**
-   * Asks a node; `then` gets its answer, or undefined when there is none. With `matters`, an answer that
-   * stays out leaves the operation in doubt.
+   * Sends a request and calls `then` with the response, or with undefined if none arrives. If `matters` is true, a sent
+   * request without a response sets `doubt`. `patience` is the request timeout in ms.
    */
   ask(
     node: NodeId,
@@ -62,7 +62,7 @@ export class Operation {
     });
   }
 
-  /** Tries something again, a little later. */
+  /** Retries `step` after a backoff delay, or gives up if the deadline has passed. */
   again(step: () => void): void {
     const left = this.deadline - this.#env.now();
     if (left <= 0) {
@@ -75,7 +75,7 @@ export class Operation {
     });
   }
 
-  /** A refusal for good. */
+  /** Completes the operation with a non-retryable error. */
   refuse(error: string, node?: NodeId): void {
     this.finish({ type: this.doubt ? 'info' : 'fail', error, ...(node !== undefined && { node }) });
   }

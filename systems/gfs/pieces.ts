@@ -1,9 +1,9 @@
-/** The pieces in which data is pushed: the same for the sender and for the node that puts it together again. */
+/** Defines how pushed data is split into pieces. Shared by the sender and the receiver. */
 
-/** Bytes of a piece; only the last one of the data is shorter. */
+/** The piece size in bytes. Only the last piece may be shorter. */
 export const PIECE = 262_144;
 
-/** Whether data of `length` bytes at `offset` is one of the pieces that data of `size` bytes is pushed in. */
+/** Returns whether `offset` and `length` describe a valid piece of a push of `size` bytes. */
 export function isPieceOf(size: number, offset: number, length: number): boolean {
   return offset % PIECE === 0 && offset <= size && length === Math.min(PIECE, size - offset);
 }

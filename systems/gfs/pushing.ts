@@ -1,29 +1,29 @@
 /**
- * How a client's data goes to the replicas of a chunk before it is ordered (paper §3.2): in pieces, several at
- * once, so that each replica passes one on while it receives the next.
+ * Pushes a client's data to a chunk's replicas before the mutation is ordered (GFS paper §3.2). Several pieces are in
+ * flight at once, so each replica forwards one piece while it receives the next.
  */
 import type { NodeId } from '../contract.ts';
 import type { Operation } from './operation.ts';
 import { PIECE } from './pieces.ts';
 
-/** Pieces of one operation on their way at once: what is to be ordered must not queue behind all that follows. */
+/** The limit on in-flight pieces per operation, so that an ordering request does not queue behind all later data. */
 const PIECES_AT_ONCE = 6;
 
-/** Where data is pushed to. */
+/** The destination of a push. */
 export interface Target {
   readonly handle: number;
   readonly version: number;
   readonly primary: NodeId;
-  /** The primary is one of them. */
+  /** Includes the primary. */
   readonly replicas: readonly NodeId[];
 }
 
-/** The way of one operation's pieces; so many at once, the others in the order in which they came. */
+/** Limits the in-flight pieces of one operation. Further pieces wait in FIFO order. */
 export class Lane {
   #free = PIECES_AT_ONCE;
   readonly #waiting: (() => void)[] = [];
 
-  /** Runs `start`, which sends a piece, as soon as there is room for it. */
+  /** Calls `start`, which sends a piece, as soon as a slot is free. */
   enter(start: () => void): void {
     if (this.#free === 0) this.#waiting.push(start);
     else {
@@ -32,7 +32,7 @@ export class Lane {
     }
   }
 
-  /** A piece has been answered or given up. */
+  /** Releases a slot after a piece was acknowledged or failed. */
   leave(): void {
     const next = this.#waiting.shift();
     if (next === undefined) this.#free++;
@@ -40,13 +40,13 @@ export class Lane {
   }
 }
 
-/** One push of all the data of a mutation, from its beginning to when every piece was answered or given up. */
+/** The push of one mutation's data. It is over when every piece has been acknowledged or has failed. */
 export class Push {
   readonly #target: Target;
   #missing: number;
   #then: (() => void) | undefined;
 
-  /** `patience`: ms for each piece. */
+  /** `patience` is the timeout per piece in ms. */
   constructor(
     operation: Operation,
     lane: Lane,
@@ -65,7 +65,7 @@ export class Push {
       lane.enter(() =>
         operation.ask(primary, body, { matters: false, patience }, () => {
           lane.leave();
-          // Where a replica does not answer, that is for its primary to find out.
+          // Ignore failures here. The primary detects unresponsive replicas.
           if (--this.#missing === 0) this.#then?.();
         }),
       );
@@ -81,7 +81,7 @@ export class Push {
     return target.handle === handle && target.version === version && target.primary === primary;
   }
 
-  /** Runs `then`, the last one given, at its end: at once where that has come. */
+  /** Calls `then` when the push is over, which may be immediately. Replaces any earlier callback. */
   whenOver(then: () => void): void {
     this.#then = then;
     if (this.#missing === 0) then();

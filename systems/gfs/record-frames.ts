@@ -1,18 +1,18 @@
 /**
- * How records lie in a chunk: each in a frame of its own with checksums, as the paper leaves to those who
- * append (§2.7.2). So a reader skips padding, and what is left of appends that failed half-way.
+ * Record framing. Each record has a checksummed frame, which the GFS paper leaves to applications (§2.7.2). Framing
+ * lets readers skip padding and the fragments of failed appends.
  */
 import { encodeRecord, HEADER_BYTES, recordAt } from '../kit/records.ts';
 import { textOf } from './bytes.ts';
 
-/** The offset of a record is that of its data. */
+/** The offset of the data within a frame. A record's reported offset is that of its data. */
 export const DATA_IN_FRAME = HEADER_BYTES;
 
 export function framed(data: Uint8Array): Uint8Array {
   return encodeRecord(data);
 }
 
-/** All whole records in a chunk's content, each with the offset of its data. */
+/** Returns all complete records in a chunk's content, each with the offset of its data. */
 export function recordsIn(content: Uint8Array): readonly (readonly [offset: number, data: string])[] {
   const found: (readonly [number, string])[] = [];
   for (let at = 0; at + HEADER_BYTES <= content.length;) {

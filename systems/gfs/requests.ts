@@ -1,4 +1,4 @@
-/** What clients ask and what they are told, on the wire: the one place that both ends share. */
+/** The wire format of client requests and responses, shared by clients and servers. */
 import { extended } from '../../history/extended.ts';
 import { bytesOf, type Json, type Message, type NodeId } from '../contract.ts';
 import { areCounts, isCount, isList, isObject, isText } from '../../history/json.ts';
@@ -7,12 +7,12 @@ import type { ClientId, Handle, Version } from './messages.ts';
 
 /** Longer paths are refused. */
 const MAX_PATH = 1024;
-/** A client splits what is longer; no message can get near the largest frame. */
+/** The maximum bytes per read or mutation. Clients split larger ones, so messages stay below the frame limit. */
 export const MAX_PIECE = 1_048_576;
-/** Mutations that are ordered at one request. Twice as many must fit a frame: a new primary's first word. */
+/** The maximum mutations per request. Twice this many must fit in one frame, for a new primary's `begin` message. */
 export const MAX_ORDERED = 3;
 
-/** Who asks, and for the how-manieth time: the same (client, seq) takes effect once, where that is promised. */
+/** Identifies a request and its attempt. Deduplication uses the pair (client, seq). */
 export type Asker = {
   readonly client: ClientId;
   readonly seq: number;
@@ -29,10 +29,10 @@ export type MasterRequest =
   | {
       readonly f: 'locate';
       readonly path: string;
-      /** Which chunk of the file; -1 is its last. */
+      /** The chunk index, or -1 for the last chunk. */
       readonly index: number;
       readonly for: 'read' | 'mutate';
-      /** Makes the file if there is none. */
+      /** Whether to create the file if it does not exist. */
       readonly create: boolean;
     };
 
@@ -40,7 +40,7 @@ export type ChunkRequest =
   | {
       readonly f: 'push';
       readonly id: string;
-      /** Of this piece, in all the data under this id. */
+      /** The offset of this piece within the pushed data. */
       readonly offset: number;
       readonly size: number;
       readonly data: Uint8Array;
@@ -50,12 +50,12 @@ export type ChunkRequest =
       readonly f: 'write' | 'append';
       readonly handle: Handle;
       readonly version: Version;
-      /** Of an append nothing: the primary chooses. */
+      /** Ignored for an append, whose offset the primary chooses. */
       readonly offset: number;
       /**
-       * How long the data is that was pushed for it. Of a write that is several mutations, one behind the other:
-       * for each; the last one has this number, and those before it the numbers before. The answer is the number
-       * of the last one that was done; of an append, its offset.
+       * The size of the pushed data for each mutation. A write may have several consecutive mutations, with consecutive
+       * sequence numbers that end at `seq`. The response to a write is the sequence number of the last mutation
+       * applied; the response to an append is its offset.
        */
       readonly sizes: readonly number[];
     })
@@ -67,9 +67,9 @@ export type ChunkRequest =
       readonly length: number;
     };
 
-/** Where a chunk is. Without `handle` the file has no such chunk. */
+/** The location of a chunk. `handle` is null if the file has no such chunk. */
 export type Location = {
-  /** How many chunks the file has, holes included. */
+  /** The number of chunks in the file, including holes. */
   readonly count: number;
   readonly index: number;
   readonly handle: Handle | null;
@@ -78,10 +78,10 @@ export type Location = {
   readonly replicas: readonly NodeId[];
 };
 
-/** The answer of a chunkserver to a read. */
-export type Piece = { readonly data: Uint8Array; /** Of the chunk. */ readonly length: number };
+/** A chunkserver's response to a read. */
+export type Piece = { readonly data: Uint8Array; /** The length of the whole chunk. */ readonly length: number };
 
-/** Refusals: the request had no effect and never will. The last three are the file system's own word. */
+/** Reasons for rejecting a request, which then never takes effect. The last three are file system results. */
 export type Refusal =
   | 'bad-request'
   | 'not-master'
@@ -113,10 +113,10 @@ const refusals: { readonly [refusal in Refusal]: true } = {
 
 export type Response =
   | { readonly ok: Json }
-  /** With what was read. */
+  /** The response to a read, with the data. */
   | { readonly ok: Json; readonly bytes: Uint8Array }
   | { readonly refused: Refusal }
-  /** It may have had an effect, or may yet. */
+  /** The request may have taken effect, or may still do so. */
   | { readonly unknown: string };
 
 export function parseResponse(body: Message): Response | undefined {
@@ -144,7 +144,7 @@ export function isLocation(json: Json): json is Location {
   );
 }
 
-/** Undefined where it is no answer to a read. */
+/** Extracts the result of a read. Returns undefined for any other response. */
 export function pieceIn(response: Response | undefined): Piece | undefined {
   if (response === undefined || !('ok' in response) || !('bytes' in response)) return undefined;
   const { ok, bytes: data } = response;
@@ -174,7 +174,7 @@ export function isMasterRequest(body: Message): body is MasterRequest {
   }
 }
 
-/** Data that is pushed comes as bytes beside the request, and is its `data` from here on. */
+/** Parses a chunkserver request, or returns undefined if it is malformed. The bytes of a push become its `data`. */
 export function chunkRequestIn(body: Message): ChunkRequest | undefined {
   if (!isArrived(body)) return undefined;
   if (body.f !== 'push') return body;
@@ -185,7 +185,7 @@ export function chunkRequestIn(body: Message): ChunkRequest | undefined {
 
 type Push = ChunkRequest & { readonly f: 'push' };
 
-/** A request as it travels, apart from its bytes. */
+/** Validates the JSON part of a chunkserver request. */
 function isArrived(body: Message): body is Exclude<ChunkRequest, Push> | Omit<Push, 'data'> {
   if (!isObject(body)) return false;
   switch (body.f) {

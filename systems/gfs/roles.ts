@@ -1,4 +1,4 @@
-/** Who is what: the first node is the master, all others are chunkservers. */
+/** The first node is the master. All other nodes are chunkservers. */
 import type { NodeId } from '../contract.ts';
 
 export const MASTER: NodeId = 'n1';

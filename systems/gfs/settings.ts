@@ -1,4 +1,4 @@
-/** What a plan may set, and the same in the shape that the code reads. */
+/** The options that a plan can set, and their conversion to `Settings`. */
 import type { OptionSpec, OptionValues } from '../contract.ts';
 
 export const options = {
@@ -96,7 +96,7 @@ export const options = {
     min: 10,
     max: 60_000,
   },
-  // Relaxed reads are as stale as this lets them be; what judges them allows 2 s, and must stay right.
+  // Bounds the staleness of relaxed reads. The checker allows 2 s, so the maximum must not exceed that.
   cacheFor: {
     about: 'How long a client believes where a chunk is.',
     kind: 'duration',

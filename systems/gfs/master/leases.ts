@@ -1,19 +1,17 @@
 /**
- * Leases and versions (paper §3.1, §4.5): for each chunk at most one chunkserver orders mutations, and all
- * who take them hold all that was acknowledged before.
+ * Manages leases and chunk versions (GFS paper §3.1, §4.5). At most one chunkserver orders a chunk's mutations, and
+ * every replica that accepts them has all previously acknowledged data.
  *
- * **A version** is raised in this order: logged; told to the replicas; confirmed, by each when it is on its
- * disk; logged as being in force; only then is its primary told. It comes into force only when everyone who
- * was told has confirmed: where one has not, a higher one is raised without it. So a chunkserver that has a
- * version that is in force, or a higher one, is one of its replicas and holds everything; one that has a lower
- * one is stale, and may not serve. Each version has one primary for ever, and a mutation is acknowledged only
- * by all of its replicas: so what one version acknowledged, all of the next hold.
+ * **Versions.** To raise a version, the master logs it, sends it to the replicas, waits for each to confirm that it is
+ * on disk, logs it as in force, and only then notifies the primary. If any replica does not confirm, a higher version
+ * is raised without that replica. A chunkserver with the version in force, or a higher one, is therefore an up-to-date
+ * replica; one with a lower version is stale and must not serve. Each version has only one primary, and a mutation is
+ * acknowledged only when all replicas have it, so the next version's replicas have every acknowledged mutation.
  *
- * **The lease rule.** A version does not come into force while another's primary may still act on its lease:
- * that one has confirmed the new version, which ends its lease, or gave the lease back, or the time of the
- * lease is over by the master's clock. A master that restarted knows of no leases, and waits for the time of
- * one, unless the holder says that it is it. Extending a lease is always right while no higher version was
- * raised.
+ * **Lease rule.** A version does not come into force while an earlier primary may still use its lease. That primary
+ * must have confirmed the new version (which ends its lease) or returned the lease, or the lease must have expired on
+ * the master's clock. A restarted master knows no leases, so it waits one lease duration unless the holder reports its
+ * lease. Extending a lease is safe as long as no higher version has been raised.
  */
 import type { NodeId } from '../../contract.ts';
 import type { Bugs } from '../bugs.ts';
@@ -29,25 +27,25 @@ export interface Lease {
   readonly version: Version;
   readonly members: readonly NodeId[];
   readonly learners: readonly NodeId[];
-  /** By the master's clock. */
+  /** The expiry time on the master's clock. */
   expires: number;
 }
 
-/** What is wanted of a new version, besides that it has a primary. */
+/** Options for raising a version. */
 export interface Wanted {
-  /** These owe their primary too much. */
+  /** Replicas to exclude because they did not respond to the primary. */
   readonly without?: readonly NodeId[];
-  /** As many replicas as there should be, new ones included. */
+  /** Whether to add replicas up to the configured count. */
   readonly replicate?: boolean;
-  /** A chunk that begins as a copy of another. */
+  /** Set if the chunk starts as a copy of another chunk. */
   readonly copy?: Copy;
 }
 
 export interface Copy {
   readonly of: Handle;
-  /** Once all have it: whether it comes into force. */
+  /** Called after all replicas have confirmed. Returns whether the copy may come into force. */
   readonly settled: () => 'yes' | 'wait' | 'no';
-  /** What changes with that. */
+  /** The change to log when the copy comes into force. */
   readonly change: Change;
 }
 
@@ -63,11 +61,11 @@ interface Raising {
 interface State {
   lease: Lease | undefined;
   raising: Raising | undefined;
-  /** Nothing is begun before, after something failed. */
+  /** The earliest time to retry after a failed version raise. */
   notBefore: number;
 }
 
-/** New replicas that are being made at once. */
+/** The limit on concurrent re-replications. */
 const MAX_REPLICATING = 4;
 
 export class Leases {
@@ -77,9 +75,9 @@ export class Leases {
   readonly #ledger: Ledger;
   readonly #servers: Servers;
   readonly #states = new Map<Handle, State>();
-  /** Chunks whose leases are taken back: no new ones, no longer ones. */
+  /** The chunks whose leases are being revoked. Their leases are neither granted nor extended. */
   #blocked: ReadonlySet<Handle> = new Set();
-  /** Until then an earlier life of this master may have granted a lease. */
+  /** Until this time, a lease granted before the master restarted may still be valid. */
   #graceUntil = 0;
   readonly #changed: () => void;
 
@@ -103,7 +101,7 @@ export class Leases {
     this.#graceUntil = this.#env.now() + this.#settings.lease;
   }
 
-  /** A lease that clients may rely on. */
+  /** Returns the chunk's lease if clients can be directed to its primary. */
   usable(handle: Handle): Lease | undefined {
     const { lease, raising } = this.#state(handle);
     if (lease === undefined || raising !== undefined || this.#blocked.has(handle)) return undefined;
@@ -115,7 +113,7 @@ export class Leases {
     return this.#state(handle).raising !== undefined;
   }
 
-  /** A chunkserver may act on a lease, or soon. */
+  /** Returns whether a chunkserver may hold a lease on the chunk or is about to receive one. */
   isLeased(handle: Handle): boolean {
     const { lease, raising } = this.#state(handle);
     if (raising !== undefined) return true;
@@ -123,8 +121,8 @@ export class Leases {
   }
 
   /**
-   * What a lease on this version allowed is over for good, also where it merely had run out: an expired lease
-   * may be extended, and one that was forgotten may be adopted, but never below a version that was raised.
+   * Permanently ends the current version's lease by logging a higher version. Without that, an expired lease could be
+   * extended, and a lease forgotten in a restart could be adopted.
    */
   end(handle: Handle): void {
     const { inForce, raised } = this.#row(handle);
@@ -133,7 +131,7 @@ export class Leases {
     if (inForce > 0) this.#ledger.record(['raise', handle, raised + 1]);
   }
 
-  /** Takes the leases of exactly these chunks back, until told otherwise. */
+  /** Replaces the set of blocked chunks and revokes the leases of those newly blocked. */
   block(handles: ReadonlySet<Handle>): void {
     const news = [...handles].filter((handle) => !this.#blocked.has(handle));
     this.#blocked = handles;
@@ -148,13 +146,13 @@ export class Leases {
     }
   }
 
-  /** Begins to raise the chunk's version, if that may be done now. */
+  /** Starts raising the chunk's version, if that is currently allowed. */
   want(handle: Handle, wanted: Wanted): void {
     const state = this.#state(handle);
     const { raising, lease, notBefore } = state;
     if (raising !== undefined || this.#blocked.has(handle) || this.#env.now() < notBefore) return;
     const isHeld = this.isLeased(handle) && !this.#bugs.has('overlapping-leases');
-    // It will be told, and that ends its lease; one that does not answer can only be waited for.
+    // The raise ends a live primary's lease. If the holder is unknown or dead, wait for the lease to expire.
     if (isHeld && (lease === undefined || !this.#servers.lives(lease.primary))) {
       this.#env.reached('lease-waited-out');
       return;
@@ -181,7 +179,7 @@ export class Leases {
       raising.confirmed.set(from, { sentAt, whole });
       this.#servers.correct(from, handle, { version, state: whole ? 'whole' : 'learning' });
     } else {
-      // It was told, and certainly did not take it.
+      // The replica explicitly rejected the version, so it can be excluded without raising another.
       raising.told.delete(from);
       if (raising.wanted.copy === undefined) this.#servers.correct(from, handle, undefined);
     }
@@ -203,7 +201,7 @@ export class Leases {
     this.want(handle, { without: failed });
   }
 
-  /** Leases that the sender of a heartbeat holds, each longer by as much as it lasts from now on. */
+  /** Extends the leases of a heartbeat's sender to one full duration from now, and returns them. */
   extended(from: NodeId, leads: readonly Grant[]): readonly Grant[] {
     for (const grant of leads) this.#adopt(from, grant);
     const grants: Grant[] = [];
@@ -217,7 +215,7 @@ export class Leases {
     return grants;
   }
 
-  /** What a chunkserver holds and is not needed. */
+  /** Returns whether a chunkserver's replica is no longer needed. */
   isGarbage(from: NodeId, handle: Handle, version: Version, isDamaged: boolean): boolean {
     const row = this.#ledger.tables.chunks.get(handle);
     if (row === undefined) return true;
@@ -238,7 +236,7 @@ export class Leases {
     }
   }
 
-  /** Makes new replicas where there are too few. */
+  /** Starts re-replication of chunks that have too few replicas. */
   replicate(): void {
     let under = [...this.#states.values()].filter(({ raising }) => raising?.wanted.replicate === true).length;
     const { living } = this.#servers;
@@ -252,7 +250,7 @@ export class Leases {
     }
   }
 
-  /** Who holds what is in force, and lives. */
+  /** Returns the live chunkservers that have a complete, up-to-date replica. */
   whole(handle: Handle): readonly (readonly [NodeId, { readonly version: Version }])[] {
     const { inForce } = this.#row(handle);
     return this.#servers
@@ -269,7 +267,7 @@ export class Leases {
     );
   }
 
-  /** The primary is about to give its content to new replicas. */
+  /** Returns whether the primary is still transferring the content to a new replica. */
   #isLearnt(handle: Handle): boolean {
     const { lease } = this.#state(handle);
     if (lease === undefined || this.#env.now() >= lease.expires) return false;
@@ -323,7 +321,7 @@ export class Leases {
     }
   }
 
-  /** A chunkserver was told and has not confirmed: a higher version goes without it. */
+  /** Raises a higher version without the replicas that did not confirm in time. */
   #narrow(handle: Handle, raising: Raising): void {
     const { told, confirmed } = raising;
     const whole = [...confirmed].filter(([, { whole }]) => whole);
@@ -338,7 +336,7 @@ export class Leases {
 
   #abandon(handle: Handle): void {
     const state = this.#state(handle);
-    // No file has it yet, and none will.
+    // No file references the copy, and none will.
     if (state.raising?.wanted.copy !== undefined) this.#ledger.record(['abandon', handle]);
     state.raising = undefined;
     state.notBefore = this.#env.now() + this.#settings.resend;
@@ -367,7 +365,7 @@ export class Leases {
     }
     raising.phase = 'coming-into-force';
     this.#ledger.record(['in-force', handle, raising.version]);
-    // In this order: a chunk that a file has and that is not in force would be taken for an empty one.
+    // Log `in-force` first: a file's chunk with no version in force would be treated as empty.
     if (wanted.copy !== undefined) {
       this.end(wanted.copy.of);
       this.#ledger.record(wanted.copy.change);
@@ -394,13 +392,13 @@ export class Leases {
     this.#changed();
   }
 
-  /** A lease that an earlier life of this master granted: its version is in force, and none is being raised. */
+  /** Adopts a lease granted before the master restarted, if its version is in force and no higher one was raised. */
   #adopt(from: NodeId, [handle, version, members, learners]: Grant): void {
     const state = this.#state(handle);
     const row = this.#ledger.tables.chunks.get(handle);
     if (state.lease !== undefined || state.raising !== undefined || row === undefined) return;
     if (row.inForce !== version || row.raised !== version) return;
-    // It was granted before this life began, so it is over with the grace; unless it is extended.
+    // The lease predates the restart, so it expires by the end of the grace period unless extended.
     state.lease = { primary: from, version, members, learners, expires: this.#graceUntil };
     this.#env.reached('lease-adopted');
     this.#changed();

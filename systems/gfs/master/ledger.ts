@@ -1,4 +1,4 @@
-/** The tables and the log that they are made of: what is recorded takes effect in memory at once, and on disk soon. */
+/** The master's tables and operation log. A change applies in memory immediately and becomes durable asynchronously. */
 import type { Bugs } from '../bugs.ts';
 import type { MarkingEnv } from '../marks.ts';
 import type { Settings } from '../settings.ts';
@@ -23,7 +23,7 @@ export class Ledger {
     });
   }
 
-  /** Throws `CorruptFile`. */
+  /** Rebuilds the tables from disk. Throws `CorruptFile` if the log or checkpoint is damaged. */
   recover(): void {
     const torn = this.log.recover(
       (checkpoint) => this.tables.restore(checkpoint),
@@ -51,7 +51,7 @@ export class Ledger {
     }
   }
 
-  /** True when the token was the log's. */
+  /** Handles a disk completion. Returns false if the token does not belong to the log. */
   completed(token: DiskToken): boolean {
     const what = this.log.completed(token);
     if (what === 'checkpoint') this.#env.reached('checkpoint');

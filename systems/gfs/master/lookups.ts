@@ -1,9 +1,9 @@
 /**
- * Where chunks are (paper §2.4): a client says path and index, and learns the handle, its version, who leads
- * it and who holds it. A file that is to be written gets its chunks here, a chunk that a snapshot shares is
- * copied here before one of its files is written (paper §3.4), and a chunk without a primary gets one.
+ * Handles chunk lookups (GFS paper §2.4): maps a path and chunk index to the handle, version, primary and replicas. If
+ * needed, a lookup also allocates a chunk for writing, copies a chunk shared with a snapshot (§3.4), or requests a
+ * lease.
  *
- * What must happen first is begun, and the client waits; whatever changes, all who wait are looked at again.
+ * A lookup that depends on such work waits. All waiting lookups are retried whenever the master's state changes.
  */
 import { extended } from '../../../history/extended.ts';
 import type { RequestId } from '../../contract.ts';
@@ -22,7 +22,7 @@ interface Asked {
   readonly until: number;
 }
 
-/** Lookups that wait for something to happen; more are refused. */
+/** The limit on waiting lookups. Further lookups are refused. */
 const MAX_WAITING = 10_000;
 
 export class Lookups {
@@ -31,14 +31,14 @@ export class Lookups {
   readonly #ledger: Ledger;
   readonly #leases: Leases;
   #waiting: Asked[] = [];
-  /** Chunks that are being copied for a file, with the copy. */
+  /** The copy-on-write operations in progress. */
   #copies: {
     readonly path: string;
     readonly index: number;
     readonly shared: Handle;
     readonly copy: Handle;
   }[] = [];
-  /** Copies that all replicas have: the chunk that they are of must be without a lease when the file gets its own. */
+  /** Copies that all replicas have confirmed. Each waits for the original chunk's lease to end before replacing it. */
   readonly #settled = new Set<Handle>();
 
   constructor(env: MarkingEnv, settings: Settings, ledger: Ledger, leases: Leases) {
@@ -59,7 +59,7 @@ export class Lookups {
 
   advance(): void {
     const now = this.#env.now();
-    // A client that waited for so long has asked again.
+    // Drop lookups past their deadline, because the client has already retried.
     const waiting = this.#waiting;
     this.#waiting = [];
     const still = waiting.filter(
@@ -68,12 +68,12 @@ export class Lookups {
     this.#waiting.push(...still);
   }
 
-  /** Chunks whose leases are to be taken back, since a copy of them is about to take their place in a file. */
+  /** The chunks whose leases must be revoked because a copy is about to replace them in a file. */
   get beingReplaced(): readonly Handle[] {
     return this.#copies.flatMap(({ shared, copy }) => (this.#settled.has(copy) ? [shared] : []));
   }
 
-  /** False when something has to happen first. */
+  /** Answers a lookup if possible. Returns false if the lookup must wait. */
   #tryToAnswer(request: RequestId, lookup: Lookup): boolean {
     const { tables } = this.#ledger;
     const { path, create } = lookup;
@@ -128,7 +128,7 @@ export class Lookups {
     return { version, primary: this.#leases.usable(handle)?.primary ?? null, replicas: whole };
   }
 
-  /** Begins to make the file a copy of its own. */
+  /** Starts copying a shared chunk so that the file gets its own. */
   #copy(path: string, index: number, shared: Handle): void {
     const isUnderWay = this.#copies.some((copy) => copy.path === path && copy.index === index);
     if (isUnderWay && this.#leases.isRaising(this.#copyFor(path, index))) return;
@@ -154,7 +154,10 @@ export class Lookups {
     if (this.#leases.isRaising(copy)) this.#copies.push({ path, index, shared, copy });
   }
 
-  /** A client that read the shared chunk for this file must learn of the other one: so no lease may be out on it. */
+  /**
+   * Decides whether a copy may replace the shared chunk. The shared chunk must have no lease, so that clients with a
+   * cached location are forced to look up the copy.
+   */
   #mayOwn(path: string, index: number, shared: Handle): 'yes' | 'wait' | 'no' {
     const { files, chunks } = this.#ledger.tables;
     if (files.get(path)?.[index] !== shared || (chunks.get(shared)?.shares ?? 0) < 2) return 'no';
@@ -170,7 +173,7 @@ export class Lookups {
   }
 }
 
-/** No file has so many chunks: a list of them is kept in memory. */
+/** The highest allowed chunk index, because each file's chunk list is kept in memory. */
 const MAX_INDEX = 1_000_000;
 
 function nowhere(count: number, index: number): Location {

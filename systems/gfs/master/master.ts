@@ -1,8 +1,9 @@
 /**
- * The master (paper §2.3–2.7, §4): names, chunks and where they are. Data never flows through it.
+ * The master (GFS paper §2.3–2.7, §4) manages the namespace, chunks and replica locations. File data never flows
+ * through it.
  *
- * What is durable and how is said in `ledger.ts`, who may order mutations in `leases.ts`, names and their
- * changes in `names.ts`, where chunks are in `lookups.ts`.
+ * See `ledger.ts` for persistence, `leases.ts` for leases and versions, `names.ts` for namespace changes, and
+ * `lookups.ts` for chunk lookups.
  */
 import type {
   DiskCompletion,
@@ -36,7 +37,7 @@ export class Master implements Node {
   readonly #lookups: Lookups;
   #ticker: TimerId | undefined;
   #housekeeper: TimerId | undefined;
-  /** Something changed that those who wait may have waited for. */
+  /** Set when a state change may have unblocked waiting requests. */
   #isChanged = false;
 
   constructor(env: MarkingEnv, settings: Settings, bugs: Bugs) {
@@ -58,7 +59,7 @@ export class Master implements Node {
       return;
     }
     this.ledger.record(['start']);
-    // Copies that no file came to have before the end of an earlier life.
+    // Discard copies that were not attached to a file before the restart.
     for (const [handle, { shares }] of [...this.ledger.tables.chunks]) {
       if (shares === 0) this.ledger.record(['abandon', handle]);
     }

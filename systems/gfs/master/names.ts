@@ -1,11 +1,10 @@
 /**
- * Changes of names (paper §4.1): create, delete, rename, snapshot. Each is one record of the operation log,
- * with who asked for it, so that the same request again gets the same answer, also after a restart.
+ * Handles namespace changes (GFS paper §4.1): create, delete, rename and snapshot. Each change is one log record that
+ * includes the request's identity, so a retry gets the same response, even after a restart.
  *
- * Clients write to chunks that they looked up before. So in strong mode nothing about a file's name changes
- * while a lease on one of its chunks is out: leases are taken back first, or waited for (paper §3.4, there
- * for snapshots). A client that comes with the old version then is refused, and looks the name up again. In
- * relaxed mode only snapshots do that.
+ * Clients write to cached chunk locations. In strong mode, a change therefore waits until all leases on the file's
+ * chunks are revoked or expired, as the paper does for snapshots (§3.4). A client that uses the old version is then
+ * refused and looks up the path again. In relaxed mode only snapshots wait.
  */
 import type { RequestId } from '../../contract.ts';
 import type { MarkingEnv } from '../marks.ts';
@@ -17,13 +16,13 @@ import type { Ledger } from './ledger.ts';
 import type { Answered, Change } from './tables.ts';
 
 interface Asked {
-  /** The newest that asked for it. */
+  /** The request of the latest attempt, which receives the response. */
   request: RequestId;
   attempt: number;
   readonly change: NameChange & Asker;
 }
 
-/** Changes that wait for leases; more are refused. */
+/** The limit on changes waiting for leases. Further changes are refused. */
 const MAX_WAITING = 1000;
 
 export class Names {
@@ -58,13 +57,13 @@ export class Names {
     this.advance(this.#alsoBlocked);
   }
 
-  /** Carries out what waits for no lease any more, in the order in which it was asked for; `also` stay blocked. */
+  /** Applies, in request order, the changes that no longer wait for a lease. The chunks in `also` stay blocked. */
   advance(also: readonly Handle[]): void {
     this.#alsoBlocked = also;
     const blocked = new Set(also);
     this.#waiting = this.#waiting.filter((asked) => {
       const needed = this.#neededBy(asked.change);
-      // Two that wait for the same chunks go one after the other.
+      // Changes that wait for the same chunks run in request order.
       const isFirst = !needed.some((handle) => blocked.has(handle) && !also.includes(handle));
       if (isFirst && !needed.some((handle) => this.#leases.isLeased(handle))) {
         for (const handle of needed) this.#leases.end(handle);
@@ -77,7 +76,7 @@ export class Names {
     this.#leases.block(blocked);
   }
 
-  /** Chunks on which no lease may be out. */
+  /** Returns the chunks that must have no lease before the change can be applied. */
   #neededBy(change: NameChange & Asker): readonly Handle[] {
     const { f, path } = change;
     if (f === 'create' || this.#outcomeOf(change) !== 'ok') return [];
@@ -100,7 +99,7 @@ export class Names {
       this.#ledger.record(this.#recordOf(change), by);
       if (change.f === 'snapshot') this.#env.reached('snapshot-taken');
     }
-    // An earlier attempt may yet arrive, and must not take effect after this refusal.
+    // Log the refusal, so that a delayed earlier attempt cannot take effect afterwards.
     else if (attempt > 1) this.#ledger.record(['answer'], by);
     this.#answer(request, responseOf(outcome));
   }

@@ -1,12 +1,12 @@
 /**
- * The operation log (paper §2.6.1): what changes the tables is a record of it, and nothing that depends on a
- * record is said to anyone before the record is on disk. `whenDurable` is the one place where that is so.
+ * The operation log (GFS paper §2.6.1) records every change to the tables. `whenDurable` delays any message that
+ * depends on a record until the record is on disk.
  *
- * A checkpoint, the tables up to some record, bounds what is replayed on a start. It is written beside the
- * log, which goes on meanwhile; only when it is on disk do the records that it holds leave the log.
+ * A checkpoint of the tables bounds the replay at startup. Logging continues while a checkpoint is written, and the
+ * records that it covers are removed only after it is durable.
  *
- * Whatever is synced ends with a seal, an empty record, so that damage to what was promised is told from a
- * torn write. One sync at a time: what is appended while it is under way waits for the next one.
+ * Every sync ends with a seal (an empty record), so corruption of acknowledged records can be distinguished from a torn
+ * write. Only one sync is in flight at a time; records appended meanwhile wait for the next.
  */
 import type { Disk, DiskToken, Json } from '../../contract.ts';
 import { isCount, isObject } from '../../../history/json.ts';
@@ -18,7 +18,7 @@ const LOG = 'operations';
 const CHECKPOINT = 'checkpoint';
 
 export interface LogOptions {
-  /** The seeded bugs of the log, off unless told. */
+  /** Flags that enable the log's seeded bugs. */
   readonly forgetsTail: boolean;
   readonly answersEarly: boolean;
 }
@@ -26,7 +26,7 @@ export interface LogOptions {
 export class OperationLog {
   readonly #disk: Disk;
   readonly #options: LogOptions;
-  /** Records behind the newest durable checkpoint, as they are on disk, and the number of the last. */
+  /** The encoded records after the latest durable checkpoint, with their indexes. */
   #records: { readonly index: number; readonly bytes: Uint8Array }[] = [];
   #lastIndex = 0;
   #durableIndex = 0;
@@ -48,7 +48,7 @@ export class OperationLog {
     return this.#durableIndex;
   }
 
-  /** Records that a start would have to replay. */
+  /** The number of records since the latest checkpoint was started. */
   get sinceCheckpoint(): number {
     return this.#lastIndex - (this.#checkpointing?.index ?? this.#checkpointIndex);
   }
@@ -57,7 +57,10 @@ export class OperationLog {
     return this.#checkpointing !== undefined;
   }
 
-  /** Reads checkpoint and log, on start. Throws `CorruptFile`. Returns how many bytes of a torn end were cut off. */
+  /**
+   * Reads the checkpoint and log at startup. Returns the number of bytes truncated from a torn tail. Throws
+   * `CorruptFile` if either file is damaged.
+   */
   recover(restore: (checkpoint: Json) => boolean, replay: (record: Json | undefined) => boolean): number {
     const checkpoint = this.#disk.read(CHECKPOINT);
     if (checkpoint !== undefined) this.#restore(checkpoint, restore);
@@ -68,13 +71,13 @@ export class OperationLog {
       if (payload.length === 0) continue; // a seal
       const json = parseJson(decodeText(payload));
       if (!isObject(json) || !isCount(json.index)) throw new CorruptFile(LOG, offset, 'not a log record');
-      if (json.index <= this.#lastIndex) continue; // the checkpoint holds it
+      if (json.index <= this.#lastIndex) continue; // already in the checkpoint
       this.#lastIndex = json.index;
       this.#records.push({ index: json.index, bytes: encodeRecord(payload) });
       if (!replay(json.record)) throw new CorruptFile(LOG, offset, 'not a log record');
     }
     if (ending === 'torn') this.#disk.truncate(LOG, end);
-    // What can be read is not therefore durable: a process may have died between its write and its sync.
+    // Sync what was read: the previous process may have died between writing and syncing it.
     this.#durableIndex = this.#checkpointIndex;
     this.#sync();
     return file.length - end;
@@ -87,25 +90,25 @@ export class OperationLog {
     if (this.#writing === undefined) this.#sync();
   }
 
-  /** Runs `then` once all that was appended so far is durable: at once, or from a later `completed`. */
+  /** Calls `then` once everything appended so far is durable, either immediately or from `completed`. */
   whenDurable(then: () => void): void {
     if (this.#durableIndex === this.#lastIndex) then();
     else this.#waiting.push({ index: this.#lastIndex, then });
   }
 
-  /** For what a client is told. */
+  /** Like `whenDurable`, for responses to clients. The `master-acks-before-log` bug skips the wait. */
   beforeAnswer(then: () => void): void {
     if (this.#options.answersEarly) then();
     else this.whenDurable(then);
   }
 
-  /** Begins to write a checkpoint: the tables as they are after the last record. */
+  /** Starts writing a checkpoint. `tables` must be the state after the last record. */
   checkpoint(tables: Json): void {
     const token = this.#disk.replace(CHECKPOINT, encodeJson({ index: this.#lastIndex, tables }));
     this.#checkpointing = { token, index: this.#lastIndex };
   }
 
-  /** What the token completed, when it was one of this log's. */
+  /** Handles a disk completion. Returns what became durable, or undefined if the token does not belong to this log. */
   completed(token: DiskToken): 'records' | 'checkpoint' | undefined {
     if (token === this.#checkpointing?.token) {
       this.#cut(this.#checkpointing.index);
@@ -127,19 +130,19 @@ export class OperationLog {
     this.#writing = { token: this.#disk.sync(LOG), upTo: this.#lastIndex };
   }
 
-  /** The checkpoint holds all up to `index`. */
+  /** Rewrites the log without the records up to `index`, which the checkpoint covers. */
   #cut(index: number): void {
     this.#checkpointIndex = index;
     this.#records = this.#options.forgetsTail ? [] : this.#records.filter((record) => record.index > index);
     const seal = encodeRecord(new Uint8Array(0));
     const token = this.#disk.replace(LOG, joined([...this.#records.map(({ bytes }) => bytes), seal]));
-    // Completions of one file come in order, so this one covers a sync that is under way.
+    // Completions for a file arrive in order, so this one also covers any sync in flight.
     this.#writing = { token, upTo: this.#lastIndex };
   }
 
   #restore(file: Uint8Array, restore: (checkpoint: Json) => boolean): void {
     const { records, ending } = scanRecords(file);
-    // The file is only ever replaced as a whole, so nothing of it can be torn.
+    // The checkpoint is replaced atomically, so it cannot be torn.
     const json =
       ending === 'clean' && records.length === 1 ? parseJson(decodeText(records[0]!.payload)) : undefined;
     if (!isObject(json) || !isCount(json.index) || json.tables === undefined || !restore(json.tables)) {

@@ -1,6 +1,6 @@
 /**
- * What the master knows of chunkservers from their heartbeats: who lives, and who holds which replica. None
- * of it is durable (paper §2.6.2): a chunkserver has the final word on what is on its disks.
+ * Tracks, from heartbeats, which chunkservers are alive and which replicas they hold. This state is not persisted (GFS
+ * paper §2.6.2), because each chunkserver is the authority on its own disks.
  */
 import type { NodeId } from '../../contract.ts';
 import type { MarkingEnv } from '../marks.ts';
@@ -22,13 +22,13 @@ export class Servers {
     this.#deadAfter = deadAfter;
   }
 
-  /** All that it holds. */
+  /** Records a heartbeat, which lists all of the chunkserver's replicas. */
   report(id: NodeId, holds: readonly Holding[]): void {
     this.#heard.set(id, this.#env.now());
     this.#held.set(id, new Map(holds.map(([handle, version, state]) => [handle, { version, state }])));
   }
 
-  /** One thing that it holds; without `held`, that it doesn't. */
+  /** Updates one replica of a chunkserver, or removes it if `held` is undefined. */
   correct(id: NodeId, handle: Handle, held: Held | undefined): void {
     if (held === undefined) this.#held.get(id)?.delete(handle);
     else this.#held.get(id)?.set(handle, held);
@@ -43,7 +43,7 @@ export class Servers {
     return this.#env.peers.filter((id) => this.lives(id));
   }
 
-  /** Of those that live. */
+  /** Returns the live chunkservers that have a replica of the chunk. */
   holders(handle: Handle): readonly (readonly [NodeId, Held])[] {
     return this.living.flatMap((id) => {
       const held = this.#held.get(id)?.get(handle);
@@ -51,12 +51,12 @@ export class Servers {
     });
   }
 
-  /** The highest version that any replica was ever said to be of. */
+  /** Returns the highest version among the chunk's known replicas, including those on dead chunkservers. */
   highest(handle: Handle): Version {
     return Math.max(0, ...[...this.#held.values()].map((held) => held.get(handle)?.version ?? 0));
   }
 
-  /** Up to `count` that live and are not among `others`, those with the fewest replicas first. */
+  /** Chooses up to `count` live chunkservers that are not in `others`, preferring those with the fewest replicas. */
   choose(count: number, others: readonly NodeId[]): readonly NodeId[] {
     const rated = this.living
       .filter((id) => !others.includes(id))

@@ -1,30 +1,30 @@
 /**
- * The master's durable tables (paper §2.6): which chunks a file is made of, and which version of each chunk
- * is in force. They change by records of the operation log and by nothing else, so that the log, replayed,
- * makes them again. Where replicas are is not in here: chunkservers say so themselves.
+ * The master's durable tables (GFS paper §2.6): the chunks of each file and the version in force for each chunk. Only
+ * log records change the tables, so replaying the log rebuilds them. Replica locations are not stored; chunkservers
+ * report them.
  */
 import type { Json } from '../../contract.ts';
 import { isCount, isList, isObject, isText } from '../../../history/json.ts';
 import type { ClientId, Handle, Version } from '../messages.ts';
 
-/** Who asked last for a change of names, and what was said: the same again to the same again. */
+/** A client's latest namespace request and its outcome, kept so that a retry gets the same response. */
 export type Answered = readonly [client: ClientId, seq: number, outcome: string];
 
 export type Change =
   | readonly ['start']
   | readonly ['create', path: string]
-  /** It goes to the trash; its chunks are given up some time later. */
+  /** Moves the file to the trash. Its chunks are released later. */
   | readonly ['delete', path: string, at: number]
   | readonly ['rename', path: string, to: string]
-  /** Another file of the same chunks; the one that is written first gets copies of them. */
+  /** Creates a file that shares the same chunks. A shared chunk is copied on the first write. */
   | readonly ['snapshot', path: string, to: string]
   | readonly ['allocate', path: string, index: number, handle: Handle]
-  /** The version may be told to replicas; it is not in force yet. */
+  /** The version may be sent to replicas, but is not in force yet. */
   | readonly ['raise', handle: Handle, version: Version]
   | readonly ['in-force', handle: Handle, version: Version]
-  /** The file has a chunk of its own in the place of one that it shared. */
+  /** Replaces a shared chunk with the file's own copy. */
   | readonly ['own', path: string, index: number, shared: Handle, handle: Handle]
-  /** A chunk that was begun as a copy, and that no file came to have. */
+  /** Discards a copy that was never attached to a file. */
   | readonly ['abandon', handle: Handle]
   | readonly ['purge', count: number]
   | readonly ['answer'];
@@ -35,21 +35,21 @@ export interface LogRecord {
 }
 
 interface ChunkRow {
-  /** Replicas of an earlier version missed something. 0: no replica was ever written. */
+  /** The current version; replicas with an earlier one are stale. 0 means that the chunk was never written. */
   inForce: Version;
-  /** The highest that any replica may have been told of. */
+  /** The highest version that may have been sent to a replica. */
   raised: Version;
-  /** Files and trash that have it. */
+  /** The number of files that reference the chunk, including files in the trash. */
   shares: number;
 }
 
 type Chunks = readonly (Handle | null)[];
 
-/** Clients remembered; the one that asked for nothing for longest is forgotten. */
+/** The number of clients kept for deduplication. The least recently active one is evicted. */
 const MAX_ANSWERED = 10_000;
 
 export class Tables {
-  /** Starts of the master, counted. */
+  /** The number of times the master has started. */
   epoch = 0;
   nextHandle: Handle = 1;
   readonly files = new Map<string, Chunks>();
@@ -57,7 +57,7 @@ export class Tables {
   trash: { readonly at: number; readonly chunks: Chunks }[] = [];
   readonly answered = new Map<ClientId, readonly [seq: number, outcome: string]>();
 
-  /** The master records only what is possible. */
+  /** Applies a record without validating it, because the master logs only valid changes. */
   apply({ change, by }: LogRecord): void {
     if (by !== undefined) this.#remember(by);
     switch (change[0]) {
@@ -132,7 +132,7 @@ export class Tables {
     };
   }
 
-  /** False when it is no dump. */
+  /** Restores the tables from the output of `dump`. Returns false if `json` is malformed. */
   restore(json: Json | undefined): boolean {
     if (!isObject(json) || !isCount(json.epoch) || !isCount(json.nextHandle)) return false;
     const { files, chunks, trash, answered } = json;
@@ -192,7 +192,7 @@ function chunksIn(json: Json | undefined): Chunks {
   return isList(json) ? json.map((handle) => (isCount(handle) ? handle : null)) : [];
 }
 
-/** A record as the log holds it; undefined when it is none. */
+/** Parses a log record. Returns undefined if it is malformed. */
 export function recordIn(json: Json | undefined): LogRecord | undefined {
   if (!isObject(json) || !isChange(json.change)) return undefined;
   const { change, by } = json;

@@ -1,4 +1,4 @@
-/** A cluster of gfs under a test's hand, and clients of it that a test waits for. */
+/** Test helpers that start a simulated gfs cluster and run client operations on it. */
 import type { Client, Completion, Invocation, Json, NodeId } from '../../contract.ts';
 import { Cluster, type ClusterOptions } from '../../testing/cluster.ts';
 import { system } from '../index.ts';
@@ -6,7 +6,7 @@ import { Master } from '../master/master.ts';
 
 export type DriveOptions = Partial<Omit<ClusterOptions, 'system'>>;
 
-/** Started, and long enough ago for the master to know its chunkservers. */
+/** Starts a cluster and runs it until the master has had time to discover its chunkservers. */
 export function startedCluster({ nodes = 5, seed = 1, ...more }: DriveOptions = {}): Cluster {
   const cluster = new Cluster({ system, nodes, seed, ...more });
   cluster.start();
@@ -14,7 +14,7 @@ export function startedCluster({ nodes = 5, seed = 1, ...more }: DriveOptions = 
   return cluster;
 }
 
-/** What an operation came to, once it has. */
+/** Holds an operation's completion once it is available. */
 export interface Pending {
   completion: Completion | undefined;
 }
@@ -37,12 +37,12 @@ export function ended(cluster: Cluster, pending: Pending): Completion {
   return pending.completion;
 }
 
-/** One operation of a client, a new one unless given, to its end. */
+/** Runs one operation to completion. Uses a new client by default. */
 export function done(cluster: Cluster, f: string, key?: string, value?: Json, client?: Client): Completion {
   return ended(cluster, begin(client ?? cluster.client(), f, key, value));
 }
 
-/** Who leads the chunk, and its other replicas; by the master's word. */
+/** Returns a chunk's primary and secondaries according to the master. */
 export function replicasOf(
   cluster: Cluster,
   handle: number,

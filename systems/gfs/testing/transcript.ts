@@ -1,12 +1,11 @@
 /**
- * Transcripts of GFS. Clocks go on, and everything takes 1 ms. Heartbeats and their answers are left out where
- * they say nothing new, and so is what is said again in the course of one command. Besides the commands of every
- * system:
+ * Runs gfs transcripts. Clocks advance, and every step takes 1 ms. The output omits heartbeats, empty lease responses
+ * and lines repeated within one command. These commands are available in addition to the common ones:
  *
- *     create /a                   a new client's operation, to its end: also delete, stat, list, records,
+ *     create /a                   runs an operation to completion on a new client; also delete, stat, list, records,
  *     rename /a /b                  snapshot, write /a 3 text, append /a text, read /a 0 10
- *     begin write /a 3 text       the same, without waiting for its end; `await` waits for all of them
- *     status                      who leads which chunk, and what everyone holds
+ *     begin write /a 3 text       starts an operation without waiting; `await` waits for all started operations
+ *     status                      prints the leases and each node's replicas
  */
 import type { Completion, Invocation, Message as Carried, NodeId } from '../../contract.ts';
 import { TranscriptPlayer } from '../../testing/transcript-player.ts';
@@ -129,7 +128,7 @@ function describeCompletion({ type, value, error }: Completion): string {
   ].join(' ');
 }
 
-/** Undefined where it says nothing new. */
+/** Formats a message for the transcript. Returns undefined for heartbeats and empty lease responses. */
 function describeMessage(message: Message): string | undefined {
   switch (message.type) {
     case 'heartbeat':
