@@ -44,6 +44,19 @@ const samples = {
   'history.edn.gz': gzipSync(register),
   'queue.edn': register.replaceAll(':write', ':enqueue').replaceAll(':read', ':dequeue'),
   'set.edn': register.replaceAll(':write', ':add').replace(/1, :index 3/, '#{1}, :index 3'),
+  'txn.edn': register.replaceAll(/:f :\w+, :value \w+/g, ':f :txn, :value [[:r 1 nil]]'),
+  'ops.json': JSON.stringify(
+    [1, 2, 0].map((f, i) => ({
+      process: 0,
+      f,
+      key: 'k',
+      value: f === 0 ? 'aa' : 'a',
+      start: 2 * i,
+      end: 2 * i + 1,
+    })),
+  ),
+  'ops.csv': 'process,f,value,start,end,status\n0,write,1,0,1,ok\n0,write,2,2,3,409\n0,write,3,4,5,504\n',
+  'flags.csv': 'process,f,value,start,end,dropped\n0,write,1,0,1,false\n0,write,2,2,3,true\n',
   'jepsen.log': 'INFO  jepsen.util - 0\t:invoke\t:write\t1\nINFO  jepsen.util - 0\t:ok\t:write\t1\n',
   'c10-ok.txt':
     '{:process 0, :type :invoke, :f :put, :key "0", :value "x"}\n{:process 0, :type :ok, :f :put, :key "0", :value "x"}\n',

@@ -6,6 +6,7 @@ import { relative } from 'node:path';
 import { formatProblems, loadPlan, type Catalogue, type Plan } from '../plan/index.ts';
 import { ExplorationFolder } from '../explore/exploration-folder.ts';
 import { explore } from '../explore/explore.ts';
+import { hasVerdict } from '../explore/failures.ts';
 import type { Judged } from '../explore/outcome.ts';
 import { spaceOf } from '../explore/space.ts';
 import type { Threads } from '../explore/threads.ts';
@@ -94,9 +95,9 @@ async function bySwarm(plan: Plan, first: number, options: SearchOptions): Promi
     save: (found) => save(found, plan, options),
     onSeed: (explored) => onSeeds(explored.tally.seeds),
   });
-  const group = failures.groups.find(({ checker }) => checker !== 'harness');
+  const group = failures.groups.find(({ checker }) => hasVerdict(checker));
   for (const { checker, summary } of failures.groups)
-    if (checker === 'harness') process.stderr.write(`${plan.name}: ${summary}\n`);
+    if (!hasVerdict(checker)) process.stderr.write(`${plan.name}: ${summary}\n`);
   return {
     found: group !== undefined,
     seeds: tally.seeds,

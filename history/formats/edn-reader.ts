@@ -283,7 +283,9 @@ export class EdnReader implements FormReader<Edn> {
         )
       : name === symbol
         ? name
-        : NAMED_CHARS[name];
+        : Object.hasOwn(NAMED_CHARS, name)
+          ? NAMED_CHARS[name]
+          : undefined;
     if (text === undefined)
       throw new FormError(start, `expected a character such as \\a or \\newline, but found \\${name}`);
     return { kind: 'exact', type: 'char', text };

@@ -79,7 +79,10 @@ export type Location = {
 };
 
 /** A chunkserver's response to a read. */
-export type Piece = { readonly data: Uint8Array; /** The length of the whole chunk. */ readonly length: number };
+export type Piece = {
+  readonly data: Uint8Array;
+  /** The length of the whole chunk. */ readonly length: number;
+};
 
 /** Reasons for rejecting a request, which then never takes effect. The last three are file system results. */
 export type Refusal =
