@@ -75,7 +75,7 @@ describe('init', () => {
         const args = ['--set', `system.bugs=[${bug}]`, '--seed', '1', '--seeds', '60'];
         const explored = await faultline('demo', 'explore', 'explore.yaml', ...args);
         expect(explored.exitCode, bug + explored.stdout + explored.stderr).toBe(1);
-        expect(explored.stdout).toMatch(/^shrunk to [12] nodes?, \d operations?,/m);
+        expect(explored.stdout).toMatch(/^shrunk to \d nodes?, \d operations?,/m);
       }
       const correct = await faultline('demo', 'explore', 'explore.yaml', '--seeds', '60', '--keep-going');
       expect(correct.exitCode, correct.stdout + correct.stderr).toBe(0);

@@ -4,6 +4,9 @@ import type { About } from './about.ts';
 import type { Act } from './act.ts';
 import type { Sight } from './versions.ts';
 
+/** For this long after an acknowledgement, in nanoseconds, another node that lacks the write may only be behind. */
+const REPLICATION_LAG = 1e9;
+
 export interface MissedWrite {
   readonly write: Act;
   /** The operation that should have seen the write. */
@@ -27,7 +30,11 @@ export function lostWriteSentence(
   const after = sights.filter(({ act }) => act.end > Math.min(crash ?? Infinity, last.op));
   if (after.some(({ saw }) => hasWrite(saw))) return undefined;
   const { finalReads = Infinity } = about;
-  if (after.some(({ act, saw }) => act.op > finalReads && lacksWrite(saw)))
+  const mayLag = ({ node, invoked }: Act): boolean =>
+    crash === undefined &&
+    node !== write.node &&
+    invoked - (write.completed ?? write.invoked) < REPLICATION_LAG;
+  if (after.some(({ act, saw }) => act.op > finalReads && lacksWrite(saw) && !mayLag(act)))
     return 'It is missing in every read after that too, when all was healed: it was acknowledged, and is lost.';
   if (crash === undefined) return undefined;
   return `${write.node ?? 'A node'} was stopped after the acknowledgement, and no read returned that write afterwards: it is lost.`;
