@@ -183,7 +183,7 @@ test(
     terminal.type('q');
     expect(await terminal.exited, terminal.text()).toBe(0);
     // The terminal breaks long lines where it is full.
-    expect(terminal.text().replaceAll('\n', '')).toMatch(/main\.js inspect .*bug-stale-read/);
+    expect(terminal.text().replaceAll('\n', '')).toMatch(/(main\.js|faultline) inspect .*bug-stale-read/);
   },
 );
 
