@@ -188,8 +188,6 @@ export interface ClientEnv {
   readonly nodes: readonly NodeId[];
   /** The node that this client should always use, if the host assigns one. */
   readonly home?: NodeId;
-  /** With fewer clients than nodes: the nodes that this client asks in turn, so that every node is asked. */
-  readonly homes?: readonly NodeId[];
   /** Ends the run because this client cannot work at all. Only available to clients of programs. */
   abort?(error: Error): void;
   /** Returns the harness's monotonic clock in ms. */

@@ -353,13 +353,12 @@ function programLoad(createClient: System['createClient'], onFailure?: (error: u
   });
 }
 
-test('clients of a program share all its nodes, and are given the object type', () => {
+test('clients of a program are given the object type', () => {
   const invoke = vi.fn();
   const createClient = vi.fn((_: ClientEnv) => ({ invoke, close() {} }));
   const load = programLoad(createClient);
   load.start();
   load.close();
-  expect(createClient.mock.calls.map(([env]) => env.homes?.join())).toEqual(['n1,n3,n5', 'n2,n4']);
   expect(invoke.mock.calls[0]![0]).toMatchObject({ f: 'add', object: 'counter' });
 });
 

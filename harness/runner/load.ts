@@ -179,13 +179,10 @@ export class Load {
   }
 
   #newClient(process: number, client: number): Client {
-    const { system, config, clientEnv, clients } = this.#options;
+    const { system, config, clientEnv } = this.#options;
     const env = clientEnv(process, client);
     if (!isProgram(system)) return system.createClient(env, config);
-    const homes = clients < env.nodes.length && {
-      homes: env.nodes.filter((_, at) => at % clients === client),
-    };
-    return system.createClient({ ...env, ...homes, abort: (error) => this.#fail(error) }, config);
+    return system.createClient({ ...env, abort: (error) => this.#fail(error) }, config);
   }
 
   /** Dispatches due operations to idle workers. Not re-entrant: a synchronous completion only frees its worker. */

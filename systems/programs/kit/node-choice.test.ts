@@ -9,9 +9,9 @@ const PUT = { f: 'put' };
 const REFUSED: Outcome = { kind: 'refused', error: 'status 503' };
 const ERROR: Outcome = { kind: 'error', error: 'timeout' };
 
-function clientAt(homes: readonly string[], routing: Routing = 'leader-writes') {
+function clientAt(home: string, routing: Routing = 'leader-writes') {
   const clock = { now: 0 };
-  const env = { nodes: ['n1', 'n2', 'n3', 'n4'], homes, now: () => clock.now } as unknown as ClientEnv;
+  const env = { nodes: ['n1', 'n2', 'n3', 'n4'], home, now: () => clock.now } as unknown as ClientEnv;
   const choice = new NodeChoice(env, routing);
   /** Returns the node that was asked. */
   const ask = (invocation: Invocation, outcome: Outcome = { kind: 'ok' }, isReachable = true): string => {
@@ -24,7 +24,7 @@ function clientAt(homes: readonly string[], routing: Routing = 'leader-writes') 
 }
 
 test('reads stay with a node that times out, while writes leave a node that refuses them', () => {
-  const { ask, clock } = clientAt(['n2']);
+  const { ask, clock } = clientAt('n2');
   expect([ask(GET, ERROR), ask(PUT, REFUSED), ask(PUT, { kind: 'declined', error: 'mismatch' })]).toEqual([
     'n2',
     'n2',
@@ -35,7 +35,7 @@ test('reads stay with a node that times out, while writes leave a node that refu
 });
 
 test('reads pass every unreachable node, and try the home node again later', () => {
-  const { ask, clock } = clientAt(['n3']);
+  const { ask, clock } = clientAt('n3');
   const unreachable = (): string => ask(GET, ERROR, false);
   expect([unreachable(), unreachable(), unreachable(), ask(GET), ask(GET)]).toEqual([
     'n3',
@@ -49,18 +49,11 @@ test('reads pass every unreachable node, and try the home node again later', () 
 });
 
 test('a final read moves on after any error', () => {
-  const { ask } = clientAt(['n1']);
+  const { ask } = clientAt('n1');
   expect([ask({ ...GET, final: true }, ERROR), ask({ ...GET, final: true })]).toEqual(['n1', 'n2']);
 });
 
 test('with `any-node`, reads and writes move together', () => {
-  const { ask } = clientAt(['n1'], 'any-node');
+  const { ask } = clientAt('n1', 'any-node');
   expect([ask(PUT, REFUSED), ask(GET), ask(PUT)]).toEqual(['n1', 'n2', 'n2']);
-});
-
-test('a client with several home nodes asks each of them within a second', () => {
-  const { ask, clock } = clientAt(['n1', 'n3']);
-  const asked = new Set<string>();
-  for (; clock.now < 1000; clock.now += 100) asked.add(ask(GET));
-  expect([...asked]).toEqual(['n1', 'n3']);
 });

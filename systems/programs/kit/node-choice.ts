@@ -9,15 +9,13 @@ import { isRead, type Outcome } from './outcome.ts';
 /** `any-node`: every node accepts every operation. `leader-writes`: writes stay with a node that accepts them. */
 export type Routing = 'any-node' | 'leader-writes';
 
-/** How long a client with several home nodes stays with each, ms. */
-const TURN = 250;
 /** How long a client avoids a home node that refused it or was unreachable, ms. */
 const AVOID = 3000;
 
 export class NodeChoice {
   readonly #env: ClientEnv;
   readonly #routing: Routing;
-  readonly #homes: readonly NodeId[];
+  readonly #home: NodeId;
   readonly #avoidedUntil = new Map<NodeId, number>();
   /** Used while the home node is avoided. */
   #fallback: NodeId | undefined;
@@ -26,14 +24,12 @@ export class NodeChoice {
   constructor(env: ClientEnv, routing: Routing) {
     this.#env = env;
     this.#routing = routing;
-    this.#homes = homesOf(env);
+    this.#home = homeOf(env);
   }
 
   nodeFor(invocation: Invocation): NodeId {
     if (this.#leader !== undefined && this.#needsLeader(invocation)) return this.#leader;
-    const now = this.#env.now();
-    const home = homeAt(this.#homes, now);
-    return now < (this.#avoidedUntil.get(home) ?? 0) ? this.#fallback! : home;
+    return this.#env.now() < (this.#avoidedUntil.get(this.#home) ?? 0) ? this.#fallback! : this.#home;
   }
 
   learn(invocation: Invocation, { kind }: Outcome, { node, wasConnected }: Attempt): void {
@@ -56,12 +52,7 @@ export class NodeChoice {
   }
 }
 
-/** Returns the nodes that the host assigned to this client, or one random node if the host assigned none. */
-export function homesOf(env: ClientEnv): readonly NodeId[] {
-  return env.homes ?? [env.home ?? env.nodes[Math.floor(env.random('node') * env.nodes.length)]!];
-}
-
-/** Depends only on the time, so the rotation continues when a client is replaced after an `info`. */
-export function homeAt(homes: readonly NodeId[], now: number): NodeId {
-  return homes[Math.floor(now / TURN) % homes.length]!;
+/** Returns the node that the host assigned to this client, or a random node if the host assigned none. */
+export function homeOf(env: ClientEnv): NodeId {
+  return env.home ?? env.nodes[Math.floor(env.random('node') * env.nodes.length)]!;
 }

@@ -7,7 +7,7 @@ import type { ProgramEnv } from '../../program.ts';
 import type { Attempt } from '../kit/attempt.ts';
 import type { Adapter } from '../kit/client.ts';
 import { Connections } from '../kit/connections.ts';
-import { homeAt, homesOf } from '../kit/node-choice.ts';
+import { homeOf } from '../kit/node-choice.ts';
 import { isRead, type Outcome } from '../kit/outcome.ts';
 import { newClientName } from '../kit/store.ts';
 import { operate, type Dialect } from '../sql/session.ts';
@@ -48,7 +48,7 @@ export class PostgresAdapter implements Adapter {
   readonly #env: ProgramEnv;
   readonly #options: PostgresOptions;
   readonly #name = newClientName();
-  readonly #homes: readonly NodeId[];
+  readonly #home: NodeId;
   readonly #connections = new Connections<Target, Connection>({
     open: (target, onClose) => this.#open(target, onClose),
     close: disconnect,
@@ -57,7 +57,7 @@ export class PostgresAdapter implements Adapter {
   constructor(env: ProgramEnv, options: PostgresOptions) {
     this.#env = env;
     this.#options = options;
-    this.#homes = homesOf(env);
+    this.#home = homeOf(env);
   }
 
   async invoke(invocation: Invocation, attempt: Attempt): Promise<Outcome> {
@@ -91,7 +91,7 @@ export class PostgresAdapter implements Adapter {
     const isFinalTransaction = invocation.final === true && invocation.f === 'txn';
     if (reads === 'primary' || !isRead(invocation) || isFinalTransaction) return 'primary';
     if (reads === 'any' && this.#env.random('reads') < 0.5) return 'primary';
-    return `standby ${homeAt(this.#homes, this.#env.now())}`;
+    return `standby ${this.#home}`;
   }
 
   async #open(target: Target, onClose: () => void): Promise<Connection> {
