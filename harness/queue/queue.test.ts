@@ -1,11 +1,20 @@
 /** A campaign on a real server, with workers as they are started anywhere. */
 import { execa, type Result } from 'execa';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, readFileSync, rmSync, watch, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdtempSync,
+  readFileSync,
+  readdirSync,
+  rmSync,
+  statSync,
+  watch,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import type { ExplorationReport } from '../explore/report.ts';
 import { hasRedis, needsRedis, startRedis, type TestServer } from './testing/redis-server.ts';
 
@@ -73,7 +82,14 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
   test('a plan that was changed is not gone on with', async () => {
     const asked = start('explore', 'small.yaml', '--seeds', '9', '--no-steer');
     await new Promise((resolve) => asked.stdout.once('data', resolve));
-    while (!existsSync(join(folder, 'results/small'))) await new Promise((resolve) => setImmediate(resolve));
+    // The campaign can be resumed once its journal has a header, which is written after its folder is created.
+    const runs = join(folder, 'results/small');
+    const hasJournal = (): boolean =>
+      existsSync(runs) &&
+      readdirSync(runs).some(
+        (run) => statSync(join(runs, run, 'campaign.jsonl'), { throwIfNoEntry: false })?.size,
+      );
+    await vi.waitUntil(hasJournal, { timeout: 120_000 });
     asked.kill('SIGINT');
     await asked;
     const other = await start('explore', 'small.yaml', '--no-steer', '--resume', '--time', '3s');
