@@ -95,7 +95,7 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
     const other = await start('explore', 'small.yaml', '--no-steer', '--resume', '--time', '3s');
     expect([other.exitCode, other.stderr]).toEqual([
       254,
-      expect.stringMatching(/of another campaign: the plan’s text is \w+, and \w+ when it began/),
+      expect.stringMatching(/belongs to a different campaign: the plan’s text is \w+, and \w+ when it began/),
     ]);
   });
 
