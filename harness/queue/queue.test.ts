@@ -79,11 +79,12 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
     expect(existsSync(join(folder, 'results/small-shrunk'))).toBe(true);
   });
 
-  test('a plan that was changed is not gone on with', async () => {
+  test('a campaign is not resumed with a changed plan', async () => {
+    const runs = join(folder, 'results/small');
+    rmSync(runs, { recursive: true, force: true });
     const asked = start('explore', 'small.yaml', '--seeds', '9', '--no-steer');
     await new Promise((resolve) => asked.stdout.once('data', resolve));
     // The campaign can be resumed once its journal has a header, which is written after its folder is created.
-    const runs = join(folder, 'results/small');
     const hasJournal = (): boolean =>
       existsSync(runs) &&
       readdirSync(runs).some(
