@@ -29,7 +29,7 @@ export class ExplorationFolder {
     return folder;
   }
 
-  /** Undefined until the folder is created. */
+  /** The path of the exploration's results folder; undefined until that folder is created. */
   get path(): string | undefined {
     return this.#made;
   }

@@ -120,7 +120,7 @@ export class Position {
     return classes.peek(this.state, choice - LANE - lanes);
   }
 
-  /** Undoes the choice's change to `used`. The caller restores the rest of the configuration. */
+  /** When backtracking, releases the unknown-outcome operation that a choice used. The caller restores the rest. */
   takeBack(choice: number): void {
     const of = choice - LANE - this.problem.lanes;
     if (of >= 0) this.used[of]!--;

@@ -30,7 +30,7 @@ const HEAD = 0;
 class Walk {
   readonly #problem: Problem;
   #state: number;
-  /** The doubly linked list, indexed by node. */
+  /** The linearization so far, as a doubly linked list: the successor and predecessor of each entry. */
   readonly #next: Int32Array;
   readonly #previous: Int32Array;
   #tail = HEAD;

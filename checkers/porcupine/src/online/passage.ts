@@ -68,7 +68,7 @@ export class Passage<S, I> {
     return configurations;
   }
 
-  /** Advances the configurations over the next event. */
+  /** Returns the search states that remain possible after the next event of the history. */
   step(from: readonly Configuration<S>[], extent: Extent): readonly Configuration<S>[] {
     const { kind, operation } = this.#recent.next;
     if (operation.status === 'failed') {
