@@ -46,8 +46,8 @@ if (changed('dist', 'bundled', 'start.js') < compiled) {
     input: {
       start: 'dist/harness/cli/start.js',
       'node-main': 'dist/harness/hosts/process/node-main.js',
-      'supervisor-main': 'dist/harness/hosts/process/supervisor-main.js',
-      'fabric-worker': 'dist/harness/hosts/process/fabric-worker.js',
+      'supervisor-main': 'dist/harness/hosts/os/supervisor-main.js',
+      'proxy-worker': 'dist/harness/hosts/proxy/proxy-worker.js',
       'watch-worker': 'dist/harness/judge/watch-worker.js',
       'seed-worker': 'dist/harness/explore/seed-worker.js',
       // Started by tests and benchmarks, and not in the package.

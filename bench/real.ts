@@ -7,16 +7,16 @@ import { spawn } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { diskPlanOf } from '../harness/hosts/netns/disk/disk-plan.ts';
-import { startProgramHost } from '../harness/hosts/netns/host.ts';
-import { intoStage, STAGE_STDIO, stageEnvironment } from '../harness/hosts/netns/enter.ts';
+import { diskPlanOf } from '../harness/hosts/program/disk/disk-plan.ts';
+import { startProgramHost } from '../harness/hosts/program/host.ts';
+import { intoSandbox, SANDBOX_STDIO, sandboxEnvironment } from '../harness/hosts/sandbox/enter.ts';
 import { Namespaces } from '../harness/hosts/netns/namespaces.ts';
 import { defaultOptions } from '../harness/plan/index.ts';
 import type { ClientEnv } from '../systems/contract.ts';
 import { system } from '../systems/programs/etcd/index.ts';
 import { CLIENTS, putsPerSecond } from './puts.ts';
 
-const IN_STAGE = '--in-stage';
+const IN_SANDBOX = '--in-sandbox';
 const ROUNDS = 3;
 const MS = 4000;
 const config = { bugs: [], options: defaultOptions(system), workload: 'kv' };
@@ -25,7 +25,7 @@ const shown = (values: readonly number[], digits = 0): string =>
   values.map((one) => one.toFixed(digits)).join(', ');
 
 const [, , flag, given] = process.argv;
-if (flag === IN_STAGE && given !== undefined) {
+if (flag === IN_SANDBOX && given !== undefined) {
   await puts(given);
   process.exit();
 }
@@ -33,17 +33,17 @@ mkdirSync('results', { recursive: true });
 const folder = mkdtempSync(join(process.cwd(), 'results', 'bench-'));
 try {
   await start();
-  const [program = '', ...args] = intoStage([
+  const [program = '', ...args] = intoSandbox([
     process.execPath,
     fileURLToPath(import.meta.url),
-    IN_STAGE,
+    IN_SANDBOX,
     folder,
   ]);
-  const stage = spawn(program, args, { stdio: [...STAGE_STDIO], env: stageEnvironment() });
-  stage.stdout?.pipe(process.stdout);
-  stage.stderr?.pipe(process.stderr);
+  const sandbox = spawn(program, args, { stdio: [...SANDBOX_STDIO], env: sandboxEnvironment() });
+  sandbox.stdout?.pipe(process.stdout);
+  sandbox.stderr?.pipe(process.stderr);
   process.exitCode = await new Promise<number>((resolve) =>
-    stage.once('close', (code) => resolve(code ?? 1)),
+    sandbox.once('close', (code) => resolve(code ?? 1)),
   );
 } finally {
   rmSync(folder, { recursive: true, force: true });

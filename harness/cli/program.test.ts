@@ -5,10 +5,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { tryStage } from '../hosts/netns/trial.ts';
+import { trySandbox } from '../hosts/sandbox/support.ts';
 
 const program = fileURLToPath(new URL('../../dist/harness/cli/main.js', import.meta.url));
-const { works } = await tryStage();
+const { works } = await trySandbox();
 
 let folder: string;
 beforeEach(async () => {

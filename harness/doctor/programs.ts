@@ -1,14 +1,14 @@
 /** Tests the `netns` host: whether this machine can run an external program, and with which faults. */
-import { tryStage, type Trial } from '../hosts/netns/trial.ts';
+import { trySandbox, type SandboxSupport } from '../hosts/sandbox/support.ts';
 import type { Finding } from './finding.ts';
 
-const MORE: { readonly [more in Trial['can'][number]]: string } = {
+const MORE: { readonly [more in SandboxSupport['can'][number]]: string } = {
   links: 'slow and lossy links',
   disks: 'disks in trouble',
 };
 
 export async function programs(): Promise<Omit<Finding, 'name'>> {
-  const { works, can, why, hint } = await tryStage();
+  const { works, can, why, hint } = await trySandbox();
   if (!works) {
     const found = `refused here: ${why}; programs such as etcd get host proxies, which has fewer faults`;
     return { state: 'poor', found, hint };

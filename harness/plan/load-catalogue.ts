@@ -92,8 +92,8 @@ async function hostsForPrograms(): Promise<Partial<Catalogue['hosts']>> {
     const why = 'programs run on Linux; on other systems use a virtual machine';
     return { netns: { available: false, why }, proxies: { available: false, why } };
   }
-  const { tryStage } = await import('../hosts/netns/trial.ts');
-  const { works, why, hint } = await tryStage();
+  const { trySandbox } = await import('../hosts/sandbox/support.ts');
+  const { works, why, hint } = await trySandbox();
   return works ? {} : { netns: { available: false, why: `${why} (${hint})` } };
 }
 

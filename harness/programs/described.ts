@@ -8,7 +8,7 @@ import type {
   ProgramSystem,
   RunOn,
 } from '../../systems/program.ts';
-import { stageEnvironment } from '../hosts/netns/enter.ts';
+import { sandboxEnvironment } from '../hosts/sandbox/enter.ts';
 import { operationsOf, prepareClients } from './clients/index.ts';
 import type { CreateClient } from './clients/module-client.ts';
 import { locate, needsOf, placed } from './executables.ts';
@@ -58,7 +58,7 @@ function locateProbes({ command, ready, status, env, folder }: Described): void 
   );
   // The host locates the node's own executable, which `system.program` can replace.
   const others = needs.filter(({ name }) => name !== command[0] && !name.includes('{'));
-  locate(others, stageEnvironment()['PATH'] ?? '');
+  locate(others, sandboxEnvironment()['PATH'] ?? '');
 }
 
 function programOf(described: Described): Program {

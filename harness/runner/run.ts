@@ -22,13 +22,13 @@ export interface RunOutcome {
   readonly verdict: RunVerdict;
 }
 
-const inStage = async (): Promise<Running> => (await import('./staged-run.ts')).inStage;
+const inSandbox = async (): Promise<Running> => (await import('./sandboxed-run.ts')).inSandbox;
 /** The execution phase for each host, loaded lazily. */
 const RUNNING: { readonly [host in Plan['host']]: () => Promise<Running> } = {
   sim: async () => (await import('./simulated-run.ts')).onSimulation,
   process: async () => (await import('./process-run.ts')).onProcesses,
-  netns: inStage,
-  proxies: inStage,
+  netns: inSandbox,
+  proxies: inSandbox,
   stdio: async () => (await import('./stdio-run.ts')).onStdio,
 };
 

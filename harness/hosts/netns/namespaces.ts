@@ -9,13 +9,13 @@ import type { NodeId } from '../../../systems/contract.ts';
 import type { Address } from '../../../systems/program.ts';
 import { locate } from '../../programs/executables.ts';
 import { addressOf, MAX_NODES, WATCH_ADDRESS } from './addresses.ts';
-import { Disk, type DiskOptions } from './disk/disk.ts';
-import { isInStage, stageEnvironment } from './enter.ts';
-import type { Ground, Place } from './ground.ts';
+import { Disk, type DiskOptions } from '../program/disk/disk.ts';
+import { isInSandbox, sandboxEnvironment } from '../sandbox/enter.ts';
+import type { Backend, NodeSandbox } from '../program/backend.ts';
 import { Network } from './network.ts';
-import { Processes, processesIn } from './processes.ts';
+import { Processes, processesIn } from '../os/processes.ts';
 import { Shaper } from './shaper.ts';
-import { bind, nameNodes, ownFolder, ownSharedMemory } from './stage.ts';
+import { bind, nameNodes, ownFolder, ownSharedMemory } from './mounts.ts';
 
 /** Required executables. */
 const TOOLS = [
@@ -31,7 +31,7 @@ export interface NamespacesOptions {
   readonly isShaped: boolean;
 }
 
-export class Namespaces implements Ground {
+export class Namespaces implements Backend {
   readonly #options: NamespacesOptions;
   #folder = '';
   #network: Network | undefined;
@@ -43,9 +43,9 @@ export class Namespaces implements Ground {
 
   async up(): Promise<void> {
     const { nodes, needed, isShaped } = this.#options;
-    if (!isInStage()) throw new Error('networks are made in a stage, never on the machine itself');
+    if (!isInSandbox()) throw new Error('networks are made in a sandbox, never on the machine itself');
     if (nodes.length > MAX_NODES) throw new Error(`there are addresses for ${MAX_NODES} nodes`);
-    locate(TOOLS, stageEnvironment()['PATH'] ?? '');
+    locate(TOOLS, sandboxEnvironment()['PATH'] ?? '');
     this.#folder = await ownFolder(needed);
     this.#network = new Network(nodes, this.#folder);
     await Promise.all([nameNodes(nodes, this.#folder), ownSharedMemory(needed), this.#network.up()]);
@@ -63,7 +63,7 @@ export class Namespaces implements Ground {
     return Disk.mount(folder, options);
   }
 
-  place(node: NodeId): Place {
+  place(node: NodeId): NodeSandbox {
     const network = this.#up.file(node);
     // Give the node its own host name. Each wrapper execs the next, so the PID is the program's.
     const named = ['unshare', '--uts', 'sh', '-c', 'hostname "$0" 2>/dev/null; exec "$@"', node];
@@ -75,7 +75,7 @@ export class Namespaces implements Ground {
     };
   }
 
-  addresses(node: NodeId): ReturnType<Ground['addresses']> {
+  addresses(node: NodeId): ReturnType<Backend['addresses']> {
     const { nodes } = this.#options;
     return {
       at: (other, port) => `${other}:${port}`,

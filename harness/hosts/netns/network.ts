@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import type { CutMode, Link, LinkCounters } from '../../../nemesis/host.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 import { addressOf, CLIENTS_ADDRESS, GATEWAY, WATCH_ADDRESS } from './addresses.ts';
-import { runCommand } from './run-command.ts';
+import { runCommand } from '../sandbox/run-command.ts';
 import { MARK, SHAPER_DEVICE } from './shaper.ts';
 
 /**

@@ -1,7 +1,7 @@
 /** A directed link that delays, drops, duplicates or reorders packets. Queues packets by delivery time. */
 import type { Endpoint, Shape } from '../../../nemesis/host.ts';
-import { DirectedLink } from '../process/directed-link.ts';
-import { setTimer } from '../process/timer.ts';
+import { DirectedLink } from '../proxy/directed-link.ts';
+import { setTimer } from '../os/timer.ts';
 
 interface Waiting {
   readonly packet: Uint8Array;

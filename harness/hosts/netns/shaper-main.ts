@@ -6,8 +6,8 @@
  */
 import { read, writeSync } from 'node:fs';
 import { constants } from 'node:os';
-import { errnoOf } from './disk/errno.ts';
-import { answerQuestions, ready } from './helper-protocol.ts';
+import { errnoOf } from '../program/disk/errno.ts';
+import { answerQuestions, ready } from '../program/helper-protocol.ts';
 import { PacketLink } from './packet-link.ts';
 import type { Addresses, ShaperQuestions } from './shaper-protocol.ts';
 

@@ -1,14 +1,14 @@
-/** Real packets between two networks and their stage, some links of which are shaped. */
+/** Real packets between two networks and their sandbox, some links of which are shaped. */
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import type { Link, Shape } from '../../../nemesis/host.ts';
 import { Shaper } from './shaper.ts';
-import { Stage, worksInStage } from './testing/stage.ts';
-import { tryStage } from './trial.ts';
+import { Stage, worksInSandbox } from '../sandbox/testing/sandbox.ts';
+import { trySandbox } from '../sandbox/support.ts';
 
 const ADDRESSES = { n1: '10.9.0.1', n2: '10.9.0.2', clients: '10.9.0.254' };
-const canShape = worksInStage(
+const canShape = worksInSandbox(
   '[ -c /dev/net/tun ]; exec 3<>/dev/net/tun; nft list tables; ip link; perl -e 1',
 );
 
@@ -40,16 +40,23 @@ const PROGRAM = `
 type Arrival = readonly [number: number, sent: number, came: number];
 
 describe.runIf(canShape)('packets of a link', () => {
-  let stage: Stage;
+  let sandbox: Stage;
   let shaper: Shaper;
   const programs = new Map<string, { tell: (line: string) => void; arrived: Arrival[] }>();
 
   beforeAll(async () => {
-    stage = await Stage.open();
-    await stage.run(NETWORK);
+    sandbox = await Stage.open();
+    await sandbox.run(NETWORK);
     for (const [node, address] of Object.entries(ADDRESSES)) {
       const inNode = node === 'clients' ? [] : ['ip', 'netns', 'exec', node];
-      const [command = '', ...args] = [...stage.within, ...inNode, process.execPath, '-e', PROGRAM, address];
+      const [command = '', ...args] = [
+        ...sandbox.within,
+        ...inNode,
+        process.execPath,
+        '-e',
+        PROGRAM,
+        address,
+      ];
       const child = spawn(command, args, { stdio: ['pipe', 'pipe', 'inherit'] });
       const arrived: Arrival[] = [];
       await new Promise((resolve) => {
@@ -61,9 +68,9 @@ describe.runIf(canShape)('packets of a link', () => {
       });
       programs.set(node, { tell: (line) => child.stdin.write(`${line}\n`), arrived });
     }
-    shaper = await Shaper.start(ADDRESSES, stage.within);
+    shaper = await Shaper.start(ADDRESSES, sandbox.within);
   });
-  afterAll(() => stage.close());
+  afterAll(() => sandbox.close());
 
   /** Sends so many over a link while it is shaped; `isDone` is asked until all have come that will. */
   async function send(
@@ -126,7 +133,7 @@ describe.runIf(canShape)('packets of a link', () => {
     const { arrived } = programs.get('n2')!;
     arrived.length = 0;
     const taken = async (): Promise<number> => {
-      const [device] = JSON.parse(await stage.run('ip -json -stats link show dev faultline'));
+      const [device] = JSON.parse(await sandbox.run('ip -json -stats link show dev faultline'));
       return device.stats64.tx.packets;
     };
     const before = await taken();
@@ -147,6 +154,6 @@ test('what is missing for it is said', async () => {
 });
 
 test('these tests are skipped only on a machine that cannot shape links', async () => {
-  const { works, can } = await tryStage();
+  const { works, can } = await trySandbox();
   expect(works && canShape).toBe(works && can.includes('links'));
 });

@@ -10,7 +10,7 @@ import { fileURLToPath } from 'node:url';
 import { errorText } from '../../../nemesis/holds.ts';
 import type { Endpoint, Link, Shape } from '../../../nemesis/host.ts';
 import { builtModule } from '../../built.ts';
-import { Helper } from './helper.ts';
+import { Helper } from '../program/helper.ts';
 import type { Addresses, ShaperQuestions } from './shaper-protocol.ts';
 
 const TUN = '/dev/net/tun';

@@ -1,13 +1,13 @@
 /** Every fault does what docs/faults.md says, as seen from inside the nodes: one table of host × fault × mode. */
 import { beforeAll, describe, expect, test } from 'vitest';
-import { tryStage } from '../netns/trial.ts';
+import { trySandbox } from '../sandbox/support.ts';
 import { runProbe, type Entry, type Observation, type Seen } from './testing/run-probe.ts';
 
 type Host = 'netns' | 'proxies';
 type Check = (seen: Seen, host: Host) => void;
 type Row = readonly [name: string, entry: Entry, check: Check];
 
-const isAvailable = { netns: (await tryStage()).works, proxies: process.platform === 'linux' };
+const isAvailable = { netns: (await trySandbox()).works, proxies: process.platform === 'linux' };
 
 const results = (seen: readonly Observation[]): unknown[] => [...new Set(seen.map(({ result }) => result))];
 const values = (seen: readonly Observation[]): number[] => seen.map(({ value }) => value!);

@@ -9,11 +9,11 @@ import type { Socket } from 'node:net';
 import { CLIENTS } from '../../../nemesis/host.ts';
 import type { Answer, Message } from '../../../systems/contract.ts';
 import { Backoff } from './backoff.ts';
-import type { Address } from './control.ts';
-import type { EndOfTurn } from './end-of-turn.ts';
-import { FrameWriter, MAX_FRAME, fitsFrame, writeAll, type Payload } from './frames.ts';
-import { setTimer } from './timer.ts';
-import * as wire from './wire.ts';
+import type { Address } from '../../../systems/program.ts';
+import type { EndOfTurn } from '../os/end-of-turn.ts';
+import { FrameWriter, MAX_FRAME, fitsFrame, writeAll, type Payload } from '../proxy/frames.ts';
+import { setTimer } from '../os/timer.ts';
+import * as wire from '../proxy/wire.ts';
 
 /** Maximum bytes queued for a node that is not reading. Further requests end as `not-sent`. */
 const MAX_QUEUE = 2 * MAX_FRAME;

@@ -1,10 +1,10 @@
 /** Client side of the process host: one connection per node and one `ClientEnv` per logical client. */
 import type { ClientEnv, NodeId } from '../../../systems/contract.ts';
 import { ClientLink } from './client-link.ts';
-import type { Address } from './control.ts';
-import { EndOfTurn } from './end-of-turn.ts';
-import { uniform } from './random.ts';
-import { setTimer } from './timer.ts';
+import type { Address } from '../../../systems/program.ts';
+import { EndOfTurn } from '../os/end-of-turn.ts';
+import { uniform } from '../os/random.ts';
+import { setTimer } from '../os/timer.ts';
 
 export class Clients {
   readonly #nodes: readonly NodeId[];

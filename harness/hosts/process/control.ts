@@ -1,11 +1,7 @@
 /** IPC messages between the host and a node's process. */
 import type { DiskCounters, DiskTrouble, Skew } from '../../../nemesis/host.ts';
 import type { NodeId, NodeStatus, OptionValues } from '../../../systems/contract.ts';
-
-export interface Address {
-  readonly host: string;
-  readonly port: number;
-}
+import type { Address } from '../../../systems/program.ts';
 
 /** Configuration passed to a node's process as one JSON argument. */
 export interface NodeConfig {

@@ -9,10 +9,10 @@ import { CLIENTS } from '../../../nemesis/host.ts';
 import type { Link } from '../../../nemesis/host.ts';
 import type { Answer, ClientEnv, Message } from '../../../systems/contract.ts';
 import type { Host, HostEvent, HostOptions } from '../host.ts';
-import { listeningAt, withArgument } from './fixtures/proc.ts';
-import { FrameWriter, MAX_FRAME, type Payload } from './frames.ts';
+import { listeningAt, withArgument } from '../os/testing/proc.ts';
+import { FrameWriter, MAX_FRAME, type Payload } from '../proxy/frames.ts';
 import { startProcessHost } from './index.ts';
-import * as wire from './wire.ts';
+import * as wire from '../proxy/wire.ts';
 
 const COUNTER = fileURLToPath(
   new URL('../../../dist/harness/hosts/process/fixtures/counter-system.js', import.meta.url),

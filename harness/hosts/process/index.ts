@@ -20,13 +20,13 @@ import type { Host, HostOptions, SaidMessage } from '../host.ts';
 import { act } from '../act.ts';
 import { absoluteSystem, nodesNamed } from '../system.ts';
 import { Clients } from './clients.ts';
-import { Fabric } from './fabric.ts';
-import type { Flipped } from './flip-bit.ts';
-import { loopback } from './loopback.ts';
+import { LinkProxy } from '../proxy/link-proxy.ts';
+import type { Flipped } from '../os/flip-bit.ts';
+import { loopback } from '../os/loopback.ts';
 import { ManagedNode } from './managed-node.ts';
 import { MarkWatch } from './mark-watch.ts';
-import { newSecret } from './secret.ts';
-import { Supervisor } from './supervisor.ts';
+import { newSecret } from '../proxy/secret.ts';
+import { Supervisor } from '../os/supervisor.ts';
 
 /** Timeout for a node's clock or disk report, in ms. */
 const ANSWER = 2000;
@@ -56,7 +56,7 @@ class ProcessHost implements Host {
   readonly nodes: readonly NodeId[];
   readonly #nodes = new Map<NodeId, ManagedNode>();
   readonly #supervisor = new Supervisor();
-  readonly #fabric: Fabric;
+  readonly #proxy: LinkProxy;
   readonly #secret: string;
   readonly #system: string;
   readonly #marks = new MarkWatch((kind, watch) => {
@@ -75,8 +75,8 @@ class ProcessHost implements Host {
     this.#system = options.system;
     const secret = newSecret();
     this.#secret = secret;
-    this.#fabric = new Fabric(
-      { nodes: options.nodes, seed: subSeed(options.seed, 'fabric'), secret },
+    this.#proxy = new LinkProxy(
+      { nodes: options.nodes, seed: subSeed(options.seed, 'proxy'), secret },
       (node) => options.onStranger?.(node),
     );
     for (const [index, id] of options.nodes.entries()) {
@@ -93,9 +93,9 @@ class ProcessHost implements Host {
         },
         secret,
         supervisor: this.#supervisor,
-        peers: () => this.#fabric.entrances(id),
+        peers: () => this.#proxy.entrances(id),
         watches: () => this.#marks.watches,
-        publish: (address) => this.#fabric.ask({ kind: 'address', node: id, address }),
+        publish: (address) => this.#proxy.ask({ kind: 'address', node: id, address }),
         onReached: (watch) => this.#marks.reached(watch, id),
         onStranger: () => options.onStranger?.(id),
         onEnd: (end) => options.onEvent({ node: id, ...end }),
@@ -116,10 +116,10 @@ class ProcessHost implements Host {
     const launched = nodes.map(async (node) => ({ node, address: await node.launch() }));
     const [listening] = await Promise.all([
       Promise.all(launched),
-      this.#fabric.ready(),
+      this.#proxy.ready(),
       this.#supervisor.ready(),
     ]);
-    this.#clients = new Clients(this.#fabric.entrances(CLIENTS), this.#secret);
+    this.#clients = new Clients(this.#proxy.entrances(CLIENTS), this.#secret);
     await Promise.all(listening.map(({ node, address }) => node.begin(address)));
   }
 
@@ -129,23 +129,23 @@ class ProcessHost implements Host {
   }
 
   async cut(links: readonly Link[], mode: CutMode): Promise<void> {
-    await this.#fabric.ask({ kind: 'cut', links, mode });
+    await this.#proxy.ask({ kind: 'cut', links, mode });
   }
 
   async heal(links: readonly Link[]): Promise<void> {
-    await this.#fabric.ask({ kind: 'heal', links });
+    await this.#proxy.ask({ kind: 'heal', links });
   }
 
   async shape(links: readonly Link[], shape: Shape | null): Promise<void> {
-    await this.#fabric.ask({ kind: 'shape', links, shape });
+    await this.#proxy.ask({ kind: 'shape', links, shape });
   }
 
   counters(links: readonly Link[]): Promise<readonly LinkCounters[]> {
-    return this.#fabric.ask({ kind: 'counters', links });
+    return this.#proxy.ask({ kind: 'counters', links });
   }
 
   messages(): Promise<Iterable<SaidMessage>> {
-    return this.#fabric.messages();
+    return this.#proxy.messages();
   }
 
   async pause(node: NodeId): Promise<void> {
@@ -211,7 +211,7 @@ class ProcessHost implements Host {
     this.#clients?.close();
     // Stop the nodes first, so that the supervisor has no registered groups left to kill.
     await Promise.allSettled([...this.#nodes.values()].map((node) => node.stop()));
-    await Promise.allSettled([this.#fabric.stop(), this.#supervisor.stop()]);
+    await Promise.allSettled([this.#proxy.stop(), this.#supervisor.stop()]);
     process.off('exit', this.#onExit);
   }
 

@@ -1,12 +1,13 @@
 /** Manages one node across restarts: its state and the operations that change it. Changes to a node are serialised. */
 import type { DiskCounters, DiskTrouble, NodeState, Skew } from '../../../nemesis/host.ts';
 import type { NodeId } from '../../../systems/contract.ts';
-import type { Address, NodeConditions, FromNode, NodeConfig, Watch } from './control.ts';
+import type { Address } from '../../../systems/program.ts';
+import type { NodeConditions, FromNode, NodeConfig, Watch } from './control.ts';
 import { machineTime } from './machine-clock.ts';
-import { flipBit, type Flipped } from './flip-bit.ts';
+import { flipBit, type Flipped } from '../os/flip-bit.ts';
 import { NodeProcess } from './node-process.ts';
 import type { NodeEnd } from './node-process.ts';
-import type { Supervisor } from './supervisor.ts';
+import type { Supervisor } from '../os/supervisor.ts';
 
 export interface ManagedNodeOptions {
   readonly config: Omit<NodeConfig, 'incarnation'>;

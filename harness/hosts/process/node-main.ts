@@ -6,10 +6,10 @@ import { prepareSystem } from '../prepare.ts';
 import { nodesNamed } from '../system.ts';
 import { EXIT } from './control.ts';
 import type { FromNode, NodeConfig, ToNode } from './control.ts';
-import { EndOfTurn } from './end-of-turn.ts';
-import { NodeLog } from './node-log.ts';
+import { EndOfTurn } from '../os/end-of-turn.ts';
+import { NodeLog } from '../os/node-log.ts';
 import { NodeRuntime, systemConfig } from './node-runtime.ts';
-import { takeSecret } from './secret.ts';
+import { takeSecret } from '../proxy/secret.ts';
 
 process.on('disconnect', () => process.exit(EXIT.abandoned));
 if (!process.connected) process.exit(EXIT.abandoned);

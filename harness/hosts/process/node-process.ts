@@ -8,12 +8,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { builtModule } from '../../built.ts';
 import { describeFailure } from '../../words/failure-cause.ts';
-import { limitOutput, readOutputTail } from '../netns/output-limit.ts';
-import type { Address, FromNode, NodeConfig, ToNode } from './control.ts';
-import { deferred } from './deferred.ts';
-import { ProcessGroup } from './process-group.ts';
-import { secretAsEnvironment } from './secret.ts';
-import type { Supervisor } from './supervisor.ts';
+import { limitOutput, readOutputTail } from '../os/output-limit.ts';
+import type { Address } from '../../../systems/program.ts';
+import type { FromNode, NodeConfig, ToNode } from './control.ts';
+import { deferred } from '../os/deferred.ts';
+import { ProcessGroup } from '../os/process-group.ts';
+import { secretAsEnvironment } from '../proxy/secret.ts';
+import type { Supervisor } from '../os/supervisor.ts';
 
 /** How a process ended, other than by the host's own `kill`. */
 export interface NodeEnd {

@@ -18,17 +18,18 @@ import type {
 } from '../../../systems/contract.ts';
 import { subSeed } from '../../../nemesis/random.ts';
 import type { DiskCounters } from '../../../nemesis/host.ts';
-import type { Address, NodeConditions, NodeConfig, Watch } from './control.ts';
+import type { Address } from '../../../systems/program.ts';
+import type { NodeConditions, NodeConfig, Watch } from './control.ts';
 import { DiskHealth } from './disk-health.ts';
 import { FileDisk } from './disk.ts';
-import type { EndOfTurn } from './end-of-turn.ts';
+import type { EndOfTurn } from '../os/end-of-turn.ts';
 import { Marks } from './marks.ts';
-import type { NodeLog } from './node-log.ts';
+import type { NodeLog } from '../os/node-log.ts';
 import { NodeClock } from './node-clock.ts';
 import { NodeServer } from './node-server.ts';
 import { PeerLink } from './peer-link.ts';
-import { uniform } from './random.ts';
-import { setTimer } from './timer.ts';
+import { uniform } from '../os/random.ts';
+import { setTimer } from '../os/timer.ts';
 
 export interface RuntimeOptions {
   readonly config: NodeConfig;

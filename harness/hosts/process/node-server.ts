@@ -6,12 +6,12 @@ import { createServer } from 'node:net';
 import type { Socket } from 'node:net';
 import { CLIENTS } from '../../../nemesis/host.ts';
 import type { Message, NodeId, RequestId } from '../../../systems/contract.ts';
-import type { Address } from './control.ts';
-import type { EndOfTurn } from './end-of-turn.ts';
-import { FrameWriter, MAX_FRAME, writeAll, type Payload } from './frames.ts';
-import type { NodeLog } from './node-log.ts';
-import { isSame } from './secret.ts';
-import * as wire from './wire.ts';
+import type { Address } from '../../../systems/program.ts';
+import type { EndOfTurn } from '../os/end-of-turn.ts';
+import { FrameWriter, MAX_FRAME, writeAll, type Payload } from '../proxy/frames.ts';
+import type { NodeLog } from '../os/node-log.ts';
+import { isSame } from '../proxy/secret.ts';
+import * as wire from '../proxy/wire.ts';
 
 const MAX_CONNECTIONS = 1024;
 /** Maximum requests awaiting a reply. Beyond this, the oldest can no longer be answered. */

@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { childrenOf, isAlive, listeningAt, stillListening, withArgument } from './fixtures/proc.ts';
-import { readFolder, readRegistration, writeFolder, writeRegistration } from './registration.ts';
+import { childrenOf, isAlive, listeningAt, stillListening, withArgument } from '../os/testing/proc.ts';
+import { readFolder, readRegistration, writeFolder, writeRegistration } from '../os/registration.ts';
 
 const built = (path: string) =>
   fileURLToPath(new URL(`../../../dist/harness/hosts/process/${path}`, import.meta.url));
@@ -48,7 +48,7 @@ describe.runIf(process.platform === 'linux')('nothing is left within two seconds
   ): Promise<void> => {
     const { harness, pid, children, ports, ended } = await doomed(how);
     expect(alive(children)).toHaveLength(6); // five nodes and the supervisor
-    expect(stillListening(ports)).toHaveLength(5 + 5 * 5); // each node, and the fabric's entrance of each link
+    expect(stillListening(ports)).toHaveLength(5 + 5 * 5); // each node, and the proxy's entrance of each link
     finish({ pid, tell: () => harness.stdin.write('now\n') });
     await ended;
     await expect.poll(() => [alive(children), stillListening(ports)], { timeout: 2000 }).toEqual([[], []]);

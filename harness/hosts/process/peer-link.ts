@@ -6,11 +6,11 @@ import { connect } from 'node:net';
 import type { Socket } from 'node:net';
 import type { Message, NodeId } from '../../../systems/contract.ts';
 import { Backoff } from './backoff.ts';
-import type { Address } from './control.ts';
-import type { EndOfTurn } from './end-of-turn.ts';
-import { FrameWriter, MAX_FRAME, atLeast, writeAll } from './frames.ts';
-import type { NodeLog } from './node-log.ts';
-import * as wire from './wire.ts';
+import type { Address } from '../../../systems/program.ts';
+import type { EndOfTurn } from '../os/end-of-turn.ts';
+import { FrameWriter, MAX_FRAME, atLeast, writeAll } from '../proxy/frames.ts';
+import type { NodeLog } from '../os/node-log.ts';
+import * as wire from '../proxy/wire.ts';
 
 /** Must fit a frame of the maximum size, or such a frame could never be sent. */
 const MAX_QUEUE = 2 * MAX_FRAME;

@@ -8,15 +8,15 @@ import { join } from 'node:path';
 import type { CutMode, Link, LinkCounters, Shape } from '../../../nemesis/host.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Address } from '../../../systems/program.ts';
-import type { Disk } from '../netns/disk/disk.ts';
-import type { Ground, Place } from '../netns/ground.ts';
-import { Processes } from '../netns/processes.ts';
-import { Fabric } from '../process/fabric.ts';
-import { Family } from '../process/family.ts';
-import { loopback } from '../process/loopback.ts';
-import { RUN_MARK } from '../process/run-mark.ts';
-import { newSecret } from '../process/secret.ts';
-import { Supervisor } from '../process/supervisor.ts';
+import type { Disk } from '../program/disk/disk.ts';
+import type { Backend, NodeSandbox } from '../program/backend.ts';
+import { Processes } from '../os/processes.ts';
+import { LinkProxy } from '../proxy/link-proxy.ts';
+import { ProcessTree } from '../os/process-tree.ts';
+import { loopback } from '../os/loopback.ts';
+import { RUN_MARK } from '../os/run-mark.ts';
+import { newSecret } from '../proxy/secret.ts';
+import { Supervisor } from '../os/supervisor.ts';
 import { MAX_PROXIED_NODES } from './limits.ts';
 
 /** Maximum data folder path length. A Unix socket path, including the file name, is limited to 107 characters. */
@@ -31,11 +31,11 @@ export interface ProxiesOptions {
   readonly onStranger: (node: NodeId) => void;
 }
 
-export class Proxies implements Ground {
+export class Proxies implements Backend {
   readonly #options: ProxiesOptions;
   /** Marker in the environment of every process of the run, so that leftovers can be found after the harness dies. */
   readonly #run = newSecret();
-  #fabric: Fabric | undefined;
+  #proxy: LinkProxy | undefined;
   #supervisor: Supervisor | undefined;
   #folder: string | undefined;
 
@@ -51,14 +51,14 @@ export class Proxies implements Ground {
     this.#supervisor = new Supervisor();
     const hosts = nodes.map((node) => [node, { door: this.#door(node), behind: this.#listens(node) }]);
     const marks = nodes.map((node) => [node, `${NODE_MARK}=${this.#markOf(node)}`]);
-    this.#fabric = new Fabric(
+    this.#proxy = new LinkProxy(
       {
         ...{ nodes, seed },
         doors: { ports, hosts: Object.fromEntries(hosts), marks: Object.fromEntries(marks), watch: WATCH },
       },
       onStranger,
     );
-    await Promise.all([this.#fabric.ready(), this.#supervisor.ready()]);
+    await Promise.all([this.#proxy.ready(), this.#supervisor.ready()]);
   }
 
   async shown(folder: string, node: NodeId): Promise<string> {
@@ -76,23 +76,23 @@ export class Proxies implements Ground {
     throw new Error('disks can’t be in trouble without namespaces');
   }
 
-  place(node: NodeId): Place {
+  place(node: NodeId): NodeSandbox {
     const mark = this.#markOf(node);
-    const family = new Family(`${NODE_MARK}=${mark}`);
+    const tree = new ProcessTree(`${NODE_MARK}=${mark}`);
     const mains: number[] = [];
     return {
-      processes: new Processes(() => family.list(mains.splice(0))),
+      processes: new Processes(() => tree.list(mains.splice(0))),
       within: [],
       env: { [NODE_MARK]: mark },
       began: (pid) => {
         mains.push(pid);
         this.#supervisor?.register(pid);
-        void this.#fabric?.ask({ kind: 'began', node, pid });
+        void this.#proxy?.ask({ kind: 'began', node, pid });
       },
     };
   }
 
-  addresses(node: NodeId): ReturnType<Ground['addresses']> {
+  addresses(node: NodeId): ReturnType<Backend['addresses']> {
     return {
       at: (other, port) => `${this.#door(other)}:${port}`,
       address: this.#listens(node),
@@ -123,7 +123,7 @@ export class Proxies implements Ground {
 
   /** Stops the supervisor last, which cleans up leftover daemons, client programs and the temporary folder. */
   async down(): Promise<void> {
-    await this.#fabric?.stop();
+    await this.#proxy?.stop();
     await this.#supervisor?.stop();
   }
 
@@ -141,9 +141,9 @@ export class Proxies implements Ground {
     return loopback(MAX_PROXIED_NODES + this.#options.nodes.indexOf(node));
   }
 
-  get #up(): Fabric {
-    if (this.#fabric === undefined) throw new Error('the proxies are not up');
-    return this.#fabric;
+  get #up(): LinkProxy {
+    if (this.#proxy === undefined) throw new Error('the proxies are not up');
+    return this.#proxy;
   }
 }
 

@@ -1,7 +1,7 @@
 /** Connects clients to the network. Each client has its own name and matches responses by `in_reply_to`. */
 import type { Answer, ClientEnv, Json, Message as Asked, NodeId } from '../../../systems/contract.ts';
-import { uniform } from '../process/random.ts';
-import { setTimer } from '../process/timer.ts';
+import { uniform } from '../os/random.ts';
+import { setTimer } from '../os/timer.ts';
 import type { Body } from './message.ts';
 import { GREETER, type Network } from './network.ts';
 

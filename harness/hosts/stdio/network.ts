@@ -14,7 +14,7 @@ import { jsonText } from '../../../history/numbers.ts';
 import { subSeed } from '../../../nemesis/random.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Fate } from '../host.ts';
-import { uniform } from '../process/random.ts';
+import { uniform } from '../os/random.ts';
 import { EventQueue } from '../sim/event-queue.ts';
 import { Link } from './link.ts';
 import type { Message } from './message.ts';

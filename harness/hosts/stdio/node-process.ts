@@ -6,13 +6,13 @@ import type { NodeId } from '../../../systems/contract.ts';
 import type { Command } from '../../../systems/program.ts';
 import { TIMED_OUTPUT } from '../../store/node-logs.ts';
 import { describeFailure } from '../../words/failure-cause.ts';
-import { stageEnvironment } from '../netns/enter.ts';
-import { OutputLog } from '../netns/output-log.ts';
-import type { EndOfTurn } from '../process/end-of-turn.ts';
-import { Family } from '../process/family.ts';
-import { ProcessGroup } from '../process/process-group.ts';
-import { threadStates } from '../process/process-table.ts';
-import type { Supervisor } from '../process/supervisor.ts';
+import { sandboxEnvironment } from '../sandbox/enter.ts';
+import { OutputLog } from '../os/output-log.ts';
+import type { EndOfTurn } from '../os/end-of-turn.ts';
+import { ProcessTree } from '../os/process-tree.ts';
+import { ProcessGroup } from '../os/process-group.ts';
+import { threadStates } from '../os/process-table.ts';
+import type { Supervisor } from '../os/supervisor.ts';
 
 /** Messages to a node are dropped while more than this many characters wait on its stdin. */
 const MAX_WAITING = 64 * 1024 * 1024;
@@ -49,7 +49,7 @@ export class NodeProcess {
   readonly #turn: EndOfTurn;
   readonly #flush = (): void => this.#write();
   /** The ids of the process and its descendants, listed once it has started. */
-  #family: readonly number[] | undefined;
+  #tree: readonly number[] | undefined;
   #waiting: string[] = [];
   #rest = '';
   #killed = false;
@@ -64,7 +64,7 @@ export class NodeProcess {
     const [program = '', ...args] = command.argv;
     const child = spawn(program, args, {
       cwd,
-      env: { ...stageEnvironment(), ...command.env },
+      env: { ...sandboxEnvironment(), ...command.env },
       stdio: ['pipe', 'pipe', fd],
       detached: true,
     }) as ChildProcessWithoutNullStreams;
@@ -123,8 +123,8 @@ export class NodeProcess {
 
   /** Returns whether all threads of the process and its descendants are idle. */
   async isAtRest(): Promise<boolean> {
-    this.#family ??= new Family().list([this.#child.pid ?? -1]);
-    const states = await Promise.all(this.#family.map(threadStates));
+    this.#tree ??= new ProcessTree().list([this.#child.pid ?? -1]);
+    const states = await Promise.all(this.#tree.map(threadStates));
     const isAtRest = states.flat().every((state) => state !== 'R' && state !== 'D');
     if (isAtRest) this.#output.read();
     return isAtRest;

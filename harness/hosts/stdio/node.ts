@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import type { NodeState } from '../../../nemesis/host.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Command } from '../../../systems/program.ts';
-import type { EndOfTurn } from '../process/end-of-turn.ts';
-import type { Supervisor } from '../process/supervisor.ts';
+import type { EndOfTurn } from '../os/end-of-turn.ts';
+import type { Supervisor } from '../os/supervisor.ts';
 import { readMessage, splitObjects, type Message } from './message.ts';
 import { NodeProcess } from './node-process.ts';
 

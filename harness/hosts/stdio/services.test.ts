@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { jsonText } from '../../../history/numbers.ts';
-import { uniform } from '../process/random.ts';
+import { uniform } from '../os/random.ts';
 import { parseVerbatim } from './exact-json.ts';
 import type { Body } from './message.ts';
 import { services } from './services.ts';

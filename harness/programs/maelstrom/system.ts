@@ -3,7 +3,7 @@ import { accessSync, closeSync, constants, existsSync, openSync, readSync, statS
 import { relative } from 'node:path';
 import type { SystemTraits } from '../../../systems/contract.ts';
 import type { Command } from '../../../systems/program.ts';
-import { stageEnvironment } from '../../hosts/netns/enter.ts';
+import { sandboxEnvironment } from '../../hosts/sandbox/enter.ts';
 import { Unprepared } from '../../hosts/prepare.ts';
 import type { Described } from '../described.ts';
 import { locate, needsOf, placed } from '../executables.ts';
@@ -27,7 +27,7 @@ export function maelstromSystem(described: Described): SystemTraits {
     prepare: () => {
       const [program = ''] = commandOf(described).argv;
       if (program.includes('/')) checkExecutable(program);
-      else locate(needsOf([program]), stageEnvironment()['PATH'] ?? '');
+      else locate(needsOf([program]), sandboxEnvironment()['PATH'] ?? '');
       return Promise.resolve();
     },
     createClient: (env) => new MaelstromClient(env),

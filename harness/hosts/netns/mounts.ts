@@ -1,0 +1,47 @@
+/** Sandbox setup shared by all hosts: a private folder and host name resolution. */
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { join, sep } from 'node:path';
+import type { NodeId } from '../../../systems/contract.ts';
+import { addressOf, CLIENTS_ADDRESS } from './addresses.ts';
+import { runCommand } from '../sandbox/run-command.ts';
+
+/**
+ * Folders that the sandbox may cover with an empty tmpfs. `/run` is preferred, because that also hides the sockets of
+ * the machine's services from the program under test.
+ */
+const PLACES = ['/run', '/media', '/srv', '/mnt'];
+const SHARED_MEMORY = '/dev/shm';
+
+/** Creates the sandbox's private folder. `needed` lists paths that must stay visible. */
+export async function ownFolder(needed: readonly string[]): Promise<string> {
+  const place = PLACES.find((folder) => mayHide(folder, needed));
+  if (place === undefined) throw new Error(`none of ${PLACES.join(', ')} is there to be used`);
+  await runCommand(['mount', '-t', 'tmpfs', '-o', 'mode=755', 'faultline', place]);
+  const folder = join(place, 'faultline');
+  mkdirSync(folder);
+  return folder;
+}
+
+/** Gives the sandbox its own `/dev/shm`, so that the shared memory of a killed program ends with the run. */
+export async function ownSharedMemory(needed: readonly string[]): Promise<void> {
+  if (!mayHide(SHARED_MEMORY, needed)) return;
+  await runCommand(['mount', '-t', 'tmpfs', '-o', 'mode=1777,nosuid,nodev', 'faultline', SHARED_MEMORY]);
+}
+
+function mayHide(folder: string, needed: readonly string[]): boolean {
+  return existsSync(folder) && !needed.some((path) => `${path}${sep}`.startsWith(`${folder}${sep}`));
+}
+
+/** Makes the node names and `clients` resolve for every program in the sandbox. */
+export async function nameNodes(nodes: readonly NodeId[], folder: string): Promise<void> {
+  const names = nodes.map((node) => `${addressOf(node, nodes)} ${node}`);
+  const file = join(folder, 'hosts');
+  const lines = ['127.0.0.1 localhost', '::1 localhost', `${CLIENTS_ADDRESS} clients`, ...names];
+  writeFileSync(file, `${lines.join('\n')}\n`);
+  await bind(file, '/etc/hosts');
+}
+
+/** Bind-mounts a file or folder. */
+export async function bind(from: string, to: string): Promise<void> {
+  await runCommand(['mount', '--bind', from, to]);
+}

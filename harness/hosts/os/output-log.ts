@@ -1,0 +1,152 @@
+/**
+ * Follows a program's `output.log`. The program writes to the file directly, so a slow harness never blocks it. Each
+ * line is copied to `node.log` with a timestamp and passed to a callback that looks for marks.
+ *
+ * This runs on the thread that drives clients and faults, so it reads a bounded amount per turn and skips output
+ * when it falls too far behind.
+ */
+import { closeSync, fstatSync, openSync, readSync, watch, type FSWatcher } from 'node:fs';
+import { stripVTControlCharacters } from 'node:util';
+import { count } from '../../words/text.ts';
+import { EndOfTurn } from './end-of-turn.ts';
+import { NodeLog } from './node-log.ts';
+import { cutOutput, KEPT_OUTPUT, MAX_OUTPUT } from './output-limit.ts';
+
+const CHUNK = 32 * 1024;
+/** The pause between two chunks while behind, in ms. */
+const PAUSE = 20;
+/** With more unread bytes than this, all but the last chunk are skipped. */
+const MAX_BACKLOG = 8 * 1024 * 1024;
+/** `read` cannot yield, so it reads only this many of the last bytes. */
+const MAX_READ = 1024 * 1024;
+/** Longer lines are complete only in `output.log`. */
+const MAX_LINE = 2000;
+const LAST_LINES = 5;
+/** Enough lines to reach back over a dump of all threads to the panic before it. */
+const RECENT_LINES = 5000;
+
+interface OutputLogOptions {
+  /** The offset at which this incarnation's output starts. */
+  readonly from: number;
+  /** The path of `node.log`. */
+  readonly log: string;
+  readonly incarnation: number;
+  /** Returns ms since 1970. Defaults to the machine's clock. */
+  readonly now?: (() => number) | undefined;
+}
+
+export class OutputLog {
+  readonly #file: string;
+  readonly #fd: number;
+  readonly #log: NodeLog;
+  readonly #onLine: (line: string) => void;
+  readonly #buffer = Buffer.allocUnsafe(CHUNK);
+  readonly #decoder = new TextDecoder();
+  readonly #recent: string[] = [];
+  #watcher: FSWatcher | undefined;
+  #timer: NodeJS.Timeout;
+  #partialLine = '';
+  /** Whether the next bytes are the rest of a line whose start was skipped. */
+  #isMidLine = false;
+  #offset: number;
+  #closed = false;
+
+  /** `file` must exist. */
+  constructor(
+    file: string,
+    { from, log, incarnation, now }: OutputLogOptions,
+    onLine: (line: string) => void,
+  ) {
+    this.#file = file;
+    this.#fd = openSync(file, 'r');
+    this.#offset = from;
+    this.#onLine = onLine;
+    this.#log = new NodeLog(log, incarnation, new EndOfTurn(), now);
+    this.#timer = setTimeout(() => this.#follow(), 0);
+  }
+
+  /** The last few lines, joined. */
+  get lastWords(): string {
+    return this.#recent.slice(-LAST_LINES).join('\n');
+  }
+
+  /** The most recent lines, oldest first, for `describeFailure`. */
+  get recentLines(): readonly string[] {
+    return this.#recent.slice(-RECENT_LINES);
+  }
+
+  /** Reads the output that exists now, but not what the program adds meanwhile. */
+  read(): void {
+    if (!this.#closed) this.#readLast(MAX_READ);
+  }
+
+  /** Call after the program has ended. */
+  close(): void {
+    if (this.#closed) return;
+    this.read();
+    if (this.#partialLine !== '') this.#split('\n');
+    this.#limitFile();
+    this.#closed = true;
+    clearTimeout(this.#timer);
+    this.#watcher?.close();
+    this.#log.flush();
+    closeSync(this.#fd);
+  }
+
+  /** Waits for change events when up to date, and polls while behind, when such events would flood the event loop. */
+  #follow(): void {
+    if (this.#closed) return;
+    this.#watcher ??= watch(this.#file, () => this.#follow());
+    const isBehind = this.#readChunk() === CHUNK;
+    this.#limitFile();
+    if (!isBehind) return;
+    this.#watcher.close();
+    this.#watcher = undefined;
+    const { size } = fstatSync(this.#fd);
+    if (size - this.#offset > MAX_BACKLOG) this.#skipTo(size - CHUNK);
+    this.#timer = setTimeout(() => this.#follow(), PAUSE);
+  }
+
+  #limitFile(): void {
+    if (this.#offset <= MAX_OUTPUT) return;
+    this.#readLast(CHUNK);
+    this.#offset = KEPT_OUTPUT;
+    cutOutput(this.#file);
+  }
+
+  #readLast(bytes: number): void {
+    const { size } = fstatSync(this.#fd);
+    this.#skipTo(size - bytes);
+    while (this.#offset < size && this.#readChunk() > 0);
+  }
+
+  #skipTo(offset: number): void {
+    const skipped = offset - this.#offset;
+    if (skipped <= 0) return;
+    this.#log.write(`[faultline: skipped ${count(skipped)} bytes of output that came too fast to follow]`);
+    this.#offset += skipped;
+    this.#partialLine = '';
+    this.#isMidLine = true;
+  }
+
+  /** Returns the number of bytes read. */
+  #readChunk(): number {
+    const bytes = readSync(this.#fd, this.#buffer, 0, CHUNK, this.#offset);
+    this.#offset += bytes;
+    this.#split(this.#decoder.decode(this.#buffer.subarray(0, bytes), { stream: true }));
+    return bytes;
+  }
+
+  #split(text: string): void {
+    const lines = (this.#partialLine + text).split('\n');
+    this.#partialLine = lines.pop()!.slice(0, MAX_LINE);
+    if (this.#isMidLine) this.#isMidLine = lines.shift() === undefined;
+    for (const raw of lines) {
+      const line = stripVTControlCharacters(raw).trimEnd().slice(0, MAX_LINE);
+      if (line === '') continue;
+      this.#log.write(line);
+      if (this.#recent.push(line) === 2 * RECENT_LINES) this.#recent.splice(0, RECENT_LINES);
+      this.#onLine(line);
+    }
+  }
+}

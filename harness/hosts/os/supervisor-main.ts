@@ -1,0 +1,77 @@
+/**
+ * Supervisor process, which ensures that nothing else outlives the harness. It reads process group registrations from a
+ * pipe whose other end only the harness holds. When the pipe closes, for any reason, it sends SIGKILL to every
+ * registered group (this also ends stopped processes) and then removes the run's temporary folders.
+ *
+ * The supervisor has its own session, so Ctrl-C in the terminal does not reach it.
+ */
+import { rmSync } from 'node:fs';
+import { createInterface } from 'node:readline';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { ProcessTree } from './process-tree.ts';
+import { startTime, stateOf } from './process-table.ts';
+import { readFolder, readRegistration } from './registration.ts';
+import { RUN_MARK } from './run-mark.ts';
+
+/** Time to wait for killed processes, in ms. A process blocked on disk I/O cannot exit immediately. */
+const LIMIT = 10_000;
+
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => undefined);
+
+/** Maps each process group to its leader's start time, or '' if unknown. */
+const groups = new Map<number, string>();
+const folders: string[] = [];
+
+const lines = createInterface({ input: process.stdin });
+process.argv.slice(2).forEach(register);
+lines.on('line', register);
+lines.on('close', async () => {
+  const left = [...groups].flatMap(([group, started]) => (isStill(group, started) ? [group] : []));
+  const mark = process.env[RUN_MARK];
+  // List descendants before killing their parents, which would erase the parent links.
+  const tree = mark === undefined ? undefined : new ProcessTree(`${RUN_MARK}=${mark}`);
+  const relatives = tree?.list(left) ?? [];
+  for (const group of left) kill(-group);
+  for (const pid of relatives) kill(pid);
+  if (tree !== undefined) await endAll(tree);
+  for (const folder of folders) rmSync(folder, { recursive: true, force: true });
+  process.exit(0);
+});
+process.stdout.on('error', () => undefined); // the harness may have died already
+process.stdout.write('ready\n');
+
+function register(line: string): void {
+  const folder = readFolder(line);
+  if (folder !== undefined) folders.push(folder);
+  const registration = readRegistration(line);
+  if (registration === undefined) return;
+  if (registration.alive) groups.set(registration.group, registration.started);
+  else groups.delete(registration.group);
+}
+
+/** Returns false if the leader's PID has been reused, which means that the whole group is gone. */
+function isStill(group: number, started: string): boolean {
+  const now = startTime(group);
+  return started === '' || now === '' || now === started;
+}
+
+/** Kills the process tree repeatedly, to catch processes forked in the meantime. */
+async function endAll(tree: ProcessTree): Promise<void> {
+  const deadline = performance.now() + LIMIT;
+  while (performance.now() < deadline) {
+    const left = tree.list().filter((pid) => pid !== process.pid && !'ZX'.includes(stateOf(pid) ?? 'X'));
+    if (left.length === 0) return;
+    left.forEach(kill);
+    await sleep(5);
+  }
+}
+
+/** Kills a process, or a process group if `target` is negative. */
+function kill(target: number): void {
+  if (target === process.pid) return;
+  try {
+    process.kill(target, 'SIGKILL');
+  } catch {
+    // Gone already.
+  }
+}

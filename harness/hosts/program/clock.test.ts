@@ -1,0 +1,125 @@
+/** Clocks of programs that know nothing of it: their own readings, between two of ours. */
+import { spawn, type ChildProcess } from 'node:child_process';
+import { createInterface } from 'node:readline';
+import { afterEach, describe, expect, test } from 'vitest';
+import { isAlive } from '../os/testing/proc.ts';
+import { ProgramClock } from './clock.ts';
+
+const isSupported = process.platform === 'linux' && process.arch === 'x64';
+
+const started: ChildProcess[] = [];
+const clocks: ProgramClock[] = [];
+afterEach(() => {
+  for (const clock of clocks.splice(0)) clock.stop();
+  for (const { pid } of started.splice(0)) process.kill(-pid!, 'SIGKILL');
+});
+
+/** A program that prints a line for each that it reads. */
+function program(command: string, ...args: string[]) {
+  const child = spawn(command, args, { stdio: ['pipe', 'pipe', 'inherit'], detached: true });
+  started.push(child);
+  const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
+  /** How far what it prints (s) is from our own time, at least and at most, ms. */
+  const error = async (): Promise<readonly [number, number]> => {
+    const before = Date.now();
+    child.stdin.write('\n');
+    const shown = Number((await lines.next()).value) * 1000;
+    return [shown - Date.now() - 1, shown - before + 1];
+  };
+  return { pid: child.pid!, error };
+}
+
+/** bash reads `gettimeofday` for the one, `time` for the other. */
+const bash = (print = 'echo $EPOCHREALTIME') => program('bash', '-c', `while read; do ${print}; done`);
+const node = () =>
+  program(process.execPath, '-e', 'process.stdin.on("data", () => console.log(Date.now() / 1000))');
+
+function clockOf(processes: () => readonly number[]): ProgramClock {
+  const clock = new ProgramClock(processes);
+  clocks.push(clock);
+  return clock;
+}
+
+const about = ([least, most]: readonly [number, number], wanted: number): void => {
+  expect(least).toBeLessThanOrEqual(wanted);
+  expect(most).toBeGreaterThanOrEqual(wanted);
+};
+
+describe.runIf(isSupported)('a program’s clock', () => {
+  test('is off by what was asked for, to the fraction of a second, and true again', async () => {
+    const programs = [bash(), node()];
+    const clock = clockOf(() => programs.map(({ pid }) => pid));
+    for (const { error } of programs) about(await error(), 0);
+    expect(await clock.error()).toBe(0);
+    for (const offset of [-7500, 250, 90_000.5, -1]) {
+      await clock.set({ offset, rate: 1 });
+      for (const { error } of programs) about(await error(), offset);
+      expect(await clock.error()).toBe(offset);
+    }
+    await clock.set(null);
+    for (const { error } of programs) about(await error(), 0);
+    expect(await clock.error()).toBe(0);
+  });
+
+  test('is off for programs that read whole seconds', async () => {
+    const { pid, error } = bash("printf '%(%s)T\\n' -1");
+    await clockOf(() => [pid]).set({ offset: -100_000, rate: 1 });
+    const [least, most] = await error();
+    about([least, most + 1000], -100_000);
+  });
+
+  test('runs too fast or too slowly from the moment on when that was asked for', async () => {
+    const { pid, error } = bash();
+    const clock = clockOf(() => [pid]);
+    for (const rate of [3, 0.25]) {
+      const before = Date.now();
+      await clock.set({ offset: 1000, rate });
+      const after = Date.now();
+      await expect.poll(() => Date.now() - after).toBeGreaterThan(200);
+      const [begin, [least, most], end] = [Date.now(), await error(), Date.now()];
+      const gains = [begin - after - 2, end - before + 2].map((elapsed) => 1000 + elapsed * (rate - 1));
+      expect(most).toBeGreaterThanOrEqual(Math.min(...gains));
+      expect(least).toBeLessThanOrEqual(Math.max(...gains));
+      expect(Math.abs((await clock.error())! - 1000)).toBeGreaterThan(100);
+    }
+  });
+
+  test('leaves timers and the monotonic clock alone', async () => {
+    const { pid, error } = program(
+      process.execPath,
+      '-e',
+      'process.stdin.on("data", () => console.log(Number(process.hrtime.bigint()) / 1e9))',
+    );
+    await clockOf(() => [pid]).set({ offset: 1e7, rate: 2 });
+    const difference = Number(process.hrtime.bigint()) / 1e6 - Date.now();
+    const [least, most] = await error();
+    about([least - difference - 5, most - difference + 5], 0);
+  });
+
+  test('is the same in processes that it forks, and in programs that it starts later', async () => {
+    const forks = bash('(echo $EPOCHREALTIME)');
+    const executes = program(
+      'bash',
+      '-c',
+      'read; echo 0; exec bash -c "while read; do echo \\$EPOCHREALTIME; done"',
+    );
+    const clock = clockOf(() => [forks.pid, executes.pid]);
+    await clock.set({ offset: -3_600_000, rate: 1 });
+    about(await forks.error(), -3_600_000);
+    await executes.error();
+    await expect.poll(async () => (await executes.error())[1]).toBeLessThan(-3_500_000);
+    expect(await clock.error()).toBe(-3_600_000);
+  });
+
+  test('can be set in programs that read it all the time', async () => {
+    const busy = Array.from(
+      { length: 12 },
+      () => program('bash', '-c', 'while :; do : $EPOCHREALTIME; done').pid,
+    );
+    const clock = clockOf(() => busy);
+    await clock.set({ offset: 1, rate: 1 });
+    await clock.set({ offset: 2, rate: 1 });
+    expect(await clock.error()).toBe(2);
+    expect(busy.filter(isAlive)).toEqual(busy);
+  });
+});

@@ -1,0 +1,175 @@
+/** A disk that is really mounted, in namespaces of the test's own, used by programs that know nothing of it. */
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  readdirSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { shellWord } from '../../../words/shell-words.ts';
+import { isAlive, withArgument } from '../../os/testing/proc.ts';
+import { Stage, worksInSandbox } from '../../sandbox/testing/sandbox.ts';
+import { trySandbox } from '../../sandbox/support.ts';
+import { Disk } from './disk.ts';
+
+const canMount = worksInSandbox('[ -c /dev/fuse ]; exec 3<>/dev/fuse');
+
+describe.runIf(canMount)('a mounted disk', () => {
+  let folder: string;
+  let sandbox: Stage;
+  let disk: Disk;
+  const run = (script: string): Promise<string> => sandbox.run(`cd ${folder}; ${script}`);
+  const fails = (script: string): Promise<string> =>
+    run(script).then(
+      (output) => `it went well: ${output}`,
+      (error: Error) => error.message,
+    );
+
+  beforeEach(async () => {
+    folder = mkdtempSync(join(tmpdir(), 'faultline-disk-'));
+    writeFileSync(`${folder}/before`, 'there before');
+    sandbox = await Stage.open();
+    disk = await Disk.mount(folder, { within: sandbox.within });
+  });
+  afterEach(async () => {
+    await sandbox.close();
+    rmSync(folder, { recursive: true });
+  });
+
+  test(
+    'works as any other: files, folders, links, renames, large files, many names',
+    { tags: ['deep'] },
+    async () => {
+      expect(await run('cat before')).toBe('there before');
+      expect(await run('mkdir d; echo one > d/a; mv d/a d/b; ln d/b d/c; rm d/b; ln -s d/c s; cat s')).toBe(
+        'one\n',
+      );
+      expect(await run('chmod 640 d/c; touch -d @1000000000.5 d/c; stat -c "%a %s %h %.1Y" d/c')).toBe(
+        '640 4 1 1000000000.5\n',
+      );
+      const large = 'head -c 5000000 /dev/urandom > large; cp large copy; cmp large copy; stat -c %s copy';
+      expect(await run(large)).toBe('5000000\n');
+      const many =
+        'mkdir many; cd many; for i in $(seq 1500); do : > file-$i; done; ls | wc -l; rm *; ls | wc -l';
+      expect(await run(many)).toBe('1500\n0\n');
+      // The files lie in the folder itself.
+      expect(readFileSync(`${folder}/d/c`, 'utf8')).toBe('one\n');
+    },
+  );
+
+  test('has pipes, sockets, maps that write, locks, and files that are deleted while they are used', async () => {
+    expect(await run('mkfifo p; (echo through > p &); cat p')).toBe('through\n');
+    expect(await run('exec 4<>gone; rm gone; echo still >&4; cat /proc/self/fd/4')).toBe('still\n');
+    expect(await run('flock lock echo locked')).toBe('locked\n');
+    const script = `
+import fcntl, mmap, os, socket
+server = socket.socket(socket.AF_UNIX); server.bind('sock'); server.listen()
+client = socket.socket(socket.AF_UNIX); client.connect('sock')
+file = open('mapped', 'wb+'); file.write(b'x' * 8192); file.flush()
+view = mmap.mmap(file.fileno(), 8192); view[4096:4099] = b'abc'; view.flush()
+print(open('mapped', 'rb').read()[4095:4100])`;
+    if (existsSync('/usr/bin/python3')) {
+      expect(await run(`/usr/bin/python3 -c "${script}"`)).toBe("b'xabcx'\n");
+    }
+  });
+
+  test('loses with the power what was not synced, and nothing else', async () => {
+    await run('printf synced > a; sync a; printf ", not this" >> a; printf new > b; printf set-up > c');
+    expect(await run('cat a b c')).toBe('synced, not thisnewset-up');
+    expect((await disk.powerOff()).files).toHaveLength(3);
+    expect(await fails('cat a')).toContain('Input/output error');
+    await disk.powerOn();
+    // No cache of the kernel's may show what is gone.
+    expect(await run('cat a b c; stat -c %s a b')).toBe('synced6\n0\n');
+    await run('printf set-up > c');
+    await disk.settle();
+    expect((await disk.powerOff()).files).toEqual([]);
+    await disk.powerOn();
+    expect(await run('cat c')).toBe('set-up');
+  });
+
+  test.for(['sync -f a', 'sync'])('keeps what `%s` made durable', async (command) => {
+    const script = `printf kept > a; ${command}; printf lost >> a`;
+    await run([...disk.wrapper, 'sh', '-ec', script].map(shellWord).join(' '));
+    expect(await disk.powerOff()).toEqual({
+      loses: 'unsynced',
+      bytes: 4,
+      files: [{ file: 'a', bytes: 4 }],
+      names: [],
+    });
+    expect(readFileSync(`${folder}/a`, 'utf8')).toBe('kept');
+  });
+
+  test('keeps what was written by O_DSYNC', async () => {
+    await run('printf 0123456789 | dd of=d oflag=dsync bs=5 status=none');
+    expect((await disk.powerOff()).files).toEqual([]);
+    expect((await disk.counters()).syncs).toBe(2);
+  });
+
+  test('makes syncs slow until it is well, and lets a killed program go', async () => {
+    await disk.trouble({ kind: 'slow', delay: 60_000 });
+    const synced = run('echo x > a; sync a; echo done');
+    await expect.poll(async () => (await disk.counters()).slowed).toBe(1);
+    expect(await run('cat a')).toBe('x\n'); // others go on
+    await disk.trouble(null);
+    expect(await synced).toBe('done\n');
+    expect(await disk.counters()).toEqual({ syncs: 1, slowed: 1, failed: 0 });
+
+    await disk.trouble({ kind: 'slow', delay: 60_000 });
+    const lost = fails('echo y > a; sync a');
+    await expect.poll(async () => (await disk.counters()).slowed).toBe(2);
+    await disk.powerOff();
+    expect(await lost).toContain('Input/output error');
+    await disk.powerOn();
+    expect(readFileSync(`${folder}/a`, 'utf8')).toBe('x\n');
+  });
+
+  test('fails syncs, and makes nothing durable by them', async () => {
+    await disk.trouble({ kind: 'fail' });
+    expect(await fails('echo x > a; sync a')).toContain('Input/output error');
+    await disk.trouble(null);
+    expect(await disk.counters()).toEqual({ syncs: 1, slowed: 0, failed: 1 });
+    await disk.powerOff();
+    expect(readFileSync(`${folder}/a`, 'utf8')).toBe('');
+  });
+
+  test('is full: nothing can be added, what is there can be read and removed', async () => {
+    await disk.trouble({ kind: 'full' });
+    expect(await fails('/bin/echo more >> before')).toContain('No space left on device');
+    expect(await fails('mkdir d')).toContain('No space left on device');
+    expect(await run('cat before; df --output=avail . | tail -1')).toMatch(/^there before\s+0\n$/);
+    await run('rm before; ls');
+    await disk.trouble(null);
+    expect(await run('echo again > before; cat before')).toBe('again\n');
+    expect(await disk.counters()).toEqual({ syncs: 2, slowed: 0, failed: 2 });
+  });
+
+  test('flips one bit of what is stored, never in space that was only reserved', async () => {
+    mkdirSync(`${folder}/d`);
+    await run('fallocate -l 1000000 a; printf stored > d/b; rm before; cat d/b');
+    expect(await disk.flip(0.5)).toEqual({ file: 'd/b', offset: 3 });
+    await disk.powerOn();
+    expect(await run('cat d/b')).toBe('stosed');
+    await run('rm d/b');
+    expect(await disk.flip(0.5)).toBeUndefined();
+  });
+
+  test('ends with its sandbox: no process and no mount is left', async () => {
+    expect(readFileSync('/proc/mounts', 'utf8')).not.toContain(folder);
+    expect(withArgument(folder)).not.toEqual([]);
+    await sandbox.close();
+    await expect.poll(() => withArgument(folder).filter(isAlive)).toEqual([]);
+    expect(readdirSync(folder)).toEqual(['before']);
+    sandbox = await Stage.open(); // for afterEach
+  });
+});
+
+test('these tests are skipped only on a machine that cannot run disk faults', async () => {
+  const { works, can } = await trySandbox();
+  expect(works && canMount).toBe(works && can.includes('disks'));
+});

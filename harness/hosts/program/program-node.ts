@@ -1,0 +1,247 @@
+/** Manages one program node across restarts, with its folder and user. Changes to a node are serialised. */
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { dirname, join, resolve, sep } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { errorText } from '../../../nemesis/holds.ts';
+import type { DataLoss, DiskTrouble, Ending, Losses, NodeState } from '../../../nemesis/host.ts';
+import type { NodeId } from '../../../systems/contract.ts';
+import type { Command, Program, ProgramNode as Described } from '../../../systems/program.ts';
+import type { HostEvent } from '../host.ts';
+import { Unprepared } from '../prepare.ts';
+import { ClockAndDisk } from './clock-and-disk.ts';
+import type { Disk } from './disk/disk.ts';
+import { ProgramProcess } from './program-process.ts';
+import type { NodeSandbox } from './backend.ts';
+import { runCommand } from '../sandbox/run-command.ts';
+import type { User } from './user.ts';
+
+/** Timeout of a setup step, in ms. `initdb` has taken 14 s on a busy machine. */
+const SETUP_LIMIT = 120_000;
+/** Timeout of a graceful shutdown, in ms. Matches the usual default for containers. */
+const SHUTDOWN_LIMIT = 10_000;
+/** Time to wait for a program to exit after a disk failure, in ms. */
+const HALT_LIMIT = 1000;
+/** A program that ends within this many ms of its start has failed to start, even if a weak readiness check passed. */
+const STARTUP_PERIOD = 2000;
+
+export interface ProgramNodeOptions {
+  readonly program: Program;
+  readonly about: Omit<Described, 'restarted'>;
+  /** Added to the program's command. */
+  readonly args: readonly string[];
+  readonly executables: ReadonlyMap<string, string>;
+  readonly place: NodeSandbox;
+  readonly user: User | undefined;
+  /** Disk mounted over the data folder, in runs with disk faults. */
+  readonly disk: Disk | undefined;
+  /** The absolute path of the data folder, bypassing `disk`. */
+  readonly backingFolder: string;
+  /** Folder for the node's logs. */
+  readonly logs: string;
+  readonly onLine: (line: string) => void;
+  /** Called when the program ends without the host asking it to. */
+  readonly onEnd: (event: HostEvent) => void;
+}
+
+export class ProgramNode {
+  readonly id: NodeId;
+  readonly clockAndDisk: ClockAndDisk;
+  readonly #options: ProgramNodeOptions;
+  #process: ProgramProcess | undefined;
+  /** State to report while there is no process. */
+  #state: NodeState = 'down';
+  #reason: string | undefined;
+  #incarnation = 0;
+  #startedAt = 0;
+  #changes: Promise<unknown> = Promise.resolve();
+  #stopped = false;
+  readonly #says: RegExp | undefined;
+  #hasSaid = false;
+
+  constructor(options: ProgramNodeOptions) {
+    this.id = options.about.id;
+    this.#options = options;
+    this.clockAndDisk = new ClockAndDisk({
+      disk: options.disk,
+      processes: () => options.place.processes.list(),
+      exclusively: (work) => this.#change(work),
+    });
+    const { says } = options.program;
+    this.#says = says === undefined ? undefined : new RegExp(says);
+  }
+
+  get state(): NodeState {
+    const seen = this.#process?.observe();
+    if (seen === undefined) return this.#state;
+    return seen === 'running' ? 'up' : seen === 'stopped' ? 'paused' : this.#endedBy();
+  }
+
+  /** Whether the program has logged its readiness line since its last start. True if none is configured. */
+  get hasLoggedReady(): boolean {
+    return this.#says === undefined || this.#hasSaid;
+  }
+
+  /** Reason for the last exit, if the program ended on its own. */
+  get reason(): string | undefined {
+    return this.#reason;
+  }
+
+  get recentOutput(): readonly string[] {
+    return this.#process?.recentOutput ?? [];
+  }
+
+  async setUp(): Promise<void> {
+    const { program, about } = this.#options;
+    try {
+      await program.setup?.({ ...about, restarted: false }, (command) => this.run(command));
+    } catch (error) {
+      throw new Unprepared(`the setup of ${this.id} failed: ${errorText(error)}`);
+    }
+  }
+
+  /** Starts the program without waiting for readiness. */
+  start(): Promise<void> {
+    return this.#change(async () => {
+      if (this.#process !== undefined) throw new Error(`${this.id} is ${this.state}, so it can't be started`);
+      const { program, about, args, logs, place, disk, onLine } = this.#options;
+      const node = { ...about, restarted: this.#incarnation > 0 };
+      await this.#writeFiles(program.files?.(node) ?? {});
+      await this.clockAndDisk.beforeStart();
+      if (this.#stopped) throw new Error('the host was stopped');
+      const { argv, env = {} } = program.command(node);
+      const command = this.#inNode({ argv: [...argv, ...args], env });
+      this.#reason = undefined;
+      this.#hasSaid = false;
+      this.#startedAt = performance.now();
+      this.#process = new ProgramProcess({
+        node: this.id,
+        incarnation: this.#incarnation++,
+        command: { ...command, argv: [...(disk?.wrapper ?? []), ...command.argv] },
+        cwd: about.data,
+        logs,
+        place,
+        onLine: (line) => {
+          this.#hasSaid ||= this.#says?.test(line) ?? false;
+          onLine(line);
+        },
+        onEnd: (reason) => this.#ended(reason),
+      });
+    });
+  }
+
+  pause(): Promise<void> {
+    return this.#change(() => this.#running('pause').pause());
+  }
+
+  resume(): Promise<void> {
+    return this.#change(() => this.#running('resume').resume());
+  }
+
+  /** Kills the processes. Unsynced data stays, and a later power loss can still undo it. */
+  kill(): Promise<DataLoss> {
+    return this.#change(async () => {
+      await Promise.all([this.#process?.kill(), this.#options.disk?.failWaitingSyncs()]);
+      this.#state = 'down';
+      return { loses: 'nothing', bytes: 0, files: [], names: [] };
+    });
+  }
+
+  powerLoss(loses: Losses, seed: number): Promise<DataLoss> {
+    return this.#change(async () => {
+      // Together, because a process that waits for a slow sync ends only when the power goes.
+      const [, loss] = await Promise.all([this.#process?.kill(), this.clockAndDisk.powerOff(loses, seed)]);
+      return loss;
+    });
+  }
+
+  /** Shuts the program down gracefully. Unsynced data is kept, because the machine stays up. */
+  shutdown(): Promise<Ending> {
+    return this.#change(async () => {
+      const { stop = 'SIGTERM' } = this.#options.program;
+      const ending = await this.#running('shut down').end(stop, SHUTDOWN_LIMIT);
+      this.#state = 'down';
+      return ending;
+    });
+  }
+
+  /** Sets the disk fault. When clearing one that caused errors, waits up to `HALT_LIMIT` ms for a resulting exit. */
+  async trouble(trouble: DiskTrouble | null): Promise<void> {
+    const wasTold = await this.clockAndDisk.trouble(trouble);
+    if (trouble !== null || !wasTold) return;
+    const late = new AbortController();
+    await Promise.race([this.#process?.gone, sleep(HALT_LIMIT, undefined, late).catch(() => undefined)]);
+    late.abort();
+  }
+
+  /** Stops the node permanently. */
+  async stop(): Promise<void> {
+    this.#stopped = true;
+    // Stop the disk too, so that the program cannot stay blocked on it.
+    await Promise.all([this.#process?.kill(), this.clockAndDisk.stop()]);
+    await this.#options.place.processes.kill();
+  }
+
+  /** Runs a command to completion in the node's environment and data folder, as the node's user. */
+  async run(command: Command): Promise<string> {
+    if (this.#stopped) throw new Error('the host was stopped');
+    const { argv, env = {} } = this.#inNode(command);
+    return runCommand(argv, {
+      cwd: this.#options.about.data,
+      env,
+      timeout: SETUP_LIMIT,
+      shownAs: command.argv,
+    });
+  }
+
+  #inNode({ argv, env = {} }: Command): Command {
+    const { place, executables, user } = this.#options;
+    const [program = '', ...args] = argv;
+    return {
+      argv: [...place.within, ...(user?.prefix ?? []), executables.get(program) ?? program, ...args],
+      env: { ...place.env, ...user?.env, ...env },
+    };
+  }
+
+  /** Writes below the mounted disk, so that disk faults neither fail these writes nor undo them. */
+  async #writeFiles(files: { readonly [path: string]: string }): Promise<void> {
+    const { backingFolder, user } = this.#options;
+    for (const [path, text] of Object.entries(files)) {
+      const file = resolve(backingFolder, path);
+      if (!file.startsWith(backingFolder + sep))
+        throw new Unprepared(`the file ${path} is outside the node's folder`);
+      mkdirSync(dirname(file), { recursive: true });
+      writeFileSync(file, text);
+    }
+    const made = [...new Set(Object.keys(files).map((path) => join(backingFolder, path.split(sep)[0]!)))];
+    if (user !== undefined && made.length > 0) await user.own(made);
+  }
+
+  #running(aim: string): ProgramProcess {
+    if (this.#process === undefined) throw new Error(`${this.id} is ${this.#state}: nothing to ${aim}`);
+    return this.#process;
+  }
+
+  #change<T>(make: () => Promise<T>): Promise<T> {
+    const change = this.#changes.then(() => {
+      if (this.#stopped) throw new Error('the host was stopped');
+      return make();
+    });
+    this.#changes = change.catch(() => undefined);
+    return change;
+  }
+
+  #ended(reason: string | undefined): void {
+    this.#process = undefined;
+    const state = this.#endedBy();
+    this.#state = reason === undefined ? 'down' : state;
+    this.#reason = reason;
+    if (reason === undefined || this.#stopped) return;
+    const isRestarting = this.#incarnation > 1 && performance.now() - this.#startedAt < STARTUP_PERIOD;
+    this.#options.onEnd({ node: this.id, state, reason, isRestarting });
+  }
+
+  /** Returns the state of a program that ended on its own: 'halted' if a disk fault justifies the exit. */
+  #endedBy(): 'halted' | 'exited' {
+    return this.clockAndDisk.mayHalt ? 'halted' : 'exited';
+  }
+}

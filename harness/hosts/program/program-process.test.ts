@@ -1,0 +1,53 @@
+/** How a program ends that is asked to. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { Processes } from '../os/processes.ts';
+import { ProgramProcess } from './program-process.ts';
+
+/** Runs a script of the shell, and resolves when it has printed a line. */
+async function started(script: string): Promise<{ process: ProgramProcess; ends: (string | undefined)[] }> {
+  const logs = mkdtempSync(join(tmpdir(), 'faultline-process-'));
+  const pids: number[] = [];
+  const ends: (string | undefined)[] = [];
+  const process = await new Promise<ProgramProcess>((resolve) => {
+    const made: ProgramProcess = new ProgramProcess({
+      ...{ node: 'n1', incarnation: 0, cwd: logs, logs },
+      command: { argv: ['sh', '-c', script] },
+      place: {
+        processes: new Processes(() => pids),
+        within: [],
+        env: {},
+        began: (pid) => void pids.push(pid),
+      },
+      onLine: () => resolve(made),
+      onEnd: (reason) => void ends.push(reason),
+    });
+  });
+  onTestFinished(async () => {
+    await process.kill();
+    rmSync(logs, { recursive: true });
+  });
+  return { process, ends };
+}
+
+const WAITING = 'echo up; while :; do sleep 0.01; done';
+
+test('it does what it does at that signal, which is no end by itself', async () => {
+  const { process, ends } = await started(`trap 'exit 3' INT; ${WAITING}`);
+  expect(await process.end('SIGINT', 10_000)).toEqual({ how: 'it exited with code 3', isKilled: false });
+  expect(ends).toEqual([undefined]);
+});
+
+test('one that is paused hears of it', async () => {
+  const { process } = await started(`trap 'exit 0' TERM; ${WAITING}`);
+  await process.pause();
+  expect(await process.end('SIGTERM', 10_000)).toEqual({ how: 'it exited with code 0', isKilled: false });
+});
+
+test('one that goes on is killed', async () => {
+  const { process, ends } = await started(`trap '' TERM; ${WAITING}`);
+  expect(await process.end('SIGTERM', 50)).toEqual({ how: 'it was killed by SIGKILL', isKilled: true });
+  expect(ends).toEqual([undefined]);
+});

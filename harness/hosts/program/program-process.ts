@@ -1,0 +1,123 @@
+/** One incarnation of a node's program, from start to exit: the main process and its descendants. */
+import { spawn, type ChildProcess } from 'node:child_process';
+import { closeSync, fstatSync, openSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Ending } from '../../../nemesis/host.ts';
+import type { NodeId } from '../../../systems/contract.ts';
+import type { Command } from '../../../systems/program.ts';
+import { describeFailure } from '../../words/failure-cause.ts';
+import { stateOf } from '../os/process-table.ts';
+import { sandboxEnvironment } from '../sandbox/enter.ts';
+import type { NodeSandbox } from './backend.ts';
+import { OutputLog } from '../os/output-log.ts';
+
+export interface ProgramProcessOptions {
+  readonly node: NodeId;
+  /** Number of earlier starts of the node. */
+  readonly incarnation: number;
+  readonly command: Command;
+  /** Working directory. */
+  readonly cwd: string;
+  /** Folder for the logs. */
+  readonly logs: string;
+  readonly place: NodeSandbox;
+  readonly onLine: (line: string) => void;
+  /** Called once when all processes are gone. `reason` is undefined if the host killed or stopped the program. */
+  readonly onEnd: (reason: string | undefined) => void;
+}
+
+export class ProgramProcess {
+  /** Resolves when all processes are gone. */
+  readonly gone: Promise<void>;
+  readonly #child: ChildProcess;
+  readonly #output: OutputLog;
+  readonly #processes: NodeSandbox['processes'];
+  /** True if the host killed the program or asked it to stop. */
+  #isOver = false;
+  #ended = false;
+  #how = '';
+
+  constructor(options: ProgramProcessOptions) {
+    const { command, cwd, logs, incarnation, place, onLine, onEnd } = options;
+    const { processes } = place;
+    this.#processes = processes;
+    const file = `${logs}/output.log`;
+    const fd = openSync(file, 'a');
+    const log = { from: fstatSync(fd).size, log: `${logs}/node.log`, incarnation };
+    const [program = '', ...args] = command.argv;
+    this.#child = spawn(program, args, {
+      cwd,
+      env: { ...sandboxEnvironment(), ...command.env },
+      stdio: ['ignore', fd, fd],
+      detached: true,
+    });
+    if (this.#child.pid !== undefined) place.began(this.#child.pid);
+    closeSync(fd);
+    this.#output = new OutputLog(file, log, onLine);
+    this.gone = new Promise((resolve) => {
+      const ended = async (how: string): Promise<void> => {
+        if (this.#ended) return;
+        this.#ended = true;
+        this.#how = how;
+        const left = this.#isOver ? 0 : processes.list().length;
+        await processes.kill();
+        this.#output.close();
+        onEnd(this.#isOver ? undefined : this.#reason(how, left));
+        resolve();
+      };
+      this.#child.once('error', (error) => void ended(`it could not be started: ${error.message}`));
+      this.#child.once('exit', (code, signal) => {
+        void ended(signal === null ? `it exited with code ${code}` : `it was killed by ${signal}`);
+      });
+    });
+  }
+
+  get recentOutput(): readonly string[] {
+    this.#output.read();
+    return this.#output.recentLines;
+  }
+
+  /** Returns the state of the main process, from `/proc`. */
+  observe(): 'running' | 'stopped' | 'ended' {
+    const state = this.#ended ? 'X' : stateOf(this.#child.pid ?? 0);
+    if (state === undefined || state === 'Z' || state === 'X') return 'ended';
+    return state === 'T' || state === 't' ? 'stopped' : 'running';
+  }
+
+  pause(): Promise<void> {
+    return this.#processes.stop();
+  }
+
+  resume(): Promise<void> {
+    return this.#processes.resume();
+  }
+
+  async kill(): Promise<void> {
+    this.#isOver = true;
+    await this.#processes.kill();
+    await this.gone;
+  }
+
+  /** Sends `signal` to the main process. Kills all processes after `limit` ms, or those left when it exits. */
+  async end(signal: NodeJS.Signals, limit: number): Promise<Ending> {
+    this.#isOver = true;
+    this.#child.kill(signal);
+    await this.#processes.resume(); // a stopped process cannot handle the signal
+    const late = new AbortController();
+    const isLate = await Promise.race([
+      this.gone.then(() => false),
+      sleep(limit, true, late).catch(() => true),
+    ]);
+    late.abort();
+    if (isLate) await this.kill();
+    return { how: this.#how, isKilled: isLate };
+  }
+
+  #reason(how: string, left: number): string {
+    const background =
+      how.endsWith('code 0') && left > 0
+        ? ' and left processes in the background; start the program in the foreground'
+        : '';
+    return describeFailure(`${how}${background}`, this.#output.recentLines);
+  }
+}

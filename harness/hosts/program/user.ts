@@ -1,0 +1,26 @@
+/** Selects the user for programs that refuse to run as root. A non-root harness runs everything as its own user. */
+import { runCommand } from '../sandbox/run-command.ts';
+
+/** Fallback user that exists on every machine. */
+const ANYONE = 'nobody';
+
+export interface User {
+  /** Arguments to put before a command to run it as this user. */
+  readonly prefix: readonly string[];
+  readonly env: { readonly [name: string]: string };
+  /** Recursively makes this user the owner of `paths`. */
+  own(paths: readonly string[]): Promise<void>;
+}
+
+/** Returns the user `name`, or `nobody` if there is no such user. Returns undefined without a name or root. */
+export async function userFor(name: string | undefined): Promise<User | undefined> {
+  if (name === undefined || process.getuid?.() !== 0) return undefined;
+  const ids = (user: string): Promise<string[]> =>
+    Promise.all([runCommand(['id', '-u', user]), runCommand(['id', '-g', user])]);
+  const [uid, gid] = await ids(name).catch(() => ids(ANYONE));
+  return {
+    prefix: ['setpriv', `--reuid=${uid}`, `--regid=${gid}`, '--clear-groups'],
+    env: { USER: name, LOGNAME: name },
+    own: async (paths) => void (await runCommand(['chown', '-R', `${uid}:${gid}`, ...paths])),
+  };
+}

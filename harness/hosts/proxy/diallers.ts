@@ -1,0 +1,84 @@
+/**
+ * Identifies the source of a connection to a proxy address. External programs cannot present the run's secret, so this
+ * looks up the process that owns the other end. Connections from outside the nodes and the harness are foreign.
+ */
+import { readdirSync, readlinkSync } from 'node:fs';
+import type { Socket } from 'node:net';
+import { CLIENTS, type Endpoint } from '../../../nemesis/host.ts';
+import type { NodeId } from '../../../systems/contract.ts';
+import { ProcessTree } from '../os/process-tree.ts';
+import { SocketTable } from './socket-table.ts';
+
+/** Identifies a foreign connection. Not a valid node name. */
+export const STRANGER = '?';
+
+interface Party {
+  readonly tree: ProcessTree;
+  readonly mains: Set<number>;
+  /** PIDs found by the last lookup. */
+  processes: readonly number[];
+}
+
+export class Diallers {
+  readonly #parties = new Map<Endpoint, Party>();
+  readonly #sockets = new SocketTable();
+
+  /** `marks` maps each node to the environment entry that identifies its processes. */
+  constructor(marks: { readonly [node: NodeId]: string }) {
+    for (const [node, mark] of Object.entries(marks)) {
+      this.#parties.set(node, { tree: new ProcessTree(mark), mains: new Set(), processes: [] });
+    }
+  }
+
+  /** Registers the main process of a node. */
+  began(node: NodeId, pid: number): void {
+    this.#parties.get(node)?.mains.add(pid);
+  }
+
+  /** Returns the connecting endpoint, `STRANGER` if it is not part of this run, or undefined if it has closed. */
+  whoDialled(socket: Socket): Endpoint | typeof STRANGER | undefined {
+    const recent = this.#sockets.recentPeer(socket);
+    const known = recent === undefined ? undefined : this.#knownHolder(recent);
+    if (known !== undefined) return known;
+    const name = this.#sockets.peer(socket);
+    if (name === undefined) return undefined;
+    const found = this.#knownHolder(name) ?? this.#among(name, this.#look());
+    return found ?? (this.#sockets.peer(socket) === name ? STRANGER : undefined);
+  }
+
+  /** Searches the harness and the processes that were found before. */
+  #knownHolder(name: string): Endpoint | undefined {
+    return holds(process.pid, name) ? CLIENTS : this.#among(name);
+  }
+
+  /** Returns the node that owns the socket `name`, or `CLIENTS` if one of the PIDs in `others` owns it. */
+  #among(name: string, others: readonly number[] = []): Endpoint | undefined {
+    for (const [node, { processes }] of this.#parties)
+      if (processes.some((pid) => holds(pid, name))) return node;
+    return others.some((pid) => holds(pid, name)) ? CLIENTS : undefined;
+  }
+
+  /** Refreshes every node's process list, and returns the PIDs of the harness and its descendants. */
+  #look(): readonly number[] {
+    for (const party of this.#parties.values()) party.processes = party.tree.list([...party.mains]);
+    return this.#clients.list([process.pid]);
+  }
+
+  /** The harness and its descendants. Nodes are searched first, so any remaining match is a client. */
+  readonly #clients = new ProcessTree();
+}
+
+function holds(pid: number, name: string): boolean {
+  const folder = `/proc/${pid}/fd`;
+  try {
+    return readdirSync(folder).some((fd) => {
+      try {
+        return readlinkSync(`${folder}/${fd}`) === name;
+      } catch {
+        return false; // closed meanwhile
+      }
+    });
+  } catch {
+    return false; // ended, or another user's
+  }
+}

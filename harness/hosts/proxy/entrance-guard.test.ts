@@ -1,0 +1,94 @@
+/** Who may come in at a link's near end, between plain sockets of this test's own. */
+import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { LinkProxy } from './link-proxy.ts';
+import { FrameWriter, type Payload } from './frames.ts';
+import { newSecret } from './secret.ts';
+import { hello, message } from './wire.ts';
+
+const secret = newSecret();
+let proxy: LinkProxy;
+let server: Server;
+let strangers: string[];
+/** What came to node b, in one piece. */
+let arrived: Buffer;
+let sockets: Socket[];
+
+beforeEach(async () => {
+  [strangers, sockets, arrived] = [[], [], Buffer.alloc(0)];
+  proxy = new LinkProxy({ nodes: ['a', 'b'], seed: 1, secret }, (node) => strangers.push(node));
+  await proxy.ready();
+  server = createServer((socket) => {
+    sockets.push(socket);
+    socket.on('data', (chunk) => (arrived = Buffer.concat([arrived, chunk])));
+  });
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  const { port } = server.address() as AddressInfo;
+  await proxy.ask({ kind: 'address', node: 'b', address: { host: '127.0.0.1', port } });
+});
+afterEach(async () => {
+  for (const socket of sockets) socket.destroy();
+  server.close();
+  await proxy.stop();
+});
+
+const frames = (...payloads: readonly Payload[]): Buffer => {
+  const writer = new FrameWriter();
+  for (const payload of payloads) writer.push(payload);
+  return Buffer.concat(writer.take());
+};
+
+function dial(): Socket {
+  const socket = connect(proxy.entrances('a')['b']!);
+  socket.on('error', () => undefined).resume();
+  sockets.push(socket);
+  return socket;
+}
+
+test('who knows the secret comes in, with all that it said, in whatever pieces', async () => {
+  const said = frames(hello('a', secret), message('one'), message('two'));
+  const socket = dial();
+  for (const byte of said.subarray(0, 12)) {
+    socket.write(Buffer.from([byte]));
+    await new Promise((resolve) => setImmediate(resolve));
+  }
+  socket.write(said.subarray(12));
+  await expect.poll(() => arrived.equals(said)).toBe(true);
+  expect(strangers).toEqual([]);
+});
+
+test.each([
+  ['a hello with another secret', frames(hello('a', newSecret()), message('one'))],
+  ['a hello with none', frames('["hello","a"]')],
+  ['a message', frames(message('one'))],
+  ['a web browser', Buffer.from('GET / HTTP/1.1\r\n\r\n')],
+])('%s is closed and counted, and is on no link', async (_, said) => {
+  const socket = dial();
+  const closed = new Promise((resolve) => socket.once('close', resolve));
+  socket.write(said);
+  await closed;
+  await expect.poll(() => strangers).toEqual(['b']);
+  const [link] = await proxy.ask({ kind: 'counters', links: [{ from: 'a', to: 'b' }] });
+  expect(link).toEqual({ offered: 0, delivered: 0, mangled: 0 });
+  expect(arrived.length).toBe(0);
+});
+
+test('silent connections are closed once there are too many, and keep no node out', async () => {
+  const silent = Array.from({ length: 80 }, dial);
+  await expect.poll(() => silent.filter(({ closed }) => closed).length).toBeGreaterThanOrEqual(16);
+  dial().write(frames(hello('a', secret)));
+  await expect.poll(() => arrived.length).toBeGreaterThan(0);
+});
+
+test('what is said to a node that is down is kept as that', async () => {
+  await proxy.ask({ kind: 'address', node: 'b', address: null });
+  const socket = dial();
+  const closed = new Promise((resolve) => socket.once('close', resolve));
+  socket.write(frames(hello('a', secret), message('one')));
+  await closed;
+  const said = [...(await proxy.messages())].map(({ fate, message }) => [
+    fate,
+    JSON.parse(message) as unknown,
+  ]);
+  expect(said).toEqual([['down', { src: 'a', dest: 'b', body: 'one' }]]);
+});

@@ -1,0 +1,72 @@
+import { expect, test } from 'vitest';
+import type { Message } from '../../../systems/contract.ts';
+import { FrameWriter, type Payload } from './frames.ts';
+import { KeptMessages, messagesIn } from './kept-messages.ts';
+import * as wire from './wire.ts';
+
+const frames = (...payloads: readonly Payload[]): Buffer => {
+  const writer = new FrameWriter();
+  for (const payload of payloads) writer.push(payload);
+  return Buffer.concat(writer.take());
+};
+const inPieces = (run: Buffer, size: number): Buffer[] =>
+  Array.from({ length: Math.ceil(run.length / size) }, (_, at) => run.subarray(at * size, (at + 1) * size));
+const said = (kept: KeptMessages): unknown[] =>
+  [...messagesIn(kept.take())].map(({ message }) => JSON.parse(message) as unknown);
+
+test('what was said is told with its ends, its fate and its times; handshakes are not', () => {
+  const kept = new KeptMessages();
+  const [there, back, between] = [
+    { from: 'clients', to: 'n1' },
+    { from: 'n1', to: 'clients' },
+    { from: 'n1', to: 'n2' },
+  ].map((link) => kept.add(link)) as [number, number, number];
+  kept.keep(there, 'ok', 1, 2, [frames(wire.hello('clients', 'x'), wire.request(wire.requestId(5, 3), 'a'))]);
+  kept.keep(between, 'cut', 3, 4, [frames(wire.message({ f: 'é' }), wire.message(null))]);
+  kept.keep(back, 'ok', 5, 6, [frames(wire.welcome, wire.reply(wire.requestId(5, 3), ['b', 1]))]);
+  const all = [...messagesIn(kept.take())].map(({ sent, at, message, ...rest }) => ({
+    ...rest,
+    ...{ sent: Math.round(sent), at: Math.round(at) },
+    ...(JSON.parse(message) as object),
+  }));
+  expect(all).toEqual([
+    { fate: 'ok', process: 3, sent: 1, at: 2, src: 'c3', dest: 'n1', body: 'a' },
+    { fate: 'cut', sent: 3, at: 4, src: 'n1', dest: 'n2', body: { f: 'é' } },
+    { fate: 'cut', sent: 3, at: 4, src: 'n1', dest: 'n2', body: null },
+    { fate: 'ok', process: 3, sent: 5, at: 6, src: 'n1', dest: 'c3', body: ['b', 1] },
+  ]);
+});
+
+test.each([1_000_000, 70_000, 6])('of bytes only the length is kept, in pieces of %d', (size) => {
+  const bodies: Message[] = [
+    { f: 'store', bytes: new Uint8Array(300_000), to: 'x' },
+    { f: 'short' },
+    { f: 'few', bytes: new Uint8Array(3) },
+    { f: 'none', bytes: new Uint8Array(0) },
+    { f: 'long', text: 'x'.repeat(100_000) },
+  ];
+  const kept = new KeptMessages();
+  const link = kept.add({ from: 'n1', to: 'n2' });
+  const [large, ...others] = bodies.map((body) => frames(wire.message(body)));
+  // As the proxy has them: only the first frame is in several pieces.
+  const pieces = inPieces(large!, size);
+  kept.keep(link, 'ok', 0, 0, [...pieces.slice(0, -1), Buffer.concat([pieces.at(-1)!, ...others])]);
+  const lengths = bodies.map((body) => {
+    const { bytes, ...rest } = body as { bytes?: Uint8Array };
+    return { src: 'n1', dest: 'n2', body: { ...rest, ...(bytes && { bytes: bytes.length }) } };
+  });
+  expect(said(kept)).toEqual(lengths);
+});
+
+test('the latest are kept, and no more than there is room for', () => {
+  const kept = new KeptMessages();
+  const link = kept.add({ from: 'n1', to: 'n2' });
+  const text = 'x'.repeat(100_000);
+  for (let number = 0; number < 400; number++)
+    kept.keep(link, 'ok', 0, 0, [frames(wire.message([number, text]))]);
+  const numbers = said(kept).map((message) => (message as { body: [number, string] }).body[0]);
+  expect(numbers.length).toBeGreaterThan(80);
+  expect(numbers.length).toBeLessThan(170);
+  expect(numbers).toEqual(numbers.map((_, at) => 400 - numbers.length + at));
+  expect(said(kept)).toEqual([]);
+});

@@ -1,0 +1,79 @@
+/**
+ * One proxied connection. Connecting uses only the forward link, and a stalled link delays the connect until it is
+ * healed. If the reverse link is cut, nothing comes back, not even a connection failure.
+ */
+import { connect } from 'node:net';
+import type { Socket } from 'node:net';
+import type { Address } from '../../../systems/program.ts';
+import type { DirectedLink } from './directed-link.ts';
+import { FrameAssembler } from './frames.ts';
+import { Pipe } from './pipe.ts';
+import { reset } from './reset.ts';
+
+export class ProxiedConnection {
+  readonly #near: Socket;
+  readonly #link: DirectedLink;
+  readonly #target: () => Address | undefined;
+  readonly #forth: Pipe;
+  readonly #back: Pipe;
+  #far: Socket | undefined;
+  #over = false;
+  readonly #isRaw: boolean;
+
+  /** `target` returns undefined while the target is down. `isRaw` means that the traffic is not framed. */
+  constructor(
+    near: Socket,
+    { link, reverse }: { readonly link: DirectedLink; readonly reverse: DirectedLink },
+    target: () => Address | undefined,
+    isRaw: boolean,
+  ) {
+    this.#near = near;
+    this.#link = link;
+    this.#target = target;
+    this.#isRaw = isRaw;
+    this.#forth = new Pipe(link, { carries: true, isRaw }, () => this.reset());
+    this.#back = new Pipe(reverse, { carries: false, isRaw }, () => this.reset());
+    this.#forth.readFrom(near);
+    this.#back.writeTo(near);
+  }
+
+  /** Connects to the target. Returns false while the link is stalled. Do not call again after it returns true. */
+  dial(): boolean {
+    if (this.#over) return true;
+    if (this.#link.mode === 'stall') return false;
+    const address = this.#target();
+    if (this.#link.mode === 'reset') this.reset();
+    else if (address === undefined) this.#refuse();
+    else this.#connect(address);
+    return true;
+  }
+
+  reset(): void {
+    this.#over = true;
+    this.#forth.finish();
+    this.#back.finish();
+    reset(this.#near);
+    if (this.#far !== undefined) reset(this.#far);
+  }
+
+  #refuse(): void {
+    this.#forth.finish();
+    if (!this.#isRaw) this.#tellRefused();
+    this.#back.fail();
+  }
+
+  /** Records the messages already received as sent to a node that is down. */
+  #tellRefused(): void {
+    const said = this.#near.read() as Buffer | null;
+    const now = performance.now();
+    if (said !== null) this.#link.tell('down', now, now, new FrameAssembler().pieces(said));
+  }
+
+  #connect(address: Address): void {
+    const far = connect({ ...address, noDelay: true, allowHalfOpen: true });
+    this.#far = far;
+    this.#back.readFrom(far);
+    far.on('connect', () => this.#forth.writeTo(far));
+    far.on('close', () => this.#forth.finish());
+  }
+}

@@ -1,0 +1,59 @@
+/** Messages between the host thread and the link proxy's worker thread. */
+import type { CutMode, Endpoint, Link, LinkCounters, Shape } from '../../../nemesis/host.ts';
+import type { NodeId } from '../../../systems/contract.ts';
+import type { Address } from '../../../systems/program.ts';
+import type { KeptBytes } from './kept-messages.ts';
+
+export interface ProxyOptions {
+  readonly nodes: readonly NodeId[];
+  /** Seed of the links' random streams, used for jitter and other shaping. */
+  readonly seed: number;
+  /** Secret that connecting peers must present. Omitted if they cannot, which disables the check. */
+  readonly secret?: string;
+  /** Per-node proxy addresses, used instead of per-link entrances for programs with their own protocols. */
+  readonly doors?: Doors;
+}
+
+/**
+ * Proxy addresses for external programs. Programs advertise their addresses to each other, so each node has one address
+ * for all peers. Bytes are forwarded as they arrive, without message framing.
+ */
+export interface Doors {
+  readonly ports: readonly number[];
+  /** `door` is the proxy address that others connect to; `behind` is the address the node listens on. */
+  readonly hosts: { readonly [node: NodeId]: { readonly door: string; readonly behind: string } };
+  /** Source address of the harness's own probes. Connections from this address bypass all cuts. */
+  readonly watch: string;
+  /** Environment entry (`NAME=value`) that identifies each node's processes. */
+  readonly marks: { readonly [node: NodeId]: string };
+}
+
+export type ProxyCommand =
+  | { readonly kind: 'cut'; readonly links: readonly Link[]; readonly mode: CutMode }
+  | { readonly kind: 'heal'; readonly links: readonly Link[] }
+  | { readonly kind: 'shape'; readonly links: readonly Link[]; readonly shape: Shape | null }
+  | { readonly kind: 'counters'; readonly links: readonly Link[] }
+  /** Sets a node's listening address; null while the node is down. */
+  | { readonly kind: 'address'; readonly node: NodeId; readonly address: Address | null }
+  /** Registers the main process of a node that runs an external program. */
+  | { readonly kind: 'began'; readonly node: NodeId; readonly pid: number };
+
+export interface ProxyRequest {
+  readonly id: number;
+  readonly command: ProxyCommand | { readonly kind: 'messages' };
+}
+
+/** The proxy address that `from` connects to in order to reach `to`. */
+export interface Entrance {
+  readonly from: Endpoint;
+  readonly to: NodeId;
+  readonly address: Address;
+}
+
+export type ProxyMessage =
+  | { readonly kind: 'ready'; readonly entrances: readonly Entrance[] }
+  /** A connection to `node` from outside the run was closed. */
+  | { readonly kind: 'stranger'; readonly node: NodeId }
+  | { readonly kind: 'done'; readonly id: number; readonly counters: readonly LinkCounters[] }
+  | { readonly kind: 'messages'; readonly id: number; readonly kept: KeptBytes }
+  | { readonly kind: 'refused'; readonly id: number; readonly reason: string };

@@ -1,0 +1,185 @@
+/**
+ * Core of the link proxy: a listener for each (source, node) pair, and the state of every directed link between nodes
+ * and between clients and nodes.
+ */
+import { createServer } from 'node:net';
+import type { Server, Socket } from 'node:net';
+import { CLIENTS } from '../../../nemesis/host.ts';
+import type { Endpoint, Link, LinkCounters } from '../../../nemesis/host.ts';
+import type { NodeId } from '../../../systems/contract.ts';
+import { subSeed } from '../../../nemesis/random.ts';
+import type { Address } from '../../../systems/program.ts';
+import { DirectedLink } from './directed-link.ts';
+import { EntranceGuard } from './entrance-guard.ts';
+import { Diallers, STRANGER } from './diallers.ts';
+import type { Doors, Entrance, ProxyCommand, ProxyOptions } from './proxy-protocol.ts';
+import { KeptMessages, type KeptBytes } from './kept-messages.ts';
+import { ProxiedConnection } from './proxied-connection.ts';
+import { uniform } from '../os/random.ts';
+
+/** Connections on one link at a time; further ones are closed. */
+const MAX_CONNECTIONS = 256;
+/** Maximum connections to a node's proxy address, which all links to that node share. */
+const MAX_AT_DOOR = 2048;
+/** Maximum stalled connects per link, whose initiators may be gone. Beyond this, the oldest is reset. */
+const MAX_HELD = 256;
+
+export class Switchboard {
+  readonly #nodes: readonly NodeId[];
+  readonly #secret: string | undefined;
+  readonly #doors: Doors | undefined;
+  readonly #diallers: Diallers | undefined;
+  readonly #onStranger: (node: NodeId) => void;
+  readonly #links = new Map<Endpoint, Map<Endpoint, DirectedLink>>();
+  readonly #addresses = new Map<NodeId, Address>();
+  /** Stalled connects of each link. */
+  readonly #held = new Map<DirectedLink, Set<ProxiedConnection>>();
+  readonly #messages = new KeptMessages();
+
+  constructor({ nodes, seed, secret, doors }: ProxyOptions, onStranger: (node: NodeId) => void) {
+    this.#secret = secret;
+    this.#doors = doors;
+    this.#diallers = doors && new Diallers(doors.marks);
+    this.#onStranger = onStranger;
+    this.#nodes = nodes;
+    const ends = [...nodes, CLIENTS];
+    for (const from of ends) {
+      const row = new Map<Endpoint, DirectedLink>();
+      for (const to of ends) {
+        if (to !== from)
+          row.set(
+            to,
+            new DirectedLink(
+              from,
+              to,
+              uniform(subSeed(seed, `link/${from}/${to}`)),
+              // Traffic of external programs is unframed, so no messages are recorded.
+              doors === undefined ? this.#messages : undefined,
+            ),
+          );
+      }
+      this.#links.set(from, row);
+    }
+  }
+
+  /** Returns the messages recorded so far and starts a new recording. */
+  takeMessages(): KeptBytes {
+    return this.#messages.take();
+  }
+
+  /** Starts listening on every per-link entrance, or on every per-node proxy address. */
+  async listen(): Promise<readonly Entrance[]> {
+    if (this.#doors !== undefined) {
+      const { ports } = this.#doors;
+      await Promise.all(this.#nodes.flatMap((node) => ports.map((port) => this.#openDoor(node, port))));
+      return [];
+    }
+    const links = [...this.#links.values()].flatMap((row) => [...row.values()]);
+    return await Promise.all(
+      links.filter((link) => this.#nodes.includes(link.to)).map((link) => this.#listen(link)),
+    );
+  }
+
+  /** Executes a command completely before any more data is forwarded. Throws if a link does not exist. */
+  obey(command: ProxyCommand): readonly LinkCounters[] {
+    if (command.kind === 'address') {
+      if (command.address === null) this.#addresses.delete(command.node);
+      else this.#addresses.set(command.node, command.address);
+      return [];
+    }
+    if (command.kind === 'began') {
+      this.#diallers?.began(command.node, command.pid);
+      return [];
+    }
+    const links = command.links.map((link) => this.#link(link));
+    switch (command.kind) {
+      case 'cut':
+        for (const link of links) link.setMode(command.mode);
+        break;
+      case 'heal':
+        for (const link of links) link.setMode('open');
+        for (const link of links) this.#dialHeld(link);
+        break;
+      case 'shape':
+        for (const link of links) link.setShape(command.shape);
+        break;
+      case 'counters':
+        return links.map(({ offered, delivered, mangled }) => ({ offered, delivered, mangled }));
+    }
+    return [];
+  }
+
+  #link({ from, to }: Link): DirectedLink {
+    const link = this.#links.get(from)?.get(to);
+    if (link === undefined) throw new Error(`there is no link from ${from} to ${to}`);
+    return link;
+  }
+
+  async #listen(link: DirectedLink): Promise<Entrance> {
+    const pair = { link, reverse: this.#link({ from: link.to, to: link.from }) };
+    const enter = (near: Socket): void =>
+      this.#enter(new ProxiedConnection(near, pair, () => this.#addresses.get(link.to), false), link);
+    const guard =
+      this.#secret === undefined
+        ? undefined
+        : new EntranceGuard(this.#secret, () => this.#onStranger(link.to as NodeId));
+    const server = createServer({ allowHalfOpen: true, noDelay: true }, (near) => {
+      if (guard === undefined) enter(near);
+      else guard.admit(near, () => enter(near));
+    });
+    server.maxConnections = MAX_CONNECTIONS;
+    return { from: link.from, to: link.to, address: await listening(server) };
+  }
+
+  /** Opens the proxy listener that all peers and clients use for one port of a node. */
+  async #openDoor(node: NodeId, port: number): Promise<void> {
+    const { hosts, watch } = this.#doors!;
+    const { door, behind } = hosts[node]!;
+    const free = (from: Endpoint, to: Endpoint): DirectedLink => new DirectedLink(from, to, () => 0);
+    const server = createServer({ allowHalfOpen: true, noDelay: true }, (near) => {
+      const from = this.#diallers?.whoDialled(near);
+      if (from === undefined || from === STRANGER) {
+        near.on('error', () => undefined).destroy();
+        if (from === STRANGER) this.#onStranger(node);
+        return;
+      }
+      // A node's connections to itself and the harness's own probes use no link, so they bypass all cuts.
+      const isFree = from === node || near.remoteAddress === watch;
+      const link = isFree ? free(from, node) : this.#link({ from, to: node });
+      const reverse = isFree ? free(node, from) : this.#link({ from: node, to: from });
+      this.#enter(new ProxiedConnection(near, { link, reverse }, () => ({ host: behind, port }), true), link);
+    });
+    server.maxConnections = MAX_AT_DOOR;
+    await listening(server, { host: door, port });
+  }
+
+  #enter(passage: ProxiedConnection, link: DirectedLink): void {
+    if (!passage.dial()) this.#hold(link, passage);
+  }
+
+  #hold(link: DirectedLink, passage: ProxiedConnection): void {
+    const held = this.#held.get(link) ?? new Set();
+    this.#held.set(link, held);
+    held.add(passage);
+    const [oldest] = held;
+    if (oldest === undefined || held.size <= MAX_HELD) return;
+    held.delete(oldest);
+    oldest.reset();
+  }
+
+  #dialHeld(link: DirectedLink): void {
+    const held = this.#held.get(link);
+    for (const passage of held ?? []) if (passage.dial()) held?.delete(passage);
+  }
+}
+
+function listening(server: Server, at: Address = { host: '127.0.0.1', port: 0 }): Promise<Address> {
+  return new Promise((resolve, reject) => {
+    server.once('error', reject);
+    server.listen(at, () => {
+      const address = server.address();
+      if (address === null || typeof address === 'string') reject(new Error('not a TCP address'));
+      else resolve({ host: at.host, port: address.port });
+    });
+  });
+}

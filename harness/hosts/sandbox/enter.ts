@@ -1,0 +1,53 @@
+/**
+ * Runs a command in a sandbox with its own network, mount, IPC and PID namespaces. Nothing in the sandbox
+ * outlives its parent process. The sandbox's init process reads a pipe whose other end only the parent holds, and exits
+ * when the pipe closes for any reason. The kernel then kills the remaining processes and removes the sandbox's network,
+ * mounts and firewall rules.
+ */
+import type { StdioOptions } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+
+/** File descriptor of that pipe in the sandbox's init process. */
+export const LIFELINE = 3;
+
+/**
+ * The init process. A separate shell, so that it still reacts when the command hangs. The background jobs that it
+ * starts have no terminal and need none.
+ */
+const INIT = `"$@" ${LIFELINE}<&- & main=$!
+(read -r _ <&${LIFELINE}; kill -9 $main) >/dev/null 2>&1 & watch=$!
+wait $main; code=$?
+kill -9 $watch
+exit $code`;
+
+const NAMESPACES = ['--net', '--mount', '--ipc', '--pid', '--fork', '--kill-child', '--mount-proc'];
+
+/** `stdio` of the process that is started with `intoSandbox`; more descriptors may follow. */
+export const SANDBOX_STDIO = ['ignore', 'pipe', 'pipe', 'pipe'] as const satisfies StdioOptions;
+
+/** Returns the command that runs `argv` in a sandbox. Non-root users also get a user namespace. */
+export function intoSandbox(argv: readonly string[]): readonly string[] {
+  const asUser = process.getuid?.() === 0 ? [] : ['--user', '--map-current-user', '--keep-caps'];
+  return ['unshare', ...asUser, ...NAMESPACES, ...beside(argv)];
+}
+
+/** Returns whether this process is in a sandbox. Check before changing mounts or routes, to protect the machine's. */
+export function isInSandbox(): boolean {
+  return readFileSync('/proc/1/cmdline', 'utf8').startsWith(`sh\0-c\0${INIT}\0`);
+}
+
+/** Like `intoSandbox`, but without namespaces: only `argv` itself is killed when the parent ends. */
+export function beside(argv: readonly string[]): readonly string[] {
+  return ['sh', '-c', INIT, 'faultline', ...argv];
+}
+
+/** Folders that contain `ip`, `nft` and many servers, but are often missing from a non-root user's PATH. */
+const ADMIN = ['/usr/local/sbin', '/usr/sbin', '/sbin'];
+
+/** Returns the harness's environment for programs, with the sbin folders on PATH and without NODE_OPTIONS. */
+export function sandboxEnvironment(): Record<string, string> {
+  const { NODE_OPTIONS: _, PATH = '/usr/bin:/bin', ...rest } = process.env;
+  const folders = PATH.split(':');
+  const path = [...folders, ...ADMIN.filter((folder) => !folders.includes(folder))].join(':');
+  return { ...(rest as Record<string, string>), PATH: path };
+}

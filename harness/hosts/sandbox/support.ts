@@ -1,0 +1,67 @@
+/** Checks whether this machine supports sandboxes, by running the same command that a real run uses. */
+import { spawn } from 'node:child_process';
+import { existsSync, readFileSync } from 'node:fs';
+import { intoSandbox, SANDBOX_STDIO, sandboxEnvironment } from './enter.ts';
+
+/** Prints one word for each feature that works. Has no effect outside the sandbox. */
+const SCRIPT = `
+command -v ip >/dev/null || { echo no-ip; exit; }
+command -v nft >/dev/null || { echo no-nft; exit; }
+ip link set lo up && ip link add one type veth peer name two && echo network
+nft add table ip faultline_trial && echo rules
+command -v perl >/dev/null && [ -c /dev/net/tun ] && (exec 9<>/dev/net/tun) 2>/dev/null && echo links
+[ -c /dev/fuse ] && (exec 9<>/dev/fuse) 2>/dev/null && echo disks
+`;
+const LIMIT = 20_000;
+
+export interface SandboxSupport {
+  readonly works: boolean;
+  /** Optional kinds of faults whose extra requirements are met. */
+  readonly can: readonly ('links' | 'disks')[];
+  /** If sandboxes do not work: the error message, and in `hint` a suggested fix. */
+  readonly why: string;
+  readonly hint: string;
+}
+
+export async function trySandbox(): Promise<SandboxSupport> {
+  const { output, complaint } = await runInSandbox(['sh', '-c', SCRIPT]);
+  const said = output.split('\n');
+  const works = said.includes('network') && said.includes('rules');
+  const can = (['links', 'disks'] as const).filter((word) => said.includes(word));
+  if (works) return { works, can, why: '', hint: '' };
+  const missing = said.includes('no-ip') ? 'ip' : said.includes('no-nft') ? 'nft' : undefined;
+  if (missing !== undefined) {
+    return { works, can, why: `${missing} is not installed`, hint: 'apt-get install iproute2 nftables' };
+  }
+  const why = complaint.trim().split('\n')[0] || 'nothing works in them';
+  return { works, can, why, hint: hintFor() };
+}
+
+function runInSandbox(
+  argv: readonly string[],
+): Promise<{ readonly output: string; readonly complaint: string }> {
+  const [program = '', ...args] = intoSandbox(argv);
+  return new Promise((resolve) => {
+    const sandbox = spawn(program, args, {
+      stdio: [...SANDBOX_STDIO],
+      env: sandboxEnvironment(),
+      timeout: LIMIT,
+    });
+    let [output, complaint] = ['', ''];
+    sandbox.stdout?.setEncoding('utf8').on('data', (text: string) => (output += text));
+    sandbox.stderr?.setEncoding('utf8').on('data', (text: string) => (complaint += text));
+    sandbox.once('error', (error) => resolve({ output, complaint: error.message }));
+    sandbox.once('close', () => resolve({ output, complaint }));
+  });
+}
+
+/** Returns a hint based on the common reasons why namespaces are denied. */
+function hintFor(): string {
+  if (process.platform !== 'linux') return 'programs run on Linux; on other systems use a virtual machine';
+  const restricted = '/proc/sys/kernel/apparmor_restrict_unprivileged_userns';
+  if (process.getuid?.() !== 0 && existsSync(restricted) && readFileSync(restricted, 'utf8').trim() === '1') {
+    return 'sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0, or run it as root';
+  }
+  if (existsSync('/.dockerenv')) return 'this is a container: start it with docker run --privileged';
+  return 'run it as root, or let users make user namespaces';
+}

@@ -1,0 +1,50 @@
+/** Private namespaces for a test. Mounts, settings and traffic are visible only inside, and disappear with them. */
+import { execFile, spawn, spawnSync, type ChildProcess } from 'node:child_process';
+import { promisify } from 'node:util';
+import { childrenOf } from '../../os/testing/proc.ts';
+
+const isRoot = process.getuid?.() === 0;
+const UNSHARE = [
+  ...(isRoot ? [] : ['--user', '--map-current-user', '--keep-caps']),
+  ...['--net', '--mount', '--pid', '--fork', '--kill-child', '--mount-proc'],
+];
+
+export class Stage {
+  readonly #init: ChildProcess;
+  /** Arguments to put before a command to run it in the sandbox. */
+  readonly within: readonly string[];
+
+  private constructor(init: ChildProcess, pid: number) {
+    this.#init = init;
+    const user = isRoot ? [] : ['--preserve-credentials'];
+    this.within = ['nsenter', '--target', String(pid), '--all', ...user];
+  }
+
+  static async open(): Promise<Stage> {
+    const init = spawn('unshare', [...UNSHARE, 'sh', '-c', 'echo ready; exec cat'], {
+      stdio: ['pipe', 'pipe', 'inherit'],
+    });
+    await new Promise((resolve) => init.stdout.once('data', resolve));
+    const [pid] = childrenOf(init.pid!);
+    if (pid === undefined) throw new Error('the sandbox ended at its start');
+    return new Stage(init, pid);
+  }
+
+  /** Runs a shell script and returns its stdout. Throws if the script fails. */
+  async run(script: string): Promise<string> {
+    const [program = '', ...args] = this.within;
+    const { stdout } = await promisify(execFile)(program, [...args, 'sh', '-ec', script]);
+    return stdout;
+  }
+
+  async close(): Promise<void> {
+    const gone = new Promise((resolve) => this.#init.once('exit', resolve));
+    this.#init.kill('SIGKILL');
+    await gone;
+  }
+}
+
+/** Returns whether a script succeeds in such namespaces. Tests use this to check for optional features. */
+export function worksInSandbox(script: string): boolean {
+  return spawnSync('unshare', [...UNSHARE, 'sh', '-ec', script], { stdio: 'ignore' }).status === 0;
+}
