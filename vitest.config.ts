@@ -2,7 +2,7 @@ import { defineConfig } from 'vitest/config';
 
 /** What leaves its process as it was, so that one process can run file after file. */
 const PURE =
-  '{history,checkers,nemesis,workloads,systems,harness/{campaigns,explain,explore,judge,matrix,plan,programs,queue,report,runner,shrink,store,tui,words,hosts/sim,hosts/stdio}}';
+  '{history,checkers,nemesis,workloads,systems,harness/{campaigns,explain,explore,fields,interpret,judge,matrix,plan,programs,queue,report,runner,shrink,store,tui,words,hosts/sim,hosts/stdio}}';
 const TESTS = '**/*.test.{ts,tsx}';
 
 /** `npm test`; or `npm run test:deep`: what that leaves out, and the random tests with all their cases. */
@@ -26,8 +26,8 @@ export default defineConfig({
     ],
     tagsFilter: [isDeep ? 'deep or drawn' : 'not deep'],
     env: { FAULTLINE_TESTS: isDeep ? 'deep' : 'quick' },
-    setupFiles: ['./same-draws.ts', './same-surroundings.ts'],
-    reporters: ['default', './closing-line.reporter.ts'],
+    setupFiles: ['./testing/same-draws.ts', './testing/same-surroundings.ts'],
+    reporters: ['default', './testing/closing-line.reporter.ts'],
     projects: [
       { extends: true, test: { name: 'parts', include: [`${PURE}/${TESTS}`], isolate: false } },
       {

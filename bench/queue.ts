@@ -12,7 +12,7 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import pLimit from 'p-limit';
-import { loadPlans } from '../harness/cli/plans.ts';
+import { loadPlans } from '../harness/cli/shared/plans.ts';
 import { mergedReport } from '../harness/explore/merged-report.ts';
 import type { SeedOutcome } from '../harness/explore/outcome.ts';
 import type { ExplorationReport } from '../harness/explore/report.ts';

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { draws } from '../same-draws.ts';
+import { draws } from '../testing/same-draws.ts';
 import { ByProcess } from './by-process.ts';
 import type { ProcessId } from './op.ts';
 

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { checkOperations, set, verifyWitness, type Model } from 'porcupine-ts';
 import { expect, test } from 'vitest';
 import type { Op } from '../../history/op.ts';
-import { draws } from '../../same-draws.ts';
+import { draws } from '../../testing/same-draws.ts';
 import { judge } from '../testing/judge.ts';
 import { ops } from '../testing/ops.ts';
 import { Linearizable, type LinearizableDetails } from './linearizable.ts';

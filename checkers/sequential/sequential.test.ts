@@ -8,7 +8,7 @@ import { judge } from '../testing/judge.ts';
 import { ops } from '../testing/ops.ts';
 import { drawnCalls, simulate, transcript, type Apply } from '../testing/simulate.ts';
 import { hasOrder, inProcess, operationsOf, type Step } from '../testing/some-order.ts';
-import { draws } from '../../same-draws.ts';
+import { draws } from '../../testing/same-draws.ts';
 
 const STALE = `0 0 invoke write x 1
                1 0 ok     write x

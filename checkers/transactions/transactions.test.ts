@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { Json, Op, OpType } from '../../history/op.ts';
-import { draws } from '../../same-draws.ts';
+import { draws } from '../../testing/same-draws.ts';
 import { type Level, LEVELS, strongest, weakest } from './levels.ts';
 import { Transactions, type TransactionsDetails } from './transactions.ts';
 import { compared, differenceIn } from './testing/compare.ts';

@@ -10,7 +10,7 @@ import { limitsOf, prepare, type Wishes } from '../judge/history-question.ts';
 import { Judgement } from '../judge/judge.ts';
 import { judgePrepared } from '../judge/judged.ts';
 import { CHECK_MEMORY, CHECK_TIMEOUT_MS } from '../judge/limits.ts';
-import { Unclear } from '../judge/unclear.ts';
+import { Unclear } from '../interpret/unclear.ts';
 import { checkLines } from '../report/terminal/verdict.ts';
 import { HistoryMistake, opsOf } from './given-history.ts';
 import type { GivenHistory, Judged, LinearizableOptions } from './linearizable.ts';

@@ -153,7 +153,7 @@ describe('an error in a check', () => {
 });
 
 test('an error while a command is loaded', async () => {
-  const list = await faultline(replaced('list', 'throw new Error("thrown here")'), 'list', 'bugs');
+  const list = await faultline(replaced('list/list', 'throw new Error("thrown here")'), 'list', 'bugs');
   expect(list.exitCode).toBe(255);
   expect(list.stderr.split('\n')).toHaveLength(1);
   expect(list.stderr).toContain('thrown here');

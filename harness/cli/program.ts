@@ -1,9 +1,9 @@
-/** The top-level command. Each subcommand is defined in its own file in `commands/`. */
+/** The top-level command. Each subcommand is defined in `command.ts` of its own folder. */
 import { Command, CommanderError } from 'commander';
 import { version } from '../runner/environment.ts';
 import { respectNoColour } from '../words/colours.ts';
 import { EXIT } from './exit-codes.ts';
-import type { MeaningNames } from './meaning-options.ts';
+import type { MeaningNames } from './options/meaning-options.ts';
 import { stderr, stdout } from './output.ts';
 
 respectNoColour(process.env);
@@ -38,30 +38,30 @@ Exit codes: 0 the verdict is as expected, 1 a violation (or an expected one was 
 type Names = () => Promise<MeaningNames>;
 
 /**
- * The subcommands, in help order. Each file in `commands/` declares only arguments and options and imports its
+ * The subcommands, in help order. Each `command.ts` declares only arguments and options and imports its
  * implementation lazily, which keeps `--help` and tab completion fast.
  */
 const COMMANDS: { readonly [name: string]: (names: Names) => Promise<Command> } = {
-  run: async () => (await import('./commands/run.ts')).runCommand(),
-  maelstrom: async () => (await import('./commands/maelstrom.ts')).maelstromCommand(),
-  check: async (names) => (await import('./commands/check.ts')).checkCommand(await names()),
-  explore: async () => (await import('./commands/explore.ts')).exploreCommand(),
-  worker: async () => (await import('./commands/worker.ts')).workerCommand(),
-  merge: async () => (await import('./commands/merge.ts')).mergeCommand(),
-  replay: async () => (await import('./commands/replay.ts')).replayCommand(),
-  inspect: async (names) => (await import('./commands/inspect.ts')).inspectCommand(await names()),
-  report: async (names) => (await import('./commands/report.ts')).reportCommand(await names()),
-  repeat: async () => (await import('./commands/repeat.ts')).repeatCommand(),
-  shrink: async () => (await import('./commands/shrink.ts')).shrinkCommand(),
-  validate: async () => (await import('./commands/validate.ts')).validateCommand(),
-  list: async () => (await import('./commands/list.ts')).listCommand(),
-  schema: async () => (await import('./commands/schema.ts')).schemaCommand(),
-  init: async () => (await import('./commands/init.ts')).initCommand(),
-  doctor: async () => (await import('./commands/doctor.ts')).doctorCommand(),
-  complete: async () => (await import('./commands/complete.ts')).completeCommand(knownFor),
+  run: async () => (await import('./run/command.ts')).runCommand(),
+  maelstrom: async () => (await import('./maelstrom/command.ts')).maelstromCommand(),
+  check: async (names) => (await import('./check/command.ts')).checkCommand(await names()),
+  explore: async () => (await import('./explore/command.ts')).exploreCommand(),
+  worker: async () => (await import('./worker/command.ts')).workerCommand(),
+  merge: async () => (await import('./merge/command.ts')).mergeCommand(),
+  replay: async () => (await import('./replay/command.ts')).replayCommand(),
+  inspect: async (names) => (await import('./inspect/command.ts')).inspectCommand(await names()),
+  report: async (names) => (await import('./report/command.ts')).reportCommand(await names()),
+  repeat: async () => (await import('./repeat/command.ts')).repeatCommand(),
+  shrink: async () => (await import('./shrink/command.ts')).shrinkCommand(),
+  validate: async () => (await import('./validate/command.ts')).validateCommand(),
+  list: async () => (await import('./list/command.ts')).listCommand(),
+  schema: async () => (await import('./schema/command.ts')).schemaCommand(),
+  init: async () => (await import('./init/command.ts')).initCommand(),
+  doctor: async () => (await import('./doctor/command.ts')).doctorCommand(),
+  complete: async () => (await import('./complete/command.ts')).completeCommand(knownFor),
 };
 
-const allNames: Names = async () => (await import('./meaning-names.ts')).meaningNames;
+const allNames: Names = async () => (await import('./options/meaning-names.ts')).meaningNames;
 const noNames: Names = () => Promise.resolve({ models: [], workloads: [], checkers: [], levels: [] });
 
 /** Builds commands for help and completion only, without loading the choices of their options. */

@@ -7,7 +7,7 @@ import { describe, expect, test } from 'vitest';
 import { randomOps } from './testing/broken.ts';
 import { explain } from './testing/explained.ts';
 import type { Json, Op } from '../../history/op.ts';
-import { draws } from '../../same-draws.ts';
+import { draws } from '../../testing/same-draws.ts';
 import { FAULT_CLAIMS, withFaults } from './claims/faults.ts';
 import { recordsOf, unproven, type Record } from './claims/records.ts';
 

@@ -10,7 +10,7 @@ import { explanationOf } from '../../checkers/transactions/explain.ts';
 import type { TransactionsDetails } from '../../checkers/transactions/transactions.ts';
 import type { CheckResult } from '../../checkers/types.ts';
 import type { Json, Op } from '../../history/op.ts';
-import { readMeant, type Reading } from '../judge/read-meant.ts';
+import { readMeant, type Reading } from '../interpret/read-meant.ts';
 import { actOf, type Act } from './act.ts';
 import { CheckExplainer } from './checks/index.ts';
 import { Excerpt } from './excerpt.ts';

@@ -12,7 +12,7 @@ import { stream, type Random } from '../../nemesis/random.ts';
 import { duration, longestDelay, type DrawnFields, type FaultSpace, type Scene } from '../faults/drawing.ts';
 import { faces } from '../faults/index.ts';
 import { nemesisEntry } from '../plan/index.ts';
-import { chance, magnitude, pick, wholeMagnitude } from './draw.ts';
+import { chance, magnitude, pick, wholeMagnitude } from '../faults/draw.ts';
 
 /** Generates up to `lanes` nemesis entries from `seed`. */
 export function drawFaults(seed: number, lanes: number, space: FaultSpace, scene: Scene): NemesisEntry[] {

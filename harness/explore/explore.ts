@@ -7,7 +7,7 @@
  * completion, and only the earliest failing seed is reported.
  */
 import { AHEAD } from './ahead.ts';
-import { WHOLE, type Shard } from '../campaigns/shard.ts';
+import { WHOLE, type Shard } from './shard.ts';
 import type { Plan } from '../plan/index.ts';
 import { Coverage } from './coverage.ts';
 import { Failures } from './failures.ts';

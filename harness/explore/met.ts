@@ -5,8 +5,8 @@
 import type { RecordedFault } from '../../nemesis/index.ts';
 import type { OptionValue } from '../../systems/contract.ts';
 import { formatDuration, type Choice, type Plan } from '../plan/index.ts';
-import { formatRate } from '../plan/units.ts';
-import { isRange, threeDigits } from './draw.ts';
+import { formatRate } from '../fields/units.ts';
+import { isRange, threeDigits } from '../faults/draw.ts';
 import type { Space } from './space.ts';
 
 export interface Met {

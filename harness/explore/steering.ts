@@ -6,7 +6,7 @@
  * and earlier outcomes, but not on the number of threads.
  */
 import { stream } from '../../nemesis/random.ts';
-import { pick, chance } from './draw.ts';
+import { pick, chance } from '../faults/draw.ts';
 import type { Space } from './space.ts';
 import { drawVariation, mutate, type Variation } from './variation.ts';
 

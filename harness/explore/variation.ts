@@ -8,7 +8,7 @@ import { stream } from '../../nemesis/random.ts';
 import type { OptionValues } from '../../systems/contract.ts';
 import type { SimSettings } from '../hosts/sim/settings.ts';
 import type { Choice, Plan } from '../plan/index.ts';
-import { chance, choose, clamp, isRange, magnitude, pick, threeDigits } from './draw.ts';
+import { chance, choose, clamp, isRange, magnitude, pick, threeDigits } from '../faults/draw.ts';
 import type { Scene } from '../faults/drawing.ts';
 import { drawFaults, drawLane, fits } from './draw-faults.ts';
 import type { Space } from './space.ts';

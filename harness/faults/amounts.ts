@@ -1,6 +1,6 @@
 /** Validation helpers that detect amounts in a plan that would have no effect. */
-import { own, type Mistake } from '../plan/mistake.ts';
-import { parseDuration, parseShare, type Parsed } from '../plan/units.ts';
+import { own, type Mistake } from '../fields/mistake.ts';
+import { parseDuration, parseShare, type Parsed } from '../fields/units.ts';
 import type { Around } from './face.ts';
 
 type Parse = (value: unknown) => Parsed;

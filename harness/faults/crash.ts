@@ -1,7 +1,7 @@
 import type { z } from 'zod';
 import { describeUndone, lossesIn } from '../../checkers/run/data-losses.ts';
 import { faults } from '../../nemesis/faults.ts';
-import { fields } from '../plan/fields.ts';
+import { fields } from '../fields/fields.ts';
 import { BY_HAND, forTargets } from './by-hand.ts';
 import type { Evidence, FaultFace } from './face.ts';
 import { faultField, nodes, target, timing, when, WHO } from './fields.ts';

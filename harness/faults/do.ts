@@ -1,7 +1,7 @@
 import type { z } from 'zod';
 import { faults } from '../../nemesis/faults.ts';
-import { fields, text } from '../plan/fields.ts';
-import { own, unknownWord, type Mistake } from '../plan/mistake.ts';
+import { fields, text } from '../fields/fields.ts';
+import { own, unknownWord, type Mistake } from '../fields/mistake.ts';
 import type { Around, FaultFace } from './face.ts';
 import { faultField, nodes, target, timing, when, WHO } from './fields.ts';
 import { targetWords } from './words.ts';

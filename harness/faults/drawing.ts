@@ -9,8 +9,8 @@ import {
 import type { FaultName } from '../../nemesis/faults.ts';
 import type { CutMode } from '../../nemesis/host.ts';
 import type { Random } from '../../nemesis/random.ts';
-import { chance, pick, threeDigits } from '../explore/draw.ts';
-import { formatDuration } from '../plan/units.ts';
+import { chance, pick, threeDigits } from './draw.ts';
+import { formatDuration } from '../fields/units.ts';
 
 /** The run for which faults are generated. */
 export interface Scene {

@@ -6,9 +6,9 @@ import type { z } from 'zod';
 import type { Timing } from '../../nemesis/entry.ts';
 import type { EffectOf, EntryOf, FaultName } from '../../nemesis/faults.ts';
 import type { Json } from '../../history/op.ts';
-import type { Catalogue } from '../plan/catalogue.ts';
+import type { Catalogue } from '../fields/catalogue.ts';
 import type { HostName } from '../plan/host-names.ts';
-import type { Mistake, Path } from '../plan/mistake.ts';
+import type { Mistake, Path } from '../fields/mistake.ts';
 import type { HandKind, Offer } from './by-hand.ts';
 import type { DrawnFields, Drawing } from './drawing.ts';
 

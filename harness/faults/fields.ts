@@ -2,9 +2,9 @@
 import { z } from 'zod';
 import { NAMED_TARGETS, type NamedTarget, type Target } from '../../nemesis/entry.ts';
 import { faults, type FaultName } from '../../nemesis/faults.ts';
-import { NODE_ID, ROLE, duration, fields, text } from '../plan/fields.ts';
-import { own, type Mistake } from '../plan/mistake.ts';
-import { formatDuration, type DurationLimits } from '../plan/units.ts';
+import { NODE_ID, ROLE, duration, fields, text } from '../fields/fields.ts';
+import { own, type Mistake } from '../fields/mistake.ts';
+import { formatDuration, type DurationLimits } from '../fields/units.ts';
 import type { Around } from './face.ts';
 
 /** Schema of a fixed amount or a `{ min, max }` range that is sampled each time. */

@@ -3,7 +3,7 @@ import { isObject, memberOf } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
 import { faults } from '../../nemesis/faults.ts';
 import { minorityOf } from '../../nemesis/grudge.ts';
-import { fields } from '../plan/fields.ts';
+import { fields } from '../fields/fields.ts';
 import { plural } from '../words/text.ts';
 import type { FaultFace } from './face.ts';
 import { faultField, nodes, target, timing, when, WHO } from './fields.ts';

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { LOSSES } from '../../nemesis/entry.ts';
 import { faults } from '../../nemesis/faults.ts';
 import { MAX_SEED } from '../../nemesis/power-loss.ts';
-import { fields } from '../plan/fields.ts';
+import { fields } from '../fields/fields.ts';
 import { crashEvidence } from './crash.ts';
 import type { FaultFace } from './face.ts';
 import { faultField, nodes, target, timing, when, WHO } from './fields.ts';

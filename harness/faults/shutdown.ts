@@ -1,6 +1,6 @@
 import type { z } from 'zod';
 import { faults } from '../../nemesis/faults.ts';
-import { fields } from '../plan/fields.ts';
+import { fields } from '../fields/fields.ts';
 import type { FaultFace } from './face.ts';
 import { faultField, nodes, target, timing, when, WHO } from './fields.ts';
 import { drawStruck, struck } from './struck.ts';

@@ -12,8 +12,8 @@ import type { Question } from './judge.ts';
 import { goalsOf, requirementsOf } from './plan-question.ts';
 import type { FailedCas, Meaning } from './interpretation.ts';
 import { MODELS, unfit } from './models.ts';
-import type { Wording } from './translator.ts';
-import { Unclear } from './unclear.ts';
+import type { Wording } from '../interpret/translator.ts';
+import { Unclear } from '../interpret/unclear.ts';
 
 /** `own` is a user-supplied model. `invariants` are those of the plan's system, if checked. Throws `Unclear`. */
 export function askedOf(

@@ -3,7 +3,7 @@ import { Durability } from '../../checkers/transactions/durability.ts';
 import type { TransactionsDetails } from '../../checkers/transactions/transactions.ts';
 import { composeVerdicts } from '../../checkers/types.ts';
 import type { Judged } from './judge.ts';
-import { readMeant, type Reading } from './read-meant.ts';
+import { readMeant, type Reading } from '../interpret/read-meant.ts';
 
 /** Reads the history a second time, so that histories without the mark pay nothing. */
 export async function withDurability(judged: Judged, file: string, reading?: Reading): Promise<Judged> {

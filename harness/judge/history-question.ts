@@ -15,10 +15,10 @@ import type { Question } from './judge.ts';
 import { aboutOf } from './meaning-words.ts';
 import type { Meaning, Said } from './interpretation.ts';
 import { keySourceOf, meaningOf } from './meaning.ts';
-import { readMeant } from './read-meant.ts';
+import { readMeant } from '../interpret/read-meant.ts';
 import { Room } from './room.ts';
 import { Surveyor, type Survey } from './survey.ts';
-import { Unclear } from './unclear.ts';
+import { Unclear } from '../interpret/unclear.ts';
 
 /** The user's options. */
 export interface Wishes extends Said {

@@ -4,7 +4,7 @@ import type { CheckerName } from '../../checkers/catalogue.ts';
 import type { Level } from '../../checkers/transactions/levels.ts';
 import type { Json } from '../../history/op.ts';
 import type { KeySource } from '../../history/reader.ts';
-import type { FunctionNames } from './function-names.ts';
+import type { FunctionNames } from '../interpret/function-names.ts';
 
 export type Source = 'history' | 'option' | 'plan' | 'default';
 

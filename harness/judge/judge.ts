@@ -28,7 +28,7 @@ import type { Workload } from '../../workloads/types.ts';
 import { isClientOp, type Op } from '../../history/op.ts';
 import type { FormatName, TornLine } from '../../history/reader.ts';
 import type { RunVerdict } from '../store/verdict.ts';
-import { readMeant, type Reading } from './read-meant.ts';
+import { readMeant, type Reading } from '../interpret/read-meant.ts';
 
 const PARTITION_WORKER = builtModule(import.meta.url, '../../checkers/linearizable/partition-worker');
 

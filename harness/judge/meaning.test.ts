@@ -6,7 +6,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { HistoryFormatError } from '../../history/reader.ts';
 import { prepare, type Wishes } from './history-question.ts';
 import { judgePrepared } from './judged.ts';
-import { Unclear } from './unclear.ts';
+import { Unclear } from '../interpret/unclear.ts';
 
 let folder: string;
 beforeEach(() => {

@@ -12,12 +12,18 @@ import { DEFAULT_LEVEL } from '../../checkers/transactions/transactions.ts';
 import { KEY_MEMBER, type FormatName, type KeySource } from '../../history/reader.ts';
 import { workloads } from '../../workloads/index.ts';
 import type { Plan } from '../plan/index.ts';
-import { asksForArgument, needsArgument, namesFor, wordFor, type FunctionNames } from './function-names.ts';
+import {
+  asksForArgument,
+  needsArgument,
+  namesFor,
+  wordFor,
+  type FunctionNames,
+} from '../interpret/function-names.ts';
 import type { Decided, Keys, Meaning, Said } from './interpretation.ts';
 import { MODELS, modelsFor } from './models.ts';
-import type { Shape } from './shapes.ts';
+import type { Shape } from '../interpret/shapes.ts';
 import type { Survey } from './survey.ts';
-import { Unclear } from './unclear.ts';
+import { Unclear } from '../interpret/unclear.ts';
 
 /** Throws `Unclear`. */
 export function meaningOf(survey: Survey, format: FormatName, plan: Plan | undefined, said: Said): Meaning {

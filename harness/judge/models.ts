@@ -7,7 +7,7 @@ import { asAddition, conversionFor } from './edn-words.ts';
 import { OperationReader } from '../../checkers/linearizable/operations.ts';
 import { excerpt } from '../../history/notation.ts';
 import { isClientOp, type Op, type ProcessId } from '../../history/op.ts';
-import { wordFor } from './function-names.ts';
+import { wordFor } from '../interpret/function-names.ts';
 
 /** The required type of an invocation's value. With `any`, the model validates the value. */
 type Argument = 'none' | 'value' | 'text' | 'pair' | 'any';

@@ -2,7 +2,7 @@
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { count } from '../words/text.ts';
-import { Unclear } from './unclear.ts';
+import { Unclear } from '../interpret/unclear.ts';
 
 export interface Heap {
   /** Bytes. */

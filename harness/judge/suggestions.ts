@@ -1,8 +1,8 @@
 /** Finds the models and checks that can read a history, for messages that ask the user to choose. */
 import { CHECKER_NAMES, checkersByName, type CheckerName } from '../../checkers/catalogue.ts';
-import { wordFor, type FunctionNames } from './function-names.ts';
+import { wordFor, type FunctionNames } from '../interpret/function-names.ts';
 import { modelsFor } from './models.ts';
-import type { Shape } from './shapes.ts';
+import type { Shape } from '../interpret/shapes.ts';
 import type { Survey } from './survey.ts';
 
 /** What a read returns, for the models and checks that share their function names. */

@@ -1,9 +1,9 @@
 /** Profiles the operations of a history, as input to its interpretation. */
 import { isList } from '../../history/json.ts';
 import { isClientOp, type Json, type Op, type ProcessId } from '../../history/op.ts';
-import { asksForArgument, wordFor } from './function-names.ts';
+import { asksForArgument, wordFor } from '../interpret/function-names.ts';
 import { stepsOf } from '../../history/steps.ts';
-import { keyedCas, pairOf, shapeOf, type Shape } from './shapes.ts';
+import { keyedCas, pairOf, shapeOf, type Shape } from '../interpret/shapes.ts';
 
 /** The argument shapes (`asked`) and result shapes (`answered`) of a function. */
 export interface Use {

@@ -8,7 +8,7 @@ import type { Meaning, Said } from './interpretation.ts';
 import { startsWithValue } from './models.ts';
 import { WITHOUT_KEYS } from './suggestions.ts';
 import type { Survey } from './survey.ts';
-import { Unclear } from './unclear.ts';
+import { Unclear } from '../interpret/unclear.ts';
 
 /** Options of `faultline check` that only the check `linearizable` uses. */
 export interface SearchOptions {

@@ -3,7 +3,7 @@ import { randomInt } from 'node:crypto';
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import { parseDuration, type Catalogue } from '../plan/index.ts';
-import { nearest } from '../plan/nearest.ts';
+import { nearest } from '../fields/nearest.ts';
 import type { Aim } from './agenda.ts';
 
 export const HELP = `npm run matrix -- [options]

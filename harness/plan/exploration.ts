@@ -6,7 +6,7 @@ import type { OptionSpec } from '../../systems/contract.ts';
 import { optionValue } from './option-value.ts';
 import type { Choice, Exploration } from './plan.ts';
 import type { WellFormedExploration } from './schema.ts';
-import { formatDuration } from './units.ts';
+import { formatDuration } from '../fields/units.ts';
 
 /** The fields whose choices are plain numbers once parsed. */
 const NUMBERS = ['nodes', 'clients', 'rate', 'keys', 'opTimeout', 'time', 'lanes'] as const;

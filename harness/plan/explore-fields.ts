@@ -14,7 +14,7 @@ import {
   optionValue,
   rate,
   text,
-} from './fields.ts';
+} from '../fields/fields.ts';
 import { bounds, usualProbability } from './sim-fields.ts';
 
 const FAULT_NAMES = Object.values(faults).flatMap(({ name }) =>

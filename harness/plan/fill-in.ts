@@ -4,7 +4,7 @@ import { randomInt } from 'node:crypto';
 import { basename } from 'node:path';
 import type { OptionSpec, OptionValues } from '../../systems/contract.ts';
 import { ownWorkload } from '../../workloads/own.ts';
-import type { Catalogue, SystemEntry, WorkloadEntry } from './catalogue.ts';
+import type { Catalogue, SystemEntry, WorkloadEntry } from '../fields/catalogue.ts';
 import { exploredFrom } from './exploration.ts';
 import { usualHost } from './host-of.ts';
 import { describedBy, entryOfProgram } from './program.ts';

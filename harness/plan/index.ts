@@ -1,13 +1,13 @@
 /** Loads plans: takes YAML text and returns either a validated plan or all of its errors. */
 export type { NemesisEntry } from '../../nemesis/faults.ts';
-export type { Catalogue } from './catalogue.ts';
+export type { Catalogue } from '../fields/catalogue.ts';
 export { defaultOptions, nemesisEntry } from './fill-in.ts';
 export { findPlans } from './find-plans.ts';
 export { formatProblems, type Paint } from './format.ts';
 export { planJsonSchema } from './json-schema.ts';
 export type { HostName } from './host-names.ts';
 export { runsPrograms } from './host-of.ts';
-export { pairedLinks } from './links.ts';
+export { pairedLinks } from '../fields/links.ts';
 export { catalogueToRead, loadCatalogue } from './load-catalogue.ts';
 export { loadPlan, partIn } from './load.ts';
 export { nodeNames } from './node-names.ts';
@@ -21,6 +21,6 @@ export { isPlanName } from './schema.ts';
 export { scheduledFault } from './schedule-fields.ts';
 export { MAX_CHARS } from './source.ts';
 export { stringifyPlan } from './stringify.ts';
-export { formatDuration, nanoseconds, parseDuration } from './units.ts';
+export { formatDuration, nanoseconds, parseDuration } from '../fields/units.ts';
 export type { UserWorkload } from './user-workload.ts';
 export { workloadNamed } from './workload-named.ts';

@@ -2,8 +2,8 @@
 import { models } from 'porcupine-ts';
 import { z } from 'zod';
 import { SYSTEM_PATH } from '../hosts/system.ts';
-import type { Catalogue } from './catalogue.ts';
-import { ROLE } from './fields.ts';
+import type { Catalogue } from '../fields/catalogue.ts';
+import { ROLE } from '../fields/fields.ts';
 import { planSchema } from './schema.ts';
 
 /** If a catalogue is given, the schema also lists the names of systems, workloads and roles. */

@@ -1,11 +1,11 @@
 /** Reads plan files. */
 import { existsSync, fstatSync, closeSync, openSync, readFileSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import type { Catalogue } from './catalogue.ts';
+import type { Catalogue } from '../fields/catalogue.ts';
 import { absoluteSystem, isSystemPath } from '../hosts/system.ts';
 import { planNames } from './plan-names.ts';
-import { own } from './mistake.ts';
-import { nearest } from './nearest.ts';
+import { own } from '../fields/mistake.ts';
+import { nearest } from '../fields/nearest.ts';
 import { applyOverrides, type Overrides } from './overrides.ts';
 import type { PlanProblem } from './problem.ts';
 import { resolvePlan, type Resolved } from './resolve.ts';

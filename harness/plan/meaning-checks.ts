@@ -3,8 +3,8 @@
  * does not apply would make every run `unknown`.
  */
 import { checkersByName, misfits } from '../../checkers/catalogue.ts';
-import type { SystemEntry, WorkloadEntry } from './catalogue.ts';
-import { oneOf, own, quoted, type Mistake } from './mistake.ts';
+import type { SystemEntry, WorkloadEntry } from '../fields/catalogue.ts';
+import { oneOf, own, quoted, type Mistake } from '../fields/mistake.ts';
 import { invokedBy } from './offered.ts';
 import { CHECKS, type CheckName } from './plan.ts';
 

@@ -3,7 +3,7 @@ import { validateHeaderName, validateHeaderValue } from 'node:http';
 import { statusesOf } from '../programs/clients/http-response.ts';
 import { FUNCTIONS } from '../programs/fields.ts';
 import { REQUEST_WORDS } from '../programs/fillings.ts';
-import { own, quoted, type Mistake, type Path } from './mistake.ts';
+import { own, quoted, type Mistake, type Path } from '../fields/mistake.ts';
 import { checkPlaceholders, entriesOf } from './placeholders.ts';
 
 const PATH = ['system', 'client'];

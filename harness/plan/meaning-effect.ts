@@ -1,9 +1,9 @@
 /** Rejects settings that a system would accept but ignore or misread, given the rest of the plan. */
 import type { OptionValues } from '../../systems/contract.ts';
-import type { SystemEntry, WorkloadEntry } from './catalogue.ts';
-import { oneOf, own, quoted, type Mistake } from './mistake.ts';
+import type { SystemEntry, WorkloadEntry } from '../fields/catalogue.ts';
+import { oneOf, own, quoted, type Mistake } from '../fields/mistake.ts';
 import { wordsOf } from './offered.ts';
-import { parseDuration } from './units.ts';
+import { parseDuration } from '../fields/units.ts';
 
 const DEFAULT_OP_TIMEOUT = 1000;
 

@@ -2,9 +2,18 @@
  * Validates the `explore` section and mark names against the system, the workload and the `sim` host. Works on the raw
  * plan and skips values that schema validation has already rejected.
  */
-import type { Catalogue, SystemEntry, WorkloadEntry } from './catalogue.ts';
-import { lookup, oneOf, own, quoted, unknownWord, wrongValue, type Mistake, type Path } from './mistake.ts';
-import { parseDuration, parseRate } from './units.ts';
+import type { Catalogue, SystemEntry, WorkloadEntry } from '../fields/catalogue.ts';
+import {
+  lookup,
+  oneOf,
+  own,
+  quoted,
+  unknownWord,
+  wrongValue,
+  type Mistake,
+  type Path,
+} from '../fields/mistake.ts';
+import { parseDuration, parseRate } from '../fields/units.ts';
 
 /** Validates one value of a system option. */
 type CheckOption = (path: Path, value: unknown, spec: SystemEntry['options'][string]) => Mistake[];

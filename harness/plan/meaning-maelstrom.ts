@@ -1,6 +1,6 @@
 /** Validates the fields that apply only to Maelstrom nodes, and rejects those that do not apply to them. */
 import { programFields } from '../programs/fields.ts';
-import { own, quoted, type Mistake } from './mistake.ts';
+import { own, quoted, type Mistake } from '../fields/mistake.ts';
 
 /** The `system` fields that require `protocol: maelstrom`. */
 const ITS_OWN = ['protocol', 'topology', 'names'];

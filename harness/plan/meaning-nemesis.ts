@@ -2,10 +2,10 @@
 import { MODES, NAMED_TARGETS, NODES_FOR_TARGET, type NamedTarget } from '../../nemesis/entry.ts';
 import type { Around } from '../faults/face.ts';
 import { faces } from '../faults/index.ts';
-import type { Catalogue, HostEntry, SystemEntry } from './catalogue.ts';
+import type { Catalogue, HostEntry, SystemEntry } from '../fields/catalogue.ts';
 import { checkTiming } from './meaning-timing.ts';
-import { lookup, oneOf, own, quoted, unknownWord, type Mistake, type Path } from './mistake.ts';
-import { NODE_ID, ROLE } from './fields.ts';
+import { lookup, oneOf, own, quoted, unknownWord, type Mistake, type Path } from '../fields/mistake.ts';
+import { NODE_ID, ROLE } from '../fields/fields.ts';
 import { hostOf, runsPrograms } from './host-of.ts';
 import { firstNode, isNode, nodeRange } from './node-names.ts';
 import { meantFault } from './shape.ts';

@@ -1,7 +1,7 @@
 /** Validates `workload.operations` against the workload and the duration of the run. */
-import type { WorkloadEntry } from './catalogue.ts';
+import type { WorkloadEntry } from '../fields/catalogue.ts';
 import { checkInTime } from './meaning-timing.ts';
-import { missingField, own, quoted, unknownWord, wrongValue, type Mistake } from './mistake.ts';
+import { missingField, own, quoted, unknownWord, wrongValue, type Mistake } from '../fields/mistake.ts';
 
 export function checkOperations(data: unknown, known: WorkloadEntry | undefined): Mistake[] {
   const workload = own(data, 'workload');

@@ -1,9 +1,9 @@
 /** Validates the fields that describe an external program, including their `{placeholders}`. */
 import { NODE_WORDS } from '../programs/fillings.ts';
 import { programFields } from '../programs/fields.ts';
-import type { SystemEntry } from './catalogue.ts';
+import type { SystemEntry } from '../fields/catalogue.ts';
 import { checkClient, checkRequestLine } from './meaning-client.ts';
-import { own, quoted, type Mistake, type Path } from './mistake.ts';
+import { own, quoted, type Mistake, type Path } from '../fields/mistake.ts';
 import { checkPlaceholders, entriesOf } from './placeholders.ts';
 
 /** The program fields that are also allowed for a built-in system. */

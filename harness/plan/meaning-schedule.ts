@@ -1,12 +1,12 @@
 /** Validates `schedule` against the duration of the run, the nodes and the host. */
 import { faces } from '../faults/index.ts';
-import { NODE_ID } from './fields.ts';
+import { NODE_ID } from '../fields/fields.ts';
 import { aroundOf, checkHostCan, settingOf } from './meaning-nemesis.ts';
 import { isNode, nodeRange } from './node-names.ts';
-import { lookup, own, quoted, type Mistake, type Path } from './mistake.ts';
+import { lookup, own, quoted, type Mistake, type Path } from '../fields/mistake.ts';
 import { meantFault } from './shape.ts';
 import { checkInTime } from './meaning-timing.ts';
-import type { Catalogue, SystemEntry } from './catalogue.ts';
+import type { Catalogue, SystemEntry } from '../fields/catalogue.ts';
 
 export function checkSchedule(
   data: unknown,

@@ -1,10 +1,10 @@
 /** Validates the timing fields of a fault and applies their defaults. */
 import type { Span, Timing } from '../../nemesis/entry.ts';
 import { faults } from '../../nemesis/faults.ts';
-import { lookup, own, quoted, type Mistake, type Path } from './mistake.ts';
+import { lookup, own, quoted, type Mistake, type Path } from '../fields/mistake.ts';
 import type { WrittenEntry } from '../faults/index.ts';
 import { DEFAULTS } from './schema.ts';
-import { flat, formatDuration, parseDuration, spanOf } from './units.ts';
+import { flat, formatDuration, parseDuration, spanOf } from '../fields/units.ts';
 
 /** Returns the timing of a validated entry, using the fault's defaults for omitted fields. */
 export function timingOf(entry: WrittenEntry): Timing {

@@ -5,7 +5,7 @@
 import { models } from 'porcupine-ts';
 import { needsValues, ownWorkload } from '../../workloads/own.ts';
 import { isSystemPath } from '../hosts/system.ts';
-import type { Catalogue, SystemEntry, WorkloadEntry } from './catalogue.ts';
+import type { Catalogue, SystemEntry, WorkloadEntry } from '../fields/catalogue.ts';
 import { checkChecks, checkLevels } from './meaning-checks.ts';
 import { checkEffect } from './meaning-effect.ts';
 import { checkExplore } from './meaning-explore.ts';
@@ -24,12 +24,12 @@ import {
   wrongValue,
   type Mistake,
   type Path,
-} from './mistake.ts';
-import { nearest } from './nearest.ts';
+} from '../fields/mistake.ts';
+import { nearest } from '../fields/nearest.ts';
 import { hostOf, runsOn, runsPrograms } from './host-of.ts';
 import { checkNeeds } from './offered.ts';
 import { entryOfProgram } from './program.ts';
-import { parseDuration } from './units.ts';
+import { parseDuration } from '../fields/units.ts';
 import { describedIn, entryOf } from './workload-entry.ts';
 import type { OptionSpec } from '../../systems/contract.ts';
 

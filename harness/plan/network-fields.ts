@@ -1,9 +1,9 @@
 /** Schema of the `network` section: the behavior of the network between Maelstrom nodes while no fault is active. */
 import { z } from 'zod';
 import { PERFECT, SPREADS } from '../hosts/stdio/settings.ts';
-import { duration, fields } from './fields.ts';
+import { duration, fields } from '../fields/fields.ts';
 import { usualProbability } from './sim-fields.ts';
-import { formatDuration, formatShare } from './units.ts';
+import { formatDuration, formatShare } from '../fields/units.ts';
 
 const usually = (chance: number) => usualProbability.prefault(formatShare(chance));
 

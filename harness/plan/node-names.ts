@@ -1,6 +1,6 @@
 /** Returns the node IDs of a run: `n1`, `n2`, …. Maelstrom nodes start at `n0` unless the plan names them. */
 import type { NodeId } from '../../systems/contract.ts';
-import { own } from './mistake.ts';
+import { own } from '../fields/mistake.ts';
 import type { Plan } from './plan.ts';
 
 export function nodeNames({ system }: Pick<Plan, 'system'>): readonly NodeId[] {

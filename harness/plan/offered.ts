@@ -1,6 +1,6 @@
 /** Matches the operations of a workload against those that the system's client supports. */
-import type { SystemEntry, WorkloadEntry } from './catalogue.ts';
-import { lookup, oneOf, own, quoted, type Mistake } from './mistake.ts';
+import type { SystemEntry, WorkloadEntry } from '../fields/catalogue.ts';
+import { lookup, oneOf, own, quoted, type Mistake } from '../fields/mistake.ts';
 
 type Weights = WorkloadEntry['functions'];
 

@@ -7,7 +7,7 @@
  */
 import { z } from 'zod';
 import type { Json } from '../../systems/contract.ts';
-import { MAX_CLIENTS, count, duration, fields, text } from './fields.ts';
+import { MAX_CLIENTS, count, duration, fields, text } from '../fields/fields.ts';
 
 /** Key names of keyed workloads: `k1`, `k2`, …. */
 const KEY = /^k[1-9]\d{0,5}$/;

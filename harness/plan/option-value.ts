@@ -1,6 +1,6 @@
 /** Converts the value of a system option from its form in a plan to the form that the system receives. */
 import type { OptionSpec, OptionValue } from '../../systems/contract.ts';
-import { parseDuration } from './units.ts';
+import { parseDuration } from '../fields/units.ts';
 
 /** `given` must already be validated. Durations are returned in ms. */
 export function optionValue(given: OptionValue, spec: OptionSpec): OptionValue {

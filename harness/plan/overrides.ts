@@ -3,7 +3,7 @@
  * field.
  */
 import { isAlias, isMap, isScalar, isSeq, type Document } from 'yaml';
-import { quoted, shown, type Path } from './mistake.ts';
+import { quoted, shown, type Path } from '../fields/mistake.ts';
 import { parseYaml, toData } from './source.ts';
 
 /** Raw command-line values. A later `set` entry overrides an earlier one; `seed`, `time` and `host` override `set`. */

@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import type { Json } from '../../systems/contract.ts';
 import type { Values } from '../../workloads/own.ts';
-import { MAX_WEIGHT, count, fields, text } from './fields.ts';
+import { MAX_WEIGHT, count, fields, text } from '../fields/fields.ts';
 
 const VALUES = 'a list of values, an integer range { min, max }, or a string with the counter {n}';
 const whole = z.int({ error: 'an integer' });

@@ -1,6 +1,6 @@
 /** Validates the `{placeholders}` in the strings of a plan. */
 import { wordsIn } from '../programs/fillings.ts';
-import { didYouMean, quoted, type Mistake, type Path } from './mistake.ts';
+import { didYouMean, quoted, type Mistake, type Path } from '../fields/mistake.ts';
 
 /** Reports unknown `{placeholders}` in a string, or recursively in a list or mapping. */
 export function checkPlaceholders(path: Path, value: unknown, known: readonly string[]): Mistake[] {

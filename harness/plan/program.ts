@@ -4,8 +4,8 @@ import { describedSystem, type Described } from '../programs/described.ts';
 import { portsOf } from '../programs/ports.ts';
 import { programFields, type ClientFields } from '../programs/fields.ts';
 import { maelstromSystem } from '../programs/maelstrom/system.ts';
-import type { SystemEntry } from './catalogue.ts';
-import { own } from './mistake.ts';
+import type { SystemEntry } from '../fields/catalogue.ts';
+import { own } from '../fields/mistake.ts';
 import type { WellFormed } from './schema.ts';
 
 /** Builds a catalogue entry from the raw, possibly invalid section. Returns undefined if there is no `command`. */

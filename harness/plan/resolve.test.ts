@@ -1,7 +1,7 @@
 /** @module-tag drawn */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import type { Catalogue } from './catalogue.ts';
+import type { Catalogue } from '../fields/catalogue.ts';
 import { formatProblems } from './format.ts';
 import type { Plan } from './plan.ts';
 import { resolvePlan } from './resolve.ts';
@@ -9,7 +9,7 @@ import { stringifyPlan } from './stringify.ts';
 import { QUIET } from '../hosts/sim/settings.ts';
 import { catalogue } from './test-catalogue.ts';
 import type { Overrides } from './overrides.ts';
-import { draws } from '../../same-draws.ts';
+import { draws } from '../../testing/same-draws.ts';
 
 const SMALL = 'system: { name: raft-kv }\nworkload: { name: kv }\n';
 const FULL = `# yaml-language-server: $schema=./plan.schema.json

@@ -2,10 +2,10 @@
 import { dirname } from 'node:path';
 import type { Document } from 'yaml';
 import { absoluteSystem } from '../hosts/system.ts';
-import type { Catalogue } from './catalogue.ts';
+import type { Catalogue } from '../fields/catalogue.ts';
 import { fillIn } from './fill-in.ts';
 import { checkMeaning } from './meaning.ts';
-import { own, type Mistake, type Path, type SyntaxMistake } from './mistake.ts';
+import { own, type Mistake, type Path, type SyntaxMistake } from '../fields/mistake.ts';
 import { applyOverrides, type Overrides, type Setting } from './overrides.ts';
 import type { Plan } from './plan.ts';
 import type { PlanProblem } from './problem.ts';

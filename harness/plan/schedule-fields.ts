@@ -6,7 +6,7 @@
  */
 import type { ScheduledFault } from '../../nemesis/index.ts';
 import { faceOf, type ScheduledEntry } from '../faults/index.ts';
-import { nanoseconds } from './units.ts';
+import { nanoseconds } from '../fields/units.ts';
 
 /**
  * Normalizes a recorded fault as if it had been written to a plan and read back: rounds times to nanoseconds and orders

@@ -22,7 +22,7 @@ import {
   regularExpression,
   share,
   text,
-} from './fields.ts';
+} from '../fields/fields.ts';
 import { networkSchema } from './network-fields.ts';
 import { operationSchema } from './operation-fields.ts';
 import { HOSTS } from './host-names.ts';

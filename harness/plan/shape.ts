@@ -11,8 +11,8 @@ import {
   wrongValue,
   type Mistake,
   type Path,
-} from './mistake.ts';
-import { nearest } from './nearest.ts';
+} from '../fields/mistake.ts';
+import { nearest } from '../fields/nearest.ts';
 import { planSchema, type WellFormed } from './schema.ts';
 
 type Issue = z.core.$ZodIssue;

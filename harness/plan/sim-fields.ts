@@ -1,8 +1,8 @@
 /** Schema of the `sim` section: simulated network and disk behavior while no fault is active. */
 import type { Span } from '../../nemesis/entry.ts';
 import { QUIET } from '../hosts/sim/settings.ts';
-import { duration, fields, share } from './fields.ts';
-import { formatDuration, formatShare } from './units.ts';
+import { duration, fields, share } from '../fields/fields.ts';
+import { formatDuration, formatShare } from '../fields/units.ts';
 
 /** A probability for background faults. Capped at 90%, so that some messages always arrive. */
 export const usualProbability = share({ min: 0, max: 0.9, such: 'a probability such as 5% or 0.05' });

@@ -19,7 +19,7 @@ import {
   type YAMLError,
 } from 'yaml';
 import { lookAlikeIn, lookAlikes } from './look-alikes.ts';
-import { quoted, type Path, type Place, type SyntaxMistake } from './mistake.ts';
+import { quoted, type Path, type Place, type SyntaxMistake } from '../fields/mistake.ts';
 
 /** Enough for a plan that lists about 15,000 operations. */
 export const MAX_CHARS = 2 ** 20;

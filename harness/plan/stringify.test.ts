@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { LINK_SETS, MODES, NAMED_TARGETS, type Timing } from '../../nemesis/entry.ts';
 import { faults } from '../../nemesis/index.ts';
 import { QUIET } from '../hosts/sim/settings.ts';
-import type { Catalogue } from './catalogue.ts';
+import type { Catalogue } from '../fields/catalogue.ts';
 import { formatProblems } from './format.ts';
 import type { Exploration, NemesisEntry, Plan } from './index.ts';
 import type { PlanOperation } from './operation-fields.ts';

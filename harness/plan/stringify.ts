@@ -10,7 +10,7 @@ import { entryToFields } from './fault-fields.ts';
 import type { Plan } from './plan.ts';
 import { writtenFault } from './schedule-fields.ts';
 import { planSchema, type WellFormed } from './schema.ts';
-import { formatDuration } from './units.ts';
+import { formatDuration } from '../fields/units.ts';
 
 /** Fields that are written in flow style, on one line. */
 const ON_ONE_LINE = ['bugs', 'ops', 'checks', 'require', 'seeds', 'latency', 'fsync', 'network', 'names'];

@@ -1,6 +1,6 @@
 /** A small world for the tests of this folder. */
 import { shapes } from '../../nemesis/grudge.ts';
-import type { Catalogue } from './catalogue.ts';
+import type { Catalogue } from '../fields/catalogue.ts';
 
 export const catalogue: Catalogue = {
   systems: {

@@ -4,8 +4,8 @@ import { z } from 'zod';
 import { objectTypeOf } from '../../workloads/object-type.ts';
 import { ownWorkload, usualFunctions, type OwnWorkload } from '../../workloads/own.ts';
 import type { Workload } from '../../workloads/types.ts';
-import type { Catalogue, WorkloadEntry } from './catalogue.ts';
-import { lookup, own } from './mistake.ts';
+import type { Catalogue, WorkloadEntry } from '../fields/catalogue.ts';
+import { lookup, own } from '../fields/mistake.ts';
 import type { PlanWorkload } from './plan.ts';
 import { ownFunctionsSchema } from './own-fields.ts';
 

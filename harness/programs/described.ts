@@ -11,7 +11,7 @@ import type {
 import { sandboxEnvironment } from '../hosts/sandbox/enter.ts';
 import { operationsOf, prepareClients } from './clients/index.ts';
 import type { CreateClient } from './clients/module-client.ts';
-import { locate, needsOf, placed } from './executables.ts';
+import { locate, needsOf, placed } from '../hosts/executables.ts';
 import type { ProgramFields } from './fields.ts';
 import { fillIn, type Fillings } from './fillings.ts';
 import { portsOf } from './ports.ts';

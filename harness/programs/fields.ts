@@ -3,7 +3,7 @@
  * how clients connect. The values are plain data and are kept as written in the run's plan.
  */
 import { z } from 'zod';
-import { duration, fields, text } from '../plan/fields.ts';
+import { duration, fields, text } from '../fields/fields.ts';
 import { TOPOLOGIES } from '../hosts/stdio/topologies.ts';
 import { commandLine } from './command-line.ts';
 

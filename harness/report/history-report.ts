@@ -4,7 +4,7 @@ import type { Op } from '../../history/op.ts';
 import type { Progress } from '../judge/check-progress.ts';
 import { prepare, type Wishes } from '../judge/history-question.ts';
 import { judgePrepared } from '../judge/judged.ts';
-import { readMeant } from '../judge/read-meant.ts';
+import { readMeant } from '../interpret/read-meant.ts';
 import { version } from '../runner/environment.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 import { shellWord } from '../words/shell-words.ts';

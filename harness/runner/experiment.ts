@@ -30,7 +30,7 @@ import { Seconds } from './seconds.ts';
 import { seedOf } from './seeds.ts';
 import { randomOf, subSeed, type Random } from '../../nemesis/random.ts';
 import { keepAsking, recordStatuses, type NodeLook } from './statuses.ts';
-import type { Timeline } from './timeline.ts';
+import type { Timeline } from '../hosts/timeline.ts';
 
 /** Default time allowed for answering all final reads after the last heal, in ms. */
 const SETTLE_MS = 15_000;

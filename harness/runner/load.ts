@@ -19,7 +19,7 @@ import type { Workload } from '../../workloads/types.ts';
 import { extended } from '../../history/extended.ts';
 import type { Recorder } from '../../history/recorder.ts';
 import type { Next, Source } from './source.ts';
-import type { Timeline } from './timeline.ts';
+import type { Timeline } from '../hosts/timeline.ts';
 
 /** Maximum number of consecutive dispatches before yielding to the event loop. */
 const BURST = 256;

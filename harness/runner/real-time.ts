@@ -1,5 +1,5 @@
 /** Real-time timeline that starts at 0 on construction. */
-import type { Timeline } from './timeline.ts';
+import type { Timeline } from '../hosts/timeline.ts';
 
 export class RealTime implements Timeline {
   readonly isVirtual = false;

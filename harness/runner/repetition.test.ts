@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
-import { draws } from '../../same-draws.ts';
+import { draws } from '../../testing/same-draws.ts';
 import { builtModule } from '../built.ts';
 import { loadCatalogue, loadPlan } from '../plan/index.ts';
 import { runPlan } from './run.ts';

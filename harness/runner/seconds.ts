@@ -2,7 +2,7 @@
 import { Latencies } from '../../checkers/run/latencies.ts';
 import type { Completion } from '../../systems/contract.ts';
 import type { Second } from './events.ts';
-import type { Timeline } from './timeline.ts';
+import type { Timeline } from '../hosts/timeline.ts';
 
 export class Seconds {
   /** Latencies in µs. */

@@ -9,7 +9,7 @@ import type { NodeState } from '../../nemesis/host.ts';
 import type { NodeId, ProgramStatus } from '../../systems/contract.ts';
 import type { Recorder } from '../../history/recorder.ts';
 import type { Host } from '../hosts/host.ts';
-import type { Timeline } from './timeline.ts';
+import type { Timeline } from '../hosts/timeline.ts';
 
 /** Status polling interval in ms. */
 export const ASK_EVERY_MS = 250;

@@ -12,7 +12,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { Json, Op } from '../op.ts';
 import { HistoryFormatError, readOps, type FormatName, type ReadOptions, type TornLine } from '../reader.ts';
 import { FastLine } from './fast-line.ts';
-import { draws } from '../../same-draws.ts';
+import { draws } from '../../testing/same-draws.ts';
 
 let folder: string;
 beforeEach(() => {

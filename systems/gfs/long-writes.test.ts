@@ -4,7 +4,7 @@
  * written later.
  */
 import { expect, test } from 'vitest';
-import { draws } from '../../same-draws.ts';
+import { draws } from '../../testing/same-draws.ts';
 import type { Completion } from '../contract.ts';
 import { begin, ended, startedCluster } from './testing/drive.ts';
 

@@ -3,7 +3,7 @@
  * that happened in it.
  */
 import { expect } from 'vitest';
-import { draws } from '../../same-draws.ts';
+import { draws } from '../../testing/same-draws.ts';
 import type { FuzzResult } from './fuzz.ts';
 
 const only = process.env['SEED'];

@@ -5,7 +5,7 @@ import { loadCatalogue, type Plan } from '../../harness/plan/index.ts';
 import { resolvePlan } from '../../harness/plan/resolve.ts';
 import { simulate } from '../../harness/runner/run-in-memory.ts';
 import type { TransactionsDetails } from '../../checkers/transactions/transactions.ts';
-import { draws } from '../../same-draws.ts';
+import { draws } from '../../testing/same-draws.ts';
 import { bugs } from './bugs.ts';
 
 const catalogue = await loadCatalogue();

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Json, Op } from '../../../history/op.ts';
-import { draws } from '../../../same-draws.ts';
+import { draws } from '../../../testing/same-draws.ts';
 import { type Level, LEVELS } from '../levels.ts';
 import { compared, differenceIn } from '../testing/compare.ts';
 import { randomTransactions } from '../testing/random-transactions.ts';

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { checkersByName } from '../../../checkers/catalogue.ts';
 import type { Json, Op } from '../../../history/op.ts';
 import { randomOf } from '../../../nemesis/random.ts';
-import { draws } from '../../../same-draws.ts';
+import { draws } from '../../../testing/same-draws.ts';
 import { CheckExplainer } from '../checks/index.ts';
 import { FAULT_CLAIMS, withFaults, type FaultContext } from './faults.ts';
 import { recordsOf, unproven, type Claim, type Record } from './records.ts';

@@ -6,7 +6,7 @@ import { randomTransactions } from '../../../checkers/transactions/testing/rando
 import { Transactions, type TransactionsDetails } from '../../../checkers/transactions/transactions.ts';
 import type { Op } from '../../../history/op.ts';
 import { randomOf } from '../../../nemesis/random.ts';
-import { draws } from '../../../same-draws.ts';
+import { draws } from '../../../testing/same-draws.ts';
 import { FAULT_CLAIMS, withFaults, type FaultContext } from './faults.ts';
 import { recordsOf, unproven, type Claim, type Record } from './records.ts';
 

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { CLIENTS, type CutMode, type Link, type LinkCounters, type Shape } from '../../../nemesis/host.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Address } from '../../../systems/program.ts';
-import { locate } from '../../programs/executables.ts';
+import { locate } from '../executables.ts';
 import { addressOf, MAX_NODES, WATCH_ADDRESS } from './addresses.ts';
 import { Disk, type DiskOptions } from '../program/disk/disk.ts';
 import { isInSandbox, sandboxEnvironment } from '../sandbox/enter.ts';

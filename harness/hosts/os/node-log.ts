@@ -5,7 +5,7 @@
  */
 import { closeSync, fstatSync, openSync, writeSync } from 'node:fs';
 import type { Json } from '../../../systems/contract.ts';
-import { escapeControls } from '../../store/escape.ts';
+import { escapeControls } from '../../words/escape.ts';
 import type { EndOfTurn } from './end-of-turn.ts';
 
 const MAX_LOG = 64 * 1024 * 1024;

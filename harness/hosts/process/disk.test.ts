@@ -13,7 +13,7 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { DiskCompletion, DiskToken } from '../../../systems/contract.ts';
-import { draws } from '../../../same-draws.ts';
+import { draws } from '../../../testing/same-draws.ts';
 import { DiskHealth } from './disk-health.ts';
 import { FileDisk } from './disk.ts';
 import { EndOfTurn } from '../os/end-of-turn.ts';

@@ -21,7 +21,7 @@ import {
 import type { ClientEnv, Json, NodeId, ProgramStatus } from '../../../systems/contract.ts';
 import type { ProgramEnv, ProgramSystem, RunOn } from '../../../systems/program.ts';
 import { within } from '../../../systems/programs/wire/within.ts';
-import { locate } from '../../programs/executables.ts';
+import { locate } from '../executables.ts';
 import type { Host, HostOptions } from '../host.ts';
 import { Unprepared } from '../prepare.ts';
 import { uniform } from '../os/random.ts';

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { draws } from '../../../same-draws.ts';
+import { draws } from '../../../testing/same-draws.ts';
 import type { SimEvent } from './event.ts';
 import { EventQueue } from './event-queue.ts';
 

@@ -3,7 +3,7 @@
  * simulation: each sleeper is woken by its own event, and the simulation waits until all woken code is idle
  * (`drive.ts`).
  */
-import type { Timeline } from '../../runner/timeline.ts';
+import type { Timeline } from '../timeline.ts';
 import type { EventQueue } from './event-queue.ts';
 
 export class VirtualTimeline implements Timeline {

@@ -8,7 +8,7 @@ import { checkLines } from '../../report/terminal/verdict.ts';
 import { failureIn } from '../failed-check.ts';
 import { prepare, type Wishes } from '../history-question.ts';
 import { judgePrepared } from '../judged.ts';
-import { Unclear } from '../unclear.ts';
+import { Unclear } from '../../interpret/unclear.ts';
 
 const SILENT = { read: () => {}, checked: () => {}, clear: () => {} };
 

@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import type { ProgramEnv } from '../../../systems/program.ts';
 import { clientOf } from '../../../systems/programs/kit/client.ts';
 import { sandboxEnvironment } from '../../hosts/sandbox/enter.ts';
-import { locate, needsOf, placed } from '../executables.ts';
+import { locate, needsOf, placed } from '../../hosts/executables.ts';
 import { requestsOf, type ClientFields } from '../fields.ts';
 import { fillIn } from '../fillings.ts';
 import { HttpAdapter } from './http-client.ts';

@@ -6,7 +6,7 @@ import type { Command } from '../../../systems/program.ts';
 import { sandboxEnvironment } from '../../hosts/sandbox/enter.ts';
 import { Unprepared } from '../../hosts/prepare.ts';
 import type { Described } from '../described.ts';
-import { locate, needsOf, placed } from '../executables.ts';
+import { locate, needsOf, placed } from '../../hosts/executables.ts';
 import { MaelstromClient } from './client.ts';
 import { LOG_FUNCTIONS } from './log-client.ts';
 import { REQUESTS } from './requests.ts';

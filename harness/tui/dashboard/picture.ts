@@ -2,7 +2,7 @@
  * The dashboard's state, computed from the run's events by a pure reducer so that it can be tested without a terminal.
  * For long runs, only the most recent data is kept.
  */
-import { describeFault } from '../../words/faults.ts';
+import { describeFault } from '../../faults/describe.ts';
 import { count, elided } from '../../words/text.ts';
 import type { BrokenLink } from '../../../nemesis/index.ts';
 import type { NodeState } from '../../../nemesis/host.ts';

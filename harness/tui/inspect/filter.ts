@@ -4,8 +4,8 @@
  * All terms must match. Commas separate alternatives, `!=` negates a term, `*` is a wildcard, and quotes protect
  * spaces. A bare word means `text=WORD`, a case-insensitive search in the op's JSON.
  */
-import { nearest } from '../../plan/nearest.ts';
-import { parseDuration } from '../../plan/units.ts';
+import { nearest } from '../../fields/nearest.ts';
+import { parseDuration } from '../../fields/units.ts';
 
 /** The fields that a filter can test. */
 export const FIELDS = ['process', 'key', 'f', 'type', 'node', 'error', 'text', 'time', 'fault'] as const;

@@ -1,6 +1,6 @@
 /** Matches the rows of a history against a filter. */
 import type { Op, ProcessId } from '../../../history/op.ts';
-import { nearest } from '../../plan/nearest.ts';
+import { nearest } from '../../fields/nearest.ts';
 import type { Field, Filter, FilterProblem, Term } from './filter.ts';
 import type { Row } from './rows.ts';
 import { windowsAt, type Window } from './windows.ts';

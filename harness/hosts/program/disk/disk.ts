@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { errorText } from '../../../../nemesis/holds.ts';
 import type { DataLoss, DiskCounters, DiskTrouble, Losses } from '../../../../nemesis/host.ts';
 import { builtModule } from '../../../built.ts';
-import { findExecutable } from '../../../programs/executables.ts';
+import { findExecutable } from '../../executables.ts';
 import { Helper } from '../helper.ts';
 import type { DiskQuestions } from './control.ts';
 import type { Flipped } from './flip.ts';

@@ -1,0 +1,56 @@
+/** Restarts the command with a larger V8 heap if a history is too large for Node's default limit. */
+import { statSync } from 'node:fs';
+import { totalmem } from 'node:os';
+import { getHeapStatistics } from 'node:v8';
+import { clientReports } from '../../../history/client-reports.ts';
+import { historyIn } from '../../../history/find.ts';
+import { EXIT } from '../exit-codes.ts';
+
+/** Worst-case heap bytes per byte of history, reached when there are few operations per key. */
+const PER_BYTE = 5;
+/** The typical compression ratio of a history. */
+const PACKED = 8;
+/** The fraction of the machine's memory to use at most. */
+const SHARE = 0.75;
+
+/**
+ * Returns the heap size in MB for a history of `bytes`, or undefined if the current limit suffices or cannot be raised.
+ */
+export function heapFor(bytes: number, limit: number, memory: number): number | undefined {
+  const most = SHARE * memory;
+  return PER_BYTE * bytes > limit && most > 1.1 * limit ? Math.round(most / 2 ** 20) : undefined;
+}
+
+/**
+ * Reruns the command with a larger heap if `files` need one. Returns its exit code, or undefined if no restart was
+ * needed.
+ */
+export async function inLargerHeap(files: readonly string[]): Promise<number | undefined> {
+  // Respect a heap limit that the user has set.
+  const isSaid = [...process.execArgv, process.env['NODE_OPTIONS'] ?? ''].some((text) =>
+    /max[-_]old[-_]space[-_]size/.test(text),
+  );
+  if (isSaid) return undefined;
+  const bytes = files.reduce((most, file) => Math.max(most, sizeOf(file)), 0);
+  // The container's memory limit. Without a limit, Node returns 0 or a value above the physical memory.
+  const allowed = process.constrainedMemory() || Infinity;
+  const heap = heapFor(bytes, getHeapStatistics().heap_size_limit, Math.min(totalmem(), allowed));
+  if (heap === undefined) return undefined;
+  const { execa } = await import('execa');
+  const { exitCode } = await execa(
+    process.execPath,
+    [`--max-old-space-size=${heap}`, ...process.execArgv, ...process.argv.slice(1)],
+    { stdio: 'inherit', reject: false },
+  );
+  return exitCode ?? EXIT.interrupted;
+}
+
+function sizeOf(path: string): number {
+  const found = statSync(path, { throwIfNoEntry: false });
+  if (found?.isDirectory()) {
+    const history = historyIn(path);
+    if (history === path) return clientReports(path).reduce((sum, part) => sum + sizeOf(part), 0);
+    return history === undefined ? 0 : sizeOf(history);
+  }
+  return (found?.size ?? 0) * (/\.(?:gz|zst)$/.test(path) ? PACKED : 1);
+}

@@ -1,0 +1,144 @@
+/** The question that a shell asks, and what bash makes of the answer. */
+import { execa } from 'execa';
+import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { delimiter, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { faultlineIn } from '../testing/in-process.ts';
+
+const program = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
+
+let folder: string;
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'faultline-complete-'));
+  const files = [
+    'plan.yaml',
+    'plans/a.yaml',
+    'plans/deep/b.yml',
+    'plans/notes.md',
+    'old.jsonl',
+    'node_modules/no.yaml',
+  ];
+  const runs = [
+    'results/a/2026-01-01T000000Z-1/history.jsonl',
+    'results/b/2026-01-02T000000Z-1/history.jsonl',
+    'results/b/empty/x',
+  ];
+  const odd = ['plans/\u001b[31m.yaml', 'plans/$(touch pwned).yaml', 'plans/a;b.yaml'];
+  for (const file of [...files, ...runs, ...odd]) {
+    mkdirSync(join(folder, file, '..'), { recursive: true });
+    writeFileSync(join(folder, file), '');
+  }
+});
+afterEach(() => rmSync(folder, { recursive: true }));
+
+/** The words that may come next, without what is said of them. */
+async function next(...words: string[]): Promise<readonly string[]> {
+  const { stdout } = await faultlineIn(folder, 'complete', '--', ...words);
+  const lines = stdout.split('\n');
+  expect(lines.at(-1)).toMatch(/^:[04]$/); // whether any file's name may come
+  return lines.slice(0, -1).map((line) => line.split('\t')[0]!);
+}
+
+describe('what may come next', () => {
+  test('commands and options', async () => {
+    expect(await next('')).toEqual(expect.arrayContaining(['run', 'check', 'explore', 'init', 'list']));
+    expect(await next('re')).toEqual(['replay', 'report', 'repeat']);
+    expect(await next('run', 'plan.yaml', '--re')).toEqual(['--repeat', '--reporter']);
+    expect(await next('run', '--jo')).toEqual(['--jobs']);
+  });
+
+  test('plan files, those in folders too; nothing that is installed, nothing that is no plan', async () => {
+    expect(await next('run', '')).toEqual(['plan.yaml', 'plans/a.yaml', 'plans/deep/b.yml']);
+    expect(await next('validate', 'plan.yaml', 'plans/d')).toEqual(['plans/deep/b.yml']);
+  });
+
+  test('runs, the newest first; histories to check', async () => {
+    const runs = ['results/b/2026-01-02T000000Z-1', 'results/a/2026-01-01T000000Z-1'];
+    expect(await next('replay', '')).toEqual(runs);
+    expect(await next('check', '')).toEqual([...runs, 'old.jsonl']);
+  });
+
+  test('names that options and plans take', async () => {
+    expect(await next('check', 'old.jsonl', '--model', 'kv')).toEqual(['kv']);
+    expect(await next('run', 'plan.yaml', '--host', '')).toEqual([
+      'process',
+      'sim',
+      'netns',
+      'proxies',
+      'stdio',
+    ]);
+    expect(await next('run', 'plan.yaml', '--set', 'system.bugs')).toContain('system.bugs=[stale-read]');
+    expect(await next('run', 'plan.yaml', '--set', 'nemesis')).toContain('nemesis.0.fault=partition');
+    expect(await next('list', 'mo')).toEqual(['models']);
+    expect(await next('complete', '')).toEqual(['bash', 'zsh', 'fish', 'powershell']);
+  });
+
+  test('the value after --option=, and files where an option takes one', async () => {
+    expect(await next('run', 'plan.yaml', '--host=s')).toEqual(['sim', 'stdio']);
+    expect(await next('check', '--out')).toEqual([]);
+    const { stdout } = await execa(process.execPath, [program, 'complete', '--', 'run', '--out', '']);
+    expect(stdout).toBe(':0');
+  });
+
+  test('options after a redirection; a name of ours where there is no such file', async () => {
+    expect(await next('list', 'bugs', '>', 'notes.md', '--js')).toEqual(['--json']);
+    expect(await next('run', 'raft-kv-c')).toEqual(['raft-kv-clock', 'raft-kv-crash']);
+  });
+
+  test('nothing where nothing is known', async () => {
+    expect(await next('init', '')).toEqual([]);
+    expect(await next('nonsense', '')).toEqual([]);
+  });
+});
+
+/** What bash puts on the line at a Tab after each of `typed`, in one shell; with the last word that it replaces. */
+async function tabs(typed: readonly string[]): Promise<readonly string[]> {
+  mkdirSync(join(folder, 'bin'));
+  const shim = join(folder, 'bin', 'faultline');
+  writeFileSync(shim, `#!/bin/sh\nexec "${process.execPath}" "${program}" "$@"\n`);
+  chmodSync(shim, 0o755);
+  const ask = `
+source <(faultline complete bash)
+compopt() { :; }
+spec=$(complete -p faultline); spec=\${spec#*-F }
+for line in "$@"; do
+    COMP_LINE=$line; COMP_POINT=\${#COMP_LINE}
+    \${spec%% *} faultline
+    printf '%s\\n' "\${COMPREPLY[*]}"
+done`;
+  const bash = await execa('bash', ['--norc', '-c', ask, 'bash', ...typed], {
+    cwd: folder,
+    env: { PATH: `${join(folder, 'bin')}${delimiter}${process.env['PATH']}` },
+    reject: false,
+  });
+  expect(bash.stderr).toBe('');
+  return bash.stdout.split('\n');
+}
+
+test('bash completes with the script, and runs and writes nothing of what is typed', async () => {
+  writeFileSync(join(folder, 'notes.md'), 'mine');
+  const answers = await tabs([
+    'faultline run plans/',
+    'faultline run plan.yaml --host=s',
+    'faultline list bugs > notes.md --js',
+    'faultline run $(touch pwned) `touch pwned` ; touch pwned ; --pl',
+    'faultline run plan.yaml --set system.bugs=[stale-read',
+  ]);
+  // After = and : bash replaces only the rest of the word.
+  expect(answers).toEqual([
+    'plans/a.yaml plans/deep/b.yml',
+    'sim stdio',
+    '--json',
+    '--plain',
+    '[stale-read]',
+  ]);
+  expect(existsSync(join(folder, 'pwned'))).toBe(false);
+  expect(readFileSync(join(folder, 'notes.md'), 'utf8')).toBe('mine');
+});
+
+test.each(['bash', 'zsh', 'fish', 'powershell'])('a script for %s', async (shell) => {
+  const { stdout } = await execa(process.execPath, [program, 'complete', shell]);
+  expect(stdout).toMatch(/faultline complete -- /);
+});

@@ -1,0 +1,228 @@
+/**
+ * Computes shell completions, in the line format that the scripts in `templates/completion` read. Suggestions come from
+ * the command definitions, plan files, run folders and the catalogue.
+ */
+import type { Argument, Command, Option } from 'commander';
+import { isRunHistory } from '../../../history/long.ts';
+import { readdirSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { HOSTS } from '../../plan/host-names.ts';
+import { planNames } from '../../plan/plan-names.ts';
+
+/** Search limits that keep completion fast in large directories. */
+const MAX_DEPTH = 4;
+const MAX_FILES = 500;
+const MAX_RUNS = 50;
+
+/** Only names made of these characters are suggested, because a shell might interpret others. */
+const SAFE = /^[\p{L}\p{N}._@%+,=:-]+$/u;
+
+/** The last output line tells the script whether to fall back to the shell's own file name completion. */
+const FILES = [':0'];
+const NO_FILES = [':4'];
+
+/** One output line: a completion and its description, or only the final directive. */
+type Line = readonly string[];
+
+interface Suggestion {
+  readonly value: string;
+  readonly about: string;
+}
+type Suggest = () => readonly Suggestion[] | Promise<readonly Suggestion[]>;
+
+/** Returns the completions for the last of `words`. For `--option=…`, completes the value. */
+export async function answer(
+  commands: (name: string | undefined) => Promise<readonly Command[]>,
+  words: readonly string[],
+): Promise<readonly Line[]> {
+  const [name = '', ...after] = withoutRedirections(words);
+  if (after.length === 0) return lines((await commands(undefined)).map(toSuggestion), name);
+  const [command] = await commands(name);
+  if (command === undefined) return [NO_FILES];
+  const options = command.createHelp().visibleOptions(command);
+  const optionOf = (word: string | undefined): Option | undefined =>
+    options.find(({ long, short }) => word !== undefined && (word === long || word === short));
+  const takesValue = (option: Option | undefined): option is Option =>
+    option !== undefined && (option.required || option.optional);
+
+  // PowerShell drops empty arguments, so its script passes a space instead.
+  const typed = after.at(-1)!.trim();
+  const [, flag, value] = /^(--[a-z-]+)=(.*)$/s.exec(typed) ?? [];
+  const option = optionOf(flag ?? after.at(-2));
+  if (takesValue(option)) {
+    if (/<(dir|file)>/.test(option.flags)) return [FILES];
+    return lines(await forOption(option)(), value ?? typed);
+  }
+  if (typed.startsWith('-')) {
+    return lines(
+      options.flatMap(({ long, description }) => (long ? [{ value: long, about: description }] : [])),
+      typed,
+    );
+  }
+  const given = after
+    .slice(0, -1)
+    .filter((word, i) => !word.startsWith('-') && !takesValue(optionOf(after[i - 1])));
+  const argument = command.registeredArguments[given.length] ?? command.registeredArguments.at(-1);
+  if (argument === undefined || (given.length > 0 && !argument.variadic)) return [NO_FILES];
+  return lines(await forArgument(command.name(), argument, typed)(), typed);
+}
+
+/** Removes shell redirections such as `> notes.md`, which are not arguments. */
+function withoutRedirections(words: readonly string[]): readonly string[] {
+  const isOperator = (word: string | undefined): boolean => /^\d*[<>]+[&|]?$/.test(word ?? '');
+  return words.filter((word, i) => !/^\d*[<>]/.test(word) && !isOperator(words[i - 1]));
+}
+
+function lines(all: readonly Suggestion[], typed: string): readonly Line[] {
+  const fitting = all.filter(({ value }) => value.startsWith(typed));
+  return [...fitting.map(({ value, about }) => [value, about.split('\n')[0]!]), NO_FILES];
+}
+
+function toSuggestion(command: Command): Suggestion {
+  return { value: command.name(), about: command.description() };
+}
+
+const words =
+  (values: readonly string[]): Suggest =>
+  () =>
+    values.map((value) => ({ value, about: '' }));
+
+function forArgument(command: string, { argChoices, variadic }: Argument, typed: string): Suggest {
+  if (argChoices) return words(argChoices);
+  switch (command) {
+    case 'complete':
+      return words(['bash', 'zsh', 'fish', 'powershell']);
+    case 'run':
+    case 'validate':
+    case 'explore':
+    case 'repeat':
+      return () => planFiles(typed);
+    case 'replay':
+    case 'report':
+    case 'inspect':
+      return runFolders;
+    case 'shrink':
+      return () => [...runFolders(), ...planFiles(typed)];
+    case 'check':
+      return () => (variadic ? [...runFolders(), ...historyFiles(typed)] : runFolders());
+    default:
+      return words([]);
+  }
+}
+
+function forOption({ long, argChoices = [] }: Option): Suggest {
+  if (argChoices.length > 0) return words(argChoices);
+  switch (long) {
+    case '--model':
+    case '--workload':
+    case '--checker':
+    case '--level':
+      return () => optionChoices(long);
+    case '--host':
+      return words(HOSTS);
+    case '--set':
+      return settings;
+    case '--reporter':
+      return words(['junit=results/junit.xml', 'github']);
+    case '--key':
+      return words(['none', 'value']);
+    case '--system':
+      return words(['./system']);
+    default:
+      return words([]);
+  }
+}
+
+async function optionChoices(option: string): Promise<readonly Suggestion[]> {
+  const { meaningNames } = await import('../options/meaning-names.ts');
+  const { models, workloads, checkers, levels } = meaningNames;
+  const known: { readonly [option: string]: readonly string[] } = {
+    '--model': models,
+    '--workload': workloads,
+    '--checker': checkers,
+    '--level': levels,
+  };
+  return known[option]!.map((value) => ({ value, about: '' }));
+}
+
+async function settings(): Promise<readonly Suggestion[]> {
+  const [{ loadCatalogue }, { faults }] = await Promise.all([
+    import('../../plan/index.ts'),
+    import('../../../nemesis/index.ts'),
+  ]);
+  const { systems, workloads } = await loadCatalogue();
+  return [
+    ...Object.keys(systems).map((name) => ({ value: `system.name=${name}`, about: 'the system' })),
+    ...Object.entries(systems).flatMap(([name, { bugs }]) =>
+      Object.entries(bugs).map(([bug, about]) => ({
+        value: `system.bugs=[${bug}]`,
+        about: `${name}: ${about}`,
+      })),
+    ),
+    ...Object.keys(workloads).map((name) => ({ value: `workload.name=${name}`, about: 'the workload' })),
+    ...faults.map(({ name, about }) => ({ value: `nemesis.0.fault=${name}`, about })),
+    ...[
+      'workload.rate=',
+      'workload.clients=',
+      'workload.keys=',
+      'require.okOps=',
+      'expect=invalid',
+      'onViolation=continue',
+    ].map((value) => ({ value, about: '' })),
+  ];
+}
+
+/** Suggests YAML files under the directory being typed, or built-in plan names if no file matches. */
+function planFiles(typed: string): readonly Suggestion[] {
+  const files = filesBelow(folderOf(typed), /\.ya?ml$/i);
+  if (files.some(({ value }) => value.startsWith(typed))) return files;
+  return planNames().map(({ name, about }) => ({ value: name, about }));
+}
+
+function historyFiles(typed: string): readonly Suggestion[] {
+  return filesBelow(folderOf(typed), /\.(jsonl|edn|log|txt)(\.gz)?$/i);
+}
+
+function folderOf(typed: string): string {
+  return typed.endsWith('/') ? typed : typed.includes('/') ? `${dirname(typed)}/` : '';
+}
+
+/**
+ * Lists matching files recursively, skipping `node_modules`, `results` and hidden directories. `prefix` is empty or
+ * ends with `/`.
+ */
+function filesBelow(prefix: string, names: RegExp, depth = 0): readonly Suggestion[] {
+  const found: Suggestion[] = [];
+  for (const entry of entriesOf(prefix === '' ? '.' : prefix)) {
+    if (found.length >= MAX_FILES) break;
+    const path = `${prefix}${entry.name}`;
+    if (entry.isFile() && names.test(entry.name)) found.push({ value: path, about: '' });
+    const isOurs = entry.isDirectory() && !/^(\.|node_modules$|results$)/.test(entry.name);
+    if (isOurs && depth < MAX_DEPTH) found.push(...filesBelow(`${path}/`, names, depth + 1));
+  }
+  return found.slice(0, MAX_FILES);
+}
+
+/** Suggests the run folders in `results`, newest first. */
+function runFolders(): readonly Suggestion[] {
+  const isRun = (path: string): boolean => entriesOf(path).some(({ name }) => isRunHistory(name));
+  const runs = entriesOf('results')
+    .filter((plan) => plan.isDirectory())
+    .flatMap(({ name }) => entriesOf(join('results', name)).map((run) => ({ plan: name, run: run.name })))
+    .sort((a, b) => (a.run < b.run ? 1 : a.run > b.run ? -1 : 0))
+    .slice(0, MAX_RUNS)
+    .map(({ plan, run }) => `results/${plan}/${run}`)
+    .filter(isRun);
+  const latest = isRun('results/latest') ? [{ value: 'results/latest', about: 'the newest run' }] : [];
+  return [...latest, ...runs.map((value) => ({ value, about: '' }))];
+}
+
+function entriesOf(folder: string) {
+  try {
+    return readdirSync(folder, { withFileTypes: true })
+      .filter(({ name }) => SAFE.test(name))
+      .sort((a, b) => (a.name < b.name ? -1 : 1));
+  } catch {
+    return []; // an unreadable directory has no completions
+  }
+}

@@ -1,0 +1,66 @@
+/** Implements `faultline doctor`: reports which features work on this machine. */
+import chalk from 'chalk';
+import { looked, type Finding, type Section } from '../../doctor/finding.ts';
+import { hosts } from '../../doctor/hosts.ts';
+import { machine } from '../../doctor/machine.ts';
+import { network } from '../../doctor/network.ts';
+import { results } from '../../doctor/results.ts';
+import { terminal } from '../../doctor/terminal.ts';
+import { version } from '../../runner/environment.ts';
+import { EXIT, type ExitCode } from '../exit-codes.ts';
+import { stdout } from '../output.ts';
+
+const MARKS: { readonly [state in Finding['state']]: string } = {
+  ok: chalk.green('✓'),
+  poor: chalk.yellow('!'),
+  missing: chalk.red('✗'),
+  note: chalk.dim('·'),
+};
+
+export async function doctor({
+  out,
+  json,
+}: {
+  readonly out: string;
+  readonly json?: boolean;
+}): Promise<ExitCode> {
+  const looks = [
+    ['machine', machine, false],
+    ['network', network, true],
+    ['disk', () => results(out), true],
+    ['terminal', terminal, false],
+    ['hosts', hosts, true],
+  ] as const;
+  const sections: Section[] = [];
+  if (!json) stdout.line(`faultline ${version()} on ${process.platform} ${process.arch}`);
+  for (const [title, look, needed] of looks) {
+    const section = { title, findings: await looked(title, look, needed) };
+    sections.push(section);
+    if (!json) stdout.lines(linesOf(section));
+  }
+  const findings = sections.flatMap((section) => section.findings);
+  const broken = findings.filter(({ needed, state }) => needed === true && state === 'missing');
+  const works = broken.length === 0;
+  if (json) stdout.json({ works, sections });
+  else {
+    const poor = findings.filter(({ state }) => state === 'poor').length;
+    const better = poor === 0 ? '' : `, ${poor === 1 ? 'one thing' : `${poor} things`} could be better`;
+    const said = works
+      ? chalk.green(`process and sim work here${better}`)
+      : chalk.red('not everything works here');
+    stdout.lines(['', `${said}${works ? '' : `: ${broken.map(({ name }) => name).join(', ')}`}`]);
+  }
+  return works ? EXIT.met : EXIT.harness;
+}
+
+function linesOf({ title, findings }: Section): readonly string[] {
+  const width = Math.max(...findings.map(({ name }) => name.length));
+  return [
+    '',
+    chalk.bold(title),
+    ...findings.flatMap(({ name, state, found, hint }) => [
+      `  ${MARKS[state]} ${name.padEnd(width)}  ${found}`,
+      ...(hint === undefined ? [] : [chalk.dim(`    ${' '.repeat(width)}  → ${hint}`)]),
+    ]),
+  ];
+}

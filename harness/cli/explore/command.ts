@@ -1,0 +1,107 @@
+/** `faultline explore PLAN`: simulates many random variations of a plan. */
+import { Command, InvalidArgumentError, Option } from 'commander';
+import { availableParallelism } from 'node:os';
+import { AHEAD } from '../../explore/ahead.ts';
+import { formatDuration, parseDuration } from '../../fields/units.ts';
+import { addOptionsOfAnyHost } from '../options/overrides.ts';
+import { addShardOption } from '../options/shard-option.ts';
+import { PLAN } from '../options/plan-argument.ts';
+import { queueOption } from '../worker/command.ts';
+import type { ExploreCliOptions } from './explore.ts';
+import { verboseOption } from '../options/verbose-option.ts';
+
+const DEFAULT_SEEDS = 1000;
+const LIMIT_MS = 60_000;
+
+export function exploreCommand(): Command {
+  const command = new Command('explore')
+    .description('simulate random variations of a plan until one fails')
+    .argument('[plan]', `${PLAN}`)
+    .option(
+      '--seeds <count>',
+      `maximum number of seeds; defaults to ${DEFAULT_SEEDS} unless --for is given`,
+      toCount,
+    )
+    .option(
+      '--for <duration>',
+      'stop starting new seeds after this much wall-clock time, such as 10m',
+      toDuration,
+    )
+    .option('--jobs <count>', 'number of worker threads', toJobs, Math.min(AHEAD, availableParallelism()))
+    .option('--keep-going', 'collect all failing seeds instead of stopping at the first')
+    .option(
+      '--no-steer',
+      'generate each variation from its seed alone, without mutating seeds that reached rare marks',
+    )
+    .option('--no-shrink', 'do not shrink failures to a minimal case')
+    .option(
+      '--reach',
+      'afterwards, spend a few seconds searching for variations that reach the marks no seed reached',
+    )
+    .option(
+      '--trend <file>',
+      'append a coverage record to this file and print the changes since the previous record',
+    )
+    .addOption(
+      new Option('--limit <duration>', 'wall-clock time limit per seed')
+        .argParser(toDuration)
+        .default(LIMIT_MS, formatDuration(LIMIT_MS)),
+    )
+    .addOption(queueOption())
+    .option('--resume', "resume this plan's unfinished campaign on --queue")
+    .option(
+      '--host <name>',
+      'sim, or with --queue also process, which runs each seed on real processes, one at a time per worker',
+    )
+    .option('--out <dir>', 'directory for failing plans and run folders', 'results')
+    .addOption(verboseOption('throughput, coverage tables, the original failing run and the shrinking steps'))
+    .option('--json', 'print the report as JSON; other output goes to stderr');
+  return addOptionsOfAnyHost(
+    addShardOption(command),
+    "first seed, incremented for each variation; defaults to the plan's seed, or a random one",
+  )
+    .addHelpText(
+      'after',
+      `
+Each seed picks a cluster size, clients, rate, keys, operation mix, system options, network, disks and
+faults within the limits of the plan's "explore" section. Once there is coverage data, half of the seeds
+are mutations of earlier seeds that reached rare marks (named code paths; see "faultline list marks").
+
+Examples:
+  faultline explore plans/explore/raft-kv.yaml --for 10m
+  faultline explore plans/raft-kv.yaml --seeds 10000 --seed 1 --keep-going
+  faultline explore plans/raft-kv.yaml --set system.bugs=[no-dedup] --set expect=invalid
+  faultline explore plans/raft-kv.yaml --seeds 10000 --seed 1 --shard 3/8
+  faultline explore plans/raft-kv.yaml --for 8h --queue redis://HOST:6379   # run by "faultline worker"
+  faultline explore plans/explore/raft-kv.yaml --seeds 5000 --reach --trend coverage.jsonl
+  faultline explore plans/raft-kv.yaml --no-steer --seeds 1 --seed 4711     # rerun one seed
+
+Exit codes: 0 no violation (or one was found with "expect: invalid"), 1 a violation (or an expected one
+was not found), 2 all seeds were unknown or one timed out, 130 interrupted, 254 invalid arguments or plan,
+255 internal error.`,
+    )
+    .action(async (asked: string | undefined, options: ExploreCliOptions & { shrink: boolean }) => {
+      const [{ exploreFile }, { shrinkFound }] = await Promise.all([
+        import('./explore.ts'),
+        import('../shrink/shrink.ts'),
+      ]);
+      process.exitCode = await exploreFile(asked, options, options.shrink ? shrinkFound : undefined);
+    });
+}
+
+function toCount(text: string): number {
+  if (!/^[1-9]\d{0,8}$/.test(text)) throw new InvalidArgumentError('expected a positive integer');
+  return Number(text);
+}
+
+function toJobs(text: string): number {
+  const jobs = toCount(text);
+  if (jobs > AHEAD) throw new InvalidArgumentError(`expected at most ${AHEAD}`);
+  return jobs;
+}
+
+function toDuration(text: string): number {
+  const parsed = parseDuration(text, { positive: true });
+  if ('problem' in parsed) throw new InvalidArgumentError(parsed.problem);
+  return parsed.value;
+}

@@ -1,0 +1,60 @@
+/**
+ * The interface for executing the seeds of an exploration, and its implementation with local threads.
+ * `queue-executor.ts` implements it with remote workers.
+ */
+import type { SeedRunner } from '../../explore/explore.ts';
+import { seedThreads, THREAD_MEMORY } from '../../explore/threads.ts';
+import type { Plan } from '../../plan/index.ts';
+import { runPlan, type RunOutcome } from '../../runner/run.ts';
+import type { RunOptions } from '../../runner/running.ts';
+import type { VerboseOptions } from '../options/verbose-option.ts';
+
+/** Shrinks a recorded failing run and prints the result. Resolves to false if nothing was printed. */
+export type ShrinkRun = (
+  folder: string,
+  options: VerboseOptions & {
+    readonly out: string;
+    readonly signal: AbortSignal;
+    readonly write: (line: string) => void;
+  },
+) => Promise<boolean>;
+
+export interface Executor {
+  readonly runner: SeedRunner;
+  /** Runs extra plans that are not part of the campaign, such as those of `--reach`. */
+  readonly trial: SeedRunner;
+  /** The number of seeds to keep in flight. */
+  readonly jobs: number;
+  /** Returns the number of threads that were used, for the report. */
+  readonly threads: () => number;
+  /**
+   * Prints the explanation of a new kind of failure immediately. Present only if that does not slow down other seeds.
+   */
+  readonly explain?: (plan: Plan) => void;
+  /** Reruns a plan and saves it as a run folder. */
+  readonly record: (plan: Plan, options: RunOptions) => Promise<RunOutcome>;
+  readonly shrink: ShrinkRun | undefined;
+  /** Describes the connected workers, for the progress line. */
+  readonly workerStatus: () => string | undefined;
+  /** Aborts the seeds that are still waiting for a worker. Called when the time limit is reached. */
+  readonly withdraw?: () => void;
+  /** Aborted, with the error as its reason, if the executor fails. */
+  readonly broken: AbortSignal;
+  /** `isOver` is true if the campaign finished and will not be resumed. */
+  close(isOver: boolean): Promise<void>;
+}
+
+export function localExecutor(jobs: number, limit: number, shrink: ShrinkRun | undefined): Executor {
+  const threads = seedThreads({ threads: jobs, limit, memory: THREAD_MEMORY });
+  return {
+    runner: threads,
+    trial: threads,
+    jobs,
+    record: runPlan,
+    shrink,
+    threads: () => jobs,
+    workerStatus: () => undefined,
+    broken: new AbortController().signal,
+    close: () => threads.close(),
+  };
+}

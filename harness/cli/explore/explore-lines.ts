@@ -1,0 +1,143 @@
+/** Formats the report of an exploration for the terminal. */
+import chalk from 'chalk';
+import type { FailureGroup } from '../../explore/failures.ts';
+import type { ExplorationReport } from '../../explore/report.ts';
+import { neverMetLines, reachLines } from './never-met.ts';
+import { printableLine } from '../../words/printable.ts';
+import { shellWord } from '../../words/shell-words.ts';
+import { count, elided, milliseconds, plural } from '../../words/text.ts';
+import type { VerboseOptions } from '../options/verbose-option.ts';
+
+/** Limits on what is printed. `report.json` has the full lists. */
+const MAX_SEEDS = 10;
+const MAX_GROUPS = 20;
+const MAX_REASONS = 5;
+/** Long enough to keep the advice at the end of a reason. */
+const REASON_LENGTH = 400;
+
+/** `verbose` adds throughput, the coverage tables and more seeds for each kind of failure. */
+export function explorationLines(
+  report: ExplorationReport,
+  folder: string | undefined,
+  { verbose = false }: VerboseOptions,
+): readonly string[] {
+  const { failures, tally } = report;
+  if (tally.seeds === 0) return [headline(report), chalk.yellow('no seed ran, so nothing was tested')];
+  const hasMarks = report.marks.length > 0 && report.host === 'sim';
+  const groups = failures.slice(0, MAX_GROUPS);
+  return [
+    headline(report),
+    ...(verbose ? [speed(report)] : []),
+    ...unknownLines(report),
+    ...(verbose && hasMarks ? ['', ...markLines(report)] : []),
+    ...(verbose ? neverMetLines(report) : []),
+    ...(!verbose && hasMarks && failures.length === 0 ? [coverageLine(report)] : []),
+    ...(report.reach === undefined ? [] : ['', ...reachLines(report.reach)]),
+    ...groups.flatMap((group) => (verbose ? ['', ...groupLines(group, MAX_SEEDS)] : groupLines(group, 1))),
+    ...(failures.length > MAX_GROUPS
+      ? [
+          '',
+          chalk.dim(`… and ${plural(failures.length - MAX_GROUPS, 'more kind')} of failure, in report.json`),
+        ]
+      : []),
+    ...(verbose && failures.length > 0 ? ['', ...howToRepeat(report)] : []),
+    ...(folder === undefined ? [] : [chalk.dim(`full report:   ${printableLine(folder)}`)]),
+  ];
+}
+
+function coverageLine({ marks }: ExplorationReport): string {
+  const reached = marks.filter(({ seeds }) => seeds > 0).length;
+  return chalk.dim(`${reached} of ${plural(marks.length, 'mark')} reached; --verbose prints the coverage`);
+}
+
+function headline({ tally, expect, interrupted }: ExplorationReport): string {
+  const { seeds, valid, invalid, unknown, crashed, hung } = tally;
+  const found = invalid > 0 ? (expect === 'invalid' ? chalk.green : chalk.red) : (text: string) => text;
+  const parts = [
+    chalk.bold(plural(seeds, 'seed')),
+    found(plural(invalid, 'violation')),
+    `${count(valid)} valid`,
+    ...(unknown > 0 ? [chalk.yellow(`${count(unknown)} unknown`)] : []),
+    ...(crashed > 0 ? [chalk.red(`${count(crashed)} crashed`)] : []),
+    ...(hung > 0 ? [chalk.red(`${count(hung)} hung`)] : []),
+    ...(interrupted ? [chalk.yellow('interrupted')] : []),
+  ];
+  return parts.join(', ');
+}
+
+function speed({
+  tally,
+  elapsed,
+  seedsPerSecond,
+  virtualPerWall,
+  jobs,
+  peakMemory,
+}: ExplorationReport): string {
+  return chalk.dim(
+    `simulated ${milliseconds(tally.virtual)} and ${plural(tally.ops, 'operation')} in ${milliseconds(elapsed)} on ${plural(jobs, 'thread')}: ${seedsPerSecond.toFixed(1)} seeds/s, ${count(Math.round(virtualPerWall))}× real time, ${(peakMemory / 2 ** 20).toFixed(0)} MiB`,
+  );
+}
+
+function unknownLines({ unknowns }: ExplorationReport): readonly string[] {
+  const shown = unknowns.slice(0, MAX_REASONS);
+  const rest = unknowns.slice(MAX_REASONS).reduce((sum, group) => sum + group.count, 0);
+  return [
+    ...shown.map(({ count: seeds, summary, failures }) =>
+      chalk.yellow(
+        `? ${plural(seeds, 'seed')} unknown: ${printableLine(elided(summary, REASON_LENGTH))} (e.g. seed ${failures[0]?.seed})`,
+      ),
+    ),
+    ...(rest > 0
+      ? [chalk.yellow(`? ${plural(rest, 'seed')} unknown for other reasons, in report.json`)]
+      : []),
+  ];
+}
+
+function markLines({ marks, tally }: ExplorationReport): readonly string[] {
+  const never = marks.filter(({ seeds }) => seeds === 0);
+  const reached = marks.filter(({ seeds }) => seeds > 0);
+  const width = Math.max(...marks.map(({ mark }) => printableLine(mark).length), 5);
+  const rows = reached.map(({ mark, seeds, hits, about }) =>
+    `  ${printableLine(mark).padEnd(width)}  ${count(seeds).padStart(9)}  ${count(hits).padStart(12)}  ${chalk.dim(elided(printableLine(about ?? 'not declared')))}`.trimEnd(),
+  );
+  return [
+    chalk.dim(
+      `  ${'mark'.padEnd(width)}  ${'seeds'.padStart(9)}  ${'times'.padStart(12)}  of ${plural(tally.seeds, 'seed')}`,
+    ),
+    ...rows,
+    ...never.map(
+      ({ mark, about }) =>
+        `  ${chalk.yellow(printableLine(mark).padEnd(width))}  ${chalk.yellow('never'.padStart(9))}  ${' '.repeat(12)}  ${chalk.dim(printableLine(about ?? ''))}`,
+    ),
+  ];
+}
+
+function groupLines(
+  { checker, summary, count: seeds, failures }: FailureGroup,
+  maxSeeds: number,
+): readonly string[] {
+  const shown = failures.slice(0, maxSeeds);
+  const more = seeds - shown.length;
+  return [
+    `${chalk.red('✗')} ${chalk.bold(printableLine(checker))}  ${printableLine(elided(summary))}  ${chalk.dim(`(${plural(seeds, 'seed')})`)}`,
+    ...shown.map(
+      ({ seed, plan }) =>
+        `    seed ${seed}${plan === undefined ? '' : `:  faultline run ${printableLine(shellWord(plan))}`}`,
+    ),
+    ...(more > 0 ? [chalk.dim(`    … and ${plural(more, 'more seed')}, in report.json`)] : []),
+  ];
+}
+
+function howToRepeat({ file, host, steered }: ExplorationReport): readonly string[] {
+  if (host === 'process')
+    return [chalk.dim('a saved plan repeats operations and faults, not the timing of real processes')];
+  const alone = `faultline explore ${printableLine(shellWord(file))} --no-steer --seeds 1 --seed SEED`;
+  return steered
+    ? [
+        chalk.dim(
+          'each saved plan reproduces its seed exactly. The seed number alone does so only with --no-steer,',
+        ),
+        chalk.dim('because half of the seeds are mutations of earlier seeds that reached rare marks.'),
+      ]
+    : [chalk.dim(`each saved plan reproduces its seed exactly, and so does ${alone}`)];
+}

@@ -1,0 +1,39 @@
+/** Lists the situations that an exploration never covered, with the options that would produce them. */
+import chalk from 'chalk';
+import type { ExplorationReport } from '../../explore/report.ts';
+import { printableLine } from '../../words/printable.ts';
+
+/** `report.json` has the full list. */
+const MAX_LISTED = 8;
+
+export function neverMetLines({ met, reach, marks, host }: ExplorationReport): readonly string[] {
+  const never = met.filter(({ seeds }) => seeds === 0);
+  const width = Math.max(0, ...never.slice(0, MAX_LISTED).map(({ name }) => printableLine(name).length));
+  const more = never.length - MAX_LISTED;
+  const rows = never
+    .slice(0, MAX_LISTED)
+    .map(
+      ({ name, reach: by }) => `  ${chalk.yellow(printableLine(name).padEnd(width))}  ${printableLine(by)}`,
+    );
+  const isMarkMissing = host === 'sim' && marks.some(({ seeds }) => seeds === 0);
+  return [
+    ...(never.length > 0
+      ? ['', chalk.dim('  never covered, and the options that would cover it'), ...rows]
+      : []),
+    ...(more > 0 ? [chalk.dim(`  … and ${more} more, in report.json`)] : []),
+    ...(reach === undefined && isMarkMissing
+      ? ['', chalk.dim('  --reach searches for options that reach the missing marks')]
+      : []),
+  ];
+}
+
+/** Formats the result of `--reach`. */
+export function reachLines(reach: NonNullable<ExplorationReport['reach']>): readonly string[] {
+  const width = Math.max(0, ...reach.map(({ mark }) => printableLine(mark).length));
+  return reach.map(({ mark, by, seeds, tried }) => {
+    const name = printableLine(mark).padEnd(width);
+    return by === undefined
+      ? `  ${chalk.yellow(name)}  ${chalk.dim('not reached by any single option or fault that was tried')}`
+      : `  ${name}  ${printableLine(by)}  ${chalk.dim(`(${seeds} of ${tried} seeds)`)}`;
+  });
+}

@@ -1,0 +1,51 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { planFrom, SMALL } from '../../explore/fixtures/plans.ts';
+import { Journal } from '../../explore/journal.ts';
+import type { Plan } from '../../plan/index.ts';
+import { headOf, howToJoin, campaignMismatch } from './queue-executor.ts';
+
+test.each(['redis://queue:6379', 'rediss://queue:6380/2'])(
+  'the command for a worker keeps the scheme and database of %s',
+  (url) => expect(howToJoin(url)).toBe(`faultline worker --queue ${url}`),
+);
+
+test.each(['redis://:secret@queue', 'redis://ci:secret@queue', 'redis://queue?password=secret'])(
+  'the password of %s is not shown',
+  (url) => {
+    expect(howToJoin(url)).toContain('FAULTLINE_QUEUE');
+    expect(howToJoin(url)).not.toContain('secret');
+  },
+);
+
+describe('a campaign is resumed', () => {
+  let folder: string;
+  let plan: Plan;
+  let journal: Journal;
+  const options = { host: 'sim', steer: true, shard: { index: 1, of: 2 } } as const;
+  beforeEach(() => {
+    folder = mkdtempSync(join(tmpdir(), 'faultline-resume-'));
+    writeFileSync(join(folder, 'index.js'), 'export const system = 1;');
+    const small = planFrom(SMALL);
+    plan = { ...small, system: { ...small.system, name: folder } };
+    journal = Journal.begin(folder, { id: 'x', ...headOf(plan, options) });
+  });
+  afterEach(() => rmSync(folder, { recursive: true }));
+
+  test('where nothing changed', () => expect(campaignMismatch(journal, plan, options)).toBeUndefined());
+
+  test('not after the system’s code changed: the known seeds say nothing about the new code', () => {
+    writeFileSync(join(folder, 'index.js'), 'export const system = 2;');
+    expect(campaignMismatch(journal, plan, options)).toMatch(
+      /^the code of your system is \w+, and \w+ when it began$/,
+    );
+  });
+
+  test('not as another shard, whose steering draws other plans for the same seeds', () => {
+    expect(campaignMismatch(journal, plan, { ...options, shard: undefined })).toBe(
+      'the shard is none, and 1/2 when it began',
+    );
+  });
+});

@@ -1,0 +1,225 @@
+/** Executes the seeds of an exploration on remote workers through a Redis queue. */
+import { randomUUID } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { join, relative } from 'node:path';
+import { shardName, type Shard } from '../../explore/shard.ts';
+import { AHEAD } from '../../explore/ahead.ts';
+import type { ExplorationFolder } from '../../explore/exploration-folder.ts';
+import { Journal, type JournalHead } from '../../explore/journal.ts';
+import type { ExploredHost } from '../../explore/space.ts';
+import { isSystemPath, shownSystem } from '../../hosts/system.ts';
+import type { Plan } from '../../plan/index.ts';
+import { Asker } from '../../queue/asker.ts';
+import { digestOf, digestOfPlan, programVersion } from '../../queue/identity.ts';
+import {
+  explanationOf,
+  fetchedRun,
+  packedVerdict,
+  verdictIn,
+  type FetchedOptions,
+  type FetchedRun,
+} from '../../queue/fetched-run.ts';
+import { leftOut } from '../../queue/packed-folder.ts';
+import { openServer, QueueUnusable } from '../../queue/redis.ts';
+import type { PackedRun } from '../../queue/wire.ts';
+import type { ShrinkReport } from '../../shrink/report.ts';
+import { RunFolder } from '../../store/run-folder.ts';
+import type { RunVerdict } from '../../store/verdict.ts';
+import { shellWord } from '../../words/shell-words.ts';
+import { plural } from '../../words/text.ts';
+import type { Executor, ShrinkRun } from './executor.ts';
+import { shrinkLines } from '../shrink/shrink-report.ts';
+
+export interface QueueExecutorOptions {
+  readonly out: string;
+  readonly steer: boolean;
+  readonly shard?: Shard | undefined;
+  readonly limit: number;
+  readonly queue: string;
+  readonly host: ExploredHost;
+  readonly folder: ExplorationFolder;
+  /** The journal of the campaign being resumed, if any. */
+  readonly journal: Journal | undefined;
+  readonly write: (line: string) => void;
+  readonly isShrunk: boolean;
+  /** The user's request to stop. */
+  readonly signal: AbortSignal;
+}
+
+/** After this long without a response from Redis, the progress line says so; ms. */
+const SILENCE_MS = 5000;
+
+/** The options that decide what a seed runs. */
+type Deciding = Pick<QueueExecutorOptions, 'host' | 'steer' | 'shard'>;
+
+/** Builds the journal header, which identifies the campaign. */
+export function headOf(plan: Plan, { host, steer, shard }: Deciding): Omit<JournalHead, 'id'> {
+  const { seed, system } = plan;
+  return {
+    faultline: programVersion(),
+    plan: digestOfPlan({ ...plan, seed: 0 }),
+    module: isSystemPath(system.name) ? digestOf(system.name) : undefined,
+    seed,
+    shard: shard && shardName(shard),
+    steer,
+    host,
+  };
+}
+
+/** Describes how the journal's campaign differs from the current one, or returns undefined if they match. */
+export function campaignMismatch(journal: Journal, plan: Plan, options: Deciding): string | undefined {
+  const now = headOf(plan, options);
+  const was = journal.head;
+  const differs = (what: string, field: keyof typeof now): readonly string[] =>
+    now[field] === was[field]
+      ? []
+      : [`${what} ${String(now[field] ?? 'none')}, and ${String(was[field] ?? 'none')} when it began`];
+  const differences = [
+    ...differs('Faultline is', 'faultline'),
+    ...differs('the plan’s text is', 'plan'),
+    ...differs('the code of your system is', 'module'),
+    ...differs('the seed is', 'seed'),
+    ...differs('the shard is', 'shard'),
+    ...differs('steering is', 'steer'),
+    ...differs('the host is', 'host'),
+  ];
+  return differences.length === 0 ? undefined : differences.join('; ');
+}
+
+/** Connects to the queue and returns the executor. Rejects with `QueueUnusable`. */
+export async function queueExecutor(plan: Plan, options: QueueExecutorOptions): Promise<Executor> {
+  const { queue, host, limit, folder, out, write } = options;
+  if (isSystemPath(plan.workload.name))
+    throw new QueueUnusable(
+      `workers cannot run a custom workload module such as ${shownSystem(plan.workload.name)}; explore it without --queue`,
+    );
+  const { name } = plan.system;
+  const isOwn = isSystemPath(name);
+  if (isOwn && shownSystem(name).startsWith('/'))
+    throw new QueueUnusable(
+      `${name} is outside the working directory; run from the project root, so that workers can find it in their copy`,
+    );
+  const server = await openServer(queue, { signal: options.signal });
+  if (server.remark !== undefined) write(server.remark);
+  let journal: Journal;
+  try {
+    journal =
+      options.journal ??
+      Journal.begin(folder.make(), { id: randomUUID().slice(0, 8), ...headOf(plan, options) });
+  } catch (error) {
+    server.close();
+    throw error;
+  }
+  const save = (run: PackedRun, reproduce: FetchedOptions['reproduce']): FetchedRun => {
+    const saved = fetchedRun(run, { out, system: name, reproduce });
+    const lacking = leftOut(run.folder);
+    if (lacking !== undefined) write(`${relative(process.cwd(), saved.folder)}: ${lacking}`);
+    return saved;
+  };
+  const plans = new Map<string, Plan>();
+  const asker = new Asker({
+    server,
+    campaign: {
+      id: journal.head.id,
+      plan: plan.name,
+      seed: plan.seed,
+      faultline: journal.head.faultline,
+      host,
+      limit,
+      module: isOwn ? { path: shownSystem(name), digest: digestOf(name) } : undefined,
+    },
+    onRefusal: (worker, why) => write(`worker ${worker} can’t take part: ${why}`),
+    onRun: (failed, run) => {
+      const saved = shellWord(relative(process.cwd(), join(folder.make(), `${failed.seed}.yaml`)));
+      journal.keepRun(failed.seed, save(run, (path) => [replay(path), `faultline run ${saved}`]).folder);
+    },
+  });
+  /** Each failing run is fetched once and shared between `explain` and `record`. */
+  const fetching = new Map<number, Promise<PackedRun | undefined>>();
+  const fetched = (failing: Plan, signal: AbortSignal): Promise<PackedRun | undefined> => {
+    const run = fetching.get(failing.seed) ?? asker.folder('record', failing, signal);
+    fetching.set(failing.seed, run);
+    return run;
+  };
+  const tell = (seed: number, verdict: RunVerdict | undefined): void => {
+    for (const line of verdict === undefined ? [] : explanationOf(verdict)) write(`seed ${seed}: ${line}`);
+  };
+  const explain = (failing: Plan): void => {
+    const { seed } = failing;
+    const kept = journal.keptRun(seed);
+    if (kept !== undefined) return tell(seed, verdictIn(new RunFolder(kept)));
+    void fetched(failing, asker.broken).then(
+      (run) => tell(seed, run && packedVerdict(run)),
+      () => undefined, // `record` retries and reports the error
+    );
+  };
+  const record: Executor['record'] = async (failing, { signal, onEvent, reproduce }) => {
+    const at = journal.keptRun(failing.seed);
+    const run = at === undefined ? await fetched(failing, signal) : undefined;
+    if (at === undefined && run === undefined)
+      throw new QueueUnusable('no worker recorded the failing run again');
+    const outcome =
+      run === undefined ? { folder: at!, verdict: verdictIn(new RunFolder(at!)) } : save(run, reproduce);
+    plans.set(outcome.folder, failing);
+    onEvent({ kind: 'judged', folder: outcome.folder, verdict: outcome.verdict });
+    return outcome;
+  };
+  const shrink: ShrinkRun = async (path, { signal, write, verbose }) => {
+    write('shrinking on a worker, for at most 60 s …');
+    const failing = plans.get(path);
+    const run = failing && (await asker.folder('shrink', failing, signal));
+    if (run === undefined) return false;
+    const {
+      folder: at,
+      verdict,
+      plan: smallest,
+    } = save(run, (path) => [
+      `faultline run ${shellWord(relative(process.cwd(), join(path, 'plan.yaml')))}`,
+      replay(path),
+    ]);
+    const report = JSON.parse(readFileSync(new RunFolder(at).shrink, 'utf8')) as ShrinkReport;
+    for (const line of shrinkLines({ report, verdict, folder: at }, smallest, {
+      verbose,
+      expect: failing!.expect,
+    }))
+      write(line);
+    return true;
+  };
+  if (journal.size > 0)
+    write(`resuming ${relative(process.cwd(), journal.folder)}: ${plural(journal.size, 'seed')} known`);
+  return {
+    runner: journal.recording(asker),
+    trial: asker,
+    jobs: AHEAD,
+    threads: () => asker.cores,
+    explain,
+    record,
+    shrink: host === 'sim' && options.isShrunk ? shrink : undefined,
+    workerStatus: () =>
+      server.silence() >= SILENCE_MS
+        ? `Redis at ${server.shown} is not responding`
+        : asker.workers.count === 0
+          ? `no worker: ${howToJoin(queue)}`
+          : `${plural(asker.workers.count, 'worker')} (${plural(asker.workers.cores, 'core')})`,
+    withdraw: () => asker.withdraw(),
+    broken: asker.broken,
+    close: async (isOver) => {
+      await asker.close(isOver);
+      server.close();
+    },
+  };
+}
+
+/**
+ * Returns instructions for starting a worker. Omits a URL that may contain a password, because progress output is often
+ * logged.
+ */
+export function howToJoin(queue: string): string {
+  return /[@?]/.test(queue)
+    ? 'start faultline worker with the same address in FAULTLINE_QUEUE'
+    : `faultline worker --queue ${shellWord(queue)}`;
+}
+
+function replay(folder: string): string {
+  return `faultline replay ${shellWord(relative(process.cwd(), folder) || '.')}`;
+}

@@ -1,0 +1,147 @@
+/** The non-interactive output of `faultline inspect`, as text or JSON. */
+import chalk from 'chalk';
+import { relative } from 'node:path';
+import { readOps } from '../../../history/reader.ts';
+import { AskedOps } from '../../messages/asked.ts';
+import { drawnWay } from '../../messages/drawn.ts';
+import { messagesBeside } from '../../messages/recorded.ts';
+import { wayOf } from '../../messages/way.ts';
+import { runsPrograms } from '../../plan/index.ts';
+import { titleOf } from '../../report/diagrams.ts';
+import { WAY_STYLES } from '../../tui/inspect/way-styles.ts';
+import { printableLine } from '../../words/printable.ts';
+import { describeRun, listRuns, matchingRows, rowPrinter } from '../../tui/inspect/answer.ts';
+import { compareRuns } from '../../tui/inspect/compare.ts';
+import { comparisonLines } from '../../tui/inspect/compare-lines.ts';
+import { parseFilter } from '../../tui/inspect/filter.ts';
+import { unknownFault } from '../../tui/inspect/matcher.ts';
+import { NothingThereError, type Run } from '../../tui/inspect/run.ts';
+import type { Row } from '../../tui/inspect/rows.ts';
+import { summaryLines } from '../../tui/inspect/summary.ts';
+import { metSpan, verdictSpan } from '../../tui/inspect/words.ts';
+import { span, type Line } from '../../tui/spans.ts';
+import { ansi } from '../../tui/theme.ts';
+import { BadFilterError } from './inspect-filter.ts';
+import { complain, stderr, stdout } from '../output.ts';
+import { count } from '../../words/text.ts';
+import { shorterThan } from '../../report/shorter.ts';
+import { verdictLines } from '../../report/terminal/verdict.ts';
+
+/** The width for side-by-side output, since a pipe has no width. */
+const WIDTH = 120;
+/** The number of operations written per batch. */
+const ROWS = 500;
+
+export function printRuns(root: string, json: boolean): void {
+  const runs = listRuns(root);
+  if (json) {
+    stdout.json(runs);
+    return;
+  }
+  if (runs.length === 0)
+    throw new NothingThereError(`no runs in ${root}; start one with: faultline run PLAN`);
+  for (const run of runs) {
+    const folder = `  ${relative(process.cwd(), run.folder)}`;
+    if ('problem' in run) {
+      write([span(`? ${run.problem}`, 'unsure'), span(folder, 'dim')]);
+      continue;
+    }
+    const { started, verdict, plan, seed, host, ops, pattern } = run;
+    write([
+      span(`${started.slice(0, 19).replace('T', ' ')}  `, 'dim'),
+      verdictSpan(verdict),
+      span(', '),
+      metSpan(run),
+      span(`  ${plan} seed ${seed} on ${host}, ${count(ops)} operations`),
+      ...(pattern === null ? [] : [span(`  ${pattern}`)]),
+      span(folder, 'dim'),
+      ...(run.latest ? [span('  latest', 'dim')] : []),
+    ]);
+  }
+}
+
+/** Prints the summary of a run. A plain history file is checked first. */
+export async function printRun(run: Run, json: boolean): Promise<void> {
+  if (run.folder === undefined) await run.judge();
+  const answer = await describeRun(run);
+  const shorter = run.verdict && shorterThan(run.verdict, answer.counts.invoke);
+  if (shorter !== undefined) complain(`${answer.history}: ${shorter}`);
+  if (json) stdout.json(answer);
+  else if (run.verdict !== undefined && run.folder !== undefined) {
+    stdout.lines(verdictLines(run.verdict, run.folder.path, { verbose: true }));
+  } else for (const one of summaryLines(run, WIDTH)) write(one);
+}
+
+/** Prints the matching operations. The JSON output uses the history format, so other commands can read it. */
+export async function printOps(run: Run, filter: string, json: boolean): Promise<void> {
+  await run.history.load(() => undefined);
+  const parsed = parseFilter(filter);
+  const terms = 'filter' in parsed ? parsed.filter : [];
+  const wrong = unknownFault(terms, filter, run.windows);
+  if (wrong !== undefined) throw new BadFilterError(wrong.problem);
+  const lineOf = rowPrinter(run);
+  let rows: { readonly row: Row; readonly at: number }[] = [];
+  const flush = (): void => {
+    if (json) stdout.jsonLines(rows.map(({ row, at }) => jsonOf(row, at)));
+    else stdout.lines(rows.map(({ row, at }) => ansi(lineOf(row, at)).trimEnd()));
+    rows = [];
+  };
+  let matches = 0;
+  await matchingRows(run, terms, (row, at) => {
+    if (stdout.isLeft) return 'stop';
+    matches++;
+    rows.push({ row, at });
+    if (rows.length === ROWS) flush();
+    return undefined;
+  });
+  flush();
+  const { problem, length } = run.history;
+  if (problem !== undefined) complain(problem);
+  stderr.line(chalk.dim(`${count(matches)} of ${count(length)} ops`));
+}
+
+/**
+ * Prints the messages of one operation. `written` is the index of its invocation or completion, as the user typed it.
+ */
+export async function printMessages(run: Run, written: string, json: boolean): Promise<void> {
+  const index = /^#?(\d{1,15})$/.exec(written)?.[1];
+  if (index === undefined) throw new BadFilterError('--messages: expected the index of an op, such as 2630');
+  const { file } = run.history;
+  const messages = messagesBeside(file);
+  if (messages === undefined) throw new NothingThereError(`${run.name} has no messages: ${whyNone(run)}`);
+  const ops = new AskedOps([Number(index)]);
+  await readOps(file, (op) => ops.push(op));
+  const [asked] = ops.found;
+  if (asked === undefined) throw new NothingThereError(`${run.name} has no client's op ${index}`);
+  const way = await wayOf(messages, asked);
+  if (way === undefined) throw new NothingThereError(`no message of op ${index} was kept: ${KEPT_OF}`);
+  if (json) {
+    stdout.json({ ...asked, ...way, words: [...way.words] });
+    return;
+  }
+  stdout.line(printableLine(titleOf(asked)));
+  for (const { text, kind } of drawnWay(way, WIDTH)) write([span(text, WAY_STYLES[kind])]);
+}
+
+const KEPT_OF = 'a run keeps only its most recent messages, and a Maelstrom run only its earliest';
+
+function whyNone({ folder, verdict }: Run): string {
+  if (folder === undefined) return 'messages are stored only in run folders';
+  return verdict !== undefined && runsPrograms(verdict.host)
+    ? 'its nodes are external programs, whose protocol Faultline forwards but does not parse'
+    : 'it was recorded by an older version, or ended before its messages were written';
+}
+
+export async function printComparison(one: Run, other: Run, json: boolean): Promise<void> {
+  const comparison = await compareRuns(one, other);
+  if (json) stdout.json(comparison);
+  else for (const line of comparisonLines(comparison, WIDTH)) write(line);
+}
+
+function jsonOf(row: Row, at: number): object {
+  return row.kind === 'op' ? row.op : { line: at, problem: row.problem, text: row.text };
+}
+
+function write(line: Line): void {
+  stdout.line(ansi(line).trimEnd());
+}

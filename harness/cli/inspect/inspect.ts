@@ -1,0 +1,110 @@
+/** Implements `faultline inspect`: opens the interactive inspector on a terminal, and otherwise prints text or JSON. */
+import { existsSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { historyIn } from '../../../history/find.ts';
+import { HistoryFormatError } from '../../../history/reader.ts';
+import type { Said } from '../../judge/interpretation.ts';
+import { openInspector } from '../../tui/inspect/open.ts';
+import type { Pane, PaneHost } from '../../tui/inspect/pane.ts';
+import { ComparePane } from '../../tui/inspect/compare-pane.ts';
+import { NothingThereError, openRun } from '../../tui/inspect/run.ts';
+import { RunPane } from '../../tui/inspect/run-pane.ts';
+import { findRuns } from '../../tui/inspect/runs.ts';
+import { RunsPane } from '../../tui/inspect/runs-pane.ts';
+import { EXIT, type ExitCode } from '../exit-codes.ts';
+import { BadFilterError, filterText, type FilterOptions } from './inspect-filter.ts';
+import { printComparison, printMessages, printOps, printRun, printRuns } from './inspect-print.ts';
+import { typedAgain } from '../options/meaning-options.ts';
+import { stderr, stdout } from '../output.ts';
+
+export interface InspectCliOptions extends FilterOptions, Omit<Said, 'key'> {
+  readonly keys?: string;
+  readonly out: string;
+  readonly ops?: boolean;
+  readonly messages?: string;
+  readonly diff?: string;
+  readonly json?: boolean;
+}
+
+export async function inspect(path: string | undefined, options: InspectCliOptions): Promise<ExitCode> {
+  try {
+    const filter = filterText(options);
+    const isPrinted = options.json === true || options.ops === true || options.messages !== undefined;
+    if (isPrinted || !hasScreen()) {
+      await print(path, filter, options);
+      return EXIT.met;
+    }
+    const signal = await openInspector((host) => firstPane(path, filter, options, host));
+    return signal === undefined ? EXIT.met : EXIT.interrupted;
+  } catch (error) {
+    if (!isUsageError(error)) throw error;
+    // Filter errors span several lines, with a marker under the position.
+    stderr.block(`faultline: ${error.message}`);
+    return EXIT.usage;
+  }
+}
+
+/** Opens the inspector on one run and resolves when the user quits. Throws if the run cannot be opened. */
+export async function inspectRun(folder: string): Promise<void> {
+  await openInspector((host) => new RunPane(openRun(folder), host));
+}
+
+async function print(
+  path: string | undefined,
+  filter: string,
+  { out, ops = false, messages, diff, json = false, ...options }: InspectCliOptions,
+): Promise<void> {
+  const asked = path ?? out;
+  const wantsOps = ops || filter !== '';
+  if (diff !== undefined) return printComparison(openRun(runAt(path, out)), openRun(diff), json);
+  if (messages !== undefined) return printMessages(openRun(runAt(path, out)), messages, json);
+  if (!wantsOps && (path === undefined || isFolderOfRuns(asked))) return printRuns(asked, json);
+  const run = openRun(runAt(path, out), saidBy(options));
+  return wantsOps ? printOps(run, filter, json) : printRun(run, json);
+}
+
+function firstPane(
+  path: string | undefined,
+  filter: string,
+  { out, diff, ...options }: InspectCliOptions,
+  host: PaneHost,
+): Pane {
+  if (diff !== undefined) return new ComparePane(openRun(runAt(path, out)), openRun(diff), host);
+  const asked = filter === '' ? (path ?? out) : runAt(path, out);
+  // With no argument, show the run list even if it is empty. An explicit path must exist.
+  if (!isFolderOfRuns(asked) && (path !== undefined || filter !== ''))
+    return new RunPane(openRun(asked, saidBy(options)), host, filter);
+  return new RunsPane(asked, findRuns(asked), host, {
+    open: (run) => host.open(new RunPane(openRun(run), host)),
+    compare: (one, other) => host.open(new ComparePane(openRun(one), openRun(other), host)),
+  });
+}
+
+/** Returns the arguments for `check`. In `inspect`, `--key` is a filter, so `check --key` is spelled `--keys`. */
+function saidBy({ keys, ...options }: Omit<InspectCliOptions, 'out'>): readonly string[] {
+  const { key: _, ...said } = options;
+  return typedAgain({ ...said, ...(keys !== undefined && { key: keys }) });
+}
+
+/** Defaults to the latest run. */
+function runAt(path: string | undefined, out: string): string {
+  return path ?? join(out, 'latest');
+}
+
+function isFolderOfRuns(path: string): boolean {
+  return existsSync(path) && statSync(path).isDirectory() && historyIn(path) === undefined;
+}
+
+function hasScreen(): boolean {
+  const { CI, TERM } = process.env;
+  return stdout.isTerminal && process.stdin.isTTY && !CI && TERM !== 'dumb';
+}
+
+function isUsageError(error: unknown): error is Error {
+  return (
+    error instanceof NothingThereError ||
+    error instanceof HistoryFormatError ||
+    error instanceof BadFilterError ||
+    (error instanceof Error && 'syscall' in error)
+  );
+}

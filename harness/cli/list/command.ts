@@ -1,0 +1,26 @@
+/** `faultline list [WHAT]`: lists the names that plans and commands accept. */
+import { Argument, Command } from 'commander';
+import type { ListCliOptions } from './list.ts';
+import { KINDS, type Kind } from './list-kinds.ts';
+
+export function listCommand(): Command {
+  return new Command('list')
+    .description('list the built-in plans, systems, workloads, faults, checks and more')
+    .addArgument(new Argument('[what]', 'category to list; defaults to all').choices(KINDS))
+    .option('--system <path>', 'describe your own system instead of the built-in ones, such as ./system')
+    .option('--json', 'print JSON')
+    .addHelpText(
+      'after',
+      `
+Examples:
+  faultline list
+  faultline list plans                        # run one by name: faultline run raft-kv
+  faultline list bugs
+  faultline list bugs --system ./system
+  faultline list faults --json`,
+    )
+    .action(async (what: Kind | undefined, options: ListCliOptions) => {
+      const { list } = await import('./list.ts');
+      process.exitCode = await list(what, options);
+    });
+}

@@ -1,0 +1,109 @@
+/** Implements `faultline list`. */
+import chalk from 'chalk';
+import { relative } from 'node:path';
+import { models } from 'porcupine-ts';
+import { checkersByName } from '../../../checkers/catalogue.ts';
+import { Unprepared } from '../../hosts/prepare.ts';
+import { wrongSystem } from '../../hosts/system-shape.ts';
+import { absoluteSystem, systemNamed } from '../../hosts/system.ts';
+import { bugPlan } from '../../plan/bug-plans.ts';
+import { loadCatalogue, planNames } from '../../plan/index.ts';
+import { faults, shapes, targets } from '../../../nemesis/index.ts';
+import type { SystemTraits } from '../../../systems/contract.ts';
+import { systems } from '../../../systems/index.ts';
+import { workloads } from '../../../workloads/index.ts';
+import { EXIT, type ExitCode } from '../exit-codes.ts';
+import { KINDS, type Kind } from './list-kinds.ts';
+import { complain, stdout } from '../output.ts';
+import { printableLine } from '../../words/printable.ts';
+
+export interface ListCliOptions {
+  readonly system?: string;
+  readonly json?: boolean;
+}
+
+interface Item {
+  readonly name: string;
+  readonly about: string;
+  /** For a bug, the plan file that demonstrates it. */
+  readonly plan?: string;
+  /** For a plan, its path. */
+  readonly file?: string;
+}
+
+export async function list(what: Kind | undefined, options: ListCliOptions): Promise<ExitCode> {
+  const own = options.system === undefined ? undefined : await ownSystem(options.system);
+  if (own === 'none') return EXIT.usage;
+  const all = await catalogue(own);
+  const kinds = what === undefined ? KINDS : [what];
+  if (options.json) {
+    stdout.json(what === undefined ? all : all[what]);
+    return EXIT.met;
+  }
+  for (const kind of kinds) {
+    if (what === undefined) stdout.line(chalk.bold(kind));
+    const width = Math.max(0, ...all[kind].map(({ name }) => name.length));
+    for (const { name, about, plan } of all[kind]) {
+      const shown = printableLine(plan === undefined ? about : `${about} · ${plan}`);
+      stdout.line(`  ${printableLine(name).padEnd(width)}  ${chalk.dim(shown)}`);
+    }
+  }
+  return EXIT.met;
+}
+
+/** Loads a custom system. Prints an error and returns 'none' if it is invalid. */
+async function ownSystem(path: string): Promise<SystemTraits | 'none'> {
+  try {
+    const system = await systemNamed(absoluteSystem(`./${path}`.replace(/^\.\/(?=[./\\])/, ''), '.'));
+    const wrong = wrongSystem(system);
+    if (wrong === undefined) return system;
+    complain(`--system ${path}: ${wrong}`);
+  } catch (error) {
+    if (!(error instanceof Unprepared)) throw error;
+    complain(error.message);
+  }
+  return 'none';
+}
+
+async function catalogue(own: SystemTraits | undefined): Promise<Record<Kind, readonly Item[]>> {
+  const loaded = own
+    ? [own]
+    : await Promise.all(Object.values(systems).map(async (load) => (await load()).system));
+  const { hosts } = await loadCatalogue();
+  return {
+    plans: planNames(),
+    systems: loaded,
+    bugs: loaded.flatMap(({ name, bugs }) =>
+      Object.entries(bugs).map(([bug, about]) => {
+        const plan = bugPlan(name, bug);
+        return {
+          name: bug,
+          about: `${name}: ${about}`,
+          ...(plan !== undefined && { plan: relative(process.cwd(), plan) }),
+        };
+      }),
+    ),
+    marks: loaded.flatMap(({ name, marks }) =>
+      Object.entries(marks ?? {}).map(([mark, about]) => ({ name: mark, about: `${name}: ${about}` })),
+    ),
+    workloads: Object.values(workloads),
+    faults,
+    shapes,
+    targets,
+    checks: Object.values(checkersByName).map(({ name, summary }) => ({ name, about: summary })),
+    invariants: loaded.flatMap(({ name: system, invariants = [] }) =>
+      invariants.map((make) => {
+        const { name, about } = make();
+        return { name, about: `${system}: ${about}` };
+      }),
+    ),
+    models: Object.values(models).map(({ name, summary, functions }) => ({
+      name,
+      about: `${summary}: ${Object.keys(functions).join(', ')}`,
+    })),
+    hosts: Object.entries(hosts).map(([name, host]) => ({
+      name,
+      about: host.available ? `faults: ${host.faults.join(', ')}` : `not available: ${host.why}`,
+    })),
+  };
+}

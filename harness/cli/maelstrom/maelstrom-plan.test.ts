@@ -1,0 +1,102 @@
+/** Maelstrom's options, as the plan that they stand for. */
+import { expect, test } from 'vitest';
+import { loadCatalogue, resolvePlan } from '../../plan/index.ts';
+import { CHALLENGES } from './challenges.ts';
+import { workloads } from '../../../workloads/index.ts';
+import { planOf, type MaelstromOptions } from './maelstrom-plan.ts';
+
+const usual: MaelstromOptions = {
+  workload: 'txn-rw-register',
+  bin: './node',
+  timeLimit: 20,
+  rate: 10,
+  concurrency: '2n',
+  latency: 0,
+  latencyDist: 'constant',
+  nemesisInterval: 10,
+  settle: 15,
+};
+
+test('five nodes, and two clients a node', () => {
+  expect(planOf(usual, ['--fast'])).toMatchObject({
+    system: { names: ['n1', 'n2', 'n3', 'n4', 'n5'], command: [expect.stringMatching(/\/node$/), '--fast'] },
+    workload: { clients: 10, rate: '10/s' },
+  });
+});
+
+test.each([
+  ['lin-kv', '2n', 2],
+  ['lin-kv', '8n', 4],
+  ['kafka', '1', 2],
+  ['txn-list-append', '8n', 3],
+])('%s with %s clients: few keys, so that operations meet', (workload, concurrency, keys) => {
+  expect(planOf({ ...usual, workload, concurrency }, [])).toMatchObject({ workload: { keys } });
+  expect(planOf({ ...usual, workload, concurrency, keyCount: 9 }, [])).toMatchObject({
+    workload: { keys: 9 },
+  });
+});
+
+test.each([
+  ['read-committed', 'read-committed'],
+  ['strong-session-serializable', 'session-serializable'],
+  ['read-committed, snapshot-isolation', 'snapshot-isolation'],
+  // None of the two implies the other, so the plan has to refuse them.
+  ['serializable session-causal', 'serializable session-causal'],
+  ['repeatable-read', 'repeatable-read'],
+])('transactions that must be %s', (consistencyModels, isolation) => {
+  expect(planOf({ ...usual, consistencyModels }, [])).toMatchObject({ isolation });
+});
+
+test('every challenge is a plan without mistakes', async () => {
+  const catalogue = await loadCatalogue();
+  for (const [number, challenge] of Object.entries(CHALLENGES)) {
+    const text = JSON.stringify(planOf({ ...usual, ...challenge }, []));
+    expect(resolvePlan(text, 'plan.yaml', {}, catalogue), number).toHaveProperty('plan');
+  }
+  expect(planOf({ ...usual, ...CHALLENGES['3d'] }, [])).toMatchObject({
+    system: { nodes: 25 },
+    network: { latency: '100ms' },
+    require: { messagesPerOp: 30, stable: { p50: '400ms', max: '600ms' } },
+  });
+});
+
+test('short transactions on fresh keys', async () => {
+  const plan = planOf({ ...usual, maxTxnLength: 2, maxWritesPerKey: 3 }, []);
+  const resolved = resolvePlan(JSON.stringify(plan), 'plan.yaml', {}, await loadCatalogue());
+  if (!('plan' in resolved)) throw new Error(JSON.stringify(resolved.problems));
+  const { name, ...options } = resolved.plan.workload;
+  const generator = workloads[name]!.generator(options, { int: (bound) => bound - 1 });
+  const steps = Array.from({ length: 4 }, () => generator.next(0).value);
+  const [first, second, third] = [2, 3, 4];
+  expect(steps).toEqual([
+    [
+      ['w', first, 1],
+      ['w', first, 2],
+    ],
+    [
+      ['w', first, 3],
+      ['w', second, 1],
+    ],
+    [
+      ['w', second, 2],
+      ['w', second, 3],
+    ],
+    [
+      ['w', third, 1],
+      ['w', third, 2],
+    ],
+  ]);
+});
+
+test.each([
+  [undefined, '5000ms'],
+  [12, '12000ms'],
+])('a nemesis interval of %s in a run of 20 s', (nemesisInterval, length) => {
+  const { nemesisInterval: _, ...options } = { ...usual, nemesis: 'partition' };
+  const plan = planOf({ ...options, ...(nemesisInterval && { nemesisInterval }) }, []);
+  expect(plan).toMatchObject({ nemesis: [{ after: length, for: length }] });
+});
+
+test('a share of requests that must succeed', () => {
+  expect(planOf({ ...usual, availability: 1 }, [])).toMatchObject({ require: { availability: 1 } });
+});

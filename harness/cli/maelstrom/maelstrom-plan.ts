@@ -1,0 +1,127 @@
+/** Converts Maelstrom's command-line options to a plan. */
+import { resolve } from 'node:path';
+import { LEVELS, strongest } from '../../../checkers/transactions/levels.ts';
+
+export interface MaelstromOptions {
+  readonly workload: string;
+  readonly bin: string;
+  readonly nodeCount?: number;
+  readonly nodes?: string;
+  /** Seconds. */
+  readonly timeLimit: number;
+  /** Total requests per second. */
+  readonly rate: number;
+  /** A client count such as `10`, or `4n` for four per node. */
+  readonly concurrency: string;
+  /** Milliseconds. */
+  readonly latency: number;
+  readonly latencyDist: string;
+  readonly nemesis?: string;
+  /** Seconds. */
+  readonly nemesisInterval?: number;
+  readonly topology?: string;
+  readonly keyCount?: number;
+  readonly maxTxnLength?: number;
+  readonly maxWritesPerKey?: number;
+  readonly consistencyModels?: string;
+  /** The fraction of requests that must succeed. */
+  readonly availability?: number;
+  /** Additional fields for the plan's `require` section. */
+  readonly goals?: object;
+  readonly lockstep?: boolean;
+  /** Seconds. */
+  readonly settle: number;
+}
+
+/** Maelstrom's default node names. */
+const USUAL_NAMES = ['n1', 'n2', 'n3', 'n4', 'n5'];
+
+/** Client timeout in ms. */
+const CLIENT_TIMEOUT_MS = 5000;
+
+/** `args` are the arguments after `--`, which are passed to the node. */
+export function planOf(options: MaelstromOptions, args: readonly string[]): object {
+  const { workload, nodeCount, latency, latencyDist, rate, timeLimit, topology, keyCount } = options;
+  const names = options.nodes?.trim().split(/\s*,\s*/) ?? (nodeCount === undefined ? USUAL_NAMES : undefined);
+  const count = names?.length ?? nodeCount!;
+  const clients = clientsIn(options.concurrency, count);
+  const keys = keyCount ?? keysFor(workload, clients / count);
+  const timeout = workload === 'lin-kv' ? Math.max(10 * latency, 1000) : CLIENT_TIMEOUT_MS;
+  return {
+    name: workload,
+    system: {
+      protocol: 'maelstrom',
+      command: [resolve(options.bin), ...args],
+      ...(names ? { names } : { nodes: count }),
+      ...(topology !== undefined && { topology }),
+    },
+    network: { latency: `${latency}ms`, spread: latencyDist, ...(options.lockstep && { lockstep: true }) },
+    workload: {
+      name: workload,
+      clients,
+      rate: `${rate}/s`,
+      opTimeout: `${timeout}ms`,
+      ...(keys !== undefined && { keys }),
+      ...(options.maxTxnLength !== undefined && { txnLength: options.maxTxnLength }),
+      ...(options.maxWritesPerKey !== undefined && { writesPerKey: options.maxWritesPerKey }),
+    },
+    nemesis: (options.nemesis ?? '').split(/[\s,]+/).flatMap((fault) => nemesisOf(fault, options)),
+    time: `${timeLimit}s`,
+    settle: `${options.settle}s`,
+    ...(options.consistencyModels !== undefined && { isolation: isolationIn(options.consistencyModels) }),
+    require: {
+      ...options.goals,
+      ...(options.availability !== undefined && { availability: options.availability }),
+    },
+    ...(workload === 'unique-ids' && { checks: ['unique-ids', 'answers'] }),
+  };
+}
+
+/**
+ * Returns a small key count, as Maelstrom uses, because races show only between operations on the same key. At least
+ * two keys are needed to catch a node that confuses them. Returns undefined to use the workload's default.
+ */
+function keysFor(workload: string, clientsOfNode: number): number | undefined {
+  if (workload.startsWith('txn-')) return 3;
+  return ['lin-kv', 'kafka'].includes(workload) ? Math.max(2, Math.floor(clientsOfNode / 2)) : undefined;
+}
+
+/** Maps Maelstrom's names for isolation levels to Faultline's. */
+const LEVEL_NAMES: { readonly [name: string]: string } = {
+  'strong-serializable': 'strict-serializable',
+  'strong-session-serializable': 'session-serializable',
+  'strong-session-snapshot-isolation': 'session-snapshot-isolation',
+};
+
+/** Returns the strongest of the listed levels. Invalid input is passed through, so that plan validation reports it. */
+function isolationIn(models: string): string {
+  const names = models.split(/[\s,]+/).filter((name) => name !== '');
+  const asked = names.map((name) => LEVEL_NAMES[name] ?? name);
+  const levels = LEVELS.filter((level) => asked.includes(level));
+  const [strong, ...more] = strongest(levels);
+  if (strong === undefined || more.length > 0 || levels.length < new Set(asked).size) return asked.join(' ');
+  return strong;
+}
+
+/** Nemesis entries, keyed by Maelstrom's fault names. */
+const NEMESES: { readonly [name: string]: object } = {
+  partition: { fault: 'partition', shape: 'random-halves' },
+  kill: { fault: 'crash', target: 'random' },
+  pause: { fault: 'pause', target: 'random' },
+};
+
+/** Maelstrom's default, in seconds. */
+const NEMESIS_INTERVAL = 10;
+
+/** A fault is on and off for one interval each. A short run has a shorter default, so that a fault occurs. */
+function nemesisOf(fault: string, { nemesisInterval, timeLimit }: MaelstromOptions): object[] {
+  const entry = NEMESES[fault];
+  if (entry === undefined) return [];
+  const interval = Math.round(1000 * (nemesisInterval ?? Math.min(NEMESIS_INTERVAL, timeLimit / 4)));
+  return [{ ...entry, after: `${interval}ms`, every: `${2 * interval}ms`, for: `${interval}ms` }];
+}
+
+function clientsIn(concurrency: string, nodes: number): number {
+  const each = Number.parseInt(concurrency, 10);
+  return concurrency.endsWith('n') ? each * nodes : each;
+}

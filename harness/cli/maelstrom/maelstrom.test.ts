@@ -1,0 +1,210 @@
+/** A user's own Maelstrom node, run with the commands that its author uses; no process of it is left. */
+import { execaNode } from 'execa';
+import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { faultlineIn } from '../testing/in-process.ts';
+
+const program = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
+
+/**
+ * Passes each message on once, so that a partition loses it; and prints to stdout what is for people. With `again` it
+ * sends all that it has again now and then; with `luck` it asks a service before it starts, and says something else each time.
+ */
+const NODE = `#!/usr/bin/env node
+import { createInterface } from 'node:readline';
+const [, , mode] = process.argv;
+const seen = new Set();
+console.error('started with ' + JSON.stringify(mode));
+let id, greeting, near = [];
+const send = (dest, body) => console.log(JSON.stringify({ src: id, dest, body }));
+createInterface({ input: process.stdin }).on('line', (line) => {
+  const { src, body } = JSON.parse(line);
+  const { type, msg_id, message, echo } = body;
+  if (type === 'init') id = body.node_id;
+  if (type === 'init' && mode === 'luck') {
+    greeting = { src, type, msg_id };
+    return send('lin-kv', { type: 'read', key: 'luck', msg_id: 1 });
+  }
+  if (type === 'error') return send(greeting.src, { type: 'init_ok', in_reply_to: greeting.msg_id });
+  if (type === 'topology' && mode === 'panic') {
+    console.error('panic: nil map\\n\\ngoroutine 1 [running]:' + '\\nmain.main()\\n\\tmain.go:7'.repeat(9));
+    process.exit(2);
+  }
+  if (type === 'topology') near = body.topology[id];
+  if (type === 'broadcast' && !seen.has(message)) {
+    seen.add(message);
+    console.log('got ' + message);
+    const luck = mode === 'luck' ? { luck: Math.random() } : {};
+    for (const other of near) if (other !== src) send(other, { type, message, ...luck });
+  }
+  const more = type === 'read' ? { messages: [...seen] } : type === 'echo' ? { echo } : {};
+  if (msg_id !== undefined) send(src, { type: type + '_ok', in_reply_to: msg_id, ...more });
+});
+const sendAll = () => near.forEach((other) => seen.forEach((message) => send(other, { type: 'broadcast', message })));
+if (mode === 'again') setInterval(sendAll, 200);
+`;
+const PLAN = `
+system: { protocol: maelstrom, command: ./node.mjs, nodes: 3, topology: total }
+workload: { name: broadcast, rate: 50/s, clients: 3 }
+nemesis: [{ fault: partition, target: n2, always: true }]
+time: 1s
+settle: 100ms
+`;
+
+let folder: string;
+beforeAll(() => {
+  folder = mkdtempSync(join(tmpdir(), 'faultline-maelstrom-'));
+  writeFileSync(join(folder, 'node.mjs'), NODE, { mode: 0o755 });
+  writeFileSync(join(folder, 'plan.yaml'), PLAN);
+  writeFileSync(join(folder, 'plain.py'), 'print(1)\n');
+  writeFileSync(join(folder, 'node.rb'), '#!/usr/bin/no-ruby\n', { mode: 0o755 });
+});
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const start = (...args: string[]) =>
+  execaNode(program, args, {
+    cwd: folder,
+    reject: false,
+    ipc: false,
+    nodeOptions: [],
+    env: { NO_COLOR: '1' },
+  });
+
+describe('a node that speaks the protocol', () => {
+  test("is tested with Maelstrom's own options", async () => {
+    const options = ['--node-count', '1', '--time-limit', '0.5', '--rate', '50', '--log-stderr'];
+    const echo = await start('maelstrom', 'test', '-w', 'echo', '--bin', 'node.mjs', ...options, '--', 'x');
+    expect(echo.stdout, echo.stderr).toContain('VALID, as expected');
+    expect(echo.exitCode).toBe(0);
+    expect(echo.stdout).toContain('each what was said');
+    expect(echo.stdout).toMatch(/n0 started with "x"/);
+    expect(readFileSync(join(folder, 'results/latest/nodes/n0/node.log'), 'utf8')).toBe('started with "x"\n');
+  });
+
+  test('is reported with its panic if it ends before it is ready', async () => {
+    const run = await start(
+      'maelstrom',
+      'test',
+      '-w',
+      'broadcast',
+      '--bin',
+      'node.mjs',
+      '--node-count',
+      '1',
+      'panic',
+    );
+    expect(run.stderr).toContain('n0 ended at its start: it exited with code 2: panic: nil map');
+    expect(run.exitCode).toBe(254);
+  });
+
+  test.each([
+    ['-w echo --key-count 3', '--key-count has no effect on the workload echo'],
+    ['-w g-set --topology line', '--topology has no effect on the workload g-set'],
+    ['-w kafka --max-txn-length 2', '--max-txn-length has no effect'],
+    ['-w lin-kv --consistency-models serializable', '--consistency-models has no effect'],
+    ['--nemesis-interval 2', 'no effect without --nemesis'],
+    ['--nemesis kill --nemesis-interval 9 --time-limit 5', 'the first fault would begin after'],
+    ['--latency-dist uniform', 'no effect without --latency'],
+    ['--nodes a,b --node-count 3', 'cannot be used together'],
+    ['--plan --test-count 3', '--test-count has no effect with --plan'],
+  ])('refuses %s', async (options, message) => {
+    const run = await faultlineIn(folder, 'maelstrom', '--bin', 'node.mjs', ...options.split(' '));
+    expect(run.stderr).toContain(message);
+    expect(run.exitCode).toBe(254);
+  });
+
+  test(
+    'that does not send again is found out, and what it prints for people does no harm',
+    { tags: ['deep'] },
+    async () => {
+      const run = await start('run', 'plan.yaml', '--verbose');
+      expect(run.stdout, run.stderr).toMatch(/✗ everywhere +\d+ of \d+ elements lost: \d+ never reached n/);
+      expect(run.exitCode).toBe(1);
+      expect(run.stdout).toMatch(/! n0: got \d+: it is no JSON/);
+      expect(run.stdout).toContain('✓ answers');
+      expect(readFileSync(join(folder, 'results/latest/nodes/n0/node.log'), 'utf8')).toContain('got ');
+    },
+  );
+
+  describe('in lock step', () => {
+    const lockstep = (...set: string[]) =>
+      start(
+        'run',
+        'plan.yaml',
+        '--seed',
+        '3',
+        ...['network.lockstep=true', ...set].flatMap((one) => ['--set', one]),
+      );
+
+    test('does the same again, message by message', { tags: ['deep'] }, async () => {
+      const run = await lockstep();
+      expect(run.exitCode, run.stderr).toBe(1);
+      const again = await start('replay');
+      expect(again.stdout, again.stderr).toMatch(/the same \d{3,} messages in the same order$/);
+      expect(again.exitCode).toBe(0);
+    });
+
+    test(
+      'that decides by itself is told with the first message that differs',
+      { tags: ['deep'] },
+      async () => {
+        await lockstep('system.command=[./node.mjs, luck]');
+        const again = await start('replay');
+        expect(again.stdout, again.stderr).toMatch(
+          /left the recorded order after \d+ messages.*\n +recorded: .* luck 0\.\d+.*\n +now: .* luck 0\.\d+/,
+        );
+      },
+    );
+
+    test(
+      'is made small: what is left is a message and the partition that lost it',
+      { tags: ['deep'], timeout: 240_000 },
+      async () => {
+        const run = await lockstep();
+        expect(run.exitCode, run.stderr).toBe(1);
+        const shrunk = await start('shrink', '--budget', '3m');
+        expect(shrunk.stdout, shrunk.stderr).toMatch(
+          /client 0 {2}add \d+\n.*▼ partition n\d \| n\d\n.*▲ partition/,
+        );
+        expect(shrunk.stdout).toContain('1 of 1 element lost');
+      },
+    );
+
+    test('that sends again what was lost has the time to do it', { tags: ['deep'] }, async () => {
+      const run = await lockstep('system.command=[./node.mjs, again]', 'settle=20s');
+      expect(run.stdout, run.stderr).toContain('VALID, as expected');
+    });
+  });
+
+  test('that can not be started is named with what to do', async () => {
+    const missing = await faultlineIn(folder, 'maelstrom', '-w', 'echo', '--bin', 'nodes.mjs');
+    const plain = await faultlineIn(folder, 'maelstrom', '-w', 'echo', '--bin', 'plain.py');
+    const ruby = await faultlineIn(folder, 'maelstrom', '-w', 'echo', '--bin', 'node.rb');
+    expect(ruby.stderr).toContain('./node.rb is to be run by /usr/bin/no-ruby, by its first line');
+    expect(missing.stderr).toContain('there is no program ./nodes.mjs');
+    expect(plain.stderr).toContain('chmod +x ./plain.py');
+    expect([missing.exitCode, plain.exitCode]).toEqual([254, 254]);
+  });
+
+  test('is gone with a harness that is killed', { tags: ['deep'] }, async () => {
+    const harness = start('run', 'plan.yaml', '--time', '10m');
+    const nodes = (): readonly string[] =>
+      readdirSync('/proc').filter((pid) => {
+        try {
+          return (
+            /^\d+$/.test(pid) &&
+            readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes(join(folder, 'node.mjs'))
+          );
+        } catch {
+          return false; // it has just ended
+        }
+      });
+    const patience = { timeout: 60_000, interval: 50 };
+    await vi.waitFor(() => expect(nodes()).toHaveLength(3), patience);
+    harness.kill('SIGKILL');
+    await vi.waitFor(() => expect(nodes()).toHaveLength(0), patience);
+  });
+});

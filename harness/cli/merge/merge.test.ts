@@ -1,0 +1,179 @@
+/** Shards of a campaign and `faultline merge`, as a user has them. */
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { mergedReport } from '../../explore/merged-report.ts';
+import type { Reach } from '../../explore/reach.ts';
+import type { ExplorationReport } from '../../explore/report.ts';
+import { readTrend } from '../../explore/trend.ts';
+import type { ReportedRun } from '../../report/outcome.ts';
+import { faultlineIn, type Answer } from '../testing/in-process.ts';
+
+let folder: string;
+const faultline = (...args: string[]): Promise<Answer> => faultlineIn(folder, ...args);
+
+/** About every second seed shows that two of five pass for a majority. */
+const BUGGY = `
+name: small
+system: { name: raft-kv, nodes: 5, bugs: [minority-quorum] }
+workload: { name: kv, clients: 10, rate: 400/s, keys: 3, ops: { get: 3, put: 3 } }
+nemesis: [{ fault: partition, shape: majority-minority, every: 1500ms, for: 1s, after: 500ms }]
+time: 2s
+explore: { nodes: 5, clients: [8, 10], rate: 400/s, ops: { get: 3, put: 3 }, keys: 3, opTimeout: 1s }
+`;
+const EXPLORE = [
+  'explore',
+  'small.yaml',
+  '--seed',
+  '5',
+  '--seeds',
+  '4',
+  '--keep-going',
+  '--no-steer',
+  '--jobs',
+  '1',
+];
+const RUN = ['run', 'small.yaml', '--host', 'sim', '--seed', '5', '--repeat', '3', '--set', 'system.bugs=[]'];
+
+beforeAll(async () => {
+  folder = mkdtempSync(join(tmpdir(), 'faultline-merge-'));
+  writeFileSync(join(folder, 'small.yaml'), BUGGY);
+  // Only what is merged is looked at; to make each failing run small takes a minute.
+  const shards = ['1/2', '2/2'].map((shard) => [
+    ...EXPLORE,
+    '--no-shrink',
+    '--shard',
+    shard,
+    '--out',
+    `e${shard[0]}`,
+  ]);
+  for (const shard of shards) await faultline(...shard);
+  for (const shard of ['1', '2']) await faultline(...RUN, '--shard', `${shard}/2`, '--out', `r${shard}`);
+});
+afterAll(() => rmSync(folder, { recursive: true }));
+
+interface Merged {
+  readonly missing: readonly number[];
+  readonly exit: number;
+  readonly exploration?: ExplorationReport;
+  readonly runs?: readonly ReportedRun[];
+}
+const answer = (run: Answer): Merged => {
+  expect(run.stdout, run.stderr).toMatch(/^\[/);
+  return (JSON.parse(run.stdout) as Merged[])[0]!;
+};
+
+describe('an exploration', () => {
+  test('its shards are together what one machine does, and their files are brought together', async () => {
+    const merged = await faultline(
+      'merge',
+      'e1',
+      'e2',
+      '--out',
+      'merged',
+      '--json',
+      '--reporter',
+      'junit=j.xml',
+    );
+    const { exploration, missing } = answer(merged);
+    const alone = await faultline(...EXPLORE, '--no-shrink', '--json');
+    const whole = JSON.parse(alone.stdout) as ExplorationReport;
+    expect(missing).toEqual([]);
+    expect(exploration!.tally).toEqual(whole.tally);
+    expect(exploration!.marks).toEqual(whole.marks);
+    const seeds = ({ failures }: ExplorationReport): readonly number[] =>
+      failures.flatMap((group) => group.failures.map(({ seed }) => seed)).sort();
+    expect(seeds(exploration!)).toEqual(seeds(whole));
+    expect(whole.tally.invalid).toBeGreaterThan(0);
+    expect([merged.exitCode, alone.exitCode]).toEqual([1, 1]);
+    for (const { folder: run } of exploration!.recorded)
+      expect(existsSync(join(folder, run, 'history.jsonl'))).toBe(true);
+    for (const { plan } of exploration!.failures.flatMap((group) => group.failures))
+      expect(plan).toMatch(/^merged/);
+    expect(readFileSync(join(folder, 'j.xml'), 'utf8')).toContain('failures="1"');
+  });
+
+  test('--trend adds one line for all shards, and none while one is missing', async () => {
+    const lacking = await faultline('merge', 'e1', '--trend', 'kept/trend.jsonl');
+    expect(lacking.stdout).toMatch(/no line in kept\/trend.jsonl/);
+    await faultline('merge', 'e1', 'e2', '--trend', 'kept/trend.jsonl');
+    expect(readTrend(join(folder, 'kept/trend.jsonl'))).toMatchObject([{ plan: 'small', seeds: 4 }]);
+  });
+
+  test('--trend is refused at once for a file that can’t be written, and for shards of runs', async () => {
+    const blocked = await faultline(...EXPLORE, '--trend', 'small.yaml/trend.jsonl');
+    expect([blocked.exitCode, blocked.stdout]).toEqual([254, '']);
+    const runs = await faultline('merge', 'r1', 'r2', '--trend', 'runs.jsonl');
+    expect([runs.exitCode, runs.stderr]).toEqual([254, expect.stringMatching(/records no coverage/)]);
+  });
+
+  test('advice on reaching a mark is the best of all shards, and only for marks that all of them missed', async () => {
+    const report = answer(await faultline('merge', 'e1', 'e2', '--json')).exploration!;
+    const shard = (reached: number, reach: readonly Reach[]): ExplorationReport => ({
+      ...report,
+      marks: [
+        { mark: 'rare', hits: reached, seeds: reached },
+        { mark: 'never', hits: 0, seeds: 0 },
+      ],
+      reach,
+    });
+    const way = { mark: 'never', by: '--set x=1', seeds: 2, tried: 6 };
+    const noWay = ['rare', 'never'].map((mark) => ({ mark, seeds: 0, tried: 0 }));
+    expect(mergedReport([shard(0, noWay), shard(1, [way])]).reach).toEqual([way]);
+  });
+
+  test('the seed that a summary describes stays first, though another shard has a lower one', async () => {
+    const report = answer(await faultline('merge', 'e1', 'e2', '--json')).exploration!;
+    const failingAt = (...seeds: number[]): ExplorationReport => {
+      const group = { checker: 'linearizable', kind: 'stale read', summary: `of seed ${seeds[0]}` };
+      const failures = seeds.map((seed) => ({ seed }));
+      return { ...report, failures: [{ ...group, count: seeds.length, failures }] };
+    };
+    expect(mergedReport([failingAt(7, 9), failingAt(6, 8)]).failures).toMatchObject([
+      { summary: 'of seed 7', count: 4, failures: [7, 6, 8, 9].map((seed) => ({ seed })) },
+    ]);
+  });
+});
+
+describe('runs', () => {
+  test('each repetition once; green when all are there', async () => {
+    const merged = await faultline('merge', 'r1', 'r2', '--json');
+    const { runs, exit } = answer(merged);
+    expect(runs!.map(({ seed }) => seed).sort()).toEqual([5, 6, 7]);
+    expect([merged.exitCode, exit]).toEqual([0, 0]);
+  });
+
+  test('a missing shard is never green, in JUnit neither', async () => {
+    const merged = await faultline('merge', 'r2', '--reporter', 'junit=missing.xml');
+    expect(merged.exitCode).toBe(2);
+    expect(merged.stdout).toMatch(/missing: 1\/2/);
+    expect(readFileSync(join(folder, 'missing.xml'), 'utf8')).toMatch(
+      /errors="1".*[^]*shard 1\/2 is missing/,
+    );
+  });
+
+  test('one of another campaign is told by what differs', async () => {
+    await faultline(...RUN, '--seed', '6', '--shard', '1/2', '--out', 'other');
+    const merged = await faultline('merge', 'other', 'r2');
+    expect(merged.exitCode).toBe(2);
+    expect(merged.stdout).toMatch(/from a different campaign than the others: seed \d instead of \d/);
+  });
+
+  test('one that is given twice, no shard, no folder: refused', async () => {
+    cpSync(join(folder, 'r1'), join(folder, 'copy'), { recursive: true });
+    const twice = await faultline('merge', 'r1', 'copy', 'r2');
+    expect([twice.exitCode, twice.stderr]).toEqual([254, expect.stringMatching(/shard 1\/2 is given twice/)]);
+    const none = await faultline('merge', 'r1/small');
+    expect([none.exitCode, none.stderr]).toEqual([254, expect.stringMatching(/no shard in/)]);
+    expect((await faultline('merge', 'nowhere')).exitCode).toBe(254);
+  });
+
+  test('a shard needs a seed that all of them share', async () => {
+    const run = await faultline('run', 'small.yaml', '--shard', '1/2');
+    expect([run.exitCode, run.stderr]).toEqual([
+      254,
+      expect.stringMatching(/give all of them the same --seed/),
+    ]);
+  });
+});

@@ -1,0 +1,229 @@
+/** Implements `faultline merge`: combines the shards of a campaign as if it had run on one machine. */
+import chalk from 'chalk';
+import { cpSync, existsSync, lstatSync, realpathSync } from 'node:fs';
+import { join, relative, resolve } from 'node:path';
+import { mergeShards, type Merged } from '../../campaigns/merge.ts';
+import { findShards, type FoundRecord } from '../../campaigns/shard-record.ts';
+import { ExplorationFolder } from '../../explore/exploration-folder.ts';
+import { mergedReport } from '../../explore/merged-report.ts';
+import { placed } from '../../explore/placed.ts';
+import type { ExplorationReport } from '../../explore/report.ts';
+import { explorationVerdict } from '../../explore/report-verdict.ts';
+import { standingOf, type ReportedRun, type Standing } from '../../report/outcome.ts';
+import { makeFolder } from '../../store/make-folder.ts';
+import { isInside } from '../../store/run-files.ts';
+import { RunFolder } from '../../store/run-folder.ts';
+import { safeCommands, seeAgain } from '../../store/see-again.ts';
+import { plural } from '../../words/text.ts';
+import { EXIT, worstExit, type ExitCode } from '../exit-codes.ts';
+import { exploreExit } from '../explore/explore-exit.ts';
+import { explorationLines } from '../explore/explore-lines.ts';
+import { besideJson, complain, stdout } from '../output.ts';
+import { report, whyUnwritable, type Reporter } from '../run/reporters.ts';
+import { outcomeLines, summaryLines } from '../run/summary.ts';
+import { recordTrend, whyNoTrend } from '../explore/trend.ts';
+import type { VerboseOptions } from '../options/verbose-option.ts';
+
+export interface MergeCliOptions extends VerboseOptions {
+  readonly out: string;
+  readonly reporter: readonly Reporter[];
+  readonly json?: boolean;
+  /** File to which a coverage record is appended for each exploration. */
+  readonly trend?: string;
+}
+
+/** The merged result of a campaign. */
+interface Whole {
+  readonly runs: readonly ReportedRun[];
+  readonly exploration: ExplorationReport | undefined;
+  readonly exit: ExitCode;
+}
+
+export function merge(folders: readonly string[], options: MergeCliOptions): ExitCode {
+  const absent = folders.find((folder) => !existsSync(folder));
+  const problem =
+    absent === undefined
+      ? (whyUnwritable(options.reporter) ?? whyNoTrend(options.trend))
+      : `there is no folder ${absent}`;
+  if (problem !== undefined) {
+    complain(problem);
+    return EXIT.usage;
+  }
+  const found = folders.map((folder) => ({ folder, shards: findShards(folder) }));
+  const unread = found.flatMap(({ shards }) => shards.filter((one) => 'problem' in one));
+  for (const { file, problem } of unread) complain(`${file}: ${problem}`);
+  if (unread.length > 0) return EXIT.usage;
+  // Key by absolute path, so that a directory given twice does not count as a duplicate shard.
+  const records = new Map(
+    found.flatMap(({ shards }) =>
+      shards.flatMap((one) => ('record' in one ? [[resolve(one.file), one] as const] : [])),
+    ),
+  );
+  if (records.size === 0) {
+    complain(
+      `no shard in ${folders.join(', ')}: run and explore write one to shards/ in their --out directory when given --shard 3/8`,
+    );
+    return EXIT.usage;
+  }
+  const merging = mergeShards([...records.values()]);
+  if ('problem' in merging) {
+    complain(merging.problem);
+    return EXIT.usage;
+  }
+  if (options.trend !== undefined && merging.campaigns.every(({ campaign }) => campaign.command === 'run')) {
+    complain('--trend: these shards come from "run", which records no coverage; remove --trend');
+    return EXIT.usage;
+  }
+  const out = besideJson(options.json);
+  for (const { folder, shards } of found)
+    if (shards.length === 0) out.line(chalk.yellow(`${folder} has no shard: its job did not finish`));
+  const wholes = merging.campaigns.map((campaign) => {
+    const whole =
+      campaign.campaign.command === 'run' ? mergedRuns(campaign, options) : explored(campaign, options);
+    out.lines([headline(campaign), ...whole.lines, ...lackLines(campaign), '']);
+    return { ...campaign, ...whole };
+  });
+  if (options.json)
+    stdout.json(
+      wholes.map(({ campaign, missing, runs, exploration, exit }) => ({
+        command: campaign.command,
+        shards: campaign.of,
+        missing,
+        exit,
+        ...(exploration === undefined ? { runs } : { exploration }),
+      })),
+    );
+  const started = wholes.flatMap(({ records }) => records.map(({ record }) => record.started)).sort()[0]!;
+  report(
+    options.reporter,
+    wholes.flatMap((whole) => [...whole.runs, ...whole.missing.map((shard) => missingRun(shard, whole))]),
+    new Date(started),
+    out,
+  );
+  return worstExit(wholes.map(({ exit }) => exit));
+}
+
+function headline({ campaign: { command, of, plans }, missing }: Merged): string {
+  const names = plans.length === 1 ? plans[0]!.name : plural(plans.length, 'plan');
+  return chalk.bold(`${command} of ${names}: ${of - missing.length} of ${plural(of, 'shard')}`);
+}
+
+function lackLines({ campaign: { of }, missing, records, differs }: Merged): readonly string[] {
+  const interrupted = records.filter(({ record }) => record.interrupted).map(({ record }) => record.shard);
+  const named = (shards: readonly number[]): string => shards.map((shard) => `${shard}/${of}`).join(', ');
+  return [
+    ...(interrupted.length > 0 ? [chalk.red(`✗ interrupted: ${named(interrupted)}`)] : []),
+    ...(missing.length > 0 ? [chalk.red(`✗ missing: ${named(missing)}; their results are unknown`)] : []),
+    ...(differs === undefined
+      ? []
+      : [
+          chalk.red(
+            `✗ ${records.map(({ file }) => file).join(', ')}: from a different campaign than the others: ${differs}`,
+          ),
+        ]),
+  ];
+}
+
+type Told = Whole & { readonly lines: readonly string[] };
+
+function mergedRuns(merged: Merged, { out, verbose }: MergeCliOptions): Told {
+  const runs = merged.records
+    .flatMap((found) => (found.record.runs ?? []).map((run) => brought(run, found, out)))
+    .sort((a, b) => a.round - b.round);
+  const outcomes = runs.map((run) => ({ ...run, exit: EXIT_OF[standingOf(run)] }));
+  const lines = [
+    ...outcomes.flatMap((run) => (run.exit === EXIT.met ? [] : outcomeLines(run, { verbose }))),
+    ...summaryLines(outcomes, true),
+  ];
+  return {
+    runs,
+    exploration: undefined,
+    lines,
+    exit: unlessLacking(worstExit(outcomes.map(({ exit }) => exit)), merged),
+  };
+}
+
+const EXIT_OF: { readonly [standing in Standing]: ExitCode } = {
+  met: EXIT.met,
+  allowed: EXIT.met,
+  'left out': EXIT.met,
+  violated: EXIT.violated,
+  unknown: EXIT.unknown,
+  'not run': EXIT.unknown,
+  failed: EXIT.harness,
+};
+
+/** Copies a shard's run folder to `out` and updates the run's path and reproduction commands. */
+function brought(
+  run: NonNullable<FoundRecord['record']['runs']>[number],
+  from: FoundRecord,
+  out: string,
+): ReportedRun {
+  const { folder, verdict, failure } = run;
+  const here = folder === undefined ? undefined : broughtTo(out, folder, from);
+  const commands = (written: readonly string[]): readonly string[] =>
+    here !== undefined && existsSync(here) ? seeAgain(new RunFolder(here), written) : safeCommands(written);
+  const again = verdict && { ...verdict, reproduce: [...commands(verdict.reproduce)] };
+  return { ...run, folder: here, verdict: again, failure };
+}
+
+/** Copies a file or folder of a shard into `out`, and returns its path. The shard may not have uploaded it. */
+function broughtTo(out: string, path: string, { out: from }: FoundRecord): string {
+  const [source, target] = [resolve(from, path), resolve(out, path)];
+  // A record may come from elsewhere: copy nothing from outside the shard's folder, and nothing to outside `out`.
+  const isCopied =
+    existsSync(source) && isInside(realpathSync(from), realpathSync(source)) && isInside(out, target);
+  if (!isCopied) return relative(process.cwd(), source);
+  if (lstatSync(target, { throwIfNoEntry: false }) === undefined) {
+    makeFolder(join(target, '..'));
+    const filter = (file: string): boolean => lstatSync(file).isFile() || lstatSync(file).isDirectory();
+    cpSync(realpathSync(source), target, { recursive: true, filter });
+  }
+  return relative(process.cwd(), target);
+}
+
+function explored(merged: Merged, { out, trend, verbose }: MergeCliOptions): Told {
+  const reports = merged.records.flatMap((found) => {
+    const { exploration } = found.record;
+    return exploration === undefined ? [] : [placed(exploration, (path) => broughtTo(out, path, found))];
+  });
+  const exploration = mergedReport(reports);
+  const { plan, first } = exploration;
+  const folder = new ExplorationFolder(out, plan, first, new Date());
+  folder.saveReport(exploration);
+  const { started } = merged.records[0]!.record;
+  const lines = [
+    ...explorationLines(exploration, relative(process.cwd(), folder.path!), { verbose }),
+    ...recordTrend(trend, exploration, { started: new Date(started), isWhole: isWhole(merged) }),
+  ];
+  const run = explorationVerdict(exploration, started);
+  const exit = unlessLacking(exploreExit({ ...exploration, interrupted: false }), merged);
+  return { runs: [{ ...run, folder: relative(process.cwd(), folder.path!) }], exploration, lines, exit };
+}
+
+/** Downgrades the result to unknown if a shard is missing or interrupted. Violations and internal errors are kept. */
+function unlessLacking(exit: ExitCode, merged: Merged): ExitCode {
+  if (isWhole(merged) || exit === EXIT.harness) return exit;
+  const expectsViolation = merged.records.some(({ record }) => record.exploration?.expect === 'invalid');
+  // The missing shard might have found the expected violation.
+  return exit === EXIT.violated && !expectsViolation ? exit : EXIT.unknown;
+}
+
+function isWhole({ missing, records }: Merged): boolean {
+  return missing.length === 0 && records.every(({ record }) => !record.interrupted);
+}
+
+function missingRun(shard: number, { campaign }: Merged): ReportedRun {
+  const name = `shard ${shard}/${campaign.of}`;
+  return {
+    file: name,
+    plan: name,
+    seed: campaign.plans[0]!.seed,
+    round: 0,
+    wasRun: false,
+    seconds: 0,
+    folder: undefined,
+    verdict: undefined,
+    failure: `${name} is missing`,
+  };
+}

@@ -1,0 +1,57 @@
+/** Command-line options that override plan fields, shared by every command that takes plans. */
+import { InvalidArgumentError, type Command } from 'commander';
+import { shellWord } from '../../words/shell-words.ts';
+
+export interface OverrideOptions {
+  readonly set?: readonly string[];
+  readonly seed?: string;
+  readonly time?: string;
+  readonly host?: string;
+}
+
+export function addOverrideOptions(command: Command): Command {
+  return addOptionsOfAnyHost(command, "override the plan's seed").option(
+    '--host <name>',
+    "override the plan's host",
+  );
+}
+
+/** Adds the override options except `--host`. `seed` is the help text for `--seed`. */
+export function addOptionsOfAnyHost(command: Command, seed: string): Command {
+  return command
+    .option(
+      '--set <path=value>',
+      'override a plan field, such as workload.rate=100/s; can be repeated',
+      collect,
+    )
+    .option('--seed <number>', seed)
+    .option('--time <duration>', "override the plan's duration, such as 10s");
+}
+
+function collect(value: string, previous: readonly string[] = []): readonly string[] {
+  if (!value.includes('=')) throw new InvalidArgumentError('expected path=value, e.g. workload.rate=100/s');
+  return [...previous, value];
+}
+
+/** Converts the options to the `overrides` argument of `loadPlan`. */
+export function overridesOf({ set, seed, time, host }: OverrideOptions): {
+  set: readonly string[];
+  seed?: string;
+  time?: string;
+  host?: string;
+} {
+  return {
+    set: set ?? [],
+    ...(seed !== undefined && { seed }),
+    ...(time !== undefined && { time }),
+    ...(host !== undefined && { host }),
+  };
+}
+
+/** Formats the overrides, except the seed, as shell arguments. Each has a leading space. */
+export function overrideWords(options: OverrideOptions): string {
+  const words = (options.set ?? []).map((set) => ` --set ${shellWord(set)}`);
+  if (options.time !== undefined) words.push(` --time ${options.time}`);
+  if (options.host !== undefined) words.push(` --host ${options.host}`);
+  return words.join('');
+}

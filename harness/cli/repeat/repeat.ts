@@ -1,0 +1,114 @@
+/** Implements `faultline repeat`: simulates a plan in several processes and compares the histories byte for byte. */
+import chalk from 'chalk';
+import { execa } from 'execa';
+import { createHash } from 'node:crypto';
+import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { runChunks } from '../../../history/chunks.ts';
+import { builtModule } from '../../built.ts';
+import { stringifyPlan } from '../../plan/index.ts';
+import { firstDivergence, type Divergence } from '../../runner/divergence.ts';
+import { RunFolder } from '../../store/run-folder.ts';
+import { EXIT, type ExitCode } from '../exit-codes.ts';
+import { interruption } from '../interruption.ts';
+import { overridesOf, type OverrideOptions } from '../options/overrides.ts';
+import { complain, stderr, stdout } from '../output.ts';
+import { loadOnHost } from '../shared/load-on-host.ts';
+import { fileOfPlan } from '../shared/plans.ts';
+import { count, plural } from '../../words/text.ts';
+
+export interface RepeatOptions extends OverrideOptions {
+  readonly times: string;
+  readonly json?: boolean;
+}
+
+/** The output of one run. */
+interface Repetition {
+  readonly sha256: string;
+  readonly bytes: number;
+  readonly trace: string;
+  readonly history: string;
+}
+
+const MAIN = fileURLToPath(builtModule(import.meta.url, '../main'));
+
+export async function repeat(asked: string | undefined, options: RepeatOptions): Promise<ExitCode> {
+  const times = Number(options.times);
+  if (!Number.isInteger(times) || times < 2 || times > 1000) {
+    complain(`--times ${options.times}: expected an integer from 2 to 1000`);
+    return EXIT.usage;
+  }
+  const file = fileOfPlan(asked);
+  const loaded = file && (await loadOnHost(file, overridesOf(options), 'sim', 'repeat'));
+  if (!loaded) return EXIT.usage;
+  const scratch = mkdtempSync(join(tmpdir(), 'faultline-repeat-'));
+  const interrupt = interruption(stderr.line);
+  try {
+    // Save the resolved plan, so that all runs use the same seed even if it was random.
+    const planFile = join(scratch, 'plan.yaml');
+    writeFileSync(planFile, stringifyPlan(loaded.plans[0]!.plan));
+    const runs: Repetition[] = [];
+    for (let n = 0; n < times; n++) {
+      const out = join(scratch, String(n));
+      const args = ['run', planFile, '--trace', '--out', out];
+      const ran = await execa(process.execPath, [MAIN, ...args], {
+        reject: false,
+        all: true,
+        cancelSignal: interrupt.signal,
+      });
+      if (interrupt.signal.aborted) return EXIT.interrupted;
+      const code = ran.exitCode ?? EXIT.harness;
+      if (code === EXIT.usage || code === EXIT.harness || code === EXIT.interrupted) {
+        stderr.block(ran.stderr || ran.all);
+        return code;
+      }
+      const folder = new RunFolder(realpathSync(join(out, 'latest')));
+      const hash = createHash('sha256');
+      let bytes = 0;
+      for (const chunk of runChunks(folder.history)) {
+        hash.update(chunk);
+        bytes += chunk.length;
+      }
+      const sha256 = hash.digest('hex');
+      runs.push({ sha256, bytes, trace: folder.trace, history: folder.history });
+      stderr.line(`run ${n + 1} of ${times}: ${count(bytes)} bytes, sha256 ${sha256}`);
+    }
+    const [first, ...others] = runs as [Repetition, ...Repetition[]];
+    const other = others.find(({ sha256 }) => sha256 !== first.sha256);
+    const where =
+      other &&
+      ((await firstDivergence(first.trace, other.trace)) ??
+        (await firstDivergence(first.history, other.history)));
+    report(first, times, where, options.json === true);
+    return other === undefined ? EXIT.met : EXIT.violated;
+  } finally {
+    interrupt.dispose();
+    rmSync(scratch, { recursive: true, force: true });
+  }
+}
+
+function report(first: Repetition, times: number, where: Divergence | undefined, json: boolean): void {
+  if (json) {
+    const answer = { identical: where === undefined, times, sha256: first.sha256, divergence: where ?? null };
+    stdout.json(answer);
+    return;
+  }
+  if (where === undefined) {
+    stdout.line(
+      `${chalk.green('✓')} ${plural(times, 'run')}, ${count(first.bytes)} bytes of history: identical, byte for byte`,
+    );
+    return;
+  }
+  stdout.lines(divergenceLines(where));
+}
+
+function divergenceLines({ line, first, second, before }: Divergence): readonly string[] {
+  return [
+    `${chalk.red('✗')} the runs differ from line ${count(line)} of their traces on:`,
+    ...before.map((same) => chalk.dim(`    ${same}`)),
+    `  ${chalk.red('1')} ${first ?? '(had ended)'}`,
+    `  ${chalk.red('2')} ${second ?? '(had ended)'}`,
+  ];
+}

@@ -1,0 +1,62 @@
+/** `faultline replay [RUN]`: repeats a recorded run. */
+import { Command, InvalidArgumentError } from 'commander';
+import type { ReplayCliOptions } from './replay.ts';
+import { RUN_DETAILS, verboseOption } from '../options/verbose-option.ts';
+
+const MAX_TIMES = 10_000;
+
+export function replayCommand(): Command {
+  return new Command('replay')
+    .description('repeat a recorded run with the same plan, seed and faults')
+    .argument('[run]', 'run folder', 'results/latest')
+    .option(
+      '--host <name>',
+      'replay on another host, for example to reproduce a simulated failure on real processes',
+    )
+    .option(
+      '-n, --times <count>',
+      'replay this many times and report how often the violation occurred',
+      countOf,
+    )
+    .option(
+      '--lockstep',
+      'for Maelstrom nodes: deliver one message at a time, which is reproducible if the nodes use no timers',
+    )
+    .option('--out <dir>', 'directory for run folders', 'results')
+    .addOption(verboseOption(RUN_DETAILS))
+    .option('--json', 'print the result as JSON; progress goes to stderr')
+    .addHelpText(
+      'after',
+      `
+A simulated run repeats exactly, and the new history is compared with the recorded one byte for byte.
+On real processes the operations and faults are the same but OS scheduling differs, so a violation may take
+several attempts to reproduce. The plan's durations apply unchanged in both virtual and real time.
+
+A lockstep run of Maelstrom nodes repeats message by message. If a node's timer changes the order, the
+replay reports the first message that differs.
+
+Exit codes:
+  simulation            0 identical, 255 different, 2 different and recorded by another Faultline version
+  lockstep              0 if all messages were the same
+  --host or --times     0 the violation occurred at least once, 1 it never occurred
+  otherwise             the same as for "run"
+  any replay            254 run not found, or the host does not support the plan
+
+Examples:
+  faultline replay
+  faultline replay results/raft-kv/2026-01-31T120000Z-42
+  faultline replay results/raft-kv-shrunk/2026-01-31T120000Z-42 --host process -n 10`,
+    )
+    .action(async (path: string, options: ReplayCliOptions) => {
+      const { replay } = await import('./replay.ts');
+      process.exitCode = await replay(path, options);
+    });
+}
+
+function countOf(text: string): number {
+  const times = Number(text);
+  if (!Number.isInteger(times) || times < 1 || times > MAX_TIMES) {
+    throw new InvalidArgumentError(`expected an integer from 1 to ${MAX_TIMES}`);
+  }
+  return times;
+}

@@ -1,0 +1,86 @@
+/**
+ * Replays a simulated run and compares the histories. The same plan, seed and version must produce identical bytes, so
+ * a difference is a bug in Faultline unless another version made the recording.
+ */
+import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import { relative } from 'node:path';
+import type { Plan } from '../../plan/index.ts';
+import { firstDivergence } from '../../runner/divergence.ts';
+import { version } from '../../runner/environment.ts';
+import { runPlan } from '../../runner/run.ts';
+import { RunFolder } from '../../store/run-folder.ts';
+import { runVerdictSchema } from '../../store/verdict.ts';
+import { EXIT, type ExitCode } from '../exit-codes.ts';
+import { rememberingFolder } from '../failure.ts';
+import { plainPrinter } from '../shared/plain.ts';
+import { shellWord } from '../../words/shell-words.ts';
+import { elided } from '../../words/text.ts';
+import { stdout } from '../output.ts';
+import type { VerboseOptions } from '../options/verbose-option.ts';
+
+export interface ExactOptions extends VerboseOptions {
+  readonly out: string;
+  readonly json: boolean;
+  readonly signal: AbortSignal;
+  readonly write: (line: string) => void;
+}
+
+interface Difference {
+  /** 1-based. */
+  readonly line: number;
+  /** Null if the history ended before this line. */
+  readonly recorded: string | null;
+  readonly now: string | null;
+}
+
+export async function replayExactly(run: RunFolder, plan: Plan, options: ExactOptions): Promise<ExitCode> {
+  const { out, signal, json, write } = options;
+  // `run` may be the link `latest`, which the new run moves.
+  const recorded = realpathSync(run.history);
+  const { folder, verdict } = await runPlan(plan, {
+    out,
+    signal,
+    onEvent: rememberingFolder(plainPrinter(write, options)),
+    reproduce: (folder) => [`faultline replay ${shellWord(relative(process.cwd(), folder) || '.')}`],
+  });
+  if (signal.aborted) return EXIT.interrupted;
+  const difference = await firstDifference(recorded, new RunFolder(folder).history);
+  const [made, now] = [madeBy(run), version()];
+  if (json) {
+    stdout.json({ folder, identical: difference === null, difference, madeBy: made, verdict });
+  }
+  if (difference === null) {
+    write('identical, byte for byte');
+    return EXIT.met;
+  }
+  const side = (line: string | null): string => (line === null ? 'the history has ended' : elided(line));
+  write(`not the same: line ${difference.line} is the first that differs`);
+  write(`  recorded:  ${side(difference.recorded)}`);
+  write(`  now:       ${side(difference.now)}`);
+  if (made !== undefined && made !== now) {
+    write(
+      `The run was recorded by Faultline ${made} and this is ${now}. Only the same version repeats a run exactly.`,
+    );
+    return EXIT.unknown;
+  }
+  write(
+    'The same version should repeat a run exactly. This is a bug in Faultline; please report it with both run folders.',
+  );
+  return EXIT.harness;
+}
+
+async function firstDifference(recorded: string, now: string): Promise<Difference | null> {
+  const found = await firstDivergence(recorded, now);
+  return found ? { line: found.line, recorded: found.first ?? null, now: found.second ?? null } : null;
+}
+
+/** Returns the Faultline version that recorded the run, if known. */
+function madeBy(run: RunFolder): string | undefined {
+  if (!existsSync(run.verdict)) return undefined;
+  try {
+    const read = runVerdictSchema.safeParse(JSON.parse(readFileSync(run.verdict, 'utf8')));
+    return read.success ? read.data.environment['faultline'] : undefined;
+  } catch {
+    return undefined;
+  }
+}

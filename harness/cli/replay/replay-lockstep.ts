@@ -1,0 +1,67 @@
+/** Replays a run of Maelstrom nodes in lockstep mode and compares the messages with the recorded ones. */
+import { realpathSync } from 'node:fs';
+import { relative } from 'node:path';
+import { bodyText } from '../../messages/drawn.ts';
+import { partingOf, type Parting } from '../../messages/parting.ts';
+import { messagesBeside, type RecordedMessage } from '../../messages/recorded.ts';
+import { loadPlan, loadCatalogue, type Plan } from '../../plan/index.ts';
+import { runPlan } from '../../runner/run.ts';
+import { RunFolder } from '../../store/run-folder.ts';
+import { shellWord } from '../../words/shell-words.ts';
+import { elided, moment, plural } from '../../words/text.ts';
+import { EXIT, type ExitCode } from '../exit-codes.ts';
+import { rememberingFolder } from '../failure.ts';
+import { stdout } from '../output.ts';
+import { plainPrinter } from '../shared/plain.ts';
+import type { ExactOptions } from './replay-exact.ts';
+import { exitOf } from '../shared/verdict-exit.ts';
+
+export async function replayInLockstep(
+  { path }: RunFolder,
+  plan: Plan,
+  options: ExactOptions,
+): Promise<ExitCode> {
+  const { out, signal, json, write } = options;
+  // Resolve the path now, because the `latest` link will point to the new run.
+  const run = new RunFolder(realpathSync(path));
+  const { folder, verdict } = await runPlan(plan, {
+    out,
+    signal,
+    onEvent: rememberingFolder(plainPrinter(write, options)),
+    reproduce: (folder) => [`faultline replay ${shellWord(relative(process.cwd(), folder) || '.')}`],
+  });
+  const parting =
+    messagesBeside(run.history) !== undefined && (await wasInLockstep(run))
+      ? await partingOf(run.messages, new RunFolder(folder).messages)
+      : undefined;
+  if (json) stdout.json({ folder, parting: parting ?? null, verdict });
+  if (signal.aborted) return EXIT.interrupted;
+  if (parting === undefined) {
+    write('this run was recorded in lock step, so it can be replayed message by message');
+    return exitOf(verdict);
+  }
+  for (const line of partingLines(parting)) write(line);
+  return parting.recorded === undefined && parting.now === undefined ? EXIT.met : exitOf(verdict);
+}
+
+/** Returns whether the recorded run used lockstep mode. A real-time run has no message order to compare with. */
+async function wasInLockstep({ plan }: RunFolder): Promise<boolean> {
+  const loaded = loadPlan(plan, {}, await loadCatalogue([plan]));
+  return 'plan' in loaded && loaded.plan.network?.lockstep === true;
+}
+
+function partingLines({ same, recorded, now }: Parting): readonly string[] {
+  if (recorded === undefined && now === undefined)
+    return [`the same ${plural(same, 'message')} in the same order`];
+  return [
+    `left the recorded order after ${plural(same, 'message')}: a node has a timer, a clock or randomness of its own`,
+    `  recorded:  ${textOf(recorded)}`,
+    `  now:       ${textOf(now)}`,
+  ];
+}
+
+function textOf(one: RecordedMessage | undefined): string {
+  if (one === undefined) return 'no further messages';
+  const { src, dest, body } = one.message;
+  return elided(`${moment(one.sent / 1e6)}  ${src} → ${dest}  ${bodyText(body)}`);
+}

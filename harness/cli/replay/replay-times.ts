@@ -1,0 +1,100 @@
+/**
+ * Replays a run several times on a nondeterministic host and counts how often the violation occurs. This confirms that
+ * a simulated failure also happens on real processes.
+ */
+import { existsSync, readFileSync } from 'node:fs';
+import { relative } from 'node:path';
+import type { RecordedFault } from '../../../nemesis/index.ts';
+import { readHistory } from '../../../history/reader.ts';
+import type { Plan } from '../../plan/index.ts';
+import { runPlan, type RunOutcome } from '../../runner/run.ts';
+import { shows, violationText, violationsOf, type Violation } from '../../shrink/violation.ts';
+import { RunFolder } from '../../store/run-folder.ts';
+import { runVerdictSchema, type RunVerdict } from '../../store/verdict.ts';
+import { EXIT, type ExitCode } from '../exit-codes.ts';
+import { stdout } from '../output.ts';
+import { printableLine } from '../../words/printable.ts';
+import { shellWord } from '../../words/shell-words.ts';
+import { elided } from '../../words/text.ts';
+import { plainPrinter } from '../shared/plain.ts';
+import type { VerboseOptions } from '../options/verbose-option.ts';
+
+export interface TimesOptions extends VerboseOptions {
+  readonly times: number;
+  readonly out: string;
+  readonly json: boolean;
+  readonly signal: AbortSignal;
+  readonly write: (line: string) => void;
+  /** The recorded faults, if the plan has no `schedule` of its own. */
+  readonly schedule: readonly RecordedFault[] | undefined;
+}
+
+interface Outcome {
+  readonly folder: string;
+  readonly verdict: RunVerdict['verdict'];
+  readonly shown: boolean;
+  /** A one-line summary of the check result. */
+  readonly summary: string;
+}
+
+/** Returns exit code 0 if the violation occurred at least once, and 1 otherwise. */
+export async function replayTimes(run: RunFolder, plan: Plan, options: TimesOptions): Promise<ExitCode> {
+  const { times, out, json, signal, write, schedule } = options;
+  const sought = violationOfRun(run);
+  const outcomes: Outcome[] = [];
+  for (let nth = 1; nth <= times && !signal.aborted; nth++) {
+    const outcome = await runPlan(plan, {
+      out,
+      signal,
+      onEvent: options.verbose ? plainPrinter(write, options) : () => undefined,
+      ...(schedule && { schedule }),
+      reproduce: (folder) => [
+        `faultline replay ${shellWord(relative(process.cwd(), folder) || '.')}`,
+        `faultline replay ${shellWord(relative(process.cwd(), run.path) || '.')} --host ${plan.host} -n ${times}`,
+      ],
+    });
+    if (signal.aborted) break;
+    const judged = judge(outcome, sought);
+    outcomes.push(judged);
+    const mark = judged.shown ? '✗' : judged.verdict === 'unknown' ? '?' : '✓';
+    const path = relative(process.cwd(), judged.folder);
+    write(
+      `${mark} run ${nth} of ${times}: ${judged.verdict} · ${printableLine(elided(judged.summary))} · ${path}`,
+    );
+  }
+  const shown = outcomes.filter((outcome) => outcome.shown).length;
+  const what = sought === undefined ? 'a violation' : violationText(sought);
+  write(
+    `${shown} of ${outcomes.length} run${outcomes.length === 1 ? '' : 's'} showed it: ${printableLine(what)}, on host ${plan.host}`,
+  );
+  if (json) {
+    stdout.json({ host: plan.host, violation: sought ?? null, shown, runs: outcomes });
+  }
+  if (signal.aborted) return EXIT.interrupted;
+  return shown > 0 ? EXIT.met : EXIT.violated;
+}
+
+function judge({ folder, verdict }: RunOutcome, sought: Violation | undefined): Outcome {
+  const history = [...readHistory(new RunFolder(folder).history)];
+  const run = { checks: verdict.checks, history };
+  const found = verdict.checks.find((check) => check.verdict === verdict.verdict) ?? verdict.checks[0];
+  return {
+    folder,
+    verdict: verdict.verdict,
+    shown: sought === undefined ? violationsOf(run).length > 0 : shows(run, sought),
+    summary: found?.summary ?? '',
+  };
+}
+
+/** Returns the violation of the recorded run, so that a different violation does not count as a reproduction. */
+function violationOfRun(run: RunFolder): Violation | undefined {
+  if (!existsSync(run.verdict)) return undefined;
+  try {
+    const read = runVerdictSchema.safeParse(JSON.parse(readFileSync(run.verdict, 'utf8')));
+    if (!read.success) return undefined;
+    return violationsOf({ checks: read.data.checks, history: [...readHistory(run.history)] })[0];
+  } catch {
+    // A killed run may have a truncated verdict. Any violation counts in that case.
+    return undefined;
+  }
+}

@@ -1,0 +1,25 @@
+/** `faultline report [RUN|HISTORY]`: writes an HTML report. */
+import { Command } from 'commander';
+import { withMeaning, type MeaningNames } from '../options/meaning-options.ts';
+import type { ReportCliOptions } from './report.ts';
+
+export function reportCommand(names: MeaningNames): Command {
+  const command = new Command('report')
+    .description('write a self-contained HTML report of a run or history')
+    .argument('[run]', 'run folder, or a history file to check first', 'results/latest')
+    .option('--out <file>', 'output file; defaults to report.html in the run folder or next to the history');
+  command.option('--open', 'open the report in a browser');
+  return withMeaning(command, names)
+    .addHelpText(
+      'after',
+      `
+Examples:
+  faultline report --open
+  faultline report results/raft-kv/2026-11-25T234426Z-1 --out report.html
+  faultline report locks.edn --model mutex`,
+    )
+    .action(async (run: string, options: ReportCliOptions) => {
+      const { report } = await import('./report.ts');
+      process.exitCode = await report(run, options);
+    });
+}

@@ -1,0 +1,73 @@
+/** Implements `faultline report`: writes a run, or a history after checking it, as one HTML file. */
+import { existsSync } from 'node:fs';
+import { dirname, join, relative } from 'node:path';
+import { HistoryFormatError } from '../../../history/reader.ts';
+import { progressOf } from '../../judge/check-progress.ts';
+import type { Said } from '../../judge/interpretation.ts';
+import { CHECK_MEMORY, CHECK_TIMEOUT_MS } from '../../judge/limits.ts';
+import { Unclear } from '../../interpret/unclear.ts';
+import { reportOfHistory } from '../../report/history-report.ts';
+import { NoRunError, reportOf } from '../../report/run-report.ts';
+import { findRunFolder, RunFolder } from '../../store/run-folder.ts';
+import { EXIT } from '../exit-codes.ts';
+import { typedAgain } from '../options/meaning-options.ts';
+import { openInBrowser } from './open-in-browser.ts';
+import { complain, stderr, stdout } from '../output.ts';
+
+export interface ReportCliOptions extends Said {
+  readonly out?: string;
+  readonly open?: boolean;
+}
+
+export async function report(run: string, { out, open = false, ...said }: ReportCliOptions): Promise<number> {
+  if (run !== '-' && !existsSync(run)) {
+    complain(`no run at ${run}: run a plan first, or name a run's folder or a history`);
+    return EXIT.usage;
+  }
+  const typed = typedAgain(said);
+  const folder = run === '-' ? undefined : findRunFolder(run);
+  try {
+    const file =
+      folder !== undefined && typed.length === 0
+        ? await ofRun(folder, out)
+        : await ofHistory(run, out, said, typed);
+    stdout.line(relative(process.cwd(), file) || file);
+    if (open) await openInBrowser(file);
+    return EXIT.met;
+  } catch (error) {
+    const isUsageError =
+      error instanceof NoRunError || error instanceof HistoryFormatError || error instanceof Unclear;
+    if (!isUsageError) throw error;
+    complain(error.message);
+    return EXIT.usage;
+  }
+}
+
+async function ofRun(folder: RunFolder, out = join(folder.path, 'report.html')): Promise<string> {
+  folder.write(out, await reportOf(folder));
+  return out;
+}
+
+async function ofHistory(
+  path: string,
+  out: string | undefined,
+  said: Said,
+  typed: readonly string[],
+): Promise<string> {
+  const progress = progressOf(stderr);
+  const wishes = {
+    ...said,
+    timeout: CHECK_TIMEOUT_MS,
+    isTimeoutDefault: true,
+    isMemoryDefault: true,
+    memory: CHECK_MEMORY,
+  };
+  try {
+    const { history, html } = await reportOfHistory(path, wishes, typed, progress);
+    const file = out ?? join(path === '-' ? '.' : dirname(history), 'report.html');
+    new RunFolder(dirname(file)).write(file, html);
+    return file;
+  } finally {
+    progress.clear();
+  }
+}

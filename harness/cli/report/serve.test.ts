@@ -1,0 +1,48 @@
+import { once } from 'node:events';
+import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { get, type IncomingMessage } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { resultsServer } from './serve.ts';
+import { faultlineIn } from '../testing/in-process.ts';
+
+const PLAN =
+  'system: { name: raft-kv, nodes: 3 }\nhost: sim\nworkload: { name: kv, rate: 100/s }\ntime: 3s\nseed: 1';
+
+test('lists runs and campaigns, and serves only their reports', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'faultline-serve-'));
+  const server = resultsServer(join(folder, 'results')).listen(0, '127.0.0.1');
+  onTestFinished(() => {
+    server.close().closeAllConnections();
+    rmSync(folder, { recursive: true });
+  });
+  await once(server, 'listening');
+  const origin = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const page = async (path: string): Promise<string> => (await fetch(origin + path)).text();
+  expect(await page('/')).toContain('No runs yet');
+
+  writeFileSync(join(folder, 'small.yaml'), PLAN);
+  await faultlineIn(folder, 'run', 'small.yaml');
+  await faultlineIn(folder, 'explore', 'small.yaml', '--seeds', '1', '--jobs', '1');
+  renameSync(join(folder, 'results/small'), join(folder, 'results/a&b'));
+  const index = await page('/');
+  expect(index).toMatch(/class="valid".*Campaigns.*a&#38;b.explored-/s);
+  expect(await page(/href="([^"]+)"/.exec(index)![1]!)).toContain('linearizable');
+  expect(await page('/runs/..%2Fsmall.yaml')).toBe('no such run');
+  const [response] = (await once(get(origin, { headers: { host: 'other.test' } }), 'response')) as [
+    IncomingMessage,
+  ];
+  expect(response.resume().statusCode).toBe(403);
+});
+
+test.each([
+  ['serve --rate 5', '--rate has no effect'],
+  ['test --bin node --port 80', '--port applies only'],
+  ['test', "required option '--bin <path>'"],
+])('maelstrom %s is refused', async (words, message) => {
+  const { stderr, exitCode } = await faultlineIn(tmpdir(), 'maelstrom', ...words.split(' '));
+  expect(stderr).toContain(message);
+  expect(exitCode).toBe(254);
+});

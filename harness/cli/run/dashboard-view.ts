@@ -1,0 +1,50 @@
+/** Shows a run in the live dashboard, and prints the important events as plain text after it closes. */
+import type { RunEvent } from '../../runner/events.ts';
+import { openDashboard, type OpenDashboard } from '../../tui/dashboard/open.ts';
+import { printableLine } from '../../words/printable.ts';
+import { plainPrinter } from '../shared/plain.ts';
+import type { RunView, Write } from './run-view.ts';
+import type { VerboseOptions } from '../options/verbose-option.ts';
+
+/** `turn` is the 1-based number of this run out of `turns`. */
+export function dashboardView(
+  { turn, turns }: { readonly turn: number; readonly turns: number },
+  write: Write,
+  format: VerboseOptions,
+): RunView {
+  const print = plainPrinter(write, format);
+  const kept: RunEvent[] = [];
+  let open: OpenDashboard | undefined;
+  const flush = (): void => {
+    for (const event of kept.splice(0)) print(event);
+  };
+  const broken = (error: unknown): void => {
+    open = undefined;
+    flush();
+    const reason = error instanceof Error ? (error.stack ?? error.message) : String(error);
+    write(
+      printableLine(`the dashboard failed, so output continues as plain text; please report this: ${reason}`),
+    );
+  };
+  // In raw mode the terminal does not turn Ctrl-C into SIGINT, so send the signal here.
+  const onInterrupt = (): void => void process.kill(process.pid, 'SIGINT');
+  const { dashboard } = (open = openDashboard({ turn, turns, onInterrupt }, broken));
+  return {
+    onEvent(event) {
+      if (open === undefined) return print(event);
+      dashboard.onEvent(event);
+      if (STAYS.includes(event.kind)) kept.push(event);
+    },
+    live: dashboard.live,
+    say: (line) => (open === undefined ? write(line) : dashboard.note(line)),
+    close() {
+      open?.close();
+      open = undefined;
+      flush();
+      return dashboard.decision === 'inspect';
+    },
+  };
+}
+
+/** The events that are printed after the dashboard closes. */
+const STAYS: readonly RunEvent['kind'][] = ['started', 'host', 'violation', 'watch-lost', 'judged'];

@@ -1,0 +1,48 @@
+/** An additional output for results: `--reporter junit=FILE` or `--reporter github`. */
+import { appendFileSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { annotations, stepSummary } from '../../report/github.ts';
+import { junitXml } from '../../report/junit.ts';
+import type { ReportedRun } from '../../report/outcome.ts';
+import { makeFolder } from '../../store/make-folder.ts';
+import { tryWriting } from '../../store/try-writing.ts';
+import type { Output } from '../output.ts';
+
+export type Reporter = { readonly kind: 'junit'; readonly file: string } | { readonly kind: 'github' };
+
+/**
+ * Checks before the first run that the report files are writable, creating their directories. Returns an error message
+ * if not.
+ */
+export function whyUnwritable(reporters: readonly Reporter[]): string | undefined {
+  for (const reporter of reporters) {
+    if (reporter.kind !== 'junit') continue;
+    try {
+      tryWriting(reporter.file);
+    } catch (error) {
+      const why = error instanceof Error ? error.message : String(error);
+      return `--reporter junit=${reporter.file} can't be written: ${why}; choose another file. Nothing was started`;
+    }
+  }
+  return undefined;
+}
+
+/** Writes every report. GitHub annotations go to `out`. Throws on file system errors. */
+export function report(
+  reporters: readonly Reporter[],
+  runs: readonly ReportedRun[],
+  started: Date,
+  out: Output,
+): void {
+  for (const reporter of reporters) {
+    if (reporter.kind === 'junit') {
+      makeFolder(dirname(reporter.file));
+      writeFileSync(reporter.file, junitXml(runs, started));
+      continue;
+    }
+    out.commands(annotations(runs));
+    // GitHub Actions sets this variable for each step.
+    const file = process.env['GITHUB_STEP_SUMMARY'];
+    if (file !== undefined && file !== '') appendFileSync(file, stepSummary(runs));
+  }
+}

@@ -1,0 +1,47 @@
+/**
+ * Selects how a run is displayed: as plain text, or on a terminal as a dashboard. `dashboard-view.ts` is slow to load
+ * and is imported lazily.
+ */
+import type { RunEvent } from '../../runner/events.ts';
+import type { Live } from '../../runner/live.ts';
+import type { Plan } from '../../plan/index.ts';
+import { plainPrinter } from '../shared/plain.ts';
+import type { VerboseOptions } from '../options/verbose-option.ts';
+
+export interface RunView {
+  readonly onEvent: (event: RunEvent) => void;
+  /** Interactive controls for the run. Undefined without a dashboard. */
+  readonly live: Live | undefined;
+  /** Shows a message while the run is in progress. */
+  say(line: string): void;
+  /** Closes the view. Returns whether the user asked to inspect the run. */
+  close(): boolean;
+}
+
+export type Write = (line: string) => void;
+
+export interface Terminal {
+  readonly stdin: { readonly isTTY?: boolean };
+  readonly stdout: { readonly isTTY?: boolean };
+  readonly env: NodeJS.ProcessEnv;
+}
+
+/** Returns whether the dashboard can be used, which requires an interactive terminal and a run in real time. */
+export function canDashboard({ host, network }: Plan, { stdin, stdout, env }: Terminal): boolean {
+  const isVirtual = host === 'sim' || network?.lockstep === true;
+  if (stdin.isTTY !== true || stdout.isTTY !== true || isVirtual) return false;
+  return !isCi(env) && env['TERM'] !== 'dumb';
+}
+
+export function isCi(env: NodeJS.ProcessEnv): boolean {
+  return !['', '0', 'false'].includes(env['CI'] ?? '');
+}
+
+/** A view that prints no events. The caller prints the outcome afterwards. */
+export function quietView(write: Write): RunView {
+  return { onEvent: () => undefined, live: undefined, say: write, close: () => false };
+}
+
+export function plainView(write: Write, format: VerboseOptions): RunView {
+  return { onEvent: plainPrinter(write, format), live: undefined, say: write, close: () => false };
+}

@@ -1,0 +1,220 @@
+/** Implements `faultline run`. */
+import { relative } from 'node:path';
+import { has, shardName, type Shard } from '../../explore/shard.ts';
+import { needsOf, availableAt } from '../../judge/needs.ts';
+import type { LogSource } from '../../runner/events.ts';
+import { runPlan } from '../../runner/run.ts';
+import { EXIT, worstExit, type ExitCode } from '../exit-codes.ts';
+import { interruption } from '../interruption.ts';
+import { inLanes } from './lanes.ts';
+import { overridesOf, overrideWords, type OverrideOptions } from '../options/overrides.ts';
+import { printableLine } from '../../words/printable.ts';
+import { filesOfPlans, loadPlans, type LoadedPlan } from '../shared/plans.ts';
+import { besideJson, complain, stderr, stdout } from '../output.ts';
+import { failureOf, rememberingFolder } from '../failure.ts';
+import { shellWord } from '../../words/shell-words.ts';
+import { plural } from '../../words/text.ts';
+import { recordRuns } from '../shared/shard-records.ts';
+import { haveSeeds } from '../options/shard-option.ts';
+import { report, whyUnwritable, type Reporter } from './reporters.ts';
+import { canDashboard, isCi, plainView, quietView, type RunView } from './run-view.ts';
+import { outcomeLines, summaryLines, type PlanOutcome } from './summary.ts';
+import { exitOf } from '../shared/verdict-exit.ts';
+import { fitsBudget, turnsOf, type ScheduledRun } from './turns.ts';
+import type { VerboseOptions } from '../options/verbose-option.ts';
+
+export interface RunCliOptions extends OverrideOptions, VerboseOptions {
+  readonly out: string;
+  readonly json?: boolean;
+  readonly plain?: boolean;
+  /** Undefined if neither `--quiet` nor `--no-quiet` was given. */
+  readonly quiet?: boolean;
+  readonly trace?: boolean;
+  readonly repeat: number;
+  readonly jobs: number;
+  /** True if this process was started by another Faultline process, for `--jobs` or `--watch`. */
+  readonly job?: boolean;
+  /** Total time limit in ms. */
+  readonly budget: number;
+  readonly reporter: readonly Reporter[];
+  readonly shard?: Shard;
+  readonly log?: readonly LogSource[];
+  /** Returns the command that reruns a seed. Defaults to `faultline run` with the plan file. */
+  readonly again?: (seed: number) => string;
+}
+
+export async function run(asked: readonly string[], options: RunCliOptions): Promise<ExitCode> {
+  if (options.job === true) (await import('./job.ts')).endWithParent();
+  const files = filesOfPlans(asked);
+  const loaded = files && (await loadPlans(files, overridesOf(options)));
+  return loaded === undefined ? EXIT.usage : runLoaded(loaded.plans, options);
+}
+
+/** Runs the plans, sequentially or in parallel, and prints their results. */
+export async function runLoaded(plans: readonly LoadedPlan[], options: RunCliOptions): Promise<ExitCode> {
+  const real = options.trace ? plans.find(({ plan }) => plan.host !== 'sim') : undefined;
+  if (real !== undefined) {
+    complain(`--trace: ${real.file} runs on host ${real.plan.host}; tracing requires --host sim`);
+    return EXIT.usage;
+  }
+  const unwritable = whyUnwritable(options.reporter);
+  if (unwritable !== undefined) {
+    complain(unwritable);
+    return EXIT.usage;
+  }
+  const { shard } = options;
+  if (!haveSeeds(plans, shard)) return EXIT.usage;
+  const out = besideJson(options.json);
+  const write = out.line;
+  for (const { file, plan } of options.job === true ? [] : plans)
+    for (const line of needsOf(plan, availableAt(options.out))?.lines ?? []) stderr.line(`${file}: ${line}`);
+  let view: RunView | undefined;
+  const interrupt = interruption((line) => (view ? view.say(line) : write(line)));
+
+  const started = new Date();
+  const all = turnsOf(plans, options.repeat);
+  const turns = shard === undefined ? all : all.filter((_, place) => has(shard, place));
+  if (shard !== undefined)
+    write(
+      `shard ${shardName(shard)}: ${turns.length === 0 ? 'none' : turns.length} of ${plural(all.length, 'run')}`,
+    );
+  const isAlone = Math.min(options.jobs, turns.length) === 1;
+  const { signal } = interrupt;
+  const isQuiet = options.quiet ?? (turns.length > 1 && isAlone && !options.verbose && isCi(process.env));
+  const outcomes = await inLanes(turns, {
+    jobs: options.jobs,
+    refusal: (turn) => {
+      if (signal.aborted) return 'not run: interrupted';
+      const fits = fitsBudget(turn, Date.now() - started.getTime(), options.budget);
+      return fits ? undefined : 'not run: the budget was used up';
+    },
+    run: async (turn) => {
+      if (!isAlone || isQuiet) {
+        const outcome = isAlone
+          ? await runOne(turn, options, signal, (view = quietView(write)))
+          : await runBeside(turn, options, signal, isQuiet ? () => undefined : write);
+        if (isQuiet) for (const line of outcomeLines(outcome, options)) write(line);
+        return outcome;
+      }
+      if (turn !== turns[0]) write('');
+      const place = { turn: turns.indexOf(turn) + 1, turns: turns.length };
+      const isLive = !options.plain && !options.json && canDashboard(turn.plan, process);
+      view = isLive
+        ? (await import('./dashboard-view.ts')).dashboardView(place, write, options)
+        : plainView(write, options);
+      const outcome = await runOne(turn, options, signal, view);
+      view = undefined;
+      return outcome;
+    },
+    notRun,
+  });
+  interrupt.dispose();
+  if (turns.length > 1) for (const line of ['', ...summaryLines(outcomes, isQuiet)]) write(line);
+  if (options.json) {
+    const verdicts = outcomes.map(({ file, folder, verdict, failure }) => ({
+      file,
+      folder,
+      verdict,
+      failure,
+    }));
+    stdout.json(turns.length === 1 ? verdicts[0] : verdicts);
+  }
+  report(options.reporter, outcomes, started, out);
+  if (shard !== undefined)
+    write(recordRuns(shard, plans, outcomes, options, { started, interrupted: signal.aborted }));
+  return interrupt.signal.aborted ? EXIT.interrupted : worstExit(outcomes.map(({ exit }) => exit));
+}
+
+/** Returns the outcome of a skipped run. Skipping a plan's first run is unknown; skipping a repetition passes. */
+function notRun({ file, plan, round }: ScheduledRun, failure: string): PlanOutcome {
+  const exit = round === 0 ? EXIT.unknown : EXIT.met;
+  return {
+    file,
+    plan: plan.name,
+    seed: plan.seed,
+    round,
+    wasRun: false,
+    seconds: 0,
+    folder: undefined,
+    verdict: undefined,
+    failure,
+    exit,
+  };
+}
+
+async function runOne(
+  { file, plan, round }: ScheduledRun,
+  options: RunCliOptions,
+  signal: AbortSignal,
+  view: RunView,
+): Promise<PlanOutcome> {
+  const begin = performance.now();
+  const of = { file, plan: plan.name, seed: plan.seed, round, wasRun: true };
+  const seconds = (): number => (performance.now() - begin) / 1000;
+  try {
+    const { folder, verdict } = await runPlan(plan, {
+      out: options.out,
+      signal,
+      onEvent: rememberingFolder(view.onEvent),
+      ...(view.live && { live: view.live }),
+      trace: options.trace === true,
+      log: options.log ?? [],
+      reproduce: (folder) => [
+        `faultline replay ${shellWord(relative(process.cwd(), folder) || '.')}`,
+        options.again?.(plan.seed) ??
+          `faultline run ${shellWord(file)}${overrideWords(options)} --seed ${plan.seed}`,
+      ],
+    });
+    if (view.close()) await inspected(folder, view.say);
+    const exit = exitOf(verdict);
+    return {
+      ...of,
+      folder: relative(process.cwd(), folder),
+      verdict,
+      failure: undefined,
+      seconds: seconds(),
+      exit,
+    };
+  } catch (error) {
+    view.close();
+    const { line: failure, exit } = failureOf(error);
+    stderr.line(failure);
+    return {
+      ...of,
+      folder: undefined,
+      verdict: undefined,
+      failure,
+      seconds: seconds(),
+      exit,
+    };
+  }
+}
+
+/** Runs a plan in a child process, prefixing its output lines with the plan name. */
+async function runBeside(
+  turn: ScheduledRun,
+  options: RunCliOptions,
+  signal: AbortSignal,
+  write: (line: string) => void,
+): Promise<PlanOutcome> {
+  const { file, plan, round } = turn;
+  const { runJob } = await import('./job.ts');
+  const begin = performance.now();
+  const name = options.repeat > 1 ? `${plan.name}, seed ${plan.seed}` : plan.name;
+  const onLine = (line: string): void => write(`[${name}] ${printableLine(line)}`);
+  const outcome = await runJob(turn, options, { signal, onLine });
+  const seconds = (performance.now() - begin) / 1000;
+  return { file, plan: plan.name, seed: plan.seed, round, wasRun: true, seconds, ...outcome };
+}
+
+/** Opens the inspector on a finished run. An inspector error is printed but does not affect the result. */
+async function inspected(folder: string, say: (line: string) => void): Promise<void> {
+  const path = relative(process.cwd(), folder) || '.';
+  say(`inspect it:    faultline inspect ${shellWord(path)}`);
+  try {
+    await (await import('../inspect/inspect.ts')).inspectRun(path);
+  } catch (error) {
+    const reason = error instanceof Error ? error.message : String(error);
+    complain(`the inspector can't show it: ${reason}`);
+  }
+}

@@ -1,0 +1,101 @@
+/** Implements `faultline run --watch`. Each run uses a new process, because Node caches the modules of a system. */
+import { execa } from 'execa';
+import { statSync, watch, type FSWatcher } from 'node:fs';
+import { dirname, relative } from 'node:path';
+import { EXIT, type ExitCode } from '../exit-codes.ts';
+import { stdout } from '../output.ts';
+import { overridesOf } from '../options/overrides.ts';
+import { filesOfPlans } from '../shared/plans.ts';
+import type { RunCliOptions } from './run.ts';
+import { watchedFiles } from './watched-files.ts';
+
+/** Debounce interval in ms, since editors write a file in several steps. */
+const TOGETHER = 100;
+
+export async function run(asked: readonly string[], options: RunCliOptions): Promise<ExitCode> {
+  const files = filesOfPlans(asked);
+  if (files === undefined) return EXIT.usage;
+  const stop = new AbortController();
+  const { signal } = stop;
+  let current: Run | undefined;
+  for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
+    process.on(name, () => {
+      // Ctrl-C from a terminal already reaches the child, and a second SIGINT would skip its cleanup.
+      if (name !== 'SIGINT' || !process.stdin.isTTY) current?.end();
+      stop.abort();
+    });
+  }
+  while (!signal.aborted) {
+    const change = nextChange(watchedFiles(files, overridesOf(options)), signal);
+    current = startRun();
+    const first = await Promise.race([current.ended, change.then(() => undefined)]);
+    // While the dashboard is open, Ctrl-C reaches only the child.
+    if (first === EXIT.interrupted) break;
+    if (first === undefined) {
+      if (!signal.aborted) current.end();
+      await current.ended;
+    } else if (!signal.aborted) {
+      stdout.line('');
+      stdout.line('waiting for a change of the plan or its system; ctrl-c ends');
+    }
+    const changed = await change;
+    if (changed !== undefined) stdout.lines(['', `${changed} has changed: running again`, '']);
+  }
+  stop.abort();
+  return EXIT.interrupted;
+}
+
+interface Run {
+  /** Resolves to the exit code. */
+  readonly ended: Promise<number>;
+  /** Stops the run cleanly: kills the nodes and checks the partial history. */
+  end(): void;
+}
+
+/** Starts this command without `--watch`. `--job` makes the child exit when this process does. */
+function startRun(): Run {
+  const [file = '', ...args] = process.argv.slice(1);
+  const own = args.filter((arg) => arg !== '--watch');
+  const child = execa(process.execPath, [...process.execArgv, file, ...own, '--job'], {
+    ipc: true,
+    reject: false,
+    stdio: 'inherit',
+  });
+  return {
+    ended: child.then(({ exitCode }) => exitCode ?? EXIT.interrupted),
+    end: () => void child.kill('SIGINT'),
+  };
+}
+
+/** Resolves to the relative path of the first file that changes, or to undefined if `signal` is aborted. */
+async function nextChange(files: readonly string[], signal: AbortSignal): Promise<string | undefined> {
+  const before = new Map(files.map((file) => [file, stateOf(file)]));
+  const watchers: FSWatcher[] = [];
+  let timer: NodeJS.Timeout | undefined;
+  const changed = await new Promise<string | undefined>((resolve) => {
+    const look = (): void => {
+      const one = files.find((file) => stateOf(file) !== before.get(file));
+      if (one !== undefined) resolve(relative(process.cwd(), one));
+    };
+    // Watch directories rather than files, because editors save by replacing the file.
+    for (const folder of new Set(files.map((file) => dirname(file)))) {
+      const watcher = watch(folder, () => {
+        clearTimeout(timer);
+        timer = setTimeout(look, TOGETHER);
+      });
+      watcher.on('error', look); // the directory was removed, which counts as a change
+      watchers.push(watcher);
+    }
+    signal.addEventListener('abort', () => resolve(undefined), { once: true });
+    look();
+  });
+  clearTimeout(timer);
+  for (const watcher of watchers) watcher.close();
+  return changed;
+}
+
+/** Returns a fingerprint that changes whenever the file does. */
+function stateOf(file: string): string | undefined {
+  const found = statSync(file, { throwIfNoEntry: false });
+  return found && `${found.mtimeMs} ${found.size} ${found.ino}`;
+}

@@ -1,0 +1,60 @@
+/** Finds the files that `--watch` monitors: the plans and the sources of their systems and workloads. */
+import { existsSync, readdirSync, statSync } from 'node:fs';
+import { dirname, extname, join, resolve } from 'node:path';
+import { partIn, type Overrides } from '../../plan/index.ts';
+
+/** Directories of dependencies and generated files. */
+const NO_SOURCES = ['node_modules', 'results', '__pycache__'];
+/** The maximum directory depth to search. */
+const DEPTH = 6;
+
+/**
+ * Returns absolute paths without duplicates. For each file that a plan names, includes all files with the same
+ * extension in and below its directory.
+ */
+export function watchedFiles(plans: readonly string[], overrides: Overrides): readonly string[] {
+  const files = plans.flatMap((plan) => {
+    const texts = [...textsIn(partIn(plan, 'system', overrides)), ...workloadNameIn(plan, overrides)];
+    const named = texts.flatMap((text) => text.split(/\s+/));
+    const found = named.flatMap((word) => sourcesAt(word, dirname(plan)));
+    return [resolve(plan), ...found];
+  });
+  return [...new Set(files)];
+}
+
+/** Only the `name` field of a workload can be a path. */
+function workloadNameIn(plan: string, overrides: Overrides): readonly string[] {
+  const workload = partIn(plan, 'workload', overrides);
+  return textsIn(typeof workload === 'object' && workload !== null && 'name' in workload && workload.name);
+}
+
+function textsIn(value: unknown): readonly string[] {
+  if (typeof value === 'string') return [value];
+  return typeof value === 'object' && value !== null ? Object.values(value).flatMap(textsIn) : [];
+}
+
+function sourcesAt(word: string, folder: string): readonly string[] {
+  // A bare word names a built-in system or an installed program, not a file.
+  if (!/[./]/.test(word) || /^[./]*$/.test(word) || word.length > 1000) return [];
+  const path = resolve(folder, word);
+  const kind = statSync(path, { throwIfNoEntry: false });
+  if (kind?.isDirectory()) return filesBelow(path, () => true);
+  if (kind?.isFile() !== true) return moduleAt(path);
+  const ending = extname(path);
+  return ending === '' ? [path] : filesBelow(dirname(path), (name) => extname(name) === ending);
+}
+
+/** A module path may omit its extension. */
+function moduleAt(path: string): readonly string[] {
+  const file = ['.js', '.mjs', '.ts'].map((ending) => path + ending).find((file) => existsSync(file));
+  return file === undefined ? [] : filesBelow(dirname(file), (name) => extname(name) === extname(file));
+}
+
+function filesBelow(folder: string, isMeant: (name: string) => boolean, depth = DEPTH): readonly string[] {
+  return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
+    if (entry.name.startsWith('.') || NO_SOURCES.includes(entry.name)) return [];
+    const path = join(folder, entry.name);
+    if (entry.isDirectory()) return depth === 0 ? [] : filesBelow(path, isMeant, depth - 1);
+    return entry.isFile() && isMeant(entry.name) ? [path] : [];
+  });
+}

@@ -1,0 +1,167 @@
+/** Prints the events of a run as plain text, for CI logs and for terminals without the dashboard. */
+import chalk from 'chalk';
+import { basename, relative } from 'node:path';
+import { isObject } from '../../../history/json.ts';
+import type { Op } from '../../../history/op.ts';
+import { shownSystem } from '../../hosts/system.ts';
+import { version } from '../../runner/environment.ts';
+import type { RunEvent, Second } from '../../runner/events.ts';
+import { describeFault, describeNemesis } from '../../faults/describe.ts';
+import { printableLine } from '../../words/printable.ts';
+import { count, elided, milliseconds, moment, plural } from '../../words/text.ts';
+import { verdictLines } from '../../report/terminal/verdict.ts';
+import type { VerboseOptions } from '../options/verbose-option.ts';
+
+type Started = Extract<RunEvent, { kind: 'started' }>;
+
+const PROGRESS_EVENTS: readonly RunEvent['kind'][] = ['up', 'second', 'final-reads', 'judging'];
+
+/**
+ * Returns a listener that prints a run's events; `write` receives each line without its newline. By default it
+ * prints a header, any problems and the verdict. A run in real time also shows progress: the first response, the
+ * first fault of each nemesis entry and the first violation. `verbose` prints every event.
+ */
+export function plainPrinter(
+  write: (line: string) => void,
+  { verbose = false }: VerboseOptions = {},
+): (event: RunEvent) => void {
+  let isRealTime = true;
+  const startedLanes = new Set<Op['process']>();
+  const isShown = (event: RunEvent): boolean => {
+    if (verbose) return true;
+    if (event.kind === 'first-op' || event.kind === 'violation') return isRealTime;
+    if (event.kind !== 'fault') return !PROGRESS_EVENTS.includes(event.kind);
+    const { op } = event;
+    if (op.type === 'fail' || op.type === 'info') return true;
+    if (!isRealTime || !hasStarted(op) || startedLanes.has(op.process)) return false;
+    startedLanes.add(op.process);
+    return true;
+  };
+  return (event) => {
+    if (!isShown(event)) return;
+    switch (event.kind) {
+      case 'started':
+        isRealTime = event.plan.host !== 'sim' && event.plan.network?.lockstep !== true;
+        for (const line of verbose ? header(event) : shortHeader(event)) write(line);
+        return;
+      case 'up':
+        write(at(event.ms, `all nodes up`));
+        return;
+      case 'first-op':
+        write(at(event.ms, 'first operation answered'));
+        return;
+      case 'second':
+        write(at(event.ms, secondText(event.second)));
+        return;
+      case 'fault': {
+        const text = describeFault(event.op);
+        if (text !== undefined) write(at(event.op.time / 1e6, faultColour(event.op)(printableLine(text))));
+        return;
+      }
+      case 'host':
+        write(
+          at(
+            event.ms,
+            chalk.red(printableLine(`✗ ${event.event.node} ${event.event.state}: ${event.event.reason}`)),
+          ),
+        );
+        return;
+      case 'misfit':
+        write(at(event.ms, chalk.yellow(printableLine(`! ${event.node}: ${event.what}`))));
+        return;
+      case 'log':
+        write(`${' '.repeat(12)}${chalk.dim(printableLine(event.source))} ${printableLine(event.line)}`);
+        return;
+      case 'violation': {
+        const { checker, key, index, description } = event.violation;
+        const named = key === '' ? '' : ` on key ${JSON.stringify(key)}`;
+        const what =
+          checker !== 'linearizable'
+            ? `${checker === 'invariants' ? 'broken invariant, ' : ''}${elided(description)} (op ${index})`
+            : `violation${named}: nothing explains ${elided(description)} (op ${index})`;
+        const text = `✗ ${what}${event.stops ? '; ending the run' : ''}`;
+        write(at(event.ms, chalk.red(printableLine(text))));
+        return;
+      }
+      case 'watch-lost':
+        write(
+          at(
+            event.ms,
+            chalk.yellow(
+              printableLine(
+                `! live checking stopped; the history is checked when the run ends: ${event.reason}`,
+              ),
+            ),
+          ),
+        );
+        return;
+      case 'final-reads':
+        write(at(event.ms, 'everything healed; final reads'));
+        return;
+      case 'judging':
+        write(chalk.dim('checking the history …'));
+        return;
+      case 'judged':
+        write('');
+        for (const line of verdictLines(event.verdict, event.folder, { verbose })) write(line);
+        return;
+    }
+  };
+}
+
+function hasStarted({ type, f, value }: Op): boolean {
+  return type === 'ok' && f.endsWith('.start') && !(isObject(value) && 'skipped' in value);
+}
+
+function shortHeader({ plan, nodes }: Started): readonly string[] {
+  const { system } = plan;
+  const bugs =
+    system.bugs.length > 0
+      ? chalk.yellow(` · seeded bug${system.bugs.length > 1 ? 's' : ''}: ${system.bugs.join(', ')}`)
+      : '';
+  return [
+    `${chalk.bold(`faultline ${version()}`)} · ${chalk.bold(printableLine(plan.name))} · seed ${chalk.bold(String(plan.seed))} · ${milliseconds(plan.time)}`,
+    `${printableLine(shownSystem(system.name))}, ${plural(nodes.length, 'node')} on host ${plan.host}${bugs}`,
+  ];
+}
+
+function header(event: Started): readonly string[] {
+  const { plan, folder } = event;
+  const { workload } = plan;
+  const rate = workload.rate === Infinity ? 'as fast as possible' : `${count(workload.rate)} ops/s`;
+  return [
+    ...shortHeader(event),
+    `${printableLine(shownSystem(workload.name))}: ${plural(workload.clients, 'client')}, ${rate}, ${plural(workload.keys, 'key')}, for ${milliseconds(plan.time)}`,
+    ...plan.nemesis.map((entry, lane) => `fault ${lane}: ${describeNemesis(entry)}`),
+    chalk.dim(`records to ${printableLine(relative(process.cwd(), folder) || basename(folder))}`),
+    chalk.dim(
+      plan.host === 'sim'
+        ? 'simulated in virtual time: the same plan and seed give an identical history'
+        : plan.network?.lockstep === true
+          ? 'in lock step and virtual time: the same plan and seed give the same run if nodes use no timers'
+          : 'the seed determines operations, faults, targets and times, but not how the OS schedules processes',
+    ),
+    '',
+  ];
+}
+
+function secondText({ ok, fail, info, p50, p99 }: Second): string {
+  const latency =
+    p50 === undefined
+      ? ''
+      : chalk.dim(`  p50 ${milliseconds(p50).padStart(8)}  p99 ${milliseconds(p99!).padStart(8)}`);
+  const cell = (n: number, word: string, colour: (text: string) => string): string => {
+    const text = `${count(n).padStart(6)} ${word}`;
+    return n === 0 ? chalk.dim(text) : colour(text);
+  };
+  return `${cell(ok, 'ok', chalk.green)}${cell(fail, 'fail', chalk.yellow)}${cell(info, 'info', chalk.magenta)}${latency}`;
+}
+
+function at(ms: number, text: string): string {
+  return `${moment(ms).padStart(10)}  ${text}`;
+}
+
+function faultColour(op: Op): (text: string) => string {
+  if (op.type === 'fail' || op.type === 'info') return chalk.red;
+  return op.f.endsWith('.start') ? chalk.yellow : chalk.cyan;
+}

@@ -1,0 +1,66 @@
+/** Finds and loads the plans given on the command line, reporting all their errors together. */
+import { chalkStderr } from 'chalk';
+import {
+  findPlans,
+  formatProblems,
+  loadCatalogue,
+  loadPlan,
+  type Catalogue,
+  type Overrides,
+  type Plan,
+} from '../../plan/index.ts';
+import { complain, stderr } from '../output.ts';
+
+export interface LoadedPlan {
+  readonly file: string;
+  readonly plan: Plan;
+  /** True if no seed was given and a random one was chosen. */
+  readonly isSeedDrawn?: boolean;
+}
+
+export interface Loaded {
+  readonly plans: readonly LoadedPlan[];
+  readonly catalogue: Catalogue;
+}
+
+/** The default plan file names, without extension. */
+const USUAL = ['faultline', 'plan'];
+
+/** Returns the plan files, or prints an error and returns undefined if there are none. */
+export function filesOfPlans(asked: readonly string[], usual = USUAL): readonly string[] | undefined {
+  const files = findPlans(asked, usual);
+  if (files.length > 0) return files;
+  const names = usual.map((name) => `${name}.yaml`).join(', ');
+  complain(
+    `no plan here: looked for ${names} and plans/. Try "faultline run raft-kv" for a built-in plan, "faultline list plans" to list them, or "faultline init demo" to create one`,
+  );
+  return undefined;
+}
+
+/** Like `filesOfPlans`, for commands that take exactly one plan. */
+export function fileOfPlan(asked: string | undefined, usual = USUAL): string | undefined {
+  const files = filesOfPlans(asked === undefined ? [] : [asked], usual);
+  if (files === undefined || files.length === 1) return files?.[0];
+  const some = files.slice(0, 3).join(', ');
+  complain(
+    `this takes one plan, and there are ${files.length}: name one of ${some}${files.length > 3 ? ', …' : ''}`,
+  );
+  return undefined;
+}
+
+/** Loads all plans. If any is invalid, prints the errors and returns undefined. */
+export async function loadPlans(files: readonly string[], overrides: Overrides): Promise<Loaded | undefined> {
+  const catalogue = await loadCatalogue(files, overrides);
+  const loaded = files.map((file) => ({ file, result: loadPlan(file, overrides, catalogue) }));
+  const problems = loaded.flatMap(({ result }) => ('problems' in result ? result.problems : []));
+  if (problems.length > 0) {
+    stderr.block(formatProblems(problems, chalkStderr));
+    return undefined;
+  }
+  const plans = loaded.flatMap(({ file, result }) => {
+    if (!('plan' in result)) return [];
+    if (result.remark !== undefined) stderr.line(`${file}: ${result.remark}`);
+    return [{ file, plan: result.plan, isSeedDrawn: result.isSeedDrawn === true }];
+  });
+  return { plans, catalogue };
+}

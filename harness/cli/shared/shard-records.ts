@@ -1,0 +1,90 @@
+/** Writes the record that a shard of `run` or `explore` leaves for `faultline merge`. */
+import { dirname, relative, resolve } from 'node:path';
+import { shardName, type Shard } from '../../explore/shard.ts';
+import { campaignOf, campaignPlan, saveShard, type ShardRecord } from '../../campaigns/shard-record.ts';
+import { placed } from '../../explore/placed.ts';
+import type { ExplorationReport } from '../../explore/report.ts';
+import type { Plan } from '../../plan/index.ts';
+import type { ReportedRun } from '../../report/outcome.ts';
+import { shellWord } from '../../words/shell-words.ts';
+import type { LoadedPlan } from './plans.ts';
+
+type Over = Pick<ShardRecord, 'interrupted'> & { readonly started: Date };
+
+interface ExplorationOptions {
+  readonly out: string;
+  readonly steer: boolean;
+  readonly keepGoing?: boolean;
+  readonly seeds: number;
+  readonly for?: number;
+}
+
+/** Saves the shard record and returns a line that explains how to merge it. */
+export function recordRuns(
+  shard: Shard,
+  plans: readonly LoadedPlan[],
+  runs: readonly ReportedRun[],
+  options: { readonly out: string; readonly repeat: number },
+  { started, interrupted }: Over,
+): string {
+  const { out } = options;
+  const file = saveShard(out, {
+    campaign: campaignOf({
+      command: 'run',
+      of: shard.of,
+      plans: plans.map(textOf),
+      options: { repeat: options.repeat },
+    }),
+    shard: shard.index,
+    started: started.toISOString(),
+    interrupted,
+    runs: runs.map(({ file, plan, seed, round, wasRun, seconds, folder, verdict, failure }) => ({
+      file,
+      plan,
+      seed,
+      round,
+      wasRun,
+      seconds,
+      verdict,
+      failure,
+      folder: folder === undefined ? undefined : relative(resolve(out), resolve(folder)),
+    })),
+  });
+  return said(shard, out, file);
+}
+
+export function recordExploration(
+  shard: Shard,
+  plan: LoadedPlan,
+  report: ExplorationReport,
+  options: ExplorationOptions,
+  { started, interrupted }: Over,
+): string {
+  const { out, steer, keepGoing = false, for: time } = options;
+  const file = saveShard(out, {
+    campaign: campaignOf({
+      command: 'explore',
+      of: shard.of,
+      plans: [textOf(plan)],
+      options: {
+        steer,
+        'keep-going': keepGoing,
+        ...(Number.isFinite(options.seeds) && { seeds: options.seeds }),
+        ...(time !== undefined && { for: time }),
+      },
+    }),
+    shard: shard.index,
+    started: started.toISOString(),
+    interrupted,
+    exploration: placed(report, (path) => relative(resolve(out), resolve(path))),
+  });
+  return said(shard, out, file);
+}
+
+function textOf({ file, plan }: { readonly file: string; readonly plan: Plan }) {
+  return campaignPlan(plan, resolve(dirname(file)));
+}
+
+function said(shard: Shard, out: string, file: string): string {
+  return `shard ${shardName(shard)}: ${file}; with ${shellWord(out)} of every shard: faultline merge FOLDER...`;
+}

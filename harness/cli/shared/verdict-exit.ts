@@ -1,0 +1,24 @@
+/** Maps a verdict to an exit code. */
+import type { CheckResult } from '../../../checkers/types.ts';
+import { failureIn } from '../../judge/failed-check.ts';
+import { EXIT, type ExitCode } from '../exit-codes.ts';
+import { failureOf } from '../failure.ts';
+import { stderr } from '../output.ts';
+
+interface Decided {
+  readonly verdict: 'valid' | 'invalid' | 'unknown';
+  readonly checks: readonly Pick<CheckResult, 'checker' | 'details'>[];
+  /** Whether the verdict matches the expected one. Without a plan, `valid` is expected. */
+  readonly met?: boolean;
+}
+
+/** If the verdict is unknown because a checker threw, prints the error and returns its exit code. */
+export function exitOf({ verdict, checks, met = verdict === 'valid' }: Decided): ExitCode {
+  const failure = verdict === 'unknown' ? failureIn(checks) : undefined;
+  if (failure !== undefined) {
+    const { line, exit } = failureOf(failure);
+    stderr.line(line);
+    return exit;
+  }
+  return met ? EXIT.met : verdict === 'unknown' ? EXIT.unknown : EXIT.violated;
+}

@@ -1,0 +1,35 @@
+/** `faultline shrink [RUN]`: reduces a failing run to a minimal plan. */
+import { Command } from 'commander';
+import type { ShrinkCliOptions } from './shrink.ts';
+import { verboseOption } from '../options/verbose-option.ts';
+
+export function shrinkCommand(): Command {
+  return new Command('shrink')
+    .description('reduce a failing simulated or Maelstrom run to a minimal case')
+    .argument('[run]', 'run folder, plan file or built-in plan name', 'results/latest')
+    .option('--budget <duration>', 'time limit', '60s')
+    .option('--seed <number>', "override the plan's seed")
+    .option('--out <dir>', 'directory for run folders', 'results')
+    .addOption(verboseOption('each shrinking step, latency tables and all checks'))
+    .option('--json', 'print the report as JSON')
+    .addHelpText(
+      'after',
+      `
+Removes nodes, clients, faults, keys and operations as long as the same violation occurs. The result is
+saved as a new run in <out>/<plan>-shrunk/. Its plan.yaml lists every operation and fault with its time,
+and shrink.json lists the reductions. Ctrl-C keeps the smallest case found so far.
+Maelstrom nodes are shrunk in lockstep mode, at about one attempt per second.
+
+Exit codes: 0 a minimal case was saved, 2 the plan does not fail in simulation, 254 invalid arguments or plan.
+
+Examples:
+  faultline shrink
+  faultline shrink results/raft-kv/2026-01-31T120000Z-42 --budget 5m
+  faultline shrink plans/bugs/raft-kv/stale-read.yaml --seed 7
+  faultline replay results/latest --host process -n 10       # confirm the result on real processes`,
+    )
+    .action(async (path: string, options: ShrinkCliOptions) => {
+      const { shrink } = await import('./shrink.ts');
+      process.exitCode = await shrink(path, options);
+    });
+}

@@ -1,0 +1,103 @@
+/** Formats the result of shrinking: the sizes before and after, and the remaining operations and faults. */
+import chalk from 'chalk';
+import { formatDuration, type Plan } from '../../plan/index.ts';
+import type { Size } from '../../shrink/failing.ts';
+import type { ShrinkReport } from '../../shrink/report.ts';
+import { printableLine } from '../../words/printable.ts';
+import { count, milliseconds, plural } from '../../words/text.ts';
+import { verdictLines } from '../../report/terminal/verdict.ts';
+import type { RunVerdict } from '../../store/verdict.ts';
+import type { VerboseOptions } from '../options/verbose-option.ts';
+
+const COLUMNS = [
+  'nodes',
+  'clients',
+  'keys',
+  'faults',
+  'ops',
+  'time',
+] as const satisfies readonly (keyof Size)[];
+
+/** Longer cases are not listed, because they would push the verdict off the screen. */
+const MAX_LISTED = 30;
+
+export interface ShrunkRun {
+  readonly report: ShrinkReport;
+  readonly verdict: RunVerdict;
+  readonly folder: string;
+}
+
+/**
+ * Returns the minimal case and its verdict. `verbose` adds a table of the reduction steps.
+ * `expect` is that of the explored plan, because a shrunk plan always expects its violation.
+ */
+export function shrinkLines(
+  { report, verdict, folder }: ShrunkRun,
+  plan: Plan,
+  { verbose, expect = 'invalid' }: VerboseOptions & { readonly expect?: Plan['expect'] },
+): readonly string[] {
+  const { violation, from, to, minimal, tried, elapsed } = report;
+  const size = ({ nodes, ops, faults }: Size): string =>
+    `${plural(nodes, 'node')}, ${plural(ops, 'operation')}, ${plural(faults, 'fault')}`;
+  const effort = `still ${printableLine(violation)}, after ${plural(tried, 'run')} in ${milliseconds(elapsed)}`;
+  return [
+    `${chalk.bold(`shrunk to ${size(to)}`)} ${chalk.dim(`(from ${size(from)})`)}`,
+    ...(minimal
+      ? []
+      : [chalk.yellow('stopped early, so this case may not be minimal; try shrink with a larger --budget')]),
+    ...(verbose ? [effort, '', ...stepTable(report), ''] : []),
+    ...planLines(plan),
+    '',
+    ...verdictLines({ ...verdict, expect, met: verdict.met && expect === 'invalid' }, folder, { verbose }),
+  ];
+}
+
+function stepTable({ from, to, steps }: ShrinkReport): readonly string[] {
+  return table([
+    ['', 'tried', ...COLUMNS],
+    ['original', '', ...cells(from)],
+    ...steps.map((step) => [step.pass, count(step.tried), ...cells(step.to, step.from)]),
+    ['result', '', ...cells(to)],
+  ]);
+}
+
+/** Lists the operations and faults in chronological order. */
+function planLines({ workload, schedule = [] }: Plan): readonly string[] {
+  if (workload.operations === undefined) {
+    return [
+      'operations and faults are still generated from the seed: there are too many to list, or the listed form does not fail',
+    ];
+  }
+  if (workload.operations.length + schedule.length > MAX_LISTED) {
+    const [ops, faults] = [plural(workload.operations.length, 'operation'), plural(schedule.length, 'fault')];
+    return [`the ${ops} and ${faults} are listed in plan.yaml in the run folder`];
+  }
+  const happenings = [
+    ...workload.operations.map(({ at, client, f, key, value }) => ({
+      at,
+      text: `client ${client}  ${[f, key, ...(value === undefined ? [] : [JSON.stringify(value)])].filter((word) => word !== undefined).join(' ')}`,
+    })),
+    ...schedule.flatMap(({ at, until, effect }) => [
+      { at, text: `▼ ${effect.fault} ${effect.about}` },
+      { at: until, text: `▲ ${effect.fault} ${effect.about} over` },
+    ]),
+  ].sort((a, b) => a.at - b.at);
+  const width = Math.max(0, ...happenings.map(({ at }) => formatDuration(at).length));
+  return happenings.map(({ at, text }) => `  ${formatDuration(at).padStart(width)}  ${printableLine(text)}`);
+}
+
+/** Formats one table row. Values that are unchanged from `before` are left blank. */
+function cells(size: Size, before?: Size): readonly string[] {
+  return COLUMNS.map((column) => {
+    if (before !== undefined && before[column] === size[column]) return '';
+    return column === 'time' ? milliseconds(size.time) : count(size[column]);
+  });
+}
+
+function table(rows: readonly (readonly string[])[]): readonly string[] {
+  const widths = rows[0]!.map((_, i) => Math.max(...rows.map((row) => row[i]!.length)));
+  return rows.map((row, index) => {
+    const line = `  ${row.map((cell, i) => (i === 0 ? cell.padEnd(widths[i]!) : cell.padStart(widths[i]!))).join('  ')}`;
+    return index === 0 ? chalk.dim(line.trimEnd()) : line.trimEnd();
+  });
+}

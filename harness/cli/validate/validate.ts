@@ -1,0 +1,39 @@
+/** Implements `faultline validate`: checks plans for errors without running them. */
+import { chalkStderr } from 'chalk';
+import { needsOf, availableAt } from '../../judge/needs.ts';
+import { formatProblems, loadCatalogue, loadPlan, stringifyPlan } from '../../plan/index.ts';
+import { EXIT, type ExitCode } from '../exit-codes.ts';
+import { overridesOf, type OverrideOptions } from '../options/overrides.ts';
+import { stderr, stdout } from '../output.ts';
+import { filesOfPlans } from '../shared/plans.ts';
+
+export interface ValidateCliOptions extends OverrideOptions {
+  readonly json?: boolean;
+  readonly resolved?: boolean;
+}
+
+export async function validate(asked: readonly string[], options: ValidateCliOptions): Promise<ExitCode> {
+  const files = filesOfPlans(asked);
+  if (files === undefined) {
+    return EXIT.usage;
+  }
+  const overrides = overridesOf(options);
+  const catalogue = await loadCatalogue(files, overrides);
+  const loaded = files.map((file) => {
+    const result = loadPlan(file, overrides, catalogue);
+    const needs = 'plan' in result ? needsOf(result.plan, availableAt('.')) : undefined;
+    return { file, ...result, ...(needs && { needs }) };
+  });
+  const problems = loaded.flatMap((one) => ('problems' in one ? one.problems : []));
+  if (options.json) stdout.json(loaded);
+  else {
+    for (const one of loaded) {
+      if (!('plan' in one)) continue;
+      if (options.resolved) stdout.block(stringifyPlan(one.plan));
+      else stdout.line(`${one.file}: ok${one.remark === undefined ? '' : `; ${one.remark}`}`);
+      for (const line of one.needs?.lines ?? []) (options.resolved ? stderr : stdout).line(`  ${line}`);
+    }
+    if (problems.length > 0) stderr.block(formatProblems(problems, chalkStderr));
+  }
+  return problems.length > 0 ? EXIT.usage : EXIT.met;
+}

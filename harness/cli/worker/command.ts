@@ -1,0 +1,81 @@
+/** `faultline worker --queue URL`: runs seeds from a Redis queue. */
+import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
+import { availableParallelism } from 'node:os';
+import { parseDuration } from '../../fields/units.ts';
+import { EXIT } from '../exit-codes.ts';
+import { complain } from '../output.ts';
+import type { WorkerCliOptions } from './worker.ts';
+
+const MAX_JOBS = 1024;
+const QUEUE = 'FAULTLINE_QUEUE';
+
+export function queueOption(): Option {
+  const option = new Option(
+    '--queue <url>',
+    'Redis server for a distributed campaign: redis://HOST:PORT, or rediss://HOST:PORT for TLS; defaults to $FAULTLINE_QUEUE',
+  ).argParser(toServer);
+  // Treat an empty variable as unset.
+  return process.env[QUEUE] ? option.env(QUEUE) : option;
+}
+
+export function workerCommand(): Command {
+  return new Command('worker')
+    .description('run seeds from a queue filled by "explore --queue"')
+    .addOption(queueOption().makeOptionMandatory())
+    .option('--jobs <count>', 'number of worker threads', toJobs, availableParallelism())
+    .option('--allow-modules <dir>', 'allow plans to load custom systems from this copy of your project')
+    .option(
+      '--idle <duration>',
+      'exit after being idle for this long, such as 10m; by default the worker keeps waiting',
+      toDuration,
+      Infinity,
+    )
+    .addHelpText(
+      'after',
+      `
+Examples:
+  faultline worker --queue redis://HOST:6379
+  FAULTLINE_QUEUE=rediss://:PASSWORD@redis.example.org faultline worker --idle 10m
+  faultline worker --queue redis://HOST:6379 --allow-modules ~/project
+
+Requires BullMQ: npm install bullmq ioredis. A worker connects to the server and opens no ports.
+On Ctrl-C it finishes its current seeds. If it is killed, another worker takes over those seeds.
+Exit codes: 0 stopped or idle, 254 invalid arguments, 255 the server is unavailable.`,
+    )
+    .action(async (options: WorkerCliOptions) => {
+      const { worker } = await import('./worker.ts');
+      process.exitCode = await worker(options);
+    });
+}
+
+function toServer(text: string): string {
+  if (isServer(text)) return text;
+  const expected = 'expected redis://HOST:PORT[/DATABASE], or rediss://… for TLS';
+  const advice = text.includes('@') ? '; in a password write / ? # % as %2F %3F %23 %25' : '';
+  // An InvalidArgumentError would make Commander print the address, with its password.
+  complain(`--queue or ${QUEUE}: ${expected}${advice}`);
+  throw new CommanderError(EXIT.usage, 'faultline.queue', expected);
+}
+
+function isServer(text: string): boolean {
+  if (!/^rediss?:\/\/[^/]/.test(text)) return false;
+  try {
+    const { username, password, pathname } = new URL(text);
+    decodeURIComponent(`${username}:${password}`); // throws on a bare %, as the Redis client would
+    return /^(\/\d*)?\/?$/.test(pathname);
+  } catch {
+    return false;
+  }
+}
+
+function toJobs(text: string): number {
+  const count = Number(text);
+  if (/^\d+$/.test(text) && count >= 1 && count <= MAX_JOBS) return count;
+  throw new InvalidArgumentError(`expected an integer from 1 to ${MAX_JOBS}`);
+}
+
+function toDuration(text: string): number {
+  const parsed = parseDuration(text, { positive: true });
+  if ('problem' in parsed) throw new InvalidArgumentError(parsed.problem);
+  return parsed.value;
+}

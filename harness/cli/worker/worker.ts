@@ -1,0 +1,63 @@
+/** Implements `faultline worker`: runs seeds from any campaign on the queue. */
+import { hostname } from 'node:os';
+import { resolve } from 'node:path';
+import { THREAD_MEMORY } from '../../explore/threads.ts';
+import { programVersion } from '../../queue/identity.ts';
+import { openServer, QueueUnusable, type Server } from '../../queue/redis.ts';
+import { work, type WorkerEvent } from '../../queue/worker.ts';
+import { plural } from '../../words/text.ts';
+import { EXIT, type ExitCode } from '../exit-codes.ts';
+import { interruption } from '../interruption.ts';
+import { complain, stdout } from '../output.ts';
+
+export interface WorkerCliOptions {
+  readonly queue: string;
+  readonly jobs: number;
+  readonly allowModules?: string;
+  readonly idle: number;
+}
+
+export async function worker({ queue, jobs, allowModules, idle }: WorkerCliOptions): Promise<ExitCode> {
+  const interrupt = interruption(stdout.line);
+  let seeds = 0;
+  let server: Server | undefined;
+  try {
+    server = await openServer(queue, { signal: interrupt.signal });
+    const able = {
+      faultline: programVersion(),
+      modules: allowModules === undefined ? undefined : resolve(allowModules),
+    };
+    stdout.line(
+      `worker of Faultline ${able.faultline} on ${plural(jobs, 'thread')}, at Redis on ${server.shown}`,
+    );
+    await work({
+      server,
+      able,
+      idle,
+      threads: jobs,
+      memory: THREAD_MEMORY,
+      signal: interrupt.signal,
+      name: `${hostname()}-${process.pid}`,
+      onEvent: (event) => {
+        if (event.kind === 'done') seeds += event.seeds;
+        else stdout.line(lineOf(event));
+      },
+    });
+    stdout.line(`${plural(seeds, 'seed')} run`);
+    return EXIT.met;
+  } catch (error) {
+    if (!(error instanceof QueueUnusable)) throw error;
+    complain(error.message);
+    return interrupt.signal.aborted ? EXIT.interrupted : EXIT.harness;
+  } finally {
+    server?.close();
+    interrupt.dispose();
+  }
+}
+
+function lineOf(event: Exclude<WorkerEvent, { kind: 'done' }>): string {
+  const { plan, seed, id } = event.campaign;
+  const campaign = `campaign ${id} (${plan}, from seed ${seed})`;
+  if (event.kind === 'refused') return `${campaign}: not taken: ${event.why}`;
+  return event.kind === 'joined' ? `${campaign}: takes part` : `${campaign}: over`;
+}

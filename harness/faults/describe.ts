@@ -1,0 +1,58 @@
+/** Describes faults in words, both as configured in a plan and as recorded in a history. */
+import { isObject } from '../../history/json.ts';
+import type { Json, Op } from '../../history/op.ts';
+import type { Span, Timing } from '../../nemesis/entry.ts';
+import type { NemesisEntry } from '../../nemesis/faults.ts';
+import { HAND } from '../../nemesis/index.ts';
+import { faceOf, faces } from './index.ts';
+import { lookup } from '../fields/mistake.ts';
+import { milliseconds } from '../words/text.ts';
+
+/** Describes a nemesis entry, such as `pause the leader every 7 s for 1 s`. */
+export function describeNemesis(entry: NemesisEntry): string {
+  return `${faceOf(entry.fault).describe(entry)} ${when(entry.timing)}`;
+}
+
+function when(timing: Timing): string {
+  switch (timing.kind) {
+    case 'always':
+      return 'all the time';
+    case 'clock':
+      return `every ${span(timing.every)} for ${span(timing.for)}`;
+    case 'mark':
+      return `${timing.after ? `${milliseconds(timing.after)} after` : 'whenever'} a node reaches “${timing.mark}”, for ${span(timing.for)}`;
+  }
+}
+
+function span({ min, max }: Span): string {
+  return min === max ? milliseconds(min) : `${milliseconds(min)}…${milliseconds(max)}`;
+}
+
+/** Describes a nemesis op when a fault starts, ends, is skipped or fails. Returns undefined for invocations. */
+export function describeFault(op: Op): string | undefined {
+  const [name, step] = op.f.split('.');
+  const fault = op.process === `nemesis-${HAND}` ? `${name} by hand` : name;
+  const value = recordOf(op.value);
+  if (op.type === 'info' || op.type === 'fail') return `✗ ${op.f}: ${op.error ?? 'did not work'}`;
+  if (op.type === 'invoke') return undefined;
+  if (typeof value['skipped'] === 'string') return `· ${fault} skipped: ${value['skipped']}`;
+  if (step === 'start') return `▼ ${fault} ${text(value['about'])}`;
+  if (step === 'stop') {
+    const seen =
+      value['observed'] === true
+        ? ''
+        : value['idle'] === true
+          ? '; there was nothing for it to take effect on'
+          : ', but it was not seen to take effect';
+    return `▲ ${fault} over${seen}${lookup(faces, name)?.evidence(recordOf(value['evidence'])) ?? ''}`;
+  }
+  return undefined;
+}
+
+function recordOf(value: Json | undefined): { readonly [name: string]: Json } {
+  return isObject(value) ? value : {};
+}
+
+function text(value: Json | undefined): string {
+  return typeof value === 'string' ? value : '';
+}

@@ -1,0 +1,66 @@
+/** The systems, workloads, partition shapes and hosts that a plan can refer to. */
+import type { FaultName } from '../../nemesis/faults.ts';
+import type { PartitionShape } from '../../nemesis/entry.ts';
+import type { ShapeSpec } from '../../nemesis/grudge.ts';
+import type { CutMode } from '../../nemesis/host.ts';
+import type { SystemTraits } from '../../systems/contract.ts';
+import type { Workload } from '../../workloads/types.ts';
+import type { HostName } from '../plan/host-names.ts';
+
+export interface Catalogue {
+  /** Built-in systems are keyed by name, custom systems by the absolute path of their module. */
+  readonly systems: { readonly [name: string]: SystemEntry };
+  /** Error messages for modules that failed to load, keyed by absolute path. */
+  readonly unusable?: { readonly [path: string]: string };
+  /**
+   * True if plans are only being read, not run. Custom modules are then not imported, because importing would execute
+   * whatever code the plan names.
+   */
+  readonly isToRead?: boolean;
+  /** True if the plan is that of a recorded run, which is being replayed. */
+  readonly isReplay?: boolean;
+  readonly workloads: { readonly [name: string]: WorkloadEntry };
+  readonly shapes: Readonly<Record<PartitionShape, ShapeEntry>>;
+  readonly hosts: Readonly<Record<HostName, HostEntry>>;
+}
+
+export type SystemEntry = Pick<
+  SystemTraits,
+  'nodes' | 'bugs' | 'options' | 'operations' | 'objects' | 'ineffectiveOptions' | 'marks'
+> & {
+  /** Undefined if the roles are known only at run time. */
+  readonly roles: readonly string[] | undefined;
+  readonly hasInvariants: boolean;
+  /** True if the nodes are an external program, which cannot be simulated and runs only on some hosts. */
+  readonly isProgram?: boolean;
+  /** True if the program's ports are known, so that it can run behind proxies without a network namespace. */
+  readonly hasPorts?: boolean;
+  /** The protocol that the nodes use on stdin and stdout. Such nodes run on the `stdio` host. */
+  readonly protocol?: 'maelstrom';
+  /** The actions available to the `do` fault. */
+  readonly actions?: readonly string[];
+};
+
+export type WorkloadEntry = Pick<
+  Workload,
+  'functions' | 'defaultKeys' | 'needs' | 'words' | 'checks' | 'inTransactions' | 'object'
+> & {
+  readonly hasModel: boolean;
+  /** The operations used to read the final state. */
+  readonly finalReads: readonly string[];
+  /** The operations that require an argument. */
+  readonly withArgument?: readonly string[];
+};
+
+export type ShapeEntry = Pick<ShapeSpec, 'minNodes' | 'sided' | 'targeted'>;
+
+export type HostEntry =
+  | {
+      readonly available: true;
+      readonly faults: readonly FaultName[];
+      readonly modes: readonly CutMode[];
+      /** Set if the host runs fewer nodes than a system may have. */
+      readonly maxNodes?: number;
+      readonly why?: undefined;
+    }
+  | { readonly available: false; readonly why: string };

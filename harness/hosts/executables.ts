@@ -1,0 +1,67 @@
+/** Locates the executables that a system needs. */
+import { accessSync, constants, statSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import type { Executable } from '../../systems/program.ts';
+import { Unprepared } from './prepare.ts';
+
+/** Returns each executable's path by name. Throws `Unprepared` with installation advice if any is missing. */
+export function locate(needs: readonly Executable[], path: string): ReadonlyMap<string, string> {
+  const found = new Map<string, string>();
+  const missing: Executable[] = [];
+  for (const need of needs) {
+    const inPath = path.split(':').filter((folder) => folder !== '');
+    const folders = [...(need.first ?? []), ...inPath, ...(need.paths ?? [])];
+    const place = folders.map((folder) => join(folder, need.name)).find(isExecutable);
+    if (place === undefined) missing.push(need);
+    else found.set(need.name, place);
+  }
+  if (missing.length === 0) return found;
+  const names = missing.map(({ name }) => name).join(', ');
+  const packages = [...new Set(missing.flatMap((need) => need.package ?? []))].join(' ');
+  const subject = `${names} ${missing.length === 1 ? 'is' : 'are'}`;
+  throw new Unprepared(
+    packages === ''
+      ? `${subject} not in PATH; add its folder to PATH, or give its path, such as ./${missing[0]!.name} for a file next to the plan`
+      : `${subject} not installed; on Debian or Ubuntu: apt-get install ${packages}`,
+  );
+}
+
+/** Returns the path of an optional program. */
+export function findExecutable(name: string, path: string): string | undefined {
+  const folders = path.split(':').filter((folder) => folder !== '');
+  return folders.map((folder) => join(folder, name)).find(isExecutable);
+}
+
+/** Returns the executable that a command needs from PATH; none if the command names it by a path. */
+export function needsOf([program = '']: readonly string[]): readonly Executable[] {
+  return program.includes('/') ? [] : [{ name: program }];
+}
+
+/**
+ * Replaces each word that names a file next to the plan, such as `./server` or `server.py`, with its absolute path. A
+ * program name without a dot or slash is left for PATH.
+ */
+export function placed(words: readonly string[], folder: string): readonly string[] {
+  return words.map((word, index) => {
+    const path = resolve(folder, word);
+    return word !== '' && (index > 0 || /[./]/.test(word)) && isFile(path) ? path : word;
+  });
+}
+
+/** Never throws: a word can be a whole script, which is too long for a path. */
+function isFile(path: string): boolean {
+  try {
+    return statSync(path).isFile();
+  } catch {
+    return false;
+  }
+}
+
+function isExecutable(path: string): boolean {
+  try {
+    accessSync(path, constants.X_OK);
+    return statSync(path).isFile();
+  } catch {
+    return false;
+  }
+}
