@@ -1,8 +1,9 @@
-/** The import arrows of the design: who may know whom. Types count as well as values. */
-/** What a history is made of: every folder may know it, it knows none of them. */
+/** The import rules of docs/architecture.md. They apply to type imports as well. */
+
+/** Every folder may import `history/`, which imports no other folder. */
 const HISTORY = '^history/';
 const tests = '\\.test\\.tsx?$';
-/** What tests of systems are made with; as tests are, it is made with the simulated host. */
+/** Test helpers of systems, which may use the simulated host. */
 const testingSystems = ['^systems/testing/', '^systems/[^/]+/testing/'];
 const testingWorkloads = '^workloads/testing/';
 
@@ -16,6 +17,31 @@ const only = (folder, ...allowed) => ({
     pathNot: [`^${folder}/`, ...allowed],
   },
 });
+
+/** The folders of `harness/`, lowest first. A folder may import only the folders before it, so they form no cycle. */
+const LAYERS = `
+  words fields hosts store programs faults plan messages interpret explain judge runner report
+  explore shrink campaigns queue tui doctor assert cli matrix installed
+`
+  .trim()
+  .split(/\s+/);
+const testSupport = [tests, '/(testing|fixtures)/'];
+
+/** The files directly in `harness/` are below every folder. */
+const layerRules = [
+  { name: 'harness-layers', from: '^harness/[^/]+$', allowed: [] },
+  ...LAYERS.map((folder, at) => ({
+    name: `harness-layers-${folder}`,
+    from: `^harness/${folder}/`,
+    allowed: LAYERS.slice(0, at + 1),
+  })),
+].map(({ name, from, allowed }) => ({
+  name,
+  severity: 'error',
+  comment: 'import only from lower layers; add a new folder of harness/ to LAYERS',
+  from: { path: from, pathNot: testSupport },
+  to: { path: '^harness/[^/]+/', pathNot: `^harness/(${allowed.join('|')})/` },
+}));
 
 module.exports = {
   forbidden: [
@@ -38,7 +64,7 @@ module.exports = {
     {
       name: 'nodes-touch-only-their-env',
       severity: 'error',
-      comment: 'node code imports nothing of node:*, nor any package; clients of real programs do',
+      comment: 'node code may not import node:* or packages; clients of real programs may',
       from: { path: '^systems/', pathNot: [tests, ...testingSystems, '^systems/programs/'] },
       to: { dependencyTypes: ['core', 'npm'] },
     },
@@ -48,13 +74,7 @@ module.exports = {
       from: { path: '^checkers/porcupine/', pathNot: [tests, '/testing/'] },
       to: { pathNot: '^checkers/porcupine/' },
     },
-    {
-      name: 'cli-is-no-library',
-      severity: 'error',
-      comment: 'texts for people are in harness/words, verdicts in harness/judge and harness/report',
-      from: { path: '^harness/', pathNot: [tests, '^harness/(cli|matrix)/'] },
-      to: { path: '^harness/cli/' },
-    },
+    ...layerRules,
     { name: 'no-circles', severity: 'error', from: {}, to: { circular: true } },
     { name: 'nothing-imports-results', severity: 'error', from: {}, to: { path: '^results/' } },
   ],

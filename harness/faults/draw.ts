@@ -1,7 +1,9 @@
 /** Random helpers for variations. Each use has its own stream, so an extra random number does not affect the others. */
 import type { Random } from '../../nemesis/random.ts';
 import type { OptionValue } from '../../systems/contract.ts';
-import type { Choice } from '../plan/plan.ts';
+
+/** A list that is sampled uniformly, or a range that is sampled log-uniformly. */
+export type Choice<T> = readonly T[] | { readonly min: T; readonly max: T };
 
 const GRID = 2 ** 30;
 

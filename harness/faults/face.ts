@@ -7,7 +7,7 @@ import type { Timing } from '../../nemesis/entry.ts';
 import type { EffectOf, EntryOf, FaultName } from '../../nemesis/faults.ts';
 import type { Json } from '../../history/op.ts';
 import type { Catalogue } from '../fields/catalogue.ts';
-import type { HostName } from '../plan/host-names.ts';
+import type { HostName } from '../fields/host-names.ts';
 import type { Mistake, Path } from '../fields/mistake.ts';
 import type { HandKind, Offer } from './by-hand.ts';
 import type { DrawnFields, Drawing } from './drawing.ts';

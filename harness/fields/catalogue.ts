@@ -5,7 +5,7 @@ import type { ShapeSpec } from '../../nemesis/grudge.ts';
 import type { CutMode } from '../../nemesis/host.ts';
 import type { SystemTraits } from '../../systems/contract.ts';
 import type { Workload } from '../../workloads/types.ts';
-import type { HostName } from '../plan/host-names.ts';
+import type { HostName } from './host-names.ts';
 
 export interface Catalogue {
   /** Built-in systems are keyed by name, custom systems by the absolute path of their module. */

@@ -1,7 +1,7 @@
 /** Selects the default host for a system and tests whether a host can run it. */
 import type { Catalogue, SystemEntry } from '../fields/catalogue.ts';
 import { own } from '../fields/mistake.ts';
-import type { HostName } from './host-names.ts';
+import type { HostName } from '../fields/host-names.ts';
 
 type Kind = Pick<SystemEntry, 'isProgram' | 'hasPorts' | 'protocol'> | undefined;
 

@@ -5,7 +5,7 @@ export { defaultOptions, nemesisEntry } from './fill-in.ts';
 export { findPlans } from './find-plans.ts';
 export { formatProblems, type Paint } from './format.ts';
 export { planJsonSchema } from './json-schema.ts';
-export type { HostName } from './host-names.ts';
+export type { HostName } from '../fields/host-names.ts';
 export { runsPrograms } from './host-of.ts';
 export { pairedLinks } from '../fields/links.ts';
 export { catalogueToRead, loadCatalogue } from './load-catalogue.ts';

@@ -11,7 +11,7 @@ import { wrongSystem } from '../hosts/system-shape.ts';
 import { isSystemPath, shownSystem, systemNamed } from '../hosts/system.ts';
 import { faces } from '../faults/index.ts';
 import type { Catalogue, SystemEntry, WorkloadEntry } from '../fields/catalogue.ts';
-import type { HostName } from './host-names.ts';
+import type { HostName } from '../fields/host-names.ts';
 import { modulePathIn, partIn, type PlanSource } from './load.ts';
 import { own } from '../fields/mistake.ts';
 import type { Overrides } from './overrides.ts';

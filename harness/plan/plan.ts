@@ -13,8 +13,9 @@ import type { OwnWorkload } from '../../workloads/own.ts';
 import type { Described } from '../programs/described.ts';
 import type { SimSettings } from '../hosts/sim/settings.ts';
 import type { NetworkSettings } from '../hosts/stdio/settings.ts';
-import type { HostName } from './host-names.ts';
+import type { HostName } from '../fields/host-names.ts';
 import type { PlanOperation } from './operation-fields.ts';
+import type { Choice } from '../faults/draw.ts';
 
 /** The checks that a plan can select. Excludes the checks that every run gets. */
 export const CHECKS = CHECKER_NAMES;
@@ -109,8 +110,7 @@ export interface PlanWorkload {
   readonly operations?: readonly PlanOperation[];
 }
 
-/** A list that is sampled uniformly, or a range that is sampled log-uniformly. */
-export type Choice<T> = readonly T[] | { readonly min: T; readonly max: T };
+export type { Choice };
 
 /** The values that vary from seed to seed in an exploration. Units are the same as in `Plan`. */
 export interface Exploration {

@@ -1,5 +1,4 @@
 /** The HTML page that lists runs and campaigns. */
-import type { ExplorationReport } from '../explore/report.ts';
 
 export interface RunRow {
   /** The run folder, relative to the results folder. */
@@ -13,7 +12,10 @@ export interface RunRow {
 
 export interface CampaignRow {
   readonly name: string;
-  readonly report: ExplorationReport;
+  readonly report: {
+    readonly tally: { readonly seeds: number; readonly invalid: number; readonly unknown: number };
+    readonly failures: readonly { readonly checker: string; readonly summary: string }[];
+  };
 }
 
 const STYLE = `

@@ -4,7 +4,7 @@ import { appendFileSync, closeSync, fstatSync, linkSync, openSync, symlinkSync }
 import { basename } from 'node:path';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Command } from '../../../systems/program.ts';
-import { TIMED_OUTPUT } from '../../store/node-logs.ts';
+import { TIMED_OUTPUT } from '../log-files.ts';
 import { describeFailure } from '../../words/failure-cause.ts';
 import { sandboxEnvironment } from '../sandbox/enter.ts';
 import { OutputLog } from '../os/output-log.ts';
