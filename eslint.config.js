@@ -1,5 +1,27 @@
 import tseslint from 'typescript-eslint';
 
+const SYNTAX = [
+  {
+    selector: ':matches(PropertyDefinition, MethodDefinition[kind!="constructor"])[accessibility="private"]',
+    message: 'Private members are #name.',
+  },
+  {
+    // The bundled CLI and the exported package each load their own copy of a module.
+    selector: 'ExportNamedDeclaration VariableDeclarator > CallExpression[callee.name="Symbol"]',
+    message: 'An exported symbol must be the same in every copy of its module: use Symbol.for().',
+  },
+];
+
+const host = (side) =>
+  `:matches([${side}.name="host"], [${side}.property.name="host"], [${side}.expression.property.name="host"])`;
+const HOST_NAMES = [
+  `BinaryExpression[operator=/^[!=]==$/]${host('left')}[right.value=/^(?!localhost$)[a-z]+$/]`,
+  `SwitchStatement${host('discriminant')}`,
+].map((selector) => ({
+  selector,
+  message: "Do not compare a host's name: ask its definition (harness/hosts/registry.ts) what it can do.",
+}));
+
 export default tseslint.config(
   { ignores: ['**/dist/**', 'results/**', 'node_modules/**'] },
   ...tseslint.configs.strict,
@@ -7,20 +29,18 @@ export default tseslint.config(
     rules: {
       '@typescript-eslint/no-non-null-assertion': 'off',
       '@typescript-eslint/no-unused-vars': ['error', { argsIgnorePattern: '^_', varsIgnorePattern: '^_' }],
-      'no-restricted-syntax': [
-        'error',
-        {
-          selector:
-            ':matches(PropertyDefinition, MethodDefinition[kind!="constructor"])[accessibility="private"]',
-          message: 'Private members are #name.',
-        },
-        {
-          // The bundled CLI and the exported package each load their own copy of a module.
-          selector: 'ExportNamedDeclaration VariableDeclarator > CallExpression[callee.name="Symbol"]',
-          message: 'An exported symbol must be the same in every copy of its module: use Symbol.for().',
-        },
-      ],
+      'no-restricted-syntax': ['error', ...SYNTAX, ...HOST_NAMES],
     },
+  },
+  {
+    files: [
+      '**/*.test.{ts,tsx}',
+      '.ci/**',
+      'harness/{explore,shrink,queue}/**',
+      'harness/cli/{explore,shrink,replay,shared}/**',
+      'harness/runner/run-in-memory.ts',
+    ],
+    rules: { 'no-restricted-syntax': ['error', ...SYNTAX] },
   },
   { files: ['**/*.cts'], rules: { '@typescript-eslint/no-require-imports': 'off' } },
   {

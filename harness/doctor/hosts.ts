@@ -4,10 +4,11 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { builtModule } from '../built.ts';
-import { loadCatalogue, resolvePlan, runsPrograms, type HostName } from '../plan/index.ts';
+import type { SystemKind } from '../hosts/definition.ts';
+import { HOSTS, hosts as definitions, runsPrograms, type HostName } from '../hosts/registry.ts';
+import { loadCatalogue, resolvePlan } from '../plan/index.ts';
 import { runPlan } from '../runner/run.ts';
 import type { Finding } from './finding.ts';
-import { programs } from './programs.ts';
 
 /** Trial plan that takes two seconds on real processes. */
 const TRIAL = `
@@ -50,28 +51,33 @@ const ECHO = `require('readline').createInterface({ input: process.stdin }).on('
 const MAELSTROM = TRIAL.replace(
   /system: .*/,
   `system: ${JSON.stringify({
-    ...{ protocol: 'maelstrom', nodes: 3, command: [process.execPath, '-e', ECHO] },
+    protocol: 'maelstrom',
+    nodes: 3,
+    command: [process.execPath, '-e', ECHO],
   })}`,
 ).replace(/workload: .*/, 'workload: { name: echo, clients: 3, rate: 50/s }');
 
+const PLANS: Record<SystemKind, string> = { modules: TRIAL, programs: PROGRAM, maelstrom: MAELSTROM };
+
 export async function hosts(): Promise<readonly Finding[]> {
-  const { hosts: known } = await loadCatalogue();
   const findings: Finding[] = [];
-  for (const [name, host] of Object.entries(known)) {
-    const title = `host ${name}`;
-    if (name === 'netns') findings.push({ name: title, ...(await programs()) });
-    else if (!host.available) findings.push({ name: title, state: 'note', found: host.why });
-    // The catalogue's keys are host names.
-    else findings.push({ name: title, ...(await tried(name as HostName, host.faults)) });
-  }
+  for (const name of HOSTS) findings.push({ name: `host ${name}`, ...(await examine(name)) });
   return findings;
+}
+
+async function examine(name: HostName): Promise<Omit<Finding, 'name'>> {
+  const { diagnose, available, faults } = definitions[name];
+  if (diagnose !== undefined) return diagnose();
+  const availability = await available?.();
+  if (availability?.available === false) return { state: 'note', found: availability.why };
+  return tried(name, faults);
 }
 
 async function tried(host: HostName, faults: readonly string[]): Promise<Omit<Finding, 'name'>> {
   const out = mkdtempSync(join(tmpdir(), 'faultline-doctor-'));
   const hint = `faultline run a plan --host ${host} to see it fail, and look into its folder`;
   const isForPrograms = runsPrograms(host);
-  const trial = isForPrograms ? PROGRAM : host === 'stdio' ? MAELSTROM : TRIAL;
+  const trial = PLANS[definitions[host].runs];
   const ran = isForPrograms
     ? 'a run of one program, cut off and paused,'
     : 'a run of three nodes, paused and crashed,';

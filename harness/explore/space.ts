@@ -59,7 +59,7 @@ export function spaceOf(plan: Plan, catalogue: Catalogue, host: ExploredHost = '
   const system = catalogue.systems[plan.system.name]!;
   const { workload } = plan;
   const time = explore.time ?? [plan.time];
-  const faults = faultSpaceOf(plan, catalogue.hosts[host]);
+  const faults = faultSpaceOf(plan, catalogue.hosts[host]!);
   const { min, max } = system.nodes;
   const sizes = [...new Set([...NODES.map((n) => clamp(n, min, max)), plan.system.nodes])].sort(
     (a, b) => a - b,

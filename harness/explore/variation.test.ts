@@ -144,7 +144,7 @@ describe('what varies', () => {
       expect(distinct(all.map((one) => one[part])), part).toBeGreaterThan(3);
     expect(new Set(all.map(({ time }) => time))).toEqual(new Set([10_000]));
     expect(distinct(all.map(({ options }) => options))).toBe(1);
-    const { sim } = catalogue.hosts;
+    const sim = catalogue.hosts['sim']!;
     const families = (sim.available ? sim.faults : []).filter((name) => name !== 'flip');
     expect(new Set(all.flatMap(({ nemesis }) => nemesis.map(({ fault }) => fault)))).toEqual(
       new Set(families),

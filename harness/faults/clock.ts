@@ -67,8 +67,6 @@ const scheduled = fields({
 });
 
 export const clock: FaultFace<'clock', z.output<typeof written>, z.output<typeof scheduled>> = {
-  hosts: ['process', 'sim', 'netns', 'proxies'],
-
   written,
   toEntry(written, timing) {
     const { fault, target, mode } = written;

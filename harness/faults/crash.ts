@@ -26,8 +26,6 @@ export function crashEvidence(evidence: Evidence): string {
 
 export const crash: FaultFace<'crash', z.output<typeof written>, z.output<typeof scheduled>> = {
   ...struck,
-  hosts: ['process', 'sim', 'netns', 'proxies', 'stdio'],
-
   written,
   toWritten: ({ timing: _, ...entry }) => entry,
 

@@ -33,8 +33,6 @@ const scheduled = fields({
 });
 
 export const delay: FaultFace<'delay', z.output<typeof written>, z.output<typeof scheduled>> = {
-  hosts: ['process', 'sim', 'netns', 'proxies', 'stdio'],
-
   written,
   toEntry: ({ fault, links, delay, jitter }, timing) => ({ fault, links, delay, jitter, timing }),
   toWritten: ({ timing: _, ...entry }) => entry,

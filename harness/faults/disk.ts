@@ -37,8 +37,6 @@ const scheduled = fields({
 });
 
 export const disk: FaultFace<'disk', z.output<typeof written>, z.output<typeof scheduled>> = {
-  hosts: ['process', 'sim', 'netns'],
-
   written,
   toEntry: ({ fault, target, trouble, delay = SLOW_DISK }, timing) =>
     trouble === 'slow' ? { fault, target, trouble, delay, timing } : { fault, target, trouble, timing },

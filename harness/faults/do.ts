@@ -22,8 +22,6 @@ const scheduled = fields({
 });
 
 export const doing: FaultFace<'do', z.output<typeof written>, z.output<typeof scheduled>> = {
-  hosts: ['process', 'sim', 'netns', 'proxies'],
-
   written,
   toEntry: ({ fault, run, target }, timing) => ({ fault, run, target, timing }),
   toWritten: ({ timing: _, ...entry }) => entry,

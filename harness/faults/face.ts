@@ -7,16 +7,12 @@ import type { Timing } from '../../nemesis/entry.ts';
 import type { EffectOf, EntryOf, FaultName } from '../../nemesis/faults.ts';
 import type { Json } from '../../history/op.ts';
 import type { Catalogue } from '../fields/catalogue.ts';
-import type { HostName } from '../fields/host-names.ts';
 import type { Mistake, Path } from '../fields/mistake.ts';
 import type { HandKind, Offer } from './by-hand.ts';
 import type { DrawnFields, Drawing } from './drawing.ts';
 
 /** `Written` is a parsed entry of a plan's `nemesis`, and `Scheduled` a parsed entry of its `schedule`. */
 export interface FaultFace<N extends FaultName, Written, Scheduled> {
-  /** The hosts that support the fault. */
-  readonly hosts: readonly HostName[];
-
   /** Schema of an entry in `nemesis`. */
   readonly written: Fields<Written>;
   /** Converts a parsed entry to a nemesis entry with all defaults filled in. */

@@ -32,8 +32,6 @@ const scheduled = fields({
 });
 
 export const flip: FaultFace<'flip', z.output<typeof written>, z.output<typeof scheduled>> = {
-  hosts: ['process', 'sim', 'netns'],
-
   written,
   toEntry: ({ fault, target }, timing) => ({ fault, target, timing }),
   toWritten: ({ timing: _, ...entry }) => entry,

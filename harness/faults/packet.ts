@@ -48,8 +48,6 @@ const scheduled = fields({
 });
 
 export const packet: FaultFace<'packet', z.output<typeof written>, z.output<typeof scheduled>> = {
-  hosts: ['process', 'sim', 'netns', 'stdio'],
-
   written,
   toEntry({ fault, links, loss, duplicate = 0, reorder = 0 }, timing) {
     const isLossMeant = duplicate === 0 && reorder === 0;

@@ -43,8 +43,6 @@ const scheduled = fields({
 const TELLING: readonly PartitionShape[] = ['isolate-leader', 'majority-minority', 'one'];
 
 export const partition: FaultFace<'partition', z.output<typeof written>, z.output<typeof scheduled>> = {
-  hosts: ['process', 'sim', 'netns', 'proxies', 'stdio'],
-
   written,
   toEntry: ({ fault, shape, direction, mode, target }, timing) => ({
     ...{ fault, shape, direction, mode },

@@ -17,8 +17,6 @@ const scheduled = fields({ ...when('pause'), nodes });
 
 export const pause: FaultFace<'pause', z.output<typeof written>, z.output<typeof scheduled>> = {
   ...struck,
-  hosts: ['process', 'sim', 'netns', 'proxies', 'stdio'],
-
   written,
   toWritten: ({ timing: _, ...entry }) => entry,
 

@@ -38,8 +38,6 @@ const scheduled = fields({
 });
 
 export const powerLoss: FaultFace<'power-loss', z.output<typeof written>, z.output<typeof scheduled>> = {
-  hosts: ['netns'],
-
   written,
   toEntry: ({ fault, target, loses }, timing) => ({ fault, target, loses, timing }),
   toWritten: ({ timing: _, ...entry }) => entry,

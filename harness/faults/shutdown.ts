@@ -16,9 +16,6 @@ const scheduled = fields({ ...when('shutdown', false), nodes });
 
 export const shutdown: FaultFace<'shutdown', z.output<typeof written>, z.output<typeof scheduled>> = {
   ...struck,
-  // Nodes written for Faultline have no graceful shutdown.
-  hosts: ['netns', 'proxies'],
-
   written,
   toWritten: ({ timing: _, ...entry }) => entry,
 

@@ -5,7 +5,6 @@ import type { ShapeSpec } from '../../nemesis/grudge.ts';
 import type { CutMode } from '../../nemesis/host.ts';
 import type { SystemTraits } from '../../systems/contract.ts';
 import type { Workload } from '../../workloads/types.ts';
-import type { HostName } from './host-names.ts';
 
 export interface Catalogue {
   /** Built-in systems are keyed by name, custom systems by the absolute path of their module. */
@@ -21,7 +20,7 @@ export interface Catalogue {
   readonly isReplay?: boolean;
   readonly workloads: { readonly [name: string]: WorkloadEntry };
   readonly shapes: Readonly<Record<PartitionShape, ShapeEntry>>;
-  readonly hosts: Readonly<Record<HostName, HostEntry>>;
+  readonly hosts: { readonly [name: string]: HostEntry };
 }
 
 export type SystemEntry = Pick<

@@ -4,7 +4,7 @@ import type { Requirements } from '../../checkers/run/non-vacuity.ts';
 import type { SystemTraits } from '../../systems/contract.ts';
 import type { Workload } from '../../workloads/types.ts';
 import type { Plan } from '../plan/index.ts';
-import { runsPrograms } from '../plan/host-of.ts';
+import { hosts, runsPrograms } from '../hosts/registry.ts';
 import { nodeNames } from '../plan/node-names.ts';
 import type { Question } from './judge.ts';
 import { CHECK_TIMEOUT_MS } from './limits.ts';
@@ -49,5 +49,5 @@ export function requirementsOf(plan: Plan): Requirements {
 /** Maelstrom runs report these measurements even if the plan sets no limit for them. */
 export function goalsOf({ host, require: { messagesPerOp, stable, availability } }: Plan): Goals | undefined {
   const isAsked = [messagesPerOp, stable, availability].some((goal) => goal !== undefined);
-  return isAsked || host === 'stdio' ? { messagesPerOp, stable, availability } : undefined;
+  return isAsked || hosts[host].runs === 'maelstrom' ? { messagesPerOp, stable, availability } : undefined;
 }

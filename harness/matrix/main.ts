@@ -87,7 +87,7 @@ async function work(
 ): Promise<Pick<Matrix, 'bugs' | 'correct'>> {
   const asked = aims.filter(isAsked);
   const searches = WAYS.filter(([section]) => sections.includes(section)).flatMap(([section, way, host]) =>
-    asked.flatMap((aim) => (section === 'processes' && aim.host !== 'process' ? [] : [{ aim, way, host }])),
+    asked.flatMap((aim) => (section === 'processes' && aim.host !== host ? [] : [{ aim, way, host }])),
   );
   const clean = sections.includes('correct') ? swarms.filter(({ system }) => systems.includes(system)) : [];
   const total = searches.length + clean.length;

@@ -3,6 +3,7 @@
  * with a swarm. A search ends at the first violation, or at the seed or time limit.
  */
 import { relative } from 'node:path';
+import { isSimulator } from '../hosts/registry.ts';
 import { formatProblems, loadPlan, type Catalogue, type Plan } from '../plan/index.ts';
 import { ExplorationFolder } from '../explore/exploration-folder.ts';
 import { explore } from '../explore/explore.ts';
@@ -45,7 +46,7 @@ export async function look(aim: Aim, way: Way, host: Row['host'], options: Searc
   const found =
     file === undefined
       ? NOT_FOUND
-      : await (way === 'swarm' ? bySwarm : host === 'sim' ? bySeeds : onProcesses)(
+      : await (way === 'swarm' ? bySwarm : isSimulator(host) ? bySeeds : onProcesses)(
           planWith(file, aim, host, first, options.catalogue),
           first,
           options,

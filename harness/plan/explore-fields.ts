@@ -15,10 +15,11 @@ import {
   rate,
   text,
 } from '../fields/fields.ts';
+import { hosts } from '../hosts/registry.ts';
 import { bounds, usualProbability } from './sim-fields.ts';
 
 const FAULT_NAMES = Object.values(faults).flatMap(({ name }) =>
-  faces[name].hosts.includes('sim') && faces[name].exploration.isNeverDrawn !== true ? [name] : [],
+  hosts.sim.faults.includes(name) && faces[name].exploration.isNeverDrawn !== true ? [name] : [],
 ) as [FaultName, ...FaultName[]];
 
 /** Accepts a single value, a list to pick from, or a range that is sampled log-uniformly. */

@@ -1,38 +1,34 @@
 /** Builds the catalogue from the built-in systems and the custom modules that plans refer to. */
-import { MODES } from '../../nemesis/entry.ts';
-import { faults, type FaultName } from '../../nemesis/faults.ts';
+import { faults } from '../../nemesis/faults.ts';
 import { shapes } from '../../nemesis/grudge.ts';
 import { isProgram, type AnySystem } from '../../systems/program.ts';
 import { systems } from '../../systems/index.ts';
 import { workloads } from '../../workloads/index.ts';
+import type { HostDefinition, SystemKind } from '../hosts/definition.ts';
 import { Unprepared } from '../hosts/prepare.ts';
-import { MAX_PROXIED_NODES } from '../hosts/proxies/limits.ts';
+import { HOSTS, hosts as definitions } from '../hosts/registry.ts';
 import { wrongSystem } from '../hosts/system-shape.ts';
 import { isSystemPath, shownSystem, systemNamed } from '../hosts/system.ts';
-import { faces } from '../faults/index.ts';
-import type { Catalogue, SystemEntry, WorkloadEntry } from '../fields/catalogue.ts';
-import type { HostName } from '../fields/host-names.ts';
+import type { Catalogue, HostEntry, SystemEntry, WorkloadEntry } from '../fields/catalogue.ts';
+import { kindOf } from './host-of.ts';
 import { modulePathIn, partIn, type PlanSource } from './load.ts';
 import { own } from '../fields/mistake.ts';
 import type { Overrides } from './overrides.ts';
 import { entryOf as entryOfWorkload } from './workload-entry.ts';
 import { workloadNamed } from './workload-named.ts';
 
-const hosts: Catalogue['hosts'] = {
-  process: { available: true, faults: faultsOn('process'), modes: MODES },
-  sim: { available: true, faults: faultsOn('sim'), modes: MODES },
-  netns: { available: true, faults: faultsOn('netns'), modes: ['stall', 'reset'] },
-  proxies: {
-    available: true,
-    faults: faultsOn('proxies'),
-    modes: ['stall', 'reset'],
-    maxNodes: MAX_PROXIED_NODES,
-  },
-  stdio: { available: true, faults: faultsOn('stdio'), modes: ['stall', 'discard'] },
-};
+/** Every host, assumed to be available. */
+const hosts: Catalogue['hosts'] = Object.fromEntries(
+  HOSTS.map((name) => [name, entryOfHost(definitions[name])]),
+);
 
-function faultsOn(host: HostName): readonly FaultName[] {
-  return Object.values(faults).flatMap(({ name }) => (faces[name].hosts.includes(host) ? [name] : []));
+function entryOfHost({ faults: supported, cutModes, maxNodes }: HostDefinition): HostEntry {
+  return {
+    available: true,
+    faults: Object.values(faults).flatMap(({ name }) => (supported.includes(name) ? [name] : [])),
+    modes: cutModes,
+    ...(maxNodes !== undefined && { maxNodes }),
+  };
 }
 
 /**
@@ -47,13 +43,13 @@ export async function loadCatalogue(
   const ours = await shipped(plans, overrides);
   const modules = await modulesOf(plans, overrides);
   const known = { ...ours.systems, ...modules.systems };
-  const hasPrograms = plans.some((plan) => isOfProgram(partIn(plan, 'system', overrides), known));
+  const kinds = plans.map((plan) => kindIn(partIn(plan, 'system', overrides), known));
   return {
     ...ours,
     systems: known,
     unusable: modules.unusable,
     workloads: { ...ours.workloads, ...modules.workloads },
-    hosts: hasPrograms ? { ...hosts, ...(await hostsForPrograms()) } : hosts,
+    hosts: { ...hosts, ...(await unavailableHosts(kinds)) },
   };
 }
 
@@ -86,20 +82,19 @@ function shippedIn(plans: readonly PlanSource[], overrides: Overrides): readonly
   return [...new Set(others)].filter((name) => Object.hasOwn(systems, name));
 }
 
-/** Probes which hosts for external programs work on this machine. */
-async function hostsForPrograms(): Promise<Partial<Catalogue['hosts']>> {
-  if (process.platform !== 'linux') {
-    const why = 'programs run on Linux; on other systems use a virtual machine';
-    return { netns: { available: false, why }, proxies: { available: false, why } };
-  }
-  const { trySandbox } = await import('../hosts/sandbox/support.ts');
-  const { works, why, hint } = await trySandbox();
-  return works ? {} : { netns: { available: false, why: `${why} (${hint})` } };
+/** Returns the entries of the hosts that run these kinds of systems but do not work on this machine. */
+async function unavailableHosts(kinds: readonly SystemKind[]): Promise<Catalogue['hosts']> {
+  const probed = HOSTS.filter((name) => kinds.includes(definitions[name].runs)).map(async (name) => {
+    const availability = await definitions[name].available?.();
+    return availability?.available === false ? [[name, availability] as const] : [];
+  });
+  return Object.fromEntries((await Promise.all(probed)).flat());
 }
 
-function isOfProgram(system: unknown, known: Catalogue['systems']): boolean {
-  const name = own(system, 'name');
-  return own(system, 'command') !== undefined || known[String(name)]?.isProgram === true;
+/** `system` is the unvalidated section of a plan. */
+function kindIn(system: unknown, known: Catalogue['systems']): SystemKind {
+  if (own(system, 'protocol') !== undefined) return 'maelstrom';
+  return own(system, 'command') === undefined ? kindOf(known[String(own(system, 'name'))]) : 'programs';
 }
 
 interface UserModules extends Required<Pick<Catalogue, 'systems' | 'unusable'>> {

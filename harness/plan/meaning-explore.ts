@@ -126,7 +126,7 @@ function checkOps(choices: unknown, { functions }: WorkloadEntry): Mistake[] {
 
 /** Faults must be supported by `sim`, because explorations use that host regardless of the plan's `host`. */
 function checkFaults(named: unknown, { hosts: { sim } }: Catalogue): Mistake[] {
-  if (!Array.isArray(named) || !sim.available) return [];
+  if (!Array.isArray(named) || !sim?.available) return [];
   return named.flatMap((fault: unknown, index) => {
     if (typeof fault !== 'string' || sim.faults.some((known) => known === fault)) return [];
     const message = `host ${quoted('sim')} does not support fault ${quoted(fault)}`;

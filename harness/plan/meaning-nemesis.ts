@@ -3,10 +3,11 @@ import { MODES, NAMED_TARGETS, NODES_FOR_TARGET, type NamedTarget } from '../../
 import type { Around } from '../faults/face.ts';
 import { faces } from '../faults/index.ts';
 import type { Catalogue, HostEntry, SystemEntry } from '../fields/catalogue.ts';
+import { runsPrograms } from '../hosts/registry.ts';
 import { checkTiming } from './meaning-timing.ts';
 import { lookup, oneOf, own, quoted, unknownWord, type Mistake, type Path } from '../fields/mistake.ts';
 import { NODE_ID, ROLE } from '../fields/fields.ts';
-import { hostOf, runsPrograms } from './host-of.ts';
+import { hostOf } from './host-of.ts';
 import { firstNode, isNode, nodeRange } from './node-names.ts';
 import { meantFault } from './shape.ts';
 

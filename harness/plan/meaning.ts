@@ -4,6 +4,7 @@
  */
 import { models } from 'porcupine-ts';
 import { needsValues, ownWorkload } from '../../workloads/own.ts';
+import { runsPrograms } from '../hosts/registry.ts';
 import { isSystemPath } from '../hosts/system.ts';
 import type { Catalogue, SystemEntry, WorkloadEntry } from '../fields/catalogue.ts';
 import { checkChecks, checkLevels } from './meaning-checks.ts';
@@ -26,7 +27,7 @@ import {
   type Path,
 } from '../fields/mistake.ts';
 import { nearest } from '../fields/nearest.ts';
-import { hostOf, runsOn, runsPrograms } from './host-of.ts';
+import { hostOf, runsOn } from './host-of.ts';
 import { checkNeeds } from './offered.ts';
 import { entryOfProgram } from './program.ts';
 import { parseDuration } from '../fields/units.ts';

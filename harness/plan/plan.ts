@@ -13,7 +13,7 @@ import type { OwnWorkload } from '../../workloads/own.ts';
 import type { Described } from '../programs/described.ts';
 import type { SimSettings } from '../hosts/sim/settings.ts';
 import type { NetworkSettings } from '../hosts/stdio/settings.ts';
-import type { HostName } from '../fields/host-names.ts';
+import type { HostName } from '../hosts/registry.ts';
 import type { PlanOperation } from './operation-fields.ts';
 import type { Choice } from '../faults/draw.ts';
 

@@ -25,7 +25,7 @@ import {
 } from '../fields/fields.ts';
 import { networkSchema } from './network-fields.ts';
 import { operationSchema } from './operation-fields.ts';
-import { HOSTS } from '../fields/host-names.ts';
+import { HOSTS } from '../hosts/registry.ts';
 import { ownFunctionsSchema } from './own-fields.ts';
 import { CHECKS, type SeedName } from './plan.ts';
 import { simSchema } from './sim-fields.ts';

@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { Document, isCollection, isMap, isSeq, visit } from 'yaml';
 import { z } from 'zod';
 import type { Goals } from '../../checkers/run/goals.ts';
+import { isSimulator } from '../hosts/registry.ts';
 import { QUIET } from '../hosts/sim/settings.ts';
 import { writtenSystem } from '../hosts/system.ts';
 import { exploredAsWritten } from './exploration.ts';
@@ -68,7 +69,7 @@ export function stringifyPlan(plan: Plan, folder?: string): string {
   const doc = new Document(z.encode(planSchema, written), { aliasDuplicateObjects: false });
   // Omit sections that have no effect.
   if (Object.keys(plan.seeds).length === 0) doc.delete('seeds');
-  if (plan.host !== 'sim' && isDeepStrictEqual(plan.sim, QUIET)) doc.delete('sim');
+  if (!isSimulator(plan.host) && isDeepStrictEqual(plan.sim, QUIET)) doc.delete('sim');
   if (plan.schedule !== undefined) doc.delete('nemesis');
   visit(doc, {
     Pair: (_, { key, value }) => {

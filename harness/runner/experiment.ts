@@ -20,6 +20,7 @@ import { awaitingAppends } from '../../workloads/awaited-appends.ts';
 import type { Workload } from '../../workloads/types.ts';
 import type { Entry, Recorder } from '../../history/recorder.ts';
 import type { Host, HostEvent } from '../hosts/host.ts';
+import { isSimulator } from '../hosts/registry.ts';
 import type { Plan } from '../plan/index.ts';
 import type { RunEvent } from './events.ts';
 import { Drawn } from './generated-source.ts';
@@ -235,7 +236,7 @@ function recordStuck(history: Recorder, unanswered: readonly Invocation[], withi
  * variation elsewhere.
  */
 function scatterOf(plan: Plan): Random | undefined {
-  return plan.host === 'sim' ? undefined : randomOf(seedOf(plan, 'workload', 'times'));
+  return isSimulator(plan.host) ? undefined : randomOf(seedOf(plan, 'workload', 'times'));
 }
 
 /**

@@ -5,7 +5,6 @@ import { isProgram } from '../../systems/program.ts';
 import { HistoryWriter } from '../../history/writer.ts';
 import type { Host, HostOptions } from '../hosts/host.ts';
 import { prepareSystem } from '../hosts/prepare.ts';
-import { startProcessHost } from '../hosts/process/index.ts';
 import { systemOf } from '../programs/system-of.ts';
 import { attributed, catchUncaught, userCodeOf } from '../programs/user-code.ts';
 import { nodeNames, workloadNamed, type Plan } from '../plan/index.ts';
@@ -16,16 +15,12 @@ import { watchMachine } from './machine-load.ts';
 import { messageLine } from './message-line.ts';
 import { RealTime } from './real-time.ts';
 import { recordReached } from './reached.ts';
-import type { Ending, Running, RunOptions } from './running.ts';
+import type { Ending, RunOptions } from './running.ts';
 import { seedOf } from './seeds.ts';
 import { Watch } from '../judge/watch.ts';
 import type { SeenViolation } from '../judge/watch-protocol.ts';
 
 type StartHost = (system: SystemTraits, options: HostOptions, plan: Plan) => Promise<Host>;
-
-/** Runs a plan on Faultline's JavaScript nodes, one process per node. */
-export const onProcesses: Running = (plan, folder, options) =>
-  realRun((_system, options) => startProcessHost(options), plan, folder, options);
 
 export async function realRun(
   startHost: StartHost,

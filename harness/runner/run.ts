@@ -5,6 +5,8 @@
  * The execution phase only records, and the judge only reads what was recorded.
  */
 import { composeVerdicts, type CheckResult } from '../../checkers/types.ts';
+import type { HostStart } from '../hosts/definition.ts';
+import { hosts } from '../hosts/registry.ts';
 import { isSystemPath, shownSystem, writtenSystem } from '../hosts/system.ts';
 import { systemOf } from '../programs/system-of.ts';
 import { nodeNames, runsPrograms, stringifyPlan, workloadNamed, type Plan } from '../plan/index.ts';
@@ -22,15 +24,21 @@ export interface RunOutcome {
   readonly verdict: RunVerdict;
 }
 
-const inSandbox = async (): Promise<Running> => (await import('./sandboxed-run.ts')).inSandbox;
-/** The execution phase for each host, loaded lazily. */
-const RUNNING: { readonly [host in Plan['host']]: () => Promise<Running> } = {
-  sim: async () => (await import('./simulated-run.ts')).onSimulation,
-  process: async () => (await import('./process-run.ts')).onProcesses,
-  netns: inSandbox,
-  proxies: inSandbox,
-  stdio: async () => (await import('./stdio-run.ts')).onStdio,
-};
+/** Returns the execution phase of a run, which is loaded lazily. */
+async function driverOf(start: HostStart): Promise<Running> {
+  switch (start.driver) {
+    case 'simulation':
+      return (await import('./simulated-run.ts')).onSimulation;
+    case 'maelstrom':
+      return (await import('./stdio-run.ts')).onStdio;
+    case 'sandbox':
+      return (await import('./sandboxed-run.ts')).inSandbox;
+    case 'direct': {
+      const { realRun } = await import('./process-run.ts');
+      return (...run) => realRun((_system, options) => start.host(options), ...run);
+    }
+  }
+}
 
 /**
  * Runs a validated plan. Rejects only if the harness fails (a full disk, a node that does not start). In that case,
@@ -47,7 +55,7 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
   folder.write(folder.plan, stringifyPlan(plan, folder.path));
   const nodes = nodeNames(plan);
   options.onEvent({ kind: 'started', plan, nodes, folder: folder.path });
-  const running = await RUNNING[plan.host]();
+  const running = await driverOf(hosts[plan.host].start);
   const { interrupted, seen } = await running(plan, folder, options);
   options.onEvent({ kind: 'judging', ops: 0 });
   // Loaded only now, so that the first operation doesn't wait for it.

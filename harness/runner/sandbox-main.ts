@@ -1,17 +1,16 @@
 /** Entry point of the child process, usually sandboxed, that starts the program and runs and records the experiment. */
-import type { RecordedFault } from '../../nemesis/index.ts';
 import type { SystemTraits } from '../../systems/contract.ts';
 import { isProgram } from '../../systems/program.ts';
 import { diskPlanOf } from '../hosts/program/disk/disk-plan.ts';
 import { startProgramHost } from '../hosts/program/host.ts';
-import { Namespaces } from '../hosts/netns/namespaces.ts';
+import type { SandboxRun } from '../hosts/definition.ts';
 import type { HostOptions } from '../hosts/host.ts';
-import { Proxies } from '../hosts/proxies/proxies.ts';
 import type { Plan } from '../plan/index.ts';
 import { RunFolder } from '../store/run-folder.ts';
 import type { Live, RunHandle } from './live.ts';
 import { realRun } from './process-run.ts';
 import type { FromSandbox, ToSandbox } from './sandbox-protocol.ts';
+import { sandboxRunOf, sandboxStartOf } from './sandbox-run-of.ts';
 
 const stop = new AbortController();
 let handle: RunHandle | undefined;
@@ -19,43 +18,19 @@ let decide: ((ends: boolean) => void) | undefined;
 
 const tell = (message: FromSandbox, sent = (): void => {}): void => void process.send?.(message, sent);
 
-function startHost(
-  system: SystemTraits,
-  options: HostOptions,
-  plan: Plan,
-  schedule?: readonly RecordedFault[],
-) {
-  if (!isProgram(system)) throw new Error(`${system.name} is no program`);
+async function startHost(system: SystemTraits, options: HostOptions, plan: Plan, run: SandboxRun) {
+  if (!isProgram(system)) throw new Error(`${system.name} is not a program`);
   const { args = [], program, user } = plan.system;
-  // A replay keeps the plan's faults too, because they decide what a crash loses even if they never started.
-  const faults = [
-    ...plan.nemesis,
-    ...[...(plan.schedule ?? []), ...(schedule ?? [])].map(({ effect }) => effect),
-  ];
-  const { nodes, seed, directory, onStranger = () => undefined } = options;
-  const backend =
-    plan.host === 'proxies'
-      ? new Proxies({ nodes, seed, onStranger, ports: system.program.ports ?? [] })
-      : new Namespaces({
-          nodes,
-          needed: pathsUsedBy(plan, directory),
-          isShaped: faults.some(({ fault }) => fault === 'delay' || fault === 'packet'),
-        });
+  const { onStranger = () => undefined } = options;
+  const backend = await sandboxStartOf(plan).backend(run, { ports: system.program.ports ?? [], onStranger });
   return startProgramHost(backend, {
     ...options,
     system,
     args,
     executable: program,
     user,
-    disks: diskPlanOf(faults),
+    disks: diskPlanOf(run.faults),
   });
-}
-
-/** Returns the paths that the sandbox must not hide. */
-function pathsUsedBy({ system, workload }: Plan, directory: string): readonly string[] {
-  const named = [system.name, system.program, system.described?.folder, workload.name];
-  const own = [directory, process.cwd(), process.execPath, import.meta.dirname];
-  return [...own, ...named.flatMap((path) => path ?? [])];
 }
 
 process.on('message', (raw) => {
@@ -91,7 +66,8 @@ async function make({ plan, folder, schedule, looksOn, asks }: Extract<ToSandbox
     }),
   };
   try {
-    const ending = await realRun((...given) => startHost(...given, schedule), plan, new RunFolder(folder), {
+    const run = sandboxRunOf(plan, folder, schedule);
+    const ending = await realRun((...given) => startHost(...given, run), plan, new RunFolder(folder), {
       out: folder,
       signal: stop.signal,
       onEvent: (event) => tell({ kind: 'event', event }),

@@ -6,16 +6,17 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { appendFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { builtModule } from '../built.ts';
-import { beside, intoSandbox, LIFELINE, SANDBOX_STDIO, sandboxEnvironment } from '../hosts/sandbox/enter.ts';
+import { LIFELINE, SANDBOX_STDIO, sandboxEnvironment } from '../hosts/sandbox/enter.ts';
 import { withoutRedirections } from '../hosts/sandbox/environment.ts';
 import { MAX_OUTPUT } from '../hosts/os/output-limit.ts';
-import { trySandbox } from '../hosts/sandbox/support.ts';
+import { hosts } from '../hosts/registry.ts';
 import { Unprepared } from '../hosts/prepare.ts';
 import { isSystemPath } from '../hosts/system.ts';
 import { describeFailure } from '../words/failure-cause.ts';
 import type { RunHandle } from './live.ts';
 import type { Ending, Running } from './running.ts';
 import type { Failure, FromSandbox, ToSandbox } from './sandbox-protocol.ts';
+import { sandboxRunOf, sandboxStartOf } from './sandbox-run-of.ts';
 
 const MAIN = fileURLToPath(builtModule(import.meta.url, 'sandbox-main'));
 /** How many characters of the sandbox's output are kept to explain a crash. */
@@ -25,15 +26,16 @@ const END_TIMEOUT = 15_000;
 
 export const inSandbox: Running = async (plan, folder, options) => {
   const { live, signal, schedule, onEvent } = options;
-  const enter = plan.host === 'proxies' ? beside : intoSandbox;
-  const [program = '', ...args] = enter([process.execPath, MAIN]);
+  const run = sandboxRunOf(plan, folder.path, schedule);
+  const launch = await sandboxStartOf(plan).launch([process.execPath, MAIN], run);
+  const [program = '', ...args] = launch.argv;
   const isShipped = plan.system.described === undefined && !isSystemPath(plan.system.name);
   const sandbox = spawn(program, args, {
     // Use a separate session, so that Ctrl-C reaches only the harness, which ends the run gracefully.
     detached: true,
     stdio: [...SANDBOX_STDIO, 'ipc'],
     serialization: 'advanced',
-    env: withoutRedirections(sandboxEnvironment(), { isShipped }),
+    env: { ...withoutRedirections(sandboxEnvironment(), { isShipped }), ...launch.env },
   });
   const tell = (message: ToSandbox): void => {
     if (sandbox.connected) sandbox.send(message, () => undefined);
@@ -88,9 +90,9 @@ export const inSandbox: Running = async (plan, folder, options) => {
   clearTimeout(endTimer);
   if (failure !== undefined) throw errorFrom(failure);
   if (ending !== undefined) return { ...ending, interrupted: signal.aborted };
-  const { works, why, hint } = await trySandbox();
-  if (!works && plan.host === 'netns')
-    throw new Unprepared(`this machine gives a run no namespaces of its own: ${why}\n  ${hint}`);
+  const availability = await hosts[plan.host].available?.();
+  if (availability?.available === false)
+    throw new Unprepared(`host ${plan.host} is not available: ${availability.why}`);
   throw new Error(describeFailure(`the sandbox ended unexpectedly (${how})`, output()));
 };
 

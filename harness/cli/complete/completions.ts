@@ -6,7 +6,7 @@ import type { Argument, Command, Option } from 'commander';
 import { isRunHistory } from '../../../history/long.ts';
 import { readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { HOSTS } from '../../fields/host-names.ts';
+import { HOSTS } from '../../hosts/registry.ts';
 import { planNames } from '../../plan/plan-names.ts';
 
 /** Search limits that keep completion fast in large directories. */

@@ -1,6 +1,7 @@
 /** Implements `faultline run`. */
 import { relative } from 'node:path';
 import { has, shardName, type Shard } from '../../explore/shard.ts';
+import { isSimulator } from '../../hosts/registry.ts';
 import { needsOf, availableAt } from '../../judge/needs.ts';
 import type { LogSource } from '../../runner/events.ts';
 import { runPlan } from '../../runner/run.ts';
@@ -52,7 +53,7 @@ export async function run(asked: readonly string[], options: RunCliOptions): Pro
 
 /** Runs the plans, sequentially or in parallel, and prints their results. */
 export async function runLoaded(plans: readonly LoadedPlan[], options: RunCliOptions): Promise<ExitCode> {
-  const real = options.trace ? plans.find(({ plan }) => plan.host !== 'sim') : undefined;
+  const real = options.trace ? plans.find(({ plan }) => !isSimulator(plan.host)) : undefined;
   if (real !== undefined) {
     complain(`--trace: ${real.file} runs on host ${real.plan.host}; tracing requires --host sim`);
     return EXIT.usage;

@@ -2,6 +2,7 @@
  * Orders the runs of a command: every plan once, then every plan with the next seed, and so on. A time budget therefore
  * cuts repetitions before it cuts plans.
  */
+import { isSimulator } from '../../hosts/registry.ts';
 import type { Plan } from '../../plan/index.ts';
 
 export interface ScheduledRun {
@@ -26,5 +27,5 @@ export function turnsOf(
  */
 export function fitsBudget({ plan }: ScheduledRun, elapsed: number, budget: number): boolean {
   // A simulation takes almost no real time.
-  return elapsed + (plan.host === 'sim' ? 0 : plan.time) <= budget;
+  return elapsed + (isSimulator(plan.host) ? 0 : plan.time) <= budget;
 }

@@ -3,6 +3,7 @@ import chalk from 'chalk';
 import { basename, relative } from 'node:path';
 import { isObject } from '../../../history/json.ts';
 import type { Op } from '../../../history/op.ts';
+import { isVirtual } from '../../hosts/registry.ts';
 import { shownSystem } from '../../hosts/system.ts';
 import { version } from '../../runner/environment.ts';
 import type { RunEvent, Second } from '../../runner/events.ts';
@@ -41,7 +42,7 @@ export function plainPrinter(
     if (!isShown(event)) return;
     switch (event.kind) {
       case 'started':
-        isRealTime = event.plan.host !== 'sim' && event.plan.network?.lockstep !== true;
+        isRealTime = !isVirtual(event.plan.host) && event.plan.network?.lockstep !== true;
         for (const line of verbose ? header(event) : shortHeader(event)) write(line);
         return;
       case 'up':
@@ -135,7 +136,7 @@ function header(event: Started): readonly string[] {
     ...plan.nemesis.map((entry, lane) => `fault ${lane}: ${describeNemesis(entry)}`),
     chalk.dim(`records to ${printableLine(relative(process.cwd(), folder) || basename(folder))}`),
     chalk.dim(
-      plan.host === 'sim'
+      isVirtual(plan.host)
         ? 'simulated in virtual time: the same plan and seed give an identical history'
         : plan.network?.lockstep === true
           ? 'in lock step and virtual time: the same plan and seed give the same run if nodes use no timers'

@@ -4,7 +4,7 @@ import { createInterface } from 'node:readline';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import type { Link, Shape } from '../../../nemesis/host.ts';
 import { Shaper } from './shaper.ts';
-import { Stage, worksInSandbox } from '../sandbox/testing/sandbox.ts';
+import { TestSandbox, worksInSandbox } from '../sandbox/testing/sandbox.ts';
 import { trySandbox } from '../sandbox/support.ts';
 
 const ADDRESSES = { n1: '10.9.0.1', n2: '10.9.0.2', clients: '10.9.0.254' };
@@ -40,12 +40,12 @@ const PROGRAM = `
 type Arrival = readonly [number: number, sent: number, came: number];
 
 describe.runIf(canShape)('packets of a link', () => {
-  let sandbox: Stage;
+  let sandbox: TestSandbox;
   let shaper: Shaper;
   const programs = new Map<string, { tell: (line: string) => void; arrived: Arrival[] }>();
 
   beforeAll(async () => {
-    sandbox = await Stage.open();
+    sandbox = await TestSandbox.open();
     await sandbox.run(NETWORK);
     for (const [node, address] of Object.entries(ADDRESSES)) {
       const inNode = node === 'clients' ? [] : ['ip', 'netns', 'exec', node];

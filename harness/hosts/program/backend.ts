@@ -1,14 +1,38 @@
 /** Backend interface for running programs. The backend is the only difference between the hosts that run them. */
-import type { NemesisHost } from '../../../nemesis/host.ts';
+import type { NemesisHost, Skew } from '../../../nemesis/host.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Address, ProgramNode } from '../../../systems/program.ts';
 import type { Disk, DiskOptions } from './disk/disk.ts';
-import type { Processes } from '../os/processes.ts';
+
+/** All processes of one node. `os/processes.ts` implements this with signals. */
+export interface NodeProcesses {
+  /** Returns the running and paused processes. */
+  list(): readonly number[];
+  /** Resolves when every thread has stopped. */
+  stop(): Promise<void>;
+  resume(): Promise<void>;
+  /** Resolves when no process is left. */
+  kill(): Promise<void>;
+  /** Returns whether the node is paused. Defaults to the main process's state in `/proc`. */
+  isPaused?(): boolean;
+}
+
+export interface NodeClock {
+  /** Sets the skew; null restores the true time. */
+  set(skew: Skew | null): Promise<void>;
+  /** Returns how many ms the clock is ahead, or undefined if the node has no processes. */
+  error(): Promise<number | undefined>;
+  stop(): void;
+}
+
+/** The public members of the FUSE disk, which a backend may implement in another way. */
+export type NodeDisk = Pick<Disk, keyof Disk>;
 
 /** Execution environment of one node's processes. */
 export interface NodeSandbox {
-  /** The node's processes. */
-  readonly processes: Processes;
+  readonly processes: NodeProcesses;
+  /** Replaces the default, which patches the clock functions of the node's processes (`clock.ts`). */
+  readonly clock?: NodeClock;
   /** Arguments to put before a command to run it in this environment. */
   readonly within: readonly string[];
   readonly env: { readonly [name: string]: string };
@@ -22,7 +46,7 @@ export interface Backend extends Pick<NemesisHost, 'cut' | 'heal' | 'shape' | 'c
   /** Resolves with a path to `folder` that is short enough for Unix socket names. */
   shown(folder: string, node: NodeId): Promise<string>;
   /** Mounts a disk that supports fault injection over `folder`. */
-  disk(folder: string, options: DiskOptions): Promise<Disk>;
+  disk(folder: string, options: DiskOptions, node: NodeId): Promise<NodeDisk>;
   place(node: NodeId): NodeSandbox;
   /** Returns the addresses that a node is given for itself and for its peers. */
   addresses(node: NodeId): Pick<ProgramNode, 'at' | 'address' | 'addressOf'>;

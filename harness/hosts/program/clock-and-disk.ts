@@ -1,29 +1,31 @@
 /** Injects clock and disk faults into a program, and tracks whether they justify the program exiting. */
 import type { DataLoss, DiskCounters, DiskTrouble, Losses, Skew } from '../../../nemesis/host.ts';
+import type { NodeClock, NodeDisk } from './backend.ts';
 import { ProgramClock } from './clock.ts';
-import type { Disk } from './disk/disk.ts';
 import type { Flipped } from './disk/flip.ts';
 
 export interface ClockAndDiskOptions {
   /** Defined only in runs with disk faults. */
-  readonly disk: Disk | undefined;
+  readonly disk: NodeDisk | undefined;
+  /** Defined if the backend has its own clock. */
+  readonly clock: NodeClock | undefined;
   readonly processes: () => readonly number[];
   /** Runs `work` while nothing else stops or resumes the processes. */
   readonly exclusively: <T>(work: () => Promise<T>) => Promise<T>;
 }
 
 export class ClockAndDisk {
-  readonly #disk: Disk | undefined;
-  readonly #clock: ProgramClock;
+  readonly #disk: NodeDisk | undefined;
+  readonly #clock: NodeClock;
   #isFailing = false;
   /** The disk's failure count when the program was last started. */
   #toldBefore = 0;
   #wasTold = false;
   #isDamaged = false;
 
-  constructor({ disk, processes, exclusively }: ClockAndDiskOptions) {
+  constructor({ disk, clock, processes, exclusively }: ClockAndDiskOptions) {
     this.#disk = disk;
-    this.#clock = new ProgramClock(processes, exclusively);
+    this.#clock = clock ?? new ProgramClock(processes, exclusively);
   }
 
   /** Whether an exit is legitimate. A correct program may halt on a disk failure or on corrupt data. */
@@ -83,7 +85,7 @@ export class ClockAndDisk {
     await this.#disk?.stop();
   }
 
-  #needDisk(): Disk {
+  #needDisk(): NodeDisk {
     if (this.#disk === undefined)
       throw new Error('disks can only be hit in runs whose plan has faults of disks');
     return this.#disk;

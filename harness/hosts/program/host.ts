@@ -111,7 +111,7 @@ class ProgramHost implements Host {
       const data = await this.#backend.shown(join(logs, 'data'), id);
       await user?.own([data]);
       const disk = disks.areMounted
-        ? await prepared(this.#backend.disk(data, { logsNames: disks.logsNames }))
+        ? await prepared(this.#backend.disk(data, { logsNames: disks.logsNames }, id))
         : undefined;
       const pathOf = (name: string): string => executables.get(name) ?? name;
       const about = { id, nodes, ...this.#backend.addresses(id), data, options, pathOf };

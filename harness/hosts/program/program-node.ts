@@ -9,9 +9,8 @@ import type { Command, Program, ProgramNode as Described } from '../../../system
 import type { HostEvent } from '../host.ts';
 import { Unprepared } from '../prepare.ts';
 import { ClockAndDisk } from './clock-and-disk.ts';
-import type { Disk } from './disk/disk.ts';
 import { ProgramProcess } from './program-process.ts';
-import type { NodeSandbox } from './backend.ts';
+import type { NodeDisk, NodeSandbox } from './backend.ts';
 import { runCommand } from '../sandbox/run-command.ts';
 import type { User } from './user.ts';
 
@@ -33,7 +32,7 @@ export interface ProgramNodeOptions {
   readonly place: NodeSandbox;
   readonly user: User | undefined;
   /** Disk mounted over the data folder, in runs with disk faults. */
-  readonly disk: Disk | undefined;
+  readonly disk: NodeDisk | undefined;
   /** The absolute path of the data folder, bypassing `disk`. */
   readonly backingFolder: string;
   /** Folder for the node's logs. */
@@ -63,6 +62,7 @@ export class ProgramNode {
     this.#options = options;
     this.clockAndDisk = new ClockAndDisk({
       disk: options.disk,
+      clock: options.place.clock,
       processes: () => options.place.processes.list(),
       exclusively: (work) => this.#change(work),
     });

@@ -81,7 +81,8 @@ export class ProgramProcess {
   observe(): 'running' | 'stopped' | 'ended' {
     const state = this.#ended ? 'X' : stateOf(this.#child.pid ?? 0);
     if (state === undefined || state === 'Z' || state === 'X') return 'ended';
-    return state === 'T' || state === 't' ? 'stopped' : 'running';
+    const isPaused = this.#processes.isPaused?.() ?? (state === 'T' || state === 't');
+    return isPaused ? 'stopped' : 'running';
   }
 
   pause(): Promise<void> {

@@ -1,6 +1,7 @@
 /** Checks whether this machine supports sandboxes, by running the same command that a real run uses. */
 import { spawn } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
+import type { Availability } from '../definition.ts';
 import { intoSandbox, SANDBOX_STDIO, sandboxEnvironment } from './enter.ts';
 
 /** Prints one word for each feature that works. Has no effect outside the sandbox. */
@@ -23,7 +24,27 @@ export interface SandboxSupport {
   readonly hint: string;
 }
 
-export async function trySandbox(): Promise<SandboxSupport> {
+const NEEDS_LINUX = 'programs run on Linux; on other systems use a virtual machine';
+
+export function linuxAvailability(): Availability {
+  return process.platform === 'linux' ? { available: true } : { available: false, why: NEEDS_LINUX };
+}
+
+export async function sandboxAvailability(): Promise<Availability> {
+  const linux = linuxAvailability();
+  if (!linux.available) return linux;
+  const { works, why, hint } = await trySandbox();
+  return works ? { available: true } : { available: false, why: `${why} (${hint})` };
+}
+
+let pending: Promise<SandboxSupport> | undefined;
+
+/** Concurrent calls share one attempt. */
+export function trySandbox(): Promise<SandboxSupport> {
+  return (pending ??= attempt().finally(() => (pending = undefined)));
+}
+
+async function attempt(): Promise<SandboxSupport> {
   const { output, complaint } = await runInSandbox(['sh', '-c', SCRIPT]);
   const said = output.split('\n');
   const works = said.includes('network') && said.includes('rules');
@@ -57,7 +78,7 @@ function runInSandbox(
 
 /** Returns a hint based on the common reasons why namespaces are denied. */
 function hintFor(): string {
-  if (process.platform !== 'linux') return 'programs run on Linux; on other systems use a virtual machine';
+  if (process.platform !== 'linux') return NEEDS_LINUX;
   const restricted = '/proc/sys/kernel/apparmor_restrict_unprivileged_userns';
   if (process.getuid?.() !== 0 && existsSync(restricted) && readFileSync(restricted, 'utf8').trim() === '1') {
     return 'sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0, or run it as root';

@@ -1,4 +1,5 @@
 /** Renders the comparison of two runs in two columns. */
+import { hostNamed } from '../../hosts/registry.ts';
 import { count } from '../../words/text.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import { beside, cell, line, numberCell, span, wrapped, type Line } from '../spans.ts';
@@ -93,9 +94,9 @@ function partingLines({ histories, verdicts }: Comparison, width: number): reado
   }
 }
 
-/** Returns whether both runs are simulations, which are identical for the same plan, seed and version. */
+/** Returns whether both runs are on a deterministic host, and so are identical for the same plan, seed and version. */
 function isExact({ one, other }: Comparison['verdicts']): boolean {
-  return one?.host === 'sim' && other?.host === 'sim';
+  return one?.host === other?.host && hostNamed(one?.host)?.isDeterministic === true;
 }
 
 function partLines(

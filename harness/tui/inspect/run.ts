@@ -1,6 +1,7 @@
 /** A run folder or history file opened for inspection. Counterexamples and logs are loaded on demand. */
 import { existsSync, statSync } from 'node:fs';
 import { basename, relative } from 'node:path';
+import { isVirtual } from '../../hosts/registry.ts';
 import { shellWord } from '../../words/shell-words.ts';
 import { historyAt } from '../../../history/find.ts';
 import { NoHistoryError } from '../../../history/malformed.ts';
@@ -122,10 +123,10 @@ export class Run {
   /** Returns each node's log lines between `from` and `until`, in ns. */
   logs(from: number, until: number): { readonly [node: string]: readonly LogLine[] } {
     if (this.folder === undefined) return {};
-    const isVirtual = this.verdict?.host === 'sim';
+    const isVirtualTime = isVirtual(this.verdict?.host);
     const started = this.verdict === undefined ? NaN : Date.parse(this.verdict.started);
-    if (!isVirtual && Number.isNaN(started)) return {};
-    return logsAround(this.folder.nodes, from / 1e6, until / 1e6, isVirtual ? undefined : started);
+    if (!isVirtualTime && Number.isNaN(started)) return {};
+    return logsAround(this.folder.nodes, from / 1e6, until / 1e6, isVirtualTime ? undefined : started);
   }
 
   #note({ checks }: Findings, seen: number | undefined): void {

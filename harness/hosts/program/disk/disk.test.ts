@@ -13,7 +13,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { shellWord } from '../../../words/shell-words.ts';
 import { isAlive, withArgument } from '../../os/testing/proc.ts';
-import { Stage, worksInSandbox } from '../../sandbox/testing/sandbox.ts';
+import { TestSandbox, worksInSandbox } from '../../sandbox/testing/sandbox.ts';
 import { trySandbox } from '../../sandbox/support.ts';
 import { Disk } from './disk.ts';
 
@@ -21,7 +21,7 @@ const canMount = worksInSandbox('[ -c /dev/fuse ]; exec 3<>/dev/fuse');
 
 describe.runIf(canMount)('a mounted disk', () => {
   let folder: string;
-  let sandbox: Stage;
+  let sandbox: TestSandbox;
   let disk: Disk;
   const run = (script: string): Promise<string> => sandbox.run(`cd ${folder}; ${script}`);
   const fails = (script: string): Promise<string> =>
@@ -33,7 +33,7 @@ describe.runIf(canMount)('a mounted disk', () => {
   beforeEach(async () => {
     folder = mkdtempSync(join(tmpdir(), 'faultline-disk-'));
     writeFileSync(`${folder}/before`, 'there before');
-    sandbox = await Stage.open();
+    sandbox = await TestSandbox.open();
     disk = await Disk.mount(folder, { within: sandbox.within });
   });
   afterEach(async () => {
@@ -165,7 +165,7 @@ print(open('mapped', 'rb').read()[4095:4100])`;
     await sandbox.close();
     await expect.poll(() => withArgument(folder).filter(isAlive)).toEqual([]);
     expect(readdirSync(folder)).toEqual(['before']);
-    sandbox = await Stage.open(); // for afterEach
+    sandbox = await TestSandbox.open(); // for afterEach
   });
 });
 

@@ -9,7 +9,7 @@ const UNSHARE = [
   ...['--net', '--mount', '--pid', '--fork', '--kill-child', '--mount-proc'],
 ];
 
-export class Stage {
+export class TestSandbox {
   readonly #init: ChildProcess;
   /** Arguments to put before a command to run it in the sandbox. */
   readonly within: readonly string[];
@@ -20,14 +20,14 @@ export class Stage {
     this.within = ['nsenter', '--target', String(pid), '--all', ...user];
   }
 
-  static async open(): Promise<Stage> {
+  static async open(): Promise<TestSandbox> {
     const init = spawn('unshare', [...UNSHARE, 'sh', '-c', 'echo ready; exec cat'], {
       stdio: ['pipe', 'pipe', 'inherit'],
     });
     await new Promise((resolve) => init.stdout.once('data', resolve));
     const [pid] = childrenOf(init.pid!);
     if (pid === undefined) throw new Error('the sandbox ended at its start');
-    return new Stage(init, pid);
+    return new TestSandbox(init, pid);
   }
 
   /** Runs a shell script and returns its stdout. Throws if the script fails. */

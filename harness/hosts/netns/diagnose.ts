@@ -1,13 +1,13 @@
 /** Tests the `netns` host: whether this machine can run an external program, and with which faults. */
-import { trySandbox, type SandboxSupport } from '../hosts/sandbox/support.ts';
-import type { Finding } from './finding.ts';
+import { trySandbox, type SandboxSupport } from '../sandbox/support.ts';
+import type { Diagnosis } from '../definition.ts';
 
 const MORE: { readonly [more in SandboxSupport['can'][number]]: string } = {
   links: 'slow and lossy links',
   disks: 'disks in trouble',
 };
 
-export async function programs(): Promise<Omit<Finding, 'name'>> {
+export async function diagnose(): Promise<Diagnosis> {
   const { works, can, why, hint } = await trySandbox();
   if (!works) {
     const found = `refused here: ${why}; programs such as etcd get host proxies, which has fewer faults`;

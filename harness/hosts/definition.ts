@@ -1,0 +1,84 @@
+/**
+ * The interface that every host implements in its `definition.ts`. Definitions are loaded at every start of the
+ * command, so they import their implementation lazily.
+ */
+import type { Effect, FaultName, NemesisEntry } from '../../nemesis/faults.ts';
+import type { CutMode } from '../../nemesis/host.ts';
+import type { NodeId } from '../../systems/contract.ts';
+import type { Host, HostOptions } from './host.ts';
+import type { Backend } from './program/backend.ts';
+
+export interface HostDefinition {
+  /** Modules implement the node contract, programs are external executables, and Maelstrom nodes use stdin and stdout. */
+  readonly runs: SystemKind;
+  /** Whether a program must declare its `ports` to run on this host. */
+  readonly needsPorts?: true;
+  /** Set if the host runs fewer nodes than a system may have. */
+  readonly maxNodes?: number;
+  readonly faults: readonly FaultName[];
+  readonly cutModes: readonly CutMode[];
+  /** Whether time is virtual. Times in the history then have no relation to the machine's clock. */
+  readonly isVirtual: boolean;
+  /** Whether the same plan and seed always give the same history. */
+  readonly isDeterministic: boolean;
+  /** Checks whether the host works on this machine. Called for each plan of its kind of system, so it must be quick. */
+  available?(): Promise<Availability>;
+  /** Describes the host's state for `faultline doctor`. By default, `doctor` runs a small plan instead. */
+  diagnose?(): Promise<Diagnosis>;
+  readonly start: HostStart;
+}
+
+export type SystemKind = 'modules' | 'programs' | 'maelstrom';
+
+export type Availability = { readonly available: true } | { readonly available: false; readonly why: string };
+
+export interface Diagnosis {
+  readonly state: 'ok' | 'poor';
+  readonly found: string;
+  readonly hint?: string;
+}
+
+/** How a run starts. `runner/run.ts` has one driver for each value of `driver`. */
+export type HostStart =
+  /** The simulator runs the nodes in the harness's thread. */
+  | { readonly driver: 'simulation' }
+  /** The Maelstrom driver starts the nodes and routes their messages. */
+  | { readonly driver: 'maelstrom' }
+  /** The experiment runs in the harness's process, in real time. */
+  | { readonly driver: 'direct'; host(options: HostOptions): Promise<Host> }
+  | SandboxStart;
+
+/** The experiment runs in a child process, the sandbox, where `hosts/program` starts the nodes on a backend. */
+export interface SandboxStart {
+  readonly driver: 'sandbox';
+  /** Called in the harness. Returns the command that runs `argv`, the sandbox process; see `sandbox/enter.ts`. */
+  launch(argv: readonly string[], run: SandboxRun): Promise<SandboxLaunch>;
+  /** Called in the sandbox process. */
+  backend(run: SandboxRun, program: BackendOptions): Promise<Backend>;
+}
+
+export interface SandboxLaunch {
+  /** Started with `SANDBOX_STDIO` and an IPC channel, both of which it must pass on. */
+  readonly argv: readonly string[];
+  /** Added to the environment of the sandbox process. */
+  readonly env?: { readonly [name: string]: string };
+}
+
+/** The parts of a plan that a host needs to set up a sandbox. */
+export interface SandboxRun {
+  readonly nodes: readonly NodeId[];
+  /** The run folder. */
+  readonly folder: string;
+  readonly seeds: { readonly nodes: number; readonly network: number };
+  /** Every fault that the plan or the replayed schedule may start. */
+  readonly faults: readonly (Effect | NemesisEntry)[];
+  /** Paths that a program or client may use, which the sandbox must not hide. */
+  readonly visiblePaths: readonly string[];
+}
+
+export interface BackendOptions {
+  /** Ports on which nodes accept connections. Empty if unknown. */
+  readonly ports: readonly number[];
+  /** Called after closing a connection from outside the run. */
+  readonly onStranger: (node: NodeId) => void;
+}

@@ -1,0 +1,22 @@
+/** Host `proxies`: external programs reach each other through TCP proxies. For machines that refuse namespaces. */
+import type { HostDefinition } from '../definition.ts';
+import { MAX_PROXIED_NODES } from './limits.ts';
+
+export const proxies: HostDefinition = {
+  runs: 'programs',
+  needsPorts: true,
+  maxNodes: MAX_PROXIED_NODES,
+  faults: ['partition', 'pause', 'crash', 'shutdown', 'delay', 'clock', 'do'],
+  cutModes: ['stall', 'reset'],
+  isVirtual: false,
+  isDeterministic: false,
+  available: async () => (await import('../sandbox/support.ts')).linuxAvailability(),
+  start: {
+    driver: 'sandbox',
+    launch: async (argv) => ({ argv: (await import('../sandbox/enter.ts')).beside(argv) }),
+    async backend({ nodes, seeds }, { ports, onStranger }) {
+      const { Proxies } = await import('./proxies.ts');
+      return new Proxies({ nodes, seed: seeds.nodes, ports, onStranger });
+    },
+  },
+};

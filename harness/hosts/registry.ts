@@ -1,0 +1,38 @@
+/** The hosts on which nodes can run. Other code asks a host's definition what it can do, and never compares names. */
+import type { HostDefinition } from './definition.ts';
+import { netns } from './netns/definition.ts';
+import { processes } from './process/definition.ts';
+import { proxies } from './proxies/definition.ts';
+import { sim } from './sim/definition.ts';
+import { stdio } from './stdio/definition.ts';
+
+/** A plan without `host` gets the first host that is available and can run its system. */
+const registry = {
+  process: processes,
+  sim,
+  netns,
+  proxies,
+  stdio,
+};
+
+export type HostName = keyof typeof registry;
+export const hosts: Readonly<Record<HostName, HostDefinition>> = registry;
+export const HOSTS = Object.keys(registry) as [HostName, ...HostName[]];
+
+/** Returns undefined for a name that this release does not know, as in an unvalidated plan or a stored verdict. */
+export function hostNamed(name: string | undefined): HostDefinition | undefined {
+  return name !== undefined && Object.hasOwn(hosts, name) ? hosts[name as HostName] : undefined;
+}
+
+export function runsPrograms(name: string): boolean {
+  return hostNamed(name)?.runs === 'programs';
+}
+
+export function isVirtual(name: string | undefined): boolean {
+  return hostNamed(name)?.isVirtual === true;
+}
+
+/** Returns whether the host is the simulator, which runs nodes without processes. */
+export function isSimulator(name: string | undefined): boolean {
+  return hostNamed(name)?.start.driver === 'simulation';
+}

@@ -1,0 +1,12 @@
+/** Host `stdio`: each node is a process that speaks Maelstrom's protocol on stdin and stdout. */
+import type { HostDefinition } from '../definition.ts';
+
+export const stdio: HostDefinition = {
+  runs: 'maelstrom',
+  faults: ['partition', 'pause', 'crash', 'delay', 'packet'],
+  cutModes: ['stall', 'discard'],
+  // A plan with `network.lockstep` is both.
+  isVirtual: false,
+  isDeterministic: false,
+  start: { driver: 'maelstrom' },
+};

@@ -1,0 +1,31 @@
+/** Translates a plan into what its host needs to set up a sandbox. Both the harness and the sandbox process use it. */
+import { fileURLToPath } from 'node:url';
+import type { RecordedFault } from '../../nemesis/index.ts';
+import type { SandboxRun, SandboxStart } from '../hosts/definition.ts';
+import { hosts } from '../hosts/registry.ts';
+import { nodeNames, type Plan } from '../plan/index.ts';
+import { seedOf } from './seeds.ts';
+
+export function sandboxStartOf({ host }: Plan): SandboxStart {
+  const { start } = hosts[host];
+  if (start.driver !== 'sandbox') throw new Error(`host ${host} has no sandbox`);
+  return start;
+}
+
+export function sandboxRunOf(
+  plan: Plan,
+  folder: string,
+  schedule: readonly RecordedFault[] = [],
+): SandboxRun {
+  const { system, workload } = plan;
+  const named = [system.name, system.program, system.described?.folder, workload.name];
+  const own = [folder, process.cwd(), process.execPath, fileURLToPath(import.meta.url)];
+  return {
+    nodes: nodeNames(plan),
+    folder,
+    seeds: { nodes: seedOf(plan, 'nodes', 'nodes'), network: seedOf(plan, 'network', 'network') },
+    // A replay keeps the plan's faults too, because they decide what a crash loses even if they never started.
+    faults: [...plan.nemesis, ...[...(plan.schedule ?? []), ...schedule].map(({ effect }) => effect)],
+    visiblePaths: [...own, ...named.flatMap((path) => path ?? [])],
+  };
+}
