@@ -26,13 +26,31 @@ export interface Command {
 
 /** An executable that a program needs. */
 export interface Executable {
+  /** A name to look up, or a path. */
   readonly name: string;
+  /** Other names of the same program, such as `valkey-server`, tried in order if `name` is not found. */
+  readonly aliases?: readonly string[];
+  /** True for a helper such as `rsync` that is not part of a release, so `system.bin` need not contain it. */
+  readonly isTool?: boolean;
+  /**
+   * Arguments that make the program print its version, which the run records. `true` tries `--version` on an installed
+   * binary and otherwise records a digest of the file. Defaults to `true` for the first executable.
+   */
+  readonly version?: readonly string[] | boolean;
   /** Directories to search before PATH, which may contain only a wrapper script. */
   readonly first?: readonly string[];
   /** Directories to search after PATH. */
   readonly paths?: readonly string[];
   /** The Debian package that provides the executable, if known; named when the executable is missing. */
   readonly package?: string;
+}
+
+/** An executable that a run used. */
+export interface ProgramVersion {
+  readonly name: string;
+  readonly path: string;
+  /** The version that the program reports, or else a digest of its file, such as `sha256:1f2e3d4c5b6a`. */
+  readonly version: string;
 }
 
 /** The information about one node that is passed to a program's description. */
@@ -48,6 +66,8 @@ export interface ProgramNode {
   addressOf(node: NodeId): string;
   /** Returns the path of an executable in `needs`, for a command that starts it indirectly. */
   pathOf(executable: string): string;
+  /** The version of the release that the node runs, such as `3.4.23`. Undefined if the program reports none. */
+  readonly version?: string | undefined;
   /** The node's data directory, which persists across restarts. */
   readonly data: string;
   readonly options: OptionValues;
@@ -68,6 +88,8 @@ export interface Address {
 /** The `ClientEnv` for programs: `reach` is available, and `request` is not supported. */
 export interface ProgramEnv extends ClientEnv {
   reach(node: NodeId, port: number): Address;
+  /** Returns the version of the release that a node runs now, if the program reports one. */
+  versionOf?(node: NodeId): string | undefined;
 }
 
 /**

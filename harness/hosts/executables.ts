@@ -6,15 +6,12 @@ import { Unprepared } from './prepare.ts';
 
 /** Returns each executable's path by name. Throws `Unprepared` with installation advice if any is missing. */
 export function locate(needs: readonly Executable[], path: string): ReadonlyMap<string, string> {
-  const found = new Map<string, string>();
-  const missing: Executable[] = [];
-  for (const need of needs) {
-    const inPath = path.split(':').filter((folder) => folder !== '');
-    const folders = [...(need.first ?? []), ...inPath, ...(need.paths ?? [])];
-    const place = folders.map((folder) => join(folder, need.name)).find(isExecutable);
-    if (place === undefined) missing.push(need);
-    else found.set(need.name, place);
-  }
+  const inPath = path.split(':').filter((folder) => folder !== '');
+  const { found, missing } = search(needs, (need) => [
+    ...(need.first ?? []),
+    ...inPath,
+    ...(need.paths ?? []),
+  ]);
   if (missing.length === 0) return found;
   const names = missing.map(({ name }) => name).join(', ');
   const packages = [...new Set(missing.flatMap((need) => need.package ?? []))].join(' ');
@@ -24,6 +21,33 @@ export function locate(needs: readonly Executable[], path: string): ReadonlyMap<
       ? `${subject} not in PATH; add its folder to PATH, or give its path, such as ./${missing[0]!.name} for a file next to the plan`
       : `${subject} not installed; on Debian or Ubuntu: apt-get install ${packages}`,
   );
+}
+
+/** Like `locate`, but searches only the folders of one release, so that a run never mixes releases. */
+export function locateIn(
+  needs: readonly Executable[],
+  folders: readonly string[],
+): ReadonlyMap<string, string> {
+  const { found, missing } = search(needs, () => folders);
+  if (missing.length === 0) return found;
+  const names = missing.map(({ name, aliases = [] }) => [name, ...aliases].join(' or ')).join(', ');
+  throw new Unprepared(
+    `${folders.at(-1)} has no executable ${names}; expected the folder that holds a release's executables, or its installation prefix`,
+  );
+}
+
+function search(
+  needs: readonly Executable[],
+  foldersOf: (need: Executable) => readonly string[],
+): { readonly found: ReadonlyMap<string, string>; readonly missing: readonly Executable[] } {
+  const found = new Map<string, string>();
+  for (const need of needs) {
+    const names = [need.name, ...(need.aliases ?? [])];
+    const paths = foldersOf(need).flatMap((folder) => names.map((name) => join(folder, name)));
+    const path = paths.find(isExecutable);
+    if (path !== undefined) found.set(need.name, path);
+  }
+  return { found, missing: needs.filter(({ name }) => !found.has(name)) };
 }
 
 /** Returns the path of an optional program. */

@@ -3,6 +3,7 @@
  * interface.
  */
 import type { ClientEnv, Json, NodeId, OptionValues } from '../../systems/contract.ts';
+import type { ProgramVersion } from '../../systems/program.ts';
 import type { NemesisHost, NodeState } from '../../nemesis/host.ts';
 
 export interface HostOptions {
@@ -17,6 +18,8 @@ export interface HostOptions {
   readonly seed: number;
   /** Called when a node ends by itself. */
   readonly onEvent: (event: HostEvent) => void;
+  /** Called with the versions of the external programs that the nodes run, and again if a fault changes them. */
+  readonly onPrograms?: (programs: readonly ProgramVersion[]) => void;
   /** Marks to watch from startup. `onMark` is called once for each, with the first node to reach it. */
   readonly marks?: readonly string[];
   readonly onMark?: (mark: string, node: NodeId) => void;

@@ -47,6 +47,7 @@ export function fillIn(wellFormed: WellFormed, file: string, { systems, workload
       ...(described && { described }),
       ...(plan.system.args !== undefined && { args: plan.system.args }),
       ...(plan.system.program !== undefined && { program: plan.system.program }),
+      ...(plan.system.bin !== undefined && { bin: plan.system.bin }),
       ...(!described && plan.system.user !== undefined && { user: plan.system.user }),
     },
     workload: {

@@ -26,7 +26,7 @@ export function checkMaelstrom(data: unknown): Mistake[] {
     return [{ path: ['system', 'command'], at: 'name', message: 'missing field `command`', expected }];
   }
   const [names, nodes] = [own(system, 'names'), own(system, 'nodes')];
-  const foreign = Object.keys(programFields).filter(
+  const foreign = [...Object.keys(programFields), 'bin'].filter(
     (field) => !ITS.includes(field) && own(system, field) !== undefined,
   );
   return [

@@ -52,7 +52,7 @@ function checkNamed(system: unknown, known: SystemEntry | undefined): Mistake[] 
     ),
     ...(known === undefined || known.isProgram
       ? []
-      : ['args', 'program', 'user'].flatMap((field) =>
+      : ['args', 'program', 'bin', 'user'].flatMap((field) =>
           wrong(
             field,
             `${quoted(field)} applies only to systems that run an external program`,

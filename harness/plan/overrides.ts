@@ -2,17 +2,20 @@
  * Applies command-line overrides to the YAML document before validation, so that they are validated like any other
  * field.
  */
+import { resolve } from 'node:path';
 import { isAlias, isMap, isScalar, isSeq, type Document } from 'yaml';
 import { quoted, shown, type Path } from '../fields/mistake.ts';
 import { parseYaml, toData } from './source.ts';
 
-/** Raw command-line values. A later `set` entry overrides an earlier one; `seed`, `time` and `host` override `set`. */
+/** Raw command-line values. A later `set` entry overrides an earlier one; the other fields override `set`. */
 export interface Overrides {
   /** `path=value`, the value in YAML: `system.bugs=[stale-read]`, `nemesis.0.for=1s`. */
   readonly set?: readonly string[];
   readonly seed?: string | number;
   readonly time?: string;
   readonly host?: string;
+  /** Sets `system.bin`. Relative to the working directory. */
+  readonly bin?: string;
 }
 
 /** The path of an overridden field and the option that set it. */
@@ -37,7 +40,7 @@ export interface Applied {
 const MAX_STEPS = 10;
 
 /** Modifies `doc` in place. An override that cannot be applied is skipped and returned as an error. */
-export function applyOverrides(doc: Document, { set = [], seed, time, host }: Overrides): Applied {
+export function applyOverrides(doc: Document, { set = [], seed, time, host, bin }: Overrides): Applied {
   const settings: Setting[] = [];
   const mistakes: OptionMistake[] = [];
   const apply = (option: string, path: Path, value: unknown): void => {
@@ -54,6 +57,7 @@ export function applyOverrides(doc: Document, { set = [], seed, time, host }: Ov
   if (seed !== undefined) apply(`--seed ${seed}`, ['seed'], /^\d+$/.test(String(seed)) ? Number(seed) : seed);
   if (time !== undefined) apply(`--time ${time}`, ['time'], time);
   if (host !== undefined) apply(`--host ${host}`, ['host'], host);
+  if (bin !== undefined) apply(`--bin ${bin}`, ['system', 'bin'], bin === '' ? bin : resolve(bin));
   return { settings, mistakes };
 }
 

@@ -86,6 +86,8 @@ export interface PlanSystem {
   readonly args?: readonly string[];
   /** Absolute path of an executable to run instead of the installed one. */
   readonly program?: string;
+  /** Absolute path of the folder in which the system's executables are looked up. */
+  readonly bin?: string;
   /** The user that runs a program selected by name. A plan with a `command` has its user in `described`. */
   readonly user?: string;
 }

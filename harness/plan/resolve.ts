@@ -1,7 +1,7 @@
 /** Parses and validates plan text, returning either the resolved plan or all of its errors. */
 import { dirname } from 'node:path';
 import type { Document } from 'yaml';
-import { absoluteSystem } from '../hosts/system.ts';
+import { absoluteSystem, isSystemPath } from '../hosts/system.ts';
 import type { Catalogue } from '../fields/catalogue.ts';
 import { fillIn } from './fill-in.ts';
 import { checkMeaning } from './meaning.ts';
@@ -185,10 +185,12 @@ function withAbsoluteSystem(data: unknown, folder: string): unknown {
   const system = own(data, 'system');
   if (typeof system !== 'object' || system === null || Array.isArray(system)) return data;
   const isDescribed = own(system, 'command') !== undefined;
-  const paths = ['name', 'program', ...(isDescribed ? ['folder'] : [])].flatMap((field) => {
+  const paths = ['name', 'program', 'bin', ...(isDescribed ? ['folder'] : [])].flatMap((field) => {
     const path = own(system, field) ?? (field === 'folder' ? './' : undefined);
     if (typeof path !== 'string') return [];
-    return [[field, absoluteSystem(path, folder)] as const];
+    // A folder is never looked up by name, so it needs no `./`.
+    const written = field === 'bin' && path !== '' && !isSystemPath(path) ? `./${path}` : path;
+    return [[field, absoluteSystem(written, folder)] as const];
   });
   return { ...(data as object), system: { ...system, ...Object.fromEntries(paths) } };
 }

@@ -81,6 +81,11 @@ export const planSchema = fields({
       .describe(
         'Executable to run instead of the installed one or the first word of `command`, relative to the plan. Only for systems that are external programs.',
       ),
+    bin: text('a folder')
+      .optional()
+      .describe(
+        'Folder that holds the executables of the release to test, or an installation prefix such as a conda environment. Relative to the plan. Replaces the lookup in PATH.',
+      ),
     ...programFields,
   }).describe('The system under test.'),
   host: z

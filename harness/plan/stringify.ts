@@ -24,6 +24,7 @@ export function stringifyPlan(plan: Plan, folder?: string): string {
     ...given,
     name: placed(given.name),
     ...(given.program !== undefined && { program: placed(given.program) }),
+    ...(given.bin !== undefined && { bin: placed(given.bin) }),
     ...(described && { ...described, name: given.name, folder: placed(described.folder) }),
   };
   const options = Object.fromEntries(

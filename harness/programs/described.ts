@@ -2,16 +2,16 @@
 import type { NodeId } from '../../systems/contract.ts';
 import type {
   Command,
+  Executable,
   Program,
   ProgramEnv,
   ProgramNode,
   ProgramSystem,
   RunOn,
 } from '../../systems/program.ts';
-import { sandboxEnvironment } from '../hosts/sandbox/enter.ts';
 import { operationsOf, prepareClients } from './clients/index.ts';
 import type { CreateClient } from './clients/module-client.ts';
-import { locate, needsOf, placed } from '../hosts/executables.ts';
+import { needsOf, placed } from '../hosts/executables.ts';
 import type { ProgramFields } from './fields.ts';
 import { fillIn, type Fillings } from './fillings.ts';
 import { portsOf } from './ports.ts';
@@ -42,7 +42,6 @@ export function describedSystem(described: Described): ProgramSystem {
       Object.entries(marks).map(([mark, shown]) => [mark, `its output says ${shown}`]),
     ),
     async prepare() {
-      locateProbes(described);
       createClient = await prepareClients(client, folder);
     },
     createClient: (env, config) => createClient(env, config),
@@ -50,15 +49,32 @@ export function describedSystem(described: Described): ProgramSystem {
   };
 }
 
-/** Throws if the command of a probe is not in PATH. Otherwise the nodes would merely seem not to answer. */
-function locateProbes({ command, ready, status, env, folder }: Described): void {
-  if (env?.['PATH'] !== undefined) return;
-  const needs = [ready, status].flatMap((probe) =>
-    probe?.command ? needsOf(placed(probe.command, folder)) : [],
-  );
-  // The host locates the node's own executable, which `system.program` can replace.
-  const others = needs.filter(({ name }) => name !== command[0] && !name.includes('{'));
-  locate(others, sandboxEnvironment()['PATH'] ?? '');
+/** Programs that run the user's code and belong to no release of it. */
+const INTERPRETER = /^(env|(ba|da|z)?sh|python[\d.]*|node|deno|bun|java|ruby|perl|php|dotnet|erl|elixir)$/;
+
+/** Returns the node's executable, followed by those of its probes. Without a probe's, nodes would seem not to answer. */
+function executablesOf({ command, ready, status, env, version, folder }: Described): readonly Executable[] {
+  const nameOf = (words: readonly string[]): string => fillIn(placed(words, folder)[0] ?? '', { folder });
+  const name = nameOf(command);
+  if (name.includes('{')) return [];
+  const probes = env?.['PATH'] === undefined ? [ready?.command, status?.command] : [];
+  const needs: readonly Executable[] = [
+    {
+      name,
+      isTool: INTERPRETER.test(name),
+      version: version === undefined && !/^(env|(ba|da|z)?sh)$/.test(name),
+    },
+    ...(version === undefined ? [] : [{ name: nameOf(version), version: placed(version, folder).slice(1) }]),
+    ...probes
+      .flatMap((probe) => (probe ? needsOf([nameOf(probe)]) : []))
+      .map((need) => ({ ...need, isTool: true })),
+  ];
+  const byName = new Map<string, Executable>();
+  for (const need of needs.filter((one) => !one.name.includes('{'))) {
+    const earlier = byName.get(need.name);
+    byName.set(need.name, { ...need, ...earlier, ...(need.version && { version: need.version }) });
+  }
+  return [...byName.values()];
 }
 
 function programOf(described: Described): Program {
@@ -83,7 +99,7 @@ function programOf(described: Described): Program {
       return runOn(id, node ? { argv: all(argv, node), env: texts(env, node) } : { argv });
     };
   return {
-    needs: needsOf(placed(command, folder)),
+    needs: executablesOf(described),
     command: (node): Command => {
       started.set(node.id, node);
       return { argv: all(command, node), env: texts(env, node) };

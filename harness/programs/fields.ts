@@ -212,6 +212,11 @@ export const programFields = {
     .describe(
       'User to run the program as when Faultline runs as root, for programs that refuse to run as root. If the user does not exist, `nobody` is used.',
     ),
+  version: commandLine
+    .optional()
+    .describe(
+      'Command that prints the version to record, such as `weed version`. By default an installed binary is run with `--version`, and any other program is identified by a digest of its file.',
+    ),
   setup: commandLine.optional().describe('Command to run once per node before its first start.'),
   ready: fields({
     ...probe,

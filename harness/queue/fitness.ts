@@ -42,11 +42,12 @@ function placeOf(path: string, modules: string): string | undefined {
  * plan, so this throws if the plan names a program, a disallowed module or a folder.
  */
 export function fittedPlan(plan: Plan, { module, host }: CampaignNotice, { modules }: Able): Plan {
-  const { name, described, program, args } = plan.system;
+  const { name, described, program, bin, args } = plan.system;
   const isOurs = !isSystemPath(name) && Object.hasOwn(systems, name);
   const isOdd =
     described !== undefined ||
     program !== undefined ||
+    bin !== undefined ||
     args !== undefined ||
     isSystemPath(plan.workload.name);
   if (!isPlanName(plan.name) || isOdd || plan.host !== host || (!isOurs && module === undefined))

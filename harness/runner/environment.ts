@@ -1,6 +1,7 @@
-/** Versions and hardware, recorded so that a run can be reproduced. Contains no user name or host name. */
+/** Versions and hardware, recorded so that a run can be reproduced. Contains no host name. */
 import { readFileSync } from 'node:fs';
 import { arch, availableParallelism, release, totalmem, type } from 'node:os';
+import type { ProgramVersion } from '../../systems/program.ts';
 
 /** Returns the version in Faultline's `package.json`. Works both from source and from the build. */
 export function version(): string {
@@ -18,12 +19,19 @@ export function version(): string {
   return 'unknown';
 }
 
-export function environment(): Record<string, string> {
-  return {
+export function environment(programs: readonly ProgramVersion[] = []): Record<string, string> {
+  const machine: Record<string, string> = {
     faultline: version(),
     node: process.version,
     os: `${type()} ${release()} ${arch()}`,
     cores: String(availableParallelism()),
     memory: `${Math.round(totalmem() / 2 ** 30)} GiB`,
   };
+  const all = { ...machine };
+  for (const { name } of programs) {
+    const releases = programs.filter((program) => program.name === name);
+    const texts = new Set(releases.map(({ version, path }) => `${version} (${path})`));
+    all[Object.hasOwn(machine, name) ? `program ${name}` : name] = [...texts].join(', ');
+  }
+  return all;
 }

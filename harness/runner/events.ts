@@ -1,6 +1,7 @@
 /** Progress events of a run, consumed by printers and dashboards. */
 import type { BrokenLink } from '../../nemesis/index.ts';
 import type { NodeId } from '../../systems/contract.ts';
+import type { ProgramVersion } from '../../systems/program.ts';
 import type { Explanation } from '../explain/index.ts';
 import type { Op } from '../../history/op.ts';
 import type { HostEvent } from '../hosts/host.ts';
@@ -19,6 +20,8 @@ export type RunEvent =
       readonly nodes: readonly NodeId[];
       readonly folder: string;
     }
+  /** The external programs that the nodes are about to run. */
+  | { readonly kind: 'programs'; readonly programs: readonly ProgramVersion[] }
   /** All nodes accept connections. `ms` is the time since the run started. */
   | { readonly kind: 'up'; readonly ms: number }
   | { readonly kind: 'first-op'; readonly ms: number }

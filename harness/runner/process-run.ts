@@ -102,6 +102,7 @@ export async function realRun(
       signal: options.signal,
       marks: plan.require.marks ?? [],
       onMark: (mark, node) => recordReached(history, mark, node),
+      onPrograms: (programs) => onEvent({ kind: 'programs', programs }),
       onStranger: () => strangers++,
       now: ms,
       onMisfit: (node, what) => {

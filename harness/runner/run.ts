@@ -7,6 +7,7 @@
 import { composeVerdicts, type CheckResult } from '../../checkers/types.ts';
 import type { HostStart } from '../hosts/definition.ts';
 import { hosts } from '../hosts/registry.ts';
+import type { ProgramVersion } from '../../systems/program.ts';
 import { isSystemPath, shownSystem, writtenSystem } from '../hosts/system.ts';
 import { systemOf } from '../programs/system-of.ts';
 import { nodeNames, runsPrograms, stringifyPlan, workloadNamed, type Plan } from '../plan/index.ts';
@@ -56,7 +57,12 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
   const nodes = nodeNames(plan);
   options.onEvent({ kind: 'started', plan, nodes, folder: folder.path });
   const running = await driverOf(hosts[plan.host].start);
-  const { interrupted, seen } = await running(plan, folder, options);
+  const programs: ProgramVersion[] = [];
+  const onEvent: RunOptions['onEvent'] = (event) => {
+    if (event.kind === 'programs') programs.push(...event.programs);
+    options.onEvent(event);
+  };
+  const { interrupted, seen } = await running(plan, folder, { ...options, onEvent });
   options.onEvent({ kind: 'judging', ops: 0 });
   // Loaded only now, so that the first operation doesn't wait for it.
   const { judge } = await import('../judge/judge.ts');
@@ -91,7 +97,7 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
     interrupted,
     seen: seen === undefined ? null : recordedAs(seen),
     explanation: explanation === undefined ? null : { ...explanation, sentences: [...explanation.sentences] },
-    environment: environment(),
+    environment: environment(programs),
     reproduce: [...seeAgain(folder, options.reproduce(folder.path))],
   };
   // Programs store a lot of data, which is only useful for explaining a failure.

@@ -28,6 +28,7 @@ async function startHost(system: SystemTraits, options: HostOptions, plan: Plan,
     system,
     args,
     executable: program,
+    bin: plan.system.bin,
     user,
     disks: diskPlanOf(run.faults),
   });

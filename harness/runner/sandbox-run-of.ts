@@ -18,7 +18,7 @@ export function sandboxRunOf(
   schedule: readonly RecordedFault[] = [],
 ): SandboxRun {
   const { system, workload } = plan;
-  const named = [system.name, system.program, system.described?.folder, workload.name];
+  const named = [system.name, system.program, system.bin, system.described?.folder, workload.name];
   const own = [folder, process.cwd(), process.execPath, fileURLToPath(import.meta.url)];
   return {
     nodes: nodeNames(plan),

@@ -18,7 +18,7 @@ interface Command {
 /** The options that Faultline itself writes, by verb. Each takes one value. */
 const OPTIONS = new Map([
   ['replay', ['--host', '-n']],
-  ['run', ['--set', '--time', '--host', '--seed']],
+  ['run', ['--set', '--time', '--host', '--bin', '--seed']],
 ]);
 
 /** Returns the commands in `written`, as stored in `verdict.json`, that work from the current directory. */

@@ -1,5 +1,5 @@
 /** Command-line options that override plan fields, shared by every command that takes plans. */
-import { InvalidArgumentError, type Command } from 'commander';
+import { InvalidArgumentError, Option, type Command } from 'commander';
 import { shellWord } from '../../words/shell-words.ts';
 
 export interface OverrideOptions {
@@ -7,6 +7,7 @@ export interface OverrideOptions {
   readonly seed?: string;
   readonly time?: string;
   readonly host?: string;
+  readonly bin?: string;
 }
 
 export function addOverrideOptions(command: Command): Command {
@@ -25,7 +26,15 @@ export function addOptionsOfAnyHost(command: Command, seed: string): Command {
       collect,
     )
     .option('--seed <number>', seed)
-    .option('--time <duration>', "override the plan's duration, such as 10s");
+    .option('--time <duration>', "override the plan's duration, such as 10s")
+    .addOption(binOption());
+}
+
+export function binOption(): Option {
+  return new Option(
+    '--bin <dir>',
+    "test the release whose executables are in this folder or installation prefix; overrides the plan's system.bin",
+  );
 }
 
 function collect(value: string, previous: readonly string[] = []): readonly string[] {
@@ -34,17 +43,19 @@ function collect(value: string, previous: readonly string[] = []): readonly stri
 }
 
 /** Converts the options to the `overrides` argument of `loadPlan`. */
-export function overridesOf({ set, seed, time, host }: OverrideOptions): {
+export function overridesOf({ set, seed, time, host, bin }: OverrideOptions): {
   set: readonly string[];
   seed?: string;
   time?: string;
   host?: string;
+  bin?: string;
 } {
   return {
     set: set ?? [],
     ...(seed !== undefined && { seed }),
     ...(time !== undefined && { time }),
     ...(host !== undefined && { host }),
+    ...(bin !== undefined && { bin }),
   };
 }
 
@@ -53,5 +64,6 @@ export function overrideWords(options: OverrideOptions): string {
   const words = (options.set ?? []).map((set) => ` --set ${shellWord(set)}`);
   if (options.time !== undefined) words.push(` --time ${options.time}`);
   if (options.host !== undefined) words.push(` --host ${options.host}`);
+  if (options.bin !== undefined) words.push(` --bin ${shellWord(options.bin)}`);
   return words.join('');
 }

@@ -1,6 +1,7 @@
 /** `faultline replay [RUN]`: repeats a recorded run. */
 import { Command, InvalidArgumentError } from 'commander';
 import type { ReplayCliOptions } from './replay.ts';
+import { binOption } from '../options/overrides.ts';
 import { RUN_DETAILS, verboseOption } from '../options/verbose-option.ts';
 
 const MAX_TIMES = 10_000;
@@ -22,6 +23,7 @@ export function replayCommand(): Command {
       '--lockstep',
       'for Maelstrom nodes: deliver one message at a time, which is reproducible if the nodes use no timers',
     )
+    .addOption(binOption())
     .option('--out <dir>', 'directory for run folders', 'results')
     .addOption(verboseOption(RUN_DETAILS))
     .option('--json', 'print the result as JSON; progress goes to stderr')

@@ -26,6 +26,7 @@ export interface ReplayCliOptions extends VerboseOptions {
   readonly out: string;
   readonly json?: boolean;
   readonly host?: string;
+  readonly bin?: string;
   readonly times?: number;
   readonly lockstep?: boolean;
 }
@@ -38,13 +39,17 @@ export async function replay(path: string, options: ReplayCliOptions): Promise<E
     );
     return EXIT.usage;
   }
-  const { host, lockstep = false } = options;
+  const { host, bin, lockstep = false } = options;
   const module = movedModule(run.path);
   const set = [
     ...(module !== undefined && module !== 'missing' ? [`system.name=${JSON.stringify(module)}`] : []),
     ...(lockstep ? ['network.lockstep=true'] : []),
   ];
-  const overrides = { ...(host !== undefined && { host }), ...(set.length > 0 && { set }) };
+  const overrides = {
+    ...(host !== undefined && { host }),
+    ...(bin !== undefined && { bin }),
+    ...(set.length > 0 && { set }),
+  };
   const catalogue = await loadCatalogue([run.plan], overrides);
   const loaded = loadPlan(run.plan, overrides, { ...catalogue, isReplay: true });
   if ('problems' in loaded) {

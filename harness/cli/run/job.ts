@@ -44,7 +44,7 @@ export async function runJob(
   options: JobOptions,
   { signal, onLine }: { readonly signal: AbortSignal; readonly onLine: (line: string) => void },
 ): Promise<JobOutcome> {
-  const { set = [], time, host, out, trace, verbose } = options;
+  const { set = [], time, host, bin, out, trace, verbose } = options;
   const args = [
     'run',
     file,
@@ -57,6 +57,7 @@ export async function runJob(
     ...set.flatMap((one) => ['--set', one]),
     ...(time === undefined ? [] : ['--time', time]),
     ...(host === undefined ? [] : ['--host', host]),
+    ...(bin === undefined ? [] : ['--bin', bin]),
     ...(trace ? ['--trace'] : []),
     ...(verbose ? ['--verbose'] : []),
   ];

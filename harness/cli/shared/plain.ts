@@ -45,6 +45,10 @@ export function plainPrinter(
         isRealTime = !isVirtual(event.plan.host) && event.plan.network?.lockstep !== true;
         for (const line of verbose ? header(event) : shortHeader(event)) write(line);
         return;
+      case 'programs':
+        for (const { name, version, path } of event.programs)
+          write(printableLine(`${name} ${version} (${shownSystem(path)})`));
+        return;
       case 'up':
         write(at(event.ms, `all nodes up`));
         return;

@@ -21,18 +21,17 @@ import {
 import type { ClientEnv, Json, NodeId, ProgramStatus } from '../../../systems/contract.ts';
 import type { ProgramEnv, ProgramSystem, RunOn } from '../../../systems/program.ts';
 import { within } from '../../../systems/programs/wire/within.ts';
-import { locate } from '../executables.ts';
 import type { Host, HostOptions } from '../host.ts';
 import { Unprepared } from '../prepare.ts';
 import { uniform } from '../os/random.ts';
 import { setTimer } from '../os/timer.ts';
 import type { DiskPlan } from './disk/disk-plan.ts';
 import type { Flipped } from './disk/flip.ts';
-import { sandboxEnvironment } from '../sandbox/enter.ts';
 import type { Backend } from './backend.ts';
 import { Marks } from './marks.ts';
 import { ProgramNode } from './program-node.ts';
 import { Readiness } from './readiness.ts';
+import { releaseOf } from './release.ts';
 import { userFor } from './user.ts';
 
 export interface ProgramHostOptions extends Omit<HostOptions, 'system' | 'bugs'> {
@@ -41,6 +40,8 @@ export interface ProgramHostOptions extends Omit<HostOptions, 'system' | 'bugs'>
   readonly args: readonly string[];
   /** Replaces the first executable that the system needs, or else the first word of its command. */
   readonly executable: string | undefined;
+  /** The folder in which the system's executables are looked up, instead of PATH. */
+  readonly bin?: string | undefined;
   /** Replaces the user that the system names. */
   readonly user?: string | undefined;
   readonly disks: DiskPlan;
@@ -71,6 +72,7 @@ class ProgramHost implements Host {
   readonly #asking = new Map<NodeId, Promise<ProgramStatus | undefined>>();
   readonly #restarting = new Set<NodeId>();
   #isUp = false;
+  #version: string | undefined;
 
   constructor(backend: Backend, options: ProgramHostOptions) {
     this.#backend = backend;
@@ -95,12 +97,10 @@ class ProgramHost implements Host {
   async start(): Promise<void> {
     const { system, nodes, directory, executable, args, options, onEvent, disks } = this.#options;
     const { program } = system;
-    const [first, ...others] = program.needs;
-    const given = executable !== undefined && first !== undefined;
-    const executables = new Map([
-      ...locate(given ? others : program.needs, sandboxEnvironment()['PATH'] ?? ''),
-      ...(given ? [[first.name, executable] as const] : []),
-    ]);
+    const release = await releaseOf(program.needs, { bin: this.#options.bin, program: executable });
+    this.#version = release.version;
+    this.#options.onPrograms?.(release.programs);
+    const executables = new Map(release.executables);
     const [user] = await Promise.all([
       userFor(this.#options.user ?? program.user),
       prepared(this.#backend.up()),
@@ -114,15 +114,24 @@ class ProgramHost implements Host {
         ? await prepared(this.#backend.disk(data, { logsNames: disks.logsNames }, id))
         : undefined;
       const pathOf = (name: string): string => executables.get(name) ?? name;
-      const about = { id, nodes, ...this.#backend.addresses(id), data, options, pathOf };
-      // A command that names its executable by a path needs nothing from PATH.
-      if (executable !== undefined && first === undefined)
+      const about = {
+        id,
+        nodes,
+        ...this.#backend.addresses(id),
+        data,
+        options,
+        pathOf,
+        version: release.version,
+      };
+      // The name of an executable with a placeholder is known only now.
+      if (executable !== undefined && program.needs.length === 0)
         executables.set(program.command({ ...about, restarted: false }).argv[0]!, executable);
       const node = new ProgramNode({
         program,
         about,
         args,
         executables,
+        env: release.env,
         place: this.#backend.place(id),
         user,
         disk,
@@ -276,6 +285,7 @@ class ProgramHost implements Host {
       request: () => {
         throw new Error('a program has no such requests: connect to `reach(node, port)`');
       },
+      versionOf: () => this.#version,
       reach: (node, port) => this.#backend.reach(node, port, by),
     };
   }

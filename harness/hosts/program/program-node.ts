@@ -29,6 +29,8 @@ export interface ProgramNodeOptions {
   /** Added to the program's command. */
   readonly args: readonly string[];
   readonly executables: ReadonlyMap<string, string>;
+  /** Added to the environment of every command. */
+  readonly env: { readonly [name: string]: string };
   readonly place: NodeSandbox;
   readonly user: User | undefined;
   /** Disk mounted over the data folder, in runs with disk faults. */
@@ -198,7 +200,7 @@ export class ProgramNode {
     const [program = '', ...args] = argv;
     return {
       argv: [...place.within, ...(user?.prefix ?? []), executables.get(program) ?? program, ...args],
-      env: { ...place.env, ...user?.env, ...env },
+      env: { ...place.env, ...user?.env, ...this.#options.env, ...env },
     };
   }
 

@@ -103,6 +103,10 @@ function changed(before: Picture, event: RunEvent): Picture {
       }));
       return { ...before, plan: event.plan, folder: event.folder, nodes };
     }
+    case 'programs': {
+      const text = event.programs.map(({ name, version }) => `${name} ${version}`).join(', ');
+      return text === '' ? before : noted(before, before.ms, text);
+    }
     case 'up': {
       const nodes = before.nodes.map((one) => ({ ...one, state: 'up' as const }));
       return noted({ ...before, phase: 'running', upAt: event.ms, nodes }, event.ms, 'all nodes up');

@@ -15,6 +15,7 @@ import {
 } from '../kit/store.ts';
 import {
   fieldOf,
+  pathOn,
   found,
   get,
   holds,
@@ -168,7 +169,12 @@ export class EtcdAdapter implements Adapter {
   }
 
   async #post({ path, body }: Request, attempt: Attempt, canTakeEffect: boolean): Promise<Json> {
-    const request = { method: 'POST', path, body: JSON.stringify(body), headers: HEADERS };
+    const request = {
+      method: 'POST',
+      path: pathOn(this.#env, attempt.node!, path),
+      body: JSON.stringify(body),
+      headers: HEADERS,
+    };
     const address = this.#env.reach(attempt.node!, CLIENT_PORT);
     const response = await this.#http.send(address, request, attempt, canTakeEffect);
     const json = decodeElement(response.body);

@@ -4,8 +4,9 @@ import type { ProgramEnv, ProgramSystem } from '../../program.ts';
 import { clientOf } from '../kit/client.ts';
 import { sendOnce, statusText } from '../kit/http.ts';
 import { STORE_OBJECTS } from '../kit/store.ts';
+import { isAtLeast } from '../kit/version.ts';
 import { CLIENT_PORT, EtcdAdapter } from './client.ts';
-import { fieldOf } from './requests.ts';
+import { fieldOf, pathOn } from './requests.ts';
 
 const PEER_PORT = 2380;
 /** Status timeout in ms, generous for slow machines. */
@@ -32,9 +33,9 @@ export const system: ProgramSystem = {
     reads: !operations.some((f) => f === 'get' || f === 'read') && 'this workload has no `get` or `read`',
   }),
   program: {
-    needs: [{ name: 'etcd', package: 'etcd-server' }],
+    needs: [{ name: 'etcd', package: 'etcd-server', version: ['--version'] }],
     ports: [CLIENT_PORT, PEER_PORT],
-    command: ({ id, nodes, at, address, data }) => ({
+    command: ({ id, nodes, at, address, data, version }) => ({
       argv: [
         'etcd',
         ...['--name', id, '--data-dir', `${data}/etcd`],
@@ -43,7 +44,7 @@ export const system: ProgramSystem = {
         ...['--initial-advertise-peer-urls', `http://${at(id, PEER_PORT)}`],
         ...['--advertise-client-urls', `http://${at(id, CLIENT_PORT)}`],
         ...['--initial-cluster', nodes.map((node) => `${node}=http://${at(node, PEER_PORT)}`).join(',')],
-        ...['--logger', 'zap', '--log-outputs', 'stderr'],
+        ...(isAtLeast(version, '3.4') ? ['--logger', 'zap', '--log-outputs', 'stderr'] : []),
       ],
     }),
     async ready(env, nodes) {
@@ -57,7 +58,7 @@ export const system: ProgramSystem = {
 };
 
 async function statusOf(env: ProgramEnv, node: NodeId): Promise<Json> {
-  const request = { method: 'POST', path: '/v3/maintenance/status', body: '{}' };
+  const request = { method: 'POST', path: pathOn(env, node, '/v3/maintenance/status'), body: '{}' };
   const response = await sendOnce(env.reach(node, CLIENT_PORT), request, STATUS_TIMEOUT);
   if (response.status !== 200) throw new Error(`${node}: ${statusText(response)}`);
   const status = JSON.parse(response.body) as Json;

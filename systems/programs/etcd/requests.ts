@@ -1,5 +1,7 @@
 /** Requests to etcd's JSON gateway, which encodes keys and values as base64. */
-import type { Json } from '../../contract.ts';
+import type { Json, NodeId } from '../../contract.ts';
+import type { ProgramEnv } from '../../program.ts';
+import { isAtLeast } from '../kit/version.ts';
 
 export interface Request {
   readonly path: string;
@@ -17,6 +19,11 @@ export interface KeyValue {
 export type Compare = Json;
 /** An operation in a transaction. */
 export type Step = Json;
+
+/** Returns `path` for the release that `node` runs. Before 3.4, the gateway is at `/v3beta`. */
+export function pathOn(env: ProgramEnv, node: NodeId, path: string): string {
+  return isAtLeast(env.versionOf?.(node), '3.4') ? path : path.replace('/v3/', '/v3beta/');
+}
 
 const encoded = (text: string): string => Buffer.from(text).toString('base64');
 const decoded = (text: unknown): string =>

@@ -69,7 +69,7 @@ export const system: ProgramSystem = {
     needs: [
       { name: 'mariadbd', paths: ['/usr/sbin'], package: 'mariadb-server' },
       { name: 'mariadb-install-db', package: 'mariadb-server' },
-      { name: 'rsync', package: 'rsync' },
+      { name: 'rsync', package: 'rsync', isTool: true },
     ],
     inTurn: true,
     user: 'mysql',

@@ -2,10 +2,12 @@
  * PostgreSQL with n1 as the primary and the other nodes as streaming standbys. There is no automatic failover: the
  * `promote` action makes a standby a primary, regardless of the state of the original primary.
  */
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeId, ProgramStatus } from '../../contract.ts';
 import type { ProgramEnv, ProgramNode, ProgramSystem } from '../../program.ts';
 import { clientOf } from '../kit/client.ts';
 import { STORE_OBJECTS } from '../kit/store.ts';
+import { isAtLeast } from '../kit/version.ts';
 import { OPERATIONS } from '../sql/operations.ts';
 import { PostgresAdapter } from './client.ts';
 import { once, POSTGRES_PORT, USER } from './connection.ts';
@@ -15,7 +17,9 @@ import { TABLES } from './statements.ts';
 /** Probe timeout in ms, generous for slow machines. */
 const PATIENCE = 3000;
 /** Debian's binary directories for each version, newest first so that the newest installed version is used. */
-const FOLDERS = [18, 17, 16, 15, 14, 13].map((version) => `/usr/lib/postgresql/${version}/bin`);
+const FOLDERS = [18, 17, 16, 15, 14, 13, 12, 11, 10, 9.6, 9.5].map(
+  (version) => `/usr/lib/postgresql/${version}/bin`,
+);
 
 export const system: ProgramSystem = {
   name: 'postgres',
@@ -75,7 +79,7 @@ export const system: ProgramSystem = {
     pg();
   },
   program: {
-    needs: ['postgres', 'initdb', 'pg_basebackup'].map((name) => ({
+    needs: ['postgres', 'initdb', 'pg_basebackup', 'pg_ctl'].map((name) => ({
       name,
       paths: FOLDERS,
       package: 'postgresql',
@@ -91,7 +95,8 @@ export const system: ProgramSystem = {
         return;
       }
       const [host, port] = at(nodes[0]!, POSTGRES_PORT).split(':') as [string, string];
-      const from = ['-h', host, '-p', port, '-U', USER];
+      // Before version 12, a standby takes its name from the recovery.conf that -R writes.
+      const from = ['-h', host, '-p', port, '-U', USER, '-d', `application_name=${id}`];
       await run({ argv: ['pg_basebackup', ...from, '-D', `${data}/pg`, '-R', '-X', 'stream', '-c', 'fast'] });
     },
     files: () => ({ 'hba.conf': 'host all all all trust\nhost replication all all trust\n' }),
@@ -110,9 +115,14 @@ export const system: ProgramSystem = {
     actions: {
       promote: {
         about: 'make a standby a primary that takes writes',
-        async run(env, node) {
-          const rows = await once(env, node, 'select pg_promote() as done', 30_000);
-          if (rows[0]?.['done'] !== true) throw new Error(`${node} was not promoted in time`);
+        async run(env, node, runOn) {
+          // `pg_promote()` exists only since version 12, and `pg_ctl` waits only since version 10.
+          await runOn(node, { argv: ['pg_ctl', 'promote', '-D', 'pg', '-W'] });
+          const deadline = env.now() + 30_000;
+          while ((await statusOf(env, node))?.role !== 'primary') {
+            if (env.now() > deadline) throw new Error(`${node} was not promoted in time`);
+            await sleep(50);
+          }
           return 'promoted';
         },
       },
@@ -129,7 +139,7 @@ export const system: ProgramSystem = {
 };
 
 /** Returns the server settings. They go on the command line so that standbys do not copy the primary's settings. */
-function settingsOf({ id, nodes, at, address, data, options }: ProgramNode): string[] {
+function settingsOf({ id, nodes, at, address, data, options, version }: ProgramNode): string[] {
   const [first = id, ...standbys] = nodes;
   const [host, port] = at(first, POSTGRES_PORT).split(':');
   const isSync = options['replication'] === 'sync' && standbys.length > 0;
@@ -142,10 +152,14 @@ function settingsOf({ id, nodes, at, address, data, options }: ProgramNode): str
     // By default, a partition is detected only after a minute.
     ...['wal_receiver_timeout=2s', 'wal_sender_timeout=2s', 'wal_retrieve_retry_interval=200ms'],
     // Allow many connections: a client that times out leaves a backend process waiting for the standby.
-    ...['max_connections=500', 'shared_buffers=32MB', 'wal_keep_size=256MB'],
+    ...['max_connections=500', 'shared_buffers=32MB'],
+    isAtLeast(version, '13') ? 'wal_keep_size=256MB' : 'wal_keep_segments=16',
+    ...(isAtLeast(version, '10') ? [] : ['wal_level=hot_standby', 'max_wal_senders=10', 'hot_standby=on']),
     ...(id === first
-      ? [`synchronous_standby_names=${isSync ? `FIRST 1 (${standbys.join(', ')})` : ''}`]
-      : [`primary_conninfo=host=${host} port=${port} user=${USER} application_name=${id}`]),
+      ? [`synchronous_standby_names=${isSync ? standbys.join(', ') : ''}`]
+      : isAtLeast(version, '12')
+        ? [`primary_conninfo=host=${host} port=${port} user=${USER} application_name=${id}`]
+        : []),
   ];
 }
 

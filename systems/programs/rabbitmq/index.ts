@@ -49,7 +49,7 @@ export const system: ProgramSystem = {
     needs: [
       { name: 'rabbitmq-server', first: FOLDER, package: 'rabbitmq-server' },
       { name: 'rabbitmqctl', first: FOLDER, package: 'rabbitmq-server' },
-      { name: 'erl_call', package: 'erlang-base' },
+      { name: 'erl_call', package: 'erlang-base', isTool: true },
     ],
     within: START_LIMIT,
     user: 'rabbitmq',

@@ -9,6 +9,7 @@ import { clientOf } from '../kit/client.ts';
 import { STORE_OBJECTS } from '../kit/store.ts';
 import { RedisAdapter, REDIS_PORT } from '../redis/client.ts';
 import { OPERATIONS } from '../redis/commands.ts';
+import { REDIS_CLI, REDIS_SERVER } from '../redis/executables.ts';
 import { answersPing, ask, statusOf } from '../redis/probes.ts';
 import { ClusterRoute } from './route.ts';
 
@@ -36,10 +37,7 @@ export const system: ProgramSystem = {
     },
   },
   program: {
-    needs: [
-      { name: 'redis-server', package: 'redis-server' },
-      { name: 'redis-cli', package: 'redis-tools' },
-    ],
+    needs: [REDIS_SERVER, REDIS_CLI],
     ports: [REDIS_PORT, BUS_PORT],
     command: ({ id, address, addressOf, data, options }) => ({
       argv: [

@@ -8,6 +8,7 @@ import { clientOf } from '../kit/client.ts';
 import { STORE_OBJECTS } from '../kit/store.ts';
 import { RedisAdapter, REDIS_PORT, type Route } from '../redis/client.ts';
 import { OPERATIONS } from '../redis/commands.ts';
+import { REDIS_SERVER } from '../redis/executables.ts';
 import { answersPing, ask, statusOf } from '../redis/probes.ts';
 import type { RespValue } from '../wire/resp.ts';
 
@@ -35,7 +36,7 @@ export const system: ProgramSystem = {
     },
   },
   program: {
-    needs: [{ name: 'redis-server', package: 'redis-server' }],
+    needs: [REDIS_SERVER],
     ports: [REDIS_PORT, SENTINEL_PORT],
     // The server and the Sentinel both belong to the node, so a pause or kill affects both. The Sentinel is
     // `redis-server --sentinel`, so both are always the same release. `system.args` go to the server.

@@ -4,6 +4,7 @@ import { clientOf } from '../kit/client.ts';
 import { STORE_OBJECTS } from '../kit/store.ts';
 import { RedisAdapter, REDIS_PORT } from './client.ts';
 import { OPERATIONS } from './commands.ts';
+import { REDIS_SERVER } from './executables.ts';
 import { answersPing, statusOf } from './probes.ts';
 
 export const system: ProgramSystem = {
@@ -24,7 +25,7 @@ export const system: ProgramSystem = {
     },
   },
   program: {
-    needs: [{ name: 'redis-server', package: 'redis-server' }],
+    needs: [REDIS_SERVER],
     ports: [REDIS_PORT],
     command: ({ address, data, options }) => ({
       argv: [

@@ -1,0 +1,62 @@
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { isAtLeast } from '../../../systems/programs/kit/version.ts';
+import { releaseOf, versionIn } from './release.ts';
+
+/** Returns a folder with the given shell scripts. */
+function folderWith(scripts: { readonly [path: string]: string }): string {
+  const folder = mkdtempSync(join(tmpdir(), 'faultline-release-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  for (const [path, body] of Object.entries(scripts)) {
+    mkdirSync(dirname(join(folder, path)), { recursive: true });
+    writeFileSync(join(folder, path), `#!/bin/sh\n${body}\n`, { mode: 0o755 });
+  }
+  return folder;
+}
+
+test.each([
+  ['etcd Version: 3.4.23\nGo Version: go1.19.8', '3.4.23'],
+  ['Valkey server v=9.1.0 sha=00000000:0', '9.1.0'],
+  ['postgres (PostgreSQL) 15.8 (Debian 15.8-0+deb12u1)', '15.8'],
+  ['postgres (PostgreSQL) 18beta1', '18beta1'],
+  ['db version v4.2.6', '4.2.6'],
+  ['version 30GB 4.18 linux amd64', '4.18'],
+  ['usage: server [options]', undefined],
+])('finds the version in %j', (output, version) => {
+  expect(versionIn(output)).toBe(version);
+});
+
+test('compares versions by number, and takes an unknown version for the newest', () => {
+  const versions = ['9.5.4', '9.6', '10.1', '18beta1', undefined];
+  expect(versions.map((version) => isAtLeast(version, '9.6'))).toEqual([false, true, true, true, true]);
+});
+
+test.each(['', 'bin'])('looks up executables and aliases in the release folder %j', async (below) => {
+  const prefix = folderWith({ 'bin/fork': 'echo fork 2.1.0' });
+  const needs = [
+    { name: 'server', aliases: ['fork'], version: ['-v'] },
+    { name: 'sh', isTool: true },
+  ];
+  const { programs, version, env } = await releaseOf(needs, { bin: join(prefix, below) });
+  expect(programs).toEqual([{ name: 'fork', path: join(prefix, 'bin/fork'), version: '2.1.0' }]);
+  expect(version).toBe('2.1.0');
+  expect(env['PATH']?.split(':')[0]).toBe(join(prefix, 'bin'));
+});
+
+test('never takes a missing executable of the release from PATH', async () => {
+  const bin = folderWith({ server: '' });
+  await expect(releaseOf([{ name: 'server' }, { name: 'ls' }], { bin })).rejects.toThrow(
+    `${bin} has no executable ls`,
+  );
+  await expect(releaseOf([], { bin: join(bin, 'server') })).rejects.toThrow('is not a folder');
+});
+
+test('identifies a script by its digest, without running it', async () => {
+  const bin = folderWith({ server: 'touch "$0.ran"; echo 1.0' });
+  const { programs, version } = await releaseOf([{ name: 'server' }], { bin });
+  expect(programs[0]?.version).toMatch(/^sha256:[0-9a-f]{12}$/);
+  expect(version).toBeUndefined();
+  expect(existsSync(join(bin, 'server.ran'))).toBe(false);
+});

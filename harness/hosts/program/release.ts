@@ -1,0 +1,142 @@
+/** Selects the executables of one release of a system, and determines their versions. */
+import { execa } from 'execa';
+import { createHash } from 'node:crypto';
+import { closeSync, createReadStream, mkdtempSync, openSync, readSync, rmSync, statSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, join } from 'node:path';
+import type { Executable, ProgramVersion } from '../../../systems/program.ts';
+import { Unprepared } from '../prepare.ts';
+import { sandboxEnvironment } from '../sandbox/enter.ts';
+import { findExecutable, locate, locateIn } from '../executables.ts';
+
+/** Timeout of a version command, in ms. */
+const VERSION_TIMEOUT = 10_000;
+const VERSION = /(?<![\w.])v?(\d+(?:\.\d+)+(?:-?(?:alpha|beta|rc)[.\d]*)?|\d+(?:beta\d+|rc\d+|devel))/;
+
+export interface Release {
+  /** The path of each executable in the system's `needs`. */
+  readonly executables: ReadonlyMap<string, string>;
+  /** Variables that make the commands of a node find the release's other programs. */
+  readonly env: { readonly [name: string]: string };
+  readonly programs: readonly ProgramVersion[];
+  /** The version that the system's first executable reports. */
+  readonly version: string | undefined;
+}
+
+export interface ReleaseChoice {
+  /** The folder that holds the release's executables, or an installation prefix with a `bin` folder. */
+  readonly bin?: string | undefined;
+  /** Replaces the first executable. */
+  readonly program?: string | undefined;
+}
+
+/** Rejects with `Unprepared` if an executable is missing. */
+export async function releaseOf(needs: readonly Executable[], choice: ReleaseChoice): Promise<Release> {
+  const { bin, program } = choice;
+  const [first] = needs;
+  const folders = bin === undefined ? [] : foldersOf(bin);
+  const path = [...folders, sandboxEnvironment()['PATH'] ?? ''].join(':');
+  const wanted = program === undefined ? needs : needs.slice(1);
+  const files = wanted.filter(({ name }) => name.includes('/'));
+  const named = wanted.filter((need) => !files.includes(need));
+  const inRelease = named.filter(({ isTool }) => bin !== undefined && isTool !== true);
+  const executables = new Map([
+    ...locateIn(inRelease, folders),
+    ...locate(
+      named.filter((need) => !inRelease.includes(need)),
+      path,
+    ),
+    ...files.map(({ name }) => [name, findExecutable(basename(name), folders.join(':')) ?? name] as const),
+  ]);
+  if (first !== undefined && program !== undefined) executables.set(first.name, program);
+  const asked = needs.filter((need) => need.version ?? (need === first && need.isTool !== true));
+  const found = await Promise.all(
+    asked.map((need) => {
+      const isReplaced = need === first && program !== undefined;
+      return identify(executables.get(need.name)!, need, isReplaced);
+    }),
+  );
+  const programs = found.filter((one) => one !== undefined);
+  return {
+    executables,
+    env: bin === undefined ? {} : { PATH: path },
+    programs,
+    version: programs.find(({ version }) => !version.startsWith('sha256:'))?.version,
+  };
+}
+
+/** Returns the folders of `bin` that may hold executables. */
+function foldersOf(bin: string): readonly string[] {
+  const isFolder = (path: string): boolean =>
+    statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false;
+  if (isFolder(bin)) return [join(bin, 'bin'), join(bin, 'sbin'), bin].filter(isFolder);
+  throw new Unprepared(`${bin} is not a folder; expected the folder that holds a release's executables`);
+}
+
+/** Returns undefined if the file cannot be read, which starting the node reports. */
+async function identify(
+  path: string,
+  need: Executable,
+  isReplaced: boolean,
+): Promise<ProgramVersion | undefined> {
+  try {
+    const args = versionArguments(path, need, isReplaced);
+    const reported = args === undefined ? undefined : await reportedVersion(path, args);
+    return { name: basename(path), path, version: reported ?? (await digestOf(path)) };
+  } catch {
+    return undefined;
+  }
+}
+
+/**
+ * Returns the arguments that print the version, or undefined if the program must not be asked. A script or a user's
+ * own build may ignore `--version` and start a server, so it is asked only if the system says how.
+ */
+function versionArguments(
+  path: string,
+  need: Executable,
+  isReplaced: boolean,
+): readonly string[] | undefined {
+  if (typeof need.version === 'object') return isReplaced && !isBinary(path) ? undefined : need.version;
+  return need.name.includes('/') || isReplaced || !isBinary(path) ? undefined : ['--version'];
+}
+
+function isBinary(path: string): boolean {
+  const magic = Buffer.alloc(4);
+  const fd = openSync(path, 'r');
+  try {
+    readSync(fd, magic);
+  } finally {
+    closeSync(fd);
+  }
+  return magic.toString('latin1') === '\x7fELF';
+}
+
+async function reportedVersion(path: string, args: readonly string[]): Promise<string | undefined> {
+  const cwd = mkdtempSync(join(tmpdir(), 'faultline-version-'));
+  try {
+    const { failed, stdout, stderr } = await execa(path, args, {
+      cwd,
+      env: sandboxEnvironment(),
+      extendEnv: false,
+      stdin: 'ignore',
+      reject: false,
+      timeout: VERSION_TIMEOUT,
+      killSignal: 'SIGKILL',
+    });
+    return failed ? undefined : versionIn(`${stdout}\n${stderr}`.replaceAll(path, ''));
+  } finally {
+    rmSync(cwd, { recursive: true, force: true });
+  }
+}
+
+/** Returns the first version number in the output of a version command. */
+export function versionIn(output: string): string | undefined {
+  return VERSION.exec(output)?.[1];
+}
+
+async function digestOf(path: string): Promise<string> {
+  const hash = createHash('sha256');
+  for await (const chunk of createReadStream(path)) hash.update(chunk as Buffer);
+  return `sha256:${hash.digest('hex').slice(0, 12)}`;
+}
