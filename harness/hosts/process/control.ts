@@ -2,6 +2,7 @@
 import type { DiskCounters, DiskTrouble, Skew } from '../../../nemesis/host.ts';
 import type { NodeId, NodeStatus, OptionValues } from '../../../systems/contract.ts';
 import type { Address } from '../../../systems/program.ts';
+import type { Watch } from '../mark-waiters.ts';
 
 /** Configuration passed to a node's process as one JSON argument. */
 export interface NodeConfig {
@@ -18,12 +19,6 @@ export interface NodeConfig {
   readonly directory: string;
   /** The loopback address to listen at. */
   readonly host: string;
-}
-
-/** One-shot subscription to a mark. */
-export interface Watch {
-  readonly id: number;
-  readonly mark: string;
 }
 
 /** Active clock and disk faults of a node; null means no fault. */

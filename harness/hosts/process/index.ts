@@ -18,13 +18,13 @@ import type { ClientEnv, Json, NodeId, NodeStatus } from '../../../systems/contr
 import { subSeed } from '../../../nemesis/random.ts';
 import type { Host, HostOptions, SaidMessage } from '../host.ts';
 import { act } from '../act.ts';
+import { MarkWaiters } from '../mark-waiters.ts';
 import { absoluteSystem, nodesNamed } from '../system.ts';
 import { Clients } from './clients.ts';
 import { LinkProxy } from '../proxy/link-proxy.ts';
 import type { Flipped } from '../os/flip-bit.ts';
 import { loopback } from '../os/loopback.ts';
 import { ManagedNode } from './managed-node.ts';
-import { MarkWatch } from './mark-watch.ts';
 import { newSecret } from '../proxy/secret.ts';
 import { Supervisor } from '../os/supervisor.ts';
 
@@ -59,7 +59,7 @@ class ProcessHost implements Host {
   readonly #proxy: LinkProxy;
   readonly #secret: string;
   readonly #system: string;
-  readonly #marks = new MarkWatch((kind, watch) => {
+  readonly #marks = new MarkWaiters((kind, watch) => {
     for (const node of this.#nodes.values()) node.watch(kind, watch);
   });
   readonly #ended = new AbortController();
@@ -96,7 +96,7 @@ class ProcessHost implements Host {
         peers: () => this.#proxy.entrances(id),
         watches: () => this.#marks.watches,
         publish: (address) => this.#proxy.ask({ kind: 'address', node: id, address }),
-        onReached: (watch) => this.#marks.reached(watch, id),
+        onReached: (watch) => this.#marks.settle(watch, id),
         onStranger: () => options.onStranger?.(id),
         onEnd: (end) => options.onEvent({ node: id, ...end }),
       });

@@ -1,12 +1,13 @@
-/** Manages one node across restarts: its state and the operations that change it. Changes to a node are serialised. */
+/** One node of host `process`: starts its processes, and keeps its clock and disk faults across restarts. */
 import type { DiskCounters, DiskTrouble, NodeState, Skew } from '../../../nemesis/host.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Address } from '../../../systems/program.ts';
-import type { NodeConditions, FromNode, NodeConfig, Watch } from './control.ts';
+import type { Watch } from '../mark-waiters.ts';
+import { NodeLifecycle, type NodeEnd } from '../node-lifecycle.ts';
+import type { NodeConditions, FromNode, NodeConfig } from './control.ts';
 import { machineTime } from './machine-clock.ts';
 import { flipBit, type Flipped } from '../os/flip-bit.ts';
 import { NodeProcess } from './node-process.ts';
-import type { NodeEnd } from './node-process.ts';
 import type { Supervisor } from '../os/supervisor.ts';
 
 export interface ManagedNodeOptions {
@@ -30,12 +31,7 @@ type Reported = Extract<FromNode, { kind: 'status' }>;
 export class ManagedNode {
   readonly id: NodeId;
   readonly #options: ManagedNodeOptions;
-  #process: NodeProcess | undefined;
-  /** 'up' or 'paused' while a process exists; otherwise how the last process ended. */
-  #state: NodeState = 'down';
-  #incarnation = 0;
-  #changes: Promise<unknown> = Promise.resolve();
-  #stopped = false;
+  readonly #life: NodeLifecycle<NodeProcess>;
   #lastQuestion = 0;
   /** Callbacks waiting for the pending status request. Only one request is sent while any are waiting. */
   readonly #asking = new Set<(reported: Reported | undefined) => void>();
@@ -52,72 +48,66 @@ export class ManagedNode {
   constructor(options: ManagedNodeOptions) {
     this.id = options.config.id;
     this.#options = options;
+    this.#life = new NodeLifecycle(this.id, { onEnd: options.onEnd });
   }
 
   get state(): NodeState {
-    if (this.#process === undefined) return this.#state;
-    switch (this.#process.observe()) {
-      case 'running':
-        return 'up';
-      case 'stopped':
-        return 'paused';
-      case 'ended':
-        return 'exited'; // the exit event will give the reason shortly
-      case undefined:
-        return this.#state;
-    }
+    return this.#life.state;
   }
 
   /** Spawns the process and waits until it listens; the node in it is not started yet. */
   async launch(): Promise<Address> {
-    if (this.#stopped) throw new Error('the host was stopped');
-    const config = { ...this.#options.config, incarnation: this.#incarnation++ };
-    const launched = new NodeProcess({
-      config,
-      secret: this.#options.secret,
-      supervisor: this.#options.supervisor,
-      onMessage: (message) => this.#hear(message),
-      onEnd: (end) => this.#ended(end),
-    });
-    this.#process = launched;
-    this.#state = 'up';
+    const { config, secret, supervisor } = this.#options;
+    const launched = this.#life.start(
+      (incarnation, ended) =>
+        new NodeProcess({
+          config: { ...config, incarnation },
+          secret,
+          supervisor,
+          onMessage: (message) => this.#hear(message),
+          onEnd: (end) => {
+            this.#forgetProcess();
+            ended(end);
+          },
+        }),
+    );
     return await launched.listening;
   }
 
   /** Starts the node in a launched process. Resolves when the node accepts connections. */
   async begin(address: Address): Promise<void> {
     const { peers, watches, publish } = this.#options;
-    this.#process?.tell({ kind: 'start', peers: peers(), watches: watches(), conditions: this.#conditions });
-    await this.#process?.started;
+    this.#life.process?.tell({
+      kind: 'start',
+      peers: peers(),
+      watches: watches(),
+      conditions: this.#conditions,
+    });
+    await this.#life.process?.started;
     // Repeat a pending status request, which the node could not answer before it started.
     if (this.#asking.size > 0) this.#ask();
     await publish(address);
   }
 
   pause(): Promise<void> {
-    return this.#change(async () => {
-      await this.#running('pause').pause();
-      this.#state = 'paused';
-    });
+    return this.#life.pause();
   }
 
   resume(): Promise<void> {
-    return this.#change(async () => {
-      await this.#running('resume').resume();
-      this.#state = 'up';
+    return this.#life.resume(async () => {
       if (this.#conditionsPending) await this.#applyConditions();
     });
   }
 
   skew(skew: Skew | null): Promise<void> {
-    return this.#change(() => {
+    return this.#life.change(() => {
       this.#conditions = { ...this.#conditions, skew: skew && { ...skew, since: machineTime() } };
       return this.#applyConditions();
     });
   }
 
   trouble(trouble: DiskTrouble | null): Promise<void> {
-    return this.#change(() => {
+    return this.#life.change(() => {
       this.#conditions = { ...this.#conditions, trouble };
       return this.#applyConditions();
     });
@@ -130,35 +120,30 @@ export class ManagedNode {
   }
 
   flip(where: number): Promise<Flipped | undefined> {
-    return this.#change(async () => {
-      if (this.#process !== undefined) throw new Error(`${this.id} is ${this.state}, so its disk is in use`);
+    return this.#life.change(async () => {
+      if (this.#life.process !== undefined)
+        throw new Error(`${this.id} is ${this.state}, so its disk is in use`);
       return flipBit(`${this.#options.config.directory}/data`, where);
     });
   }
 
   /** Kills the process and waits for its exit. Does nothing if the node has already ended. */
   crash(): Promise<void> {
-    return this.#change(async () => {
-      const victim = this.#process;
-      if (victim === undefined) return;
-      victim.kill();
-      await victim.gone;
+    return this.#life.change(async () => {
+      if (this.#life.process === undefined) return;
+      await this.#life.kill();
       await this.#options.publish(null);
     });
   }
 
   restart(): Promise<void> {
-    return this.#change(async () => {
-      if (this.#process !== undefined)
-        throw new Error(`${this.id} is ${this.state}, so it can't be restarted`);
-      await this.begin(await this.launch());
-    });
+    return this.#life.change(async () => this.begin(await this.launch()));
   }
 
   /** Requests the node's status. Returns undefined if there is no answer within `timeout` ms. */
   report(timeout: number): Promise<Reported | undefined> {
     return new Promise((resolve) => {
-      if (this.#process === undefined || this.#state === 'paused') {
+      if (this.#life.process === undefined || this.#life.isPaused) {
         resolve(undefined);
         return;
       }
@@ -174,28 +159,21 @@ export class ManagedNode {
   }
 
   #ask(): void {
-    this.#process?.tell({ kind: 'status', id: ++this.#lastQuestion });
+    this.#life.process?.tell({ kind: 'status', id: ++this.#lastQuestion });
   }
 
   watch(kind: 'watch' | 'unwatch', watch: Watch): void {
-    this.#process?.tell({ kind, watch });
+    this.#life.process?.tell({ kind, watch });
   }
 
   /** Kills the process without waiting. Used when the harness exits. */
   kill(): void {
-    this.#process?.kill();
+    this.#life.process?.kill();
   }
 
   /** Stops the node permanently. Resolves when its process is gone. */
-  async stop(): Promise<void> {
-    this.#stopped = true;
-    this.#process?.kill();
-    await this.#process?.gone;
-  }
-
-  #running(aim: string): NodeProcess {
-    if (this.#process === undefined) throw new Error(`${this.id} is ${this.#state}: nothing to ${aim}`);
-    return this.#process;
+  stop(): Promise<void> {
+    return this.#life.stop();
   }
 
   /**
@@ -203,7 +181,7 @@ export class ManagedNode {
    * receives them on resume, and a node that is down receives them at its next start.
    */
   async #applyConditions(): Promise<void> {
-    const running = this.#process;
+    const running = this.#life.process;
     this.#conditionsPending = running !== undefined && this.state === 'paused';
     if (running === undefined || this.#conditionsPending) return;
     const id = ++this.#lastConditions;
@@ -215,15 +193,6 @@ export class ManagedNode {
       this.#waitingForConditions.add(inEffect);
       running.tell({ kind: 'conditions', id, conditions: this.#conditions });
     });
-  }
-
-  #change<T>(make: () => Promise<T>): Promise<T> {
-    const change = this.#changes.then(() => {
-      if (this.#stopped) throw new Error('the host was stopped');
-      return make();
-    });
-    this.#changes = change.catch(() => undefined);
-    return change;
   }
 
   #hear(message: FromNode): void {
@@ -239,16 +208,13 @@ export class ManagedNode {
     }
   }
 
-  #ended(end: NodeEnd | undefined): void {
-    this.#process = undefined;
-    this.#state = end?.state ?? 'down';
+  #forgetProcess(): void {
     this.#diskBefore = sum(this.#diskBefore, this.#disk);
     this.#disk = NONE;
     for (const answer of [...this.#asking]) answer(undefined);
     for (const inEffect of [...this.#waitingForConditions]) inEffect();
-    if (this.#stopped) return;
+    if (this.#life.isStopped) return;
     this.#options.publish(null).catch(() => undefined); // a proxy failure is reported elsewhere
-    if (end !== undefined) this.#options.onEnd(end);
   }
 }
 

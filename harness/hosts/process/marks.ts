@@ -1,5 +1,5 @@
 /** Counts the marks that a node reaches and fires their watches. Each watch fires once. */
-import type { Watch } from './control.ts';
+import type { Watch } from '../mark-waiters.ts';
 
 export class Marks {
   readonly #counts = new Map<string, number>();

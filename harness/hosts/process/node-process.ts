@@ -8,6 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { builtModule } from '../../built.ts';
 import { describeFailure } from '../../words/failure-cause.ts';
+import type { Incarnation, NodeEnd } from '../node-lifecycle.ts';
 import { limitOutput, readOutputTail } from '../os/output-limit.ts';
 import type { Address } from '../../../systems/program.ts';
 import type { FromNode, NodeConfig, ToNode } from './control.ts';
@@ -15,12 +16,6 @@ import { deferred } from '../os/deferred.ts';
 import { ProcessGroup } from '../os/process-group.ts';
 import { secretAsEnvironment } from '../proxy/secret.ts';
 import type { Supervisor } from '../os/supervisor.ts';
-
-/** How a process ended, other than by the host's own `kill`. */
-export interface NodeEnd {
-  readonly state: 'halted' | 'exited';
-  readonly reason: string;
-}
 
 export interface NodeProcessOptions {
   readonly config: NodeConfig;
@@ -37,7 +32,7 @@ const LAST_WORDS = 200;
 /** How often the size of the node's output is checked, in ms. */
 const LIMIT_INTERVAL = 500;
 
-export class NodeProcess {
+export class NodeProcess implements Incarnation {
   /** Resolves with the listening address. Rejects if the process ends first. */
   readonly listening: Promise<Address>;
   /** Resolves when the node has started. Rejects if the process ends first. */

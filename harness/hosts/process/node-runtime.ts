@@ -19,7 +19,8 @@ import type {
 import { subSeed } from '../../../nemesis/random.ts';
 import type { DiskCounters } from '../../../nemesis/host.ts';
 import type { Address } from '../../../systems/program.ts';
-import type { NodeConditions, NodeConfig, Watch } from './control.ts';
+import type { Watch } from '../mark-waiters.ts';
+import type { NodeConditions, NodeConfig } from './control.ts';
 import { DiskHealth } from './disk-health.ts';
 import { FileDisk } from './disk.ts';
 import type { EndOfTurn } from '../os/end-of-turn.ts';

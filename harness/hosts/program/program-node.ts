@@ -1,4 +1,4 @@
-/** Manages one program node across restarts, with its folder and user. Changes to a node are serialised. */
+/** One node of an external program, with its folder and user. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve, sep } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -7,6 +7,7 @@ import type { DataLoss, DiskTrouble, Ending, Losses, NodeState } from '../../../
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Command, Program, ProgramNode as Described } from '../../../systems/program.ts';
 import type { HostEvent } from '../host.ts';
+import { NodeLifecycle, type NodeEnd } from '../node-lifecycle.ts';
 import { Unprepared } from '../prepare.ts';
 import { ClockAndDisk } from './clock-and-disk.ts';
 import { ProgramProcess } from './program-process.ts';
@@ -48,34 +49,30 @@ export class ProgramNode {
   readonly id: NodeId;
   readonly clockAndDisk: ClockAndDisk;
   readonly #options: ProgramNodeOptions;
-  #process: ProgramProcess | undefined;
-  /** State to report while there is no process. */
-  #state: NodeState = 'down';
-  #reason: string | undefined;
-  #incarnation = 0;
+  readonly #life: NodeLifecycle<ProgramProcess>;
   #startedAt = 0;
-  #changes: Promise<unknown> = Promise.resolve();
-  #stopped = false;
   readonly #says: RegExp | undefined;
   #hasSaid = false;
 
   constructor(options: ProgramNodeOptions) {
     this.id = options.about.id;
     this.#options = options;
+    this.#life = new NodeLifecycle(this.id, {
+      onEnd: (end) => this.#ended(end),
+      endState: () => this.#endedBy(),
+    });
     this.clockAndDisk = new ClockAndDisk({
       disk: options.disk,
       clock: options.place.clock,
       processes: () => options.place.processes.list(),
-      exclusively: (work) => this.#change(work),
+      exclusively: (work) => this.#life.change(work),
     });
     const { says } = options.program;
     this.#says = says === undefined ? undefined : new RegExp(says);
   }
 
   get state(): NodeState {
-    const seen = this.#process?.observe();
-    if (seen === undefined) return this.#state;
-    return seen === 'running' ? 'up' : seen === 'stopped' ? 'paused' : this.#endedBy();
+    return this.#life.state;
   }
 
   /** Whether the program has logged its readiness line since its last start. True if none is configured. */
@@ -85,11 +82,11 @@ export class ProgramNode {
 
   /** Reason for the last exit, if the program ended on its own. */
   get reason(): string | undefined {
-    return this.#reason;
+    return this.#life.reason;
   }
 
   get recentOutput(): readonly string[] {
-    return this.#process?.recentOutput ?? [];
+    return this.#life.process?.recentOutput ?? [];
   }
 
   async setUp(): Promise<void> {
@@ -103,65 +100,66 @@ export class ProgramNode {
 
   /** Starts the program without waiting for readiness. */
   start(): Promise<void> {
-    return this.#change(async () => {
-      if (this.#process !== undefined) throw new Error(`${this.id} is ${this.state}, so it can't be started`);
+    return this.#life.change(async () => {
+      this.#life.checkStartable();
       const { program, about, args, logs, place, disk, onLine } = this.#options;
-      const node = { ...about, restarted: this.#incarnation > 0 };
+      const node = { ...about, restarted: this.#life.starts > 0 };
       await this.#writeFiles(program.files?.(node) ?? {});
       await this.clockAndDisk.beforeStart();
-      if (this.#stopped) throw new Error('the host was stopped');
       const { argv, env = {} } = program.command(node);
       const command = this.#inNode({ argv: [...argv, ...args], env });
-      this.#reason = undefined;
       this.#hasSaid = false;
       this.#startedAt = performance.now();
-      this.#process = new ProgramProcess({
-        node: this.id,
-        incarnation: this.#incarnation++,
-        command: { ...command, argv: [...(disk?.wrapper ?? []), ...command.argv] },
-        cwd: about.data,
-        logs,
-        place,
-        onLine: (line) => {
-          this.#hasSaid ||= this.#says?.test(line) ?? false;
-          onLine(line);
-        },
-        onEnd: (reason) => this.#ended(reason),
-      });
+      this.#life.start(
+        (incarnation, ended) =>
+          new ProgramProcess({
+            node: this.id,
+            incarnation,
+            command: { ...command, argv: [...(disk?.wrapper ?? []), ...command.argv] },
+            cwd: about.data,
+            logs,
+            place,
+            onLine: (line) => {
+              this.#hasSaid ||= this.#says?.test(line) ?? false;
+              onLine(line);
+            },
+            onEnd: (reason) => ended(reason === undefined ? undefined : { state: this.#endedBy(), reason }),
+          }),
+      );
     });
   }
 
   pause(): Promise<void> {
-    return this.#change(() => this.#running('pause').pause());
+    return this.#life.pause();
   }
 
   resume(): Promise<void> {
-    return this.#change(() => this.#running('resume').resume());
+    return this.#life.resume();
   }
 
   /** Kills the processes. Unsynced data stays, and a later power loss can still undo it. */
   kill(): Promise<DataLoss> {
-    return this.#change(async () => {
-      await Promise.all([this.#process?.kill(), this.#options.disk?.failWaitingSyncs()]);
-      this.#state = 'down';
+    return this.#life.change(async () => {
+      await Promise.all([this.#life.kill(), this.#options.disk?.failWaitingSyncs()]);
+      this.#life.markDown();
       return { loses: 'nothing', bytes: 0, files: [], names: [] };
     });
   }
 
   powerLoss(loses: Losses, seed: number): Promise<DataLoss> {
-    return this.#change(async () => {
+    return this.#life.change(async () => {
       // Together, because a process that waits for a slow sync ends only when the power goes.
-      const [, loss] = await Promise.all([this.#process?.kill(), this.clockAndDisk.powerOff(loses, seed)]);
+      const [, loss] = await Promise.all([this.#life.kill(), this.clockAndDisk.powerOff(loses, seed)]);
       return loss;
     });
   }
 
   /** Shuts the program down gracefully. Unsynced data is kept, because the machine stays up. */
   shutdown(): Promise<Ending> {
-    return this.#change(async () => {
+    return this.#life.change(async () => {
       const { stop = 'SIGTERM' } = this.#options.program;
-      const ending = await this.#running('shut down').end(stop, SHUTDOWN_LIMIT);
-      this.#state = 'down';
+      const ending = await this.#life.running('shut down').end(stop, SHUTDOWN_LIMIT);
+      this.#life.markDown();
       return ending;
     });
   }
@@ -171,21 +169,20 @@ export class ProgramNode {
     const wasTold = await this.clockAndDisk.trouble(trouble);
     if (trouble !== null || !wasTold) return;
     const late = new AbortController();
-    await Promise.race([this.#process?.gone, sleep(HALT_LIMIT, undefined, late).catch(() => undefined)]);
+    await Promise.race([this.#life.process?.gone, sleep(HALT_LIMIT, undefined, late).catch(() => undefined)]);
     late.abort();
   }
 
   /** Stops the node permanently. */
   async stop(): Promise<void> {
-    this.#stopped = true;
     // Stop the disk too, so that the program cannot stay blocked on it.
-    await Promise.all([this.#process?.kill(), this.clockAndDisk.stop()]);
+    await Promise.all([this.#life.stop(), this.clockAndDisk.stop()]);
     await this.#options.place.processes.kill();
   }
 
   /** Runs a command to completion in the node's environment and data folder, as the node's user. */
   async run(command: Command): Promise<string> {
-    if (this.#stopped) throw new Error('the host was stopped');
+    this.#life.checkNotStopped();
     const { argv, env = {} } = this.#inNode(command);
     return runCommand(argv, {
       cwd: this.#options.about.data,
@@ -218,27 +215,8 @@ export class ProgramNode {
     if (user !== undefined && made.length > 0) await user.own(made);
   }
 
-  #running(aim: string): ProgramProcess {
-    if (this.#process === undefined) throw new Error(`${this.id} is ${this.#state}: nothing to ${aim}`);
-    return this.#process;
-  }
-
-  #change<T>(make: () => Promise<T>): Promise<T> {
-    const change = this.#changes.then(() => {
-      if (this.#stopped) throw new Error('the host was stopped');
-      return make();
-    });
-    this.#changes = change.catch(() => undefined);
-    return change;
-  }
-
-  #ended(reason: string | undefined): void {
-    this.#process = undefined;
-    const state = this.#endedBy();
-    this.#state = reason === undefined ? 'down' : state;
-    this.#reason = reason;
-    if (reason === undefined || this.#stopped) return;
-    const isRestarting = this.#incarnation > 1 && performance.now() - this.#startedAt < STARTUP_PERIOD;
+  #ended({ state, reason }: NodeEnd): void {
+    const isRestarting = this.#life.starts > 1 && performance.now() - this.#startedAt < STARTUP_PERIOD;
     this.#options.onEnd({ node: this.id, state, reason, isRestarting });
   }
 

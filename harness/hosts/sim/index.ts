@@ -220,7 +220,7 @@ export class SimHost implements Host {
 
   reached(mark: string, signal: AbortSignal): Promise<NodeId | undefined> {
     return new Promise((resolve) => {
-      this.#marks.next(mark, signal, (node) => {
+      this.#marks.wait(mark, signal, (node) => {
         this.timeline.settled();
         resolve(node);
       });

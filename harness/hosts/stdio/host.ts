@@ -246,7 +246,7 @@ class StdioHost implements Host {
   async stop(): Promise<void> {
     this.#isUp = false;
     this.#clients.close();
-    await Promise.allSettled([...this.#nodes.values()].map((node) => node.kill()));
+    await Promise.allSettled([...this.#nodes.values()].map((node) => node.stop()));
     this.#network.close();
     await this.#supervisor.stop();
     process.off('exit', this.#onExit);

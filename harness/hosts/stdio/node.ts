@@ -1,9 +1,10 @@
-/** The lifecycle of one node across restarts. */
+/** One Maelstrom node: starts its processes and parses their output into messages. */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { NodeState } from '../../../nemesis/host.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Command } from '../../../systems/program.ts';
+import { NodeLifecycle } from '../node-lifecycle.ts';
 import type { EndOfTurn } from '../os/end-of-turn.ts';
 import type { Supervisor } from '../os/supervisor.ts';
 import { readMessage, splitObjects, type Message } from './message.ts';
@@ -27,85 +28,73 @@ export interface NodeOptions {
 
 export class Node {
   readonly #options: NodeOptions;
-  #process: NodeProcess | undefined;
-  #state: NodeState = 'down';
-  #incarnation = 0;
+  readonly #life: NodeLifecycle<NodeProcess>;
 
   constructor(options: NodeOptions) {
     this.#options = options;
+    this.#life = new NodeLifecycle(options.id, { onEnd: ({ reason }) => options.onEnd(reason) });
   }
 
   get state(): NodeState {
-    if (this.#process === undefined) return this.#state;
-    const seen = this.#process.observe();
-    if (seen === 'running') return 'up';
-    return seen === 'stopped' ? 'paused' : seen === 'ended' ? 'exited' : this.#state;
+    return this.#life.state;
   }
 
   get recentLines(): readonly string[] {
-    return this.#process?.recentLines ?? [];
+    return this.#life.process?.recentLines ?? [];
   }
 
   start(): void {
-    const { id, command, directory, supervisor, turn, now, onOutput, onEnd } = this.#options;
+    const { id, command, directory, supervisor, turn, now, onOutput } = this.#options;
     const cwd = join(directory, 'data');
     mkdirSync(cwd, { recursive: true });
-    const started = new NodeProcess({
-      node: id,
-      incarnation: this.#incarnation++,
-      command,
-      cwd,
-      logs: directory,
-      supervisor,
-      turn,
-      now,
-      onOutput,
-      onLine: (line) => this.#receive(line),
-      onEnd: (reason) => {
-        if (this.#process !== started) return;
-        this.#process = undefined;
-        this.#state = reason === undefined ? 'down' : 'exited';
-        if (reason !== undefined) onEnd(reason);
-      },
-    });
-    this.#process = started;
-    this.#state = 'up';
+    this.#life.start(
+      (incarnation, ended) =>
+        new NodeProcess({
+          node: id,
+          incarnation,
+          command,
+          cwd,
+          logs: directory,
+          supervisor,
+          turn,
+          now,
+          onOutput,
+          onLine: (line) => this.#receive(line),
+          onEnd: (reason) => ended(reason === undefined ? undefined : { state: 'exited', reason }),
+        }),
+    );
   }
 
   /** Writes a line to the node's stdin. Returns false if the node is down. */
   give(line: string): boolean {
-    return this.#process?.give(line) ?? false;
+    return this.#life.process?.give(line) ?? false;
   }
 
   async isAtRest(): Promise<boolean> {
-    return (await this.#process?.isAtRest()) ?? true;
+    return (await this.#life.process?.isAtRest()) ?? true;
   }
 
-  async pause(): Promise<void> {
-    await this.#running('pause').pause();
-    this.#state = 'paused';
+  pause(): Promise<void> {
+    return this.#life.pause();
   }
 
-  async resume(): Promise<void> {
-    await this.#running('resume').resume();
-    this.#state = 'up';
+  resume(): Promise<void> {
+    return this.#life.resume();
   }
 
   /** Sends SIGKILL and resolves when the process is gone. */
-  async kill(): Promise<void> {
-    const victim = this.#process;
-    victim?.kill();
-    await victim?.gone;
+  kill(): Promise<void> {
+    return this.#life.change(() => this.#life.kill());
+  }
+
+  /** Kills the node for good. */
+  stop(): Promise<void> {
+    return this.#life.stop();
   }
 
   /** Sends SIGKILL without waiting, for when the harness exits. */
   killNow(): void {
-    this.#process?.kill();
-  }
-
-  #running(aim: string): NodeProcess {
-    if (this.#process !== undefined) return this.#process;
-    throw new Error(`${this.#options.id} is ${this.#state}: nothing to ${aim}`);
+    this.#life.process?.kill();
   }
 
   #receive(line: string): void {
@@ -115,7 +104,7 @@ export class Node {
     if (typeof message !== 'string') return this.#options.onMessage(message, text);
     const parts = splitObjects(text);
     if (parts.length > 1) return parts.forEach((part) => this.#receive(part));
-    this.#process?.keep(text);
+    this.#life.process?.keep(text);
     this.#options.onMisfit(text, message);
   }
 }

@@ -1,0 +1,73 @@
+/** The callers that wait for a node to reach a mark. Callbacks run synchronously, as the simulator requires. */
+import type { NodeId } from '../../systems/contract.ts';
+
+/** One caller's wait for a mark. */
+export interface Watch {
+  readonly id: number;
+  readonly mark: string;
+}
+
+/** Receives the node that reached the mark, or undefined if the wait was aborted. */
+type Callback = (node: NodeId | undefined) => void;
+type OnChange = (change: 'watch' | 'unwatch', watch: Watch) => void;
+
+export class MarkWaiters {
+  readonly #waiters = new Map<number, { readonly watch: Watch; readonly callback: Callback }>();
+  readonly #onChange: OnChange | undefined;
+  #lastId = 0;
+
+  /** `onChange` is for hosts whose nodes report only the marks that are being watched. */
+  constructor(onChange?: OnChange) {
+    this.#onChange = onChange;
+  }
+
+  get isEmpty(): boolean {
+    return this.#waiters.size === 0;
+  }
+
+  get watches(): readonly Watch[] {
+    return [...this.#waiters.values()].map(({ watch }) => watch);
+  }
+
+  /** Calls `callback` once: with the next node to reach `mark`, or with undefined if `signal` aborts first. */
+  wait(mark: string, signal: AbortSignal, callback: Callback): void {
+    if (signal.aborted) return callback(undefined);
+    const watch = { id: ++this.#lastId, mark };
+    const abort = (): void => this.settle(watch.id, undefined);
+    signal.addEventListener('abort', abort, { once: true });
+    this.#waiters.set(watch.id, {
+      watch,
+      callback: (node) => {
+        signal.removeEventListener('abort', abort);
+        callback(node);
+      },
+    });
+    this.#onChange?.('watch', watch);
+  }
+
+  next(mark: string, signal: AbortSignal): Promise<NodeId | undefined> {
+    return new Promise((resolve) => this.wait(mark, signal, resolve));
+  }
+
+  /** Settles the current waits for `mark`. A wait that one of their callbacks starts is for the next time. */
+  reached(mark: string, node: NodeId): void {
+    const last = this.#lastId;
+    for (const { watch } of this.#waiters.values()) {
+      if (watch.id > last) break;
+      if (watch.mark === mark) this.settle(watch.id, node);
+    }
+  }
+
+  /** Settles one wait. Does nothing if the wait has already ended. */
+  settle(id: number, node: NodeId | undefined): void {
+    const waiter = this.#waiters.get(id);
+    if (waiter === undefined) return;
+    this.#waiters.delete(id);
+    this.#onChange?.('unwatch', waiter.watch);
+    waiter.callback(node);
+  }
+
+  close(): void {
+    for (const id of [...this.#waiters.keys()]) this.settle(id, undefined);
+  }
+}

@@ -1,0 +1,155 @@
+/** The state of one node across restarts, for every host whose nodes are operating system processes. */
+import type { NodeState } from '../../nemesis/host.ts';
+import type { NodeId } from '../../systems/contract.ts';
+
+/** One start of a node, from spawn to exit. */
+export interface Incarnation {
+  /** Resolves after the end was reported. */
+  readonly gone: Promise<unknown>;
+  /** Returns the state according to the operating system, or undefined if that is unknown. */
+  observe(): 'running' | 'stopped' | 'ended' | undefined;
+  pause(): Promise<void>;
+  resume(): Promise<void>;
+  /** Sends SIGKILL before it returns. */
+  kill(): void | Promise<void>;
+}
+
+/** How a node ended by itself. */
+export interface NodeEnd {
+  readonly state: 'halted' | 'exited';
+  readonly reason: string;
+}
+
+/** Starts a process. `ended` must be called once, with undefined if the host ended the process. */
+export type Spawn<P> = (incarnation: number, ended: (end: NodeEnd | undefined) => void) => P;
+
+export interface LifecycleOptions {
+  /** Called when the node ends by itself, unless the host was stopped. */
+  readonly onEnd: (end: NodeEnd) => void;
+  /** Returns the state of a process that is gone but whose end is not reported yet. Defaults to `exited`. */
+  readonly endState?: () => NodeEnd['state'];
+}
+
+export class NodeLifecycle<P extends Incarnation> {
+  readonly #id: NodeId;
+  readonly #options: LifecycleOptions;
+  #process: P | undefined;
+  /** `up` or `paused` while a process exists; otherwise how the last process ended. */
+  #state: NodeState = 'down';
+  #reason: string | undefined;
+  #starts = 0;
+  #changes: Promise<unknown> = Promise.resolve();
+  #isStopped = false;
+
+  constructor(id: NodeId, options: LifecycleOptions) {
+    this.#id = id;
+    this.#options = options;
+  }
+
+  get process(): P | undefined {
+    return this.#process;
+  }
+
+  get state(): NodeState {
+    switch (this.#process?.observe()) {
+      case 'running':
+        return 'up';
+      case 'stopped':
+        return 'paused';
+      case 'ended':
+        return this.#options.endState?.() ?? 'exited';
+      case undefined:
+        return this.#state;
+    }
+  }
+
+  /** Why the node ended by itself, if it did since its last start. */
+  get reason(): string | undefined {
+    return this.#reason;
+  }
+
+  /** Whether the host paused the node. Unlike `state`, does not ask the operating system. */
+  get isPaused(): boolean {
+    return this.#state === 'paused';
+  }
+
+  get starts(): number {
+    return this.#starts;
+  }
+
+  get isStopped(): boolean {
+    return this.#isStopped;
+  }
+
+  /** Runs `work` after all earlier changes have settled. Rejects if the host was stopped by then. */
+  change<T>(work: () => Promise<T>): Promise<T> {
+    const change = this.#changes.then(() => {
+      this.checkNotStopped();
+      return work();
+    });
+    this.#changes = change.catch(() => undefined);
+    return change;
+  }
+
+  checkNotStopped(): void {
+    if (this.#isStopped) throw new Error('the host was stopped');
+  }
+
+  checkStartable(): void {
+    this.checkNotStopped();
+    if (this.#process !== undefined) throw new Error(`${this.#id} is ${this.state}, so it can't be started`);
+  }
+
+  /** Returns the current process, or throws an error that names `action`. */
+  running(action: string): P {
+    if (this.#process === undefined) throw new Error(`${this.#id} is ${this.#state}: nothing to ${action}`);
+    return this.#process;
+  }
+
+  start(spawn: Spawn<P>): P {
+    this.checkStartable();
+    this.#reason = undefined;
+    this.#process = spawn(this.#starts++, (end) => {
+      this.#process = undefined;
+      this.#state = end?.state ?? 'down';
+      this.#reason = end?.reason;
+      if (end !== undefined && !this.#isStopped) this.#options.onEnd(end);
+    });
+    this.#state = 'up';
+    return this.#process;
+  }
+
+  pause(): Promise<void> {
+    return this.change(async () => {
+      await this.running('pause').pause();
+      if (this.#process !== undefined) this.#state = 'paused';
+    });
+  }
+
+  /** `then` runs as part of the same change. */
+  resume(then?: () => Promise<void>): Promise<void> {
+    return this.change(async () => {
+      await this.running('resume').resume();
+      if (this.#process !== undefined) this.#state = 'up';
+      await then?.();
+    });
+  }
+
+  /** Kills the process, if there is one, and waits for its end. Does not wait for other changes: use it in `change`. */
+  async kill(): Promise<void> {
+    const process = this.#process;
+    await process?.kill();
+    await process?.gone;
+  }
+
+  /** Reports a node without a process as `down`, however its last process ended. */
+  markDown(): void {
+    if (this.#process === undefined) this.#state = 'down';
+  }
+
+  /** Kills the node for good. Later changes are rejected. */
+  stop(): Promise<void> {
+    this.#isStopped = true;
+    return this.kill();
+  }
+}
