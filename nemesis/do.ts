@@ -40,6 +40,7 @@ export const doing: Fault<DoEntry, z.infer<typeof effect>> = {
   ],
   defaults: { run: '', target: 'one', every: 20_000, for: 0 },
   needs: ['act', 'state'],
+  needsRunningNode: true,
   effect,
   recorded: ({ run, target }) => ({ run, target: targetText(target) }),
 

@@ -1,6 +1,7 @@
 /** Types shared by the entries of a plan's `nemesis`: timings, targets and links. */
 import type { NodeId } from '../systems/contract.ts';
 import type { CutMode, DiskTrouble, Losses } from './host.ts';
+import type { Moment } from './moments/moment.ts';
 
 /** A duration in ms, sampled uniformly from [min, max] on each use. Fixed if `min` equals `max`. */
 export interface Span {
@@ -23,6 +24,14 @@ export type Timing =
   | {
       readonly kind: 'mark';
       readonly mark: string;
+      readonly every: Span;
+      readonly for: Span;
+      readonly after?: number;
+    }
+  /** Like `mark`, for a moment. Without `after`, the node is held at the moment until the fault is active. */
+  | {
+      readonly kind: 'moment';
+      readonly moment: Moment;
       readonly every: Span;
       readonly for: Span;
       readonly after?: number;
@@ -49,7 +58,7 @@ export type Direction = (typeof DIRECTIONS)[number];
 /** The values of `CutMode`, for parsers. */
 export const MODES = ['stall', 'reset', 'discard'] as const satisfies readonly CutMode[];
 
-/** Named targets. `trigger` is the node that reached the mark of a `mark` timing. */
+/** Named targets. `trigger` is the node that reached the fault's mark or moment. */
 export const NAMED_TARGETS = [
   'one',
   'minority',

@@ -84,6 +84,8 @@ export interface Fault<Entry extends AnyEntry, Effect extends AnyEffect> {
   readonly defaults: ParametersOf<Entry> & { readonly every: number; readonly for: number };
   /** Host methods that the fault requires. */
   readonly needs: readonly (keyof NemesisHost)[];
+  /** The node must run for the fault to start, so a node that is held at a moment is released first. */
+  readonly needsRunningNode?: true;
   /** Schema of an effect in a recorded schedule. */
   readonly effect: z.core.$ZodTypeDiscriminable & z.ZodType<Effect>;
   /** Returns an entry's parameters, without the timing, for the history. */

@@ -5,6 +5,8 @@
  * Promises resolve when the change has taken effect, and reject if the change fails.
  */
 import type { Json, NodeId, ProgramStatus } from '../systems/contract.ts';
+import type { FileTraces } from './moments/file-trace.ts';
+import type { HeldNode, Moment } from './moments/moment.ts';
 
 /** An end of a link: a node, or `CLIENTS` for all clients of the harness together. */
 export type Endpoint = NodeId;
@@ -127,6 +129,14 @@ export interface NemesisHost {
   status(node: NodeId, timeout?: number): Promise<ProgramStatus | undefined>;
   /** Resolves with the next node to reach `mark`, or with undefined if `signal` aborts first. */
   reached(mark: string, signal: AbortSignal): Promise<NodeId | undefined>;
+  /**
+   * Resolves with the first node to reach a moment of a file operation, or with undefined if `signal` aborts first. The
+   * node is held there until it is released. If the node is killed while held before an operation, the operation does
+   * not happen. Every other change must also work on a held node, except `shutdown` and `act`.
+   */
+  holdAt?(moment: Moment, signal: AbortSignal): Promise<HeldNode | undefined>;
+  /** Returns the file operations of each node since all nodes became ready. Empty if the run does not trace them. */
+  fileTraces?(): Promise<FileTraces>;
   /** Skews a node's clock; `null` restores the true time immediately. Survives restarts. Timers are not affected. */
   skew?(node: NodeId, skew: Skew | null): Promise<void>;
   /** Resolves with how many ms a node's clock is ahead of the true time, or undefined if the node does not respond. */

@@ -1,6 +1,7 @@
 import type { NemesisEntry } from './faults.ts';
 import { describe, expect, test } from 'vitest';
-import { runNemesis, type NemesisRecord } from './nemesis.ts';
+import { runNemesis } from './nemesis.ts';
+import type { NemesisRecord } from './lane.ts';
 import { parseSchedule } from './recorded.ts';
 import { clockTiming, crashOf, cut, field, fixed, halves, pauseOf, Scene } from './testing/scene.ts';
 

@@ -17,28 +17,16 @@
  * However the run ends, the process `nemesis` records `heal`: `ok` with `{settled: true}`, or `info` with the
  * errors of the changes that could not be undone.
  */
-import type { Json, NodeId } from '../systems/contract.ts';
 import { bounded } from './bounded.ts';
 import { tellingLinks, type BrokenLink } from './broken-links.ts';
 import type { Clock } from './clock.ts';
-import type { Active } from './fault.ts';
-import { aim, parametersOf, start, type NemesisEntry, type Effect } from './faults.ts';
-import { linkText } from './grudge.ts';
+import type { NemesisEntry } from './faults.ts';
 import { HAND, HandQueue, type Hand } from './hand.ts';
-import { errorText, Holds } from './holds.ts';
+import { Holds } from './holds.ts';
 import type { NemesisHost } from './host.ts';
-import { lengthOf, stream } from './random.ts';
+import { Lane, type NemesisRecord } from './lane.ts';
+import type { Replies } from './moments/replies.ts';
 import type { LaneName, RecordedFault } from './recorded.ts';
-import { slots } from './schedule.ts';
-
-/** A history entry recorded by the nemesis. */
-export interface NemesisRecord {
-  readonly process: string;
-  readonly type: 'invoke' | 'ok' | 'info';
-  readonly f: string;
-  readonly value?: Json;
-  readonly error?: string;
-}
 
 export interface Setting {
   readonly host: NemesisHost;
@@ -50,6 +38,8 @@ export interface Setting {
   readonly signal: AbortSignal;
   /** The `NodeStatus.role` of a leader. Defaults to `leader`. */
   readonly leaderRole?: string;
+  /** The source of the moment `after: reply`. */
+  readonly replies?: Replies | undefined;
   /** Called with all cut or shaped links whenever they change. */
   readonly onLinks?: ((links: readonly BrokenLink[]) => void) | undefined;
   /** Receives the interface for manual faults. Not called if a replayed schedule already has manual faults. */
@@ -71,31 +61,7 @@ export interface ReplayOptions extends Setting {
  */
 export function runNemesis({ entries, seed, ...setting }: NemesisOptions): Promise<readonly RecordedFault[]> {
   return withLanes(setting, (nemesis) =>
-    entries.map(async (entry, index) => {
-      const times = stream(seed, index, 'times');
-      const lane = nemesis.lane(index);
-      let count = 0;
-      const once = (duration: number, trigger: NodeId | undefined): Promise<void> =>
-        lane.aimed(entry, duration, trigger, seed, count++);
-      if (entry.timing.kind !== 'mark') {
-        for (const { at, until } of slots(entry.timing, setting.time, times)) {
-          await lane.sleepUntil(at);
-          if (lane.over) return;
-          await once(until - at, undefined);
-        }
-        return;
-      }
-      const { mark, every, after = 0 } = entry.timing;
-      for (;;) {
-        const node = await lane.reached(mark);
-        if (node === undefined) break;
-        if (after > 0) await lane.sleepUntil(setting.clock.now() + after);
-        await once(lengthOf(entry.timing.for, times), node);
-        await lane.sleepUntil(setting.clock.now() + lengthOf(every, times));
-        if (lane.over) break;
-      }
-      if (count === 0) lane.skipped(entry, `no node reached ${mark}`);
-    }),
+    entries.map((entry, index) => nemesis.lane(index).follow(entry, seed)),
   );
 }
 
@@ -107,14 +73,7 @@ export function runSchedule({ schedule, ...setting }: ReplayOptions): Promise<re
   }
   const { onHand, ...rest } = setting;
   return withLanes({ ...rest, ...(!lanes.has(HAND) && { onHand }) }, (nemesis) =>
-    [...lanes].map(async ([index, faults]) => {
-      const lane = nemesis.lane(index);
-      for (const { at, until, effect } of faults) {
-        await lane.sleepUntil(at);
-        if (lane.over) return;
-        await lane.replayed(effect, until);
-      }
-    }),
+    [...lanes].map(([index, faults]) => nemesis.lane(index).replay(faults)),
   );
 }
 
@@ -159,7 +118,8 @@ class Nemesis {
   }
 
   lane(name: LaneName): Lane {
-    return new Lane(this, name);
+    const { setting, host, holds, signal } = this;
+    return new Lane(name, { ...setting, host, holds, signal, onFault: (fault) => this.faults.push(fault) });
   }
 
   /** Starts the lane for manual faults, which lasts until the run ends. Returns no lane if `onHand` is not set. */
@@ -175,7 +135,7 @@ class Nemesis {
     for (let count = 0; ; count++) {
       const asked = await queue.next(this.signal);
       if (asked === undefined) return;
-      await lane.aimed(asked.entry, Infinity, undefined, 0, count, asked.healed);
+      await lane.inject(asked.entry, { duration: Infinity, seed: 0, count, healed: asked.healed });
       queue.done();
     }
   }
@@ -210,128 +170,4 @@ class Nemesis {
 /** Sort key that puts the manual lane last. */
 function orderOf(lane: LaneName): number {
   return lane === HAND ? Infinity : lane;
-}
-
-/** Runs the faults of one plan entry, one at a time. */
-class Lane {
-  readonly #nemesis: Nemesis;
-  readonly #name: LaneName;
-  /** Derived from the nemesis's signal, because Node.js warns if one signal has many listeners. */
-  readonly #signal: AbortSignal;
-
-  constructor(nemesis: Nemesis, name: LaneName) {
-    this.#nemesis = nemesis;
-    this.#name = name;
-    this.#signal = AbortSignal.any([nemesis.signal]);
-  }
-
-  get over(): boolean {
-    return this.#signal.aborted;
-  }
-
-  sleepUntil(ms: number): Promise<void> {
-    return this.#nemesis.setting.clock.sleepUntil(ms, this.#signal);
-  }
-
-  reached(mark: string): Promise<NodeId | undefined> {
-    return this.#nemesis.host.reached(mark, this.#signal);
-  }
-
-  /** Aims and runs an entry's `count`th fault, for `duration` ms or until `healed` aborts. */
-  async aimed(
-    entry: NemesisEntry,
-    duration: number,
-    trigger: NodeId | undefined,
-    seed: number,
-    count: number,
-    healed?: AbortSignal,
-  ): Promise<void> {
-    const { host, holds, setting } = this.#nemesis;
-    const f = `${entry.fault}.start`;
-    const asked = {
-      ...parametersOf(entry),
-      ...(duration < Infinity && { for: duration }),
-      ...(trigger !== undefined && { trigger }),
-    };
-    this.#record('invoke', f, asked);
-    let target: Awaited<ReturnType<typeof aim>>;
-    try {
-      target = await aim(entry, {
-        host,
-        holds,
-        random: stream(seed, this.#name, 'targets', count),
-        clock: setting.clock,
-        signal: this.#signal,
-        trigger,
-        leaderRole: setting.leaderRole ?? 'leader',
-      });
-    } catch (error) {
-      this.#record('info', f, asked, errorText(error));
-      return;
-    }
-    if ('skipped' in target) this.#record('ok', f, { skipped: target.skipped });
-    else if (this.over) this.#record('ok', f, { skipped: 'the run was over' });
-    else if (healed?.aborted) this.#record('ok', f, { skipped: 'it was healed before it was on' });
-    else await this.#during(target.effect, (now) => now + duration, healed);
-  }
-
-  async replayed(effect: Effect, until: number): Promise<void> {
-    this.#record('invoke', `${effect.fault}.start`, { replay: effect.about, until });
-    await this.#during(effect, () => until);
-  }
-
-  skipped(entry: NemesisEntry, why: string): void {
-    this.#record('invoke', `${entry.fault}.start`, parametersOf(entry));
-    this.#record('ok', `${entry.fault}.start`, { skipped: why });
-  }
-
-  /** Starts and stops a fault whose invocation is already recorded. `until` maps the start time to the end time. */
-  async #during(effect: Effect, until: (now: number) => number, healed?: AbortSignal): Promise<void> {
-    const { host, holds, setting } = this.#nemesis;
-    const { clock, time } = setting;
-    const at = clock.now();
-    const duration = Math.max(0, Math.min(until(at), time) - at);
-    let active: Active;
-    try {
-      active = await start(effect, { host, holds, clock, duration });
-    } catch (error) {
-      this.#record('info', `${effect.fault}.start`, { about: effect.about }, errorText(error));
-      return;
-    }
-    this.#record('ok', `${effect.fault}.start`, {
-      about: effect.about,
-      targets: active.targets,
-      ...(effect.fault === 'partition' && { links: effect.links.map(linkText) }),
-      ...(active.mayHalt !== undefined && { mayHalt: active.mayHalt }),
-    });
-    const end = Math.min(until(clock.now()), time);
-    await clock.sleepUntil(end, healed ? AbortSignal.any([this.#signal, healed]) : this.#signal);
-    const stop = `${effect.fault}.stop`;
-    this.#record('invoke', stop);
-    const over = clock.now();
-    let failure: string | undefined;
-    try {
-      await active.stop();
-    } catch (error) {
-      failure = errorText(error);
-    }
-    this.#nemesis.faults.push({ lane: this.#name, at, until: over, effect });
-    const { observed, idle, evidence } = active.observe();
-    this.#record(
-      failure === undefined ? 'ok' : 'info',
-      stop,
-      { observed, ...(idle && { idle }), evidence },
-      failure,
-    );
-  }
-
-  #record(type: NemesisRecord['type'], f: string, value?: Json, error?: string): void {
-    this.#nemesis.setting.record({
-      process: `nemesis-${this.#name}`,
-      type,
-      f,
-      ...(value !== undefined && { value }),
-      ...(error !== undefined && { error }),
-    });
-  }
 }

@@ -3,6 +3,7 @@ import { effectSchema } from './faults.ts';
 import { z } from 'zod';
 import { HAND } from './hand.ts';
 import { errorText } from './holds.ts';
+import { momentSchema } from './moments/moment.ts';
 
 /** One fault: its lane (`hand` if manual), its start and end in ms since the start of the run, and its effect. */
 const recordedFaultSchema = z
@@ -10,6 +11,8 @@ const recordedFaultSchema = z
     lane: z.union([z.int().nonnegative(), z.literal(HAND)]),
     at: z.number().nonnegative(),
     until: z.number().nonnegative(),
+    /** If present, the fault waits for this moment from `at` on, and then lasts `until - at`. */
+    on: momentSchema.optional(),
     effect: effectSchema,
   })
   .readonly();

@@ -6,7 +6,7 @@ import { slots, type Slot } from './schedule.ts';
 
 const fixed = (ms: number): Span => ({ min: ms, max: ms });
 
-function plan(timing: Exclude<Timing, { kind: 'mark' }>, time: number, seed = 1): Slot[] {
+function plan(timing: Exclude<Timing, { kind: 'mark' | 'moment' }>, time: number, seed = 1): Slot[] {
   return [...slots(timing, time, stream(seed, 0, 'times'))];
 }
 

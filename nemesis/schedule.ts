@@ -1,6 +1,6 @@
 /**
  * Computes when an entry's faults are active, as a pure function of the timing, the run's length and a random stream.
- * Does not cover `mark` timings, which cannot be known in advance.
+ * Does not cover marks and moments, which cannot be known in advance.
  */
 import type { Timing } from './entry.ts';
 import { lengthOf, type Random } from './random.ts';
@@ -19,7 +19,7 @@ export interface Slot {
  * Slots are generated lazily, because a long run with a short interval has very many.
  */
 export function* slots(
-  timing: Exclude<Timing, { kind: 'mark' }>,
+  timing: Exclude<Timing, { kind: 'mark' | 'moment' }>,
   time: number,
   random: Random,
 ): Generator<Slot, void> {

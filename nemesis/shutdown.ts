@@ -26,6 +26,7 @@ export const shutdown: Fault<ShutdownEntry, z.infer<typeof effect>> = {
   parameters: [{ name: 'target', about: 'which nodes' }],
   defaults: { target: 'one', every: 10_000, for: 1000 },
   needs: ['shutdown', 'restart', 'state'],
+  needsRunningNode: true,
   effect,
   recorded: ({ target }) => ({ target: targetText(target) }),
 

@@ -18,7 +18,7 @@ export const targets: Readonly<Record<NamedTarget, string>> = {
   leader: 'the leader of the highest term; skipped when no node leads',
   followers: 'every node but the leader; skipped when no node leads',
   random: 'a random set of nodes, of any size but none',
-  trigger: 'the node that reached the mark the fault waits for',
+  trigger: 'the node that reached the mark or moment that the fault waits for',
 };
 
 /** How long to look for a role, in ms; longer while a running node has not reported any status. */

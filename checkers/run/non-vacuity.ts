@@ -16,7 +16,7 @@ import { FaultLog, isForeign, startOf, wasOn, type Fault } from './faults.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { ErrorCounts, FunctionOutcomes, type FailedFunction } from './function-outcomes.ts';
 import { NodeUse } from './node-use.ts';
-import { neverOnText, withoutEffectText } from './too-little.ts';
+import { neverOnText, otherMomentsText, withoutEffectText } from './too-little.ts';
 import { machineIn, neverSucceededText, trafficText, type Machine } from './traffic-text.ts';
 import { WorkloadPauses } from './workload-pauses.ts';
 
@@ -139,6 +139,7 @@ export class NonVacuity implements Checker {
         ? `the run proves too little: ${lacks[0]}${more}`
         : `${this.#okOps} ok ops${faultsText(on, observed.length)}${this.#interventions()}`;
     const warnings = [
+      ...(lacks.length > 0 ? faults.flatMap(otherMomentsText) : []),
       ...failed.filter((f) => !untested.includes(f)).map(neverSucceededText),
       ...(this.#isFinal && this.#okOps > 0 ? this.#nodes.warnings(this.#require.workload?.nodes ?? []) : []),
     ];

@@ -2,10 +2,14 @@
 import type { Json } from '../../history/op.ts';
 import type { Fault } from './faults.ts';
 
+const NEVER_CAME = /^(the moment .* never came); (.*)$/;
+
 /** Explains why a lane's fault was never active, and what to change. */
 export function neverOnText({ idle, name, problem }: Fault): string {
   if (idle) return `there was nothing for it to take effect on${onNothing(name)}`;
   if (problem === undefined) return 'it did not begin';
+  const missed = NEVER_CAME.exec(problem);
+  if (missed !== null) return missed[1]!;
   if (/leader/.test(problem)) {
     return `${problem}; let it begin later (after), or aim it at any node (target: random)`;
   }
@@ -15,6 +19,12 @@ export function neverOnText({ idle, name, problem }: Fault): string {
     return `${problem}; let the run last longer (time), or wait for another mark (faultline list marks)`;
   }
   return problem;
+}
+
+/** Lists the moments that came, for a fault that was skipped because its own moment did not. */
+export function otherMomentsText({ lane, problem = '' }: Fault): string[] {
+  const others = NEVER_CAME.exec(problem)?.[2];
+  return others === undefined ? [] : [`while ${lane} waited, ${others}`];
 }
 
 function onNothing(name: string): string {

@@ -7,6 +7,7 @@ import { HAND } from '../../nemesis/index.ts';
 import { faceOf, faces } from './index.ts';
 import { lookup } from '../fields/mistake.ts';
 import { milliseconds } from '../words/text.ts';
+import { momentText } from '../../nemesis/moments/moment.ts';
 
 /** Describes a nemesis entry, such as `pause the leader every 7 s for 1 s`. */
 export function describeNemesis(entry: NemesisEntry): string {
@@ -19,6 +20,8 @@ function when(timing: Timing): string {
       return 'all the time';
     case 'clock':
       return `every ${span(timing.every)} for ${span(timing.for)}`;
+    case 'moment':
+      return `${timing.after ? `${milliseconds(timing.after)} past` : 'at'} the moment “${momentText(timing.moment)}”, for ${span(timing.for)}`;
     case 'mark':
       return `${timing.after ? `${milliseconds(timing.after)} after` : 'whenever'} a node reaches “${timing.mark}”, for ${span(timing.for)}`;
   }
@@ -36,7 +39,10 @@ export function describeFault(op: Op): string | undefined {
   if (op.type === 'info' || op.type === 'fail') return `✗ ${op.f}: ${op.error ?? 'did not work'}`;
   if (op.type === 'invoke') return undefined;
   if (typeof value['skipped'] === 'string') return `· ${fault} skipped: ${value['skipped']}`;
-  if (step === 'start') return `▼ ${fault} ${text(value['about'])}`;
+  if (step === 'start') {
+    const moment = typeof value['moment'] === 'string' ? ` (${value['moment']})` : '';
+    return `▼ ${fault} ${text(value['about'])}${moment}`;
+  }
   if (step === 'stop') {
     const seen =
       value['observed'] === true

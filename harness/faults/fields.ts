@@ -6,6 +6,7 @@ import { NODE_ID, ROLE, duration, fields, text } from '../fields/fields.ts';
 import { own, type Mistake } from '../fields/mistake.ts';
 import { formatDuration, type DurationLimits } from '../fields/units.ts';
 import type { Around } from './face.ts';
+import { momentFields } from './moment-fields.ts';
 
 /** Schema of a fixed amount or a `{ min, max }` range that is sampled each time. */
 export function drawn<Amount extends ReturnType<typeof duration>>(amount: Amount) {
@@ -18,7 +19,7 @@ function span(limits: DurationLimits) {
 
 /** Description of the `target` field. */
 export const WHO =
-  'The nodes to affect: a named set that is chosen each time, a node such as n1, or a role. `trigger` is the node that reached the `on` mark.';
+  'The nodes to affect: a named set that is chosen each time, a node such as n1, or a role. `trigger` is the node that reached the mark or moment of `on`, and the default with a moment.';
 
 export const target = z.codec(
   z.unknown().meta({
@@ -52,7 +53,7 @@ export function faultField<Name extends FaultName>(fault: Name) {
   return z.literal(fault).describe(faults[fault].about);
 }
 
-/** Timing fields: periodic (`every`, `for`, `after`), triggered by a mark (`on`, `for`, `every`), or `always`. */
+/** Timing fields: periodic (`every`, `for`, `after`), triggered by a mark or moment (`on`, `for`, `every`), or `always`. */
 export function timing(fault: FaultName, lasts: DurationLimits = { positive: true }) {
   const { every, for: length } = faults[fault].defaults;
   return {
@@ -69,15 +70,16 @@ export function timing(fault: FaultName, lasts: DurationLimits = { positive: tru
     after: duration()
       .optional()
       .describe(
-        'Time of the first start; defaults to `every`. With `on`, the delay after the mark; defaults to 0.',
+        'Time of the first start; defaults to `every`. With `on`, the delay after the mark or moment; defaults to 0.',
       ),
     always: z
       .boolean({ error: 'true or false' })
       .optional()
       .describe('Keeps the fault active for the whole run.'),
-    on: text('the name of a mark')
+    on: z
+      .union([text("the name of a mark, or a moment such as { before: sync, file: '*.wal' }"), momentFields])
       .optional()
-      .describe('Starts the fault when a node reaches this mark, instead of on a timer.'),
+      .describe('Starts the fault when a node reaches this mark or moment, instead of on a timer.'),
   };
 }
 
@@ -85,6 +87,9 @@ export function timing(fault: FaultName, lasts: DurationLimits = { positive: tru
 export function when<Name extends FaultName>(fault: Name, positive = true) {
   return {
     at: duration().describe('Start time.'),
+    on: momentFields
+      .optional()
+      .describe('Delays the start until a node reaches this moment, counted from `at`.'),
     for: duration({ positive }).describe('Duration.'),
     fault: faultField(fault),
   };

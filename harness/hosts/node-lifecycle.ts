@@ -119,9 +119,10 @@ export class NodeLifecycle<P extends Incarnation> {
     return this.#process;
   }
 
-  pause(): Promise<void> {
+  /** `meanwhile` runs after the signal was sent. */
+  pause(meanwhile?: () => Promise<void> | undefined): Promise<void> {
     return this.change(async () => {
-      await this.running('pause').pause();
+      await Promise.all([this.running('pause').pause(), meanwhile?.()]);
       if (this.#process !== undefined) this.#state = 'paused';
     });
   }

@@ -4,6 +4,7 @@ import type { Around } from '../faults/face.ts';
 import { faces } from '../faults/index.ts';
 import type { Catalogue, HostEntry, SystemEntry } from '../fields/catalogue.ts';
 import { runsPrograms } from '../hosts/registry.ts';
+import { checkMoment } from './meaning-moments.ts';
 import { checkTiming } from './meaning-timing.ts';
 import { lookup, oneOf, own, quoted, unknownWord, type Mistake, type Path } from '../fields/mistake.ts';
 import { NODE_ID, ROLE } from '../fields/fields.ts';
@@ -42,6 +43,7 @@ export function checkNemesis(
       ...checkHostCan(path, fault, entry, setting),
       ...(lookup(faces, fault)?.mistakes(entry, aroundOf(path, setting)) ?? []),
       ...checkTarget(path, entry, setting),
+      ...checkMoment(path, entry, setting),
       ...checkTiming(path, fault, entry, own(data, 'time')),
     ];
   });

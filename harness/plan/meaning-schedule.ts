@@ -1,6 +1,7 @@
 /** Validates `schedule` against the duration of the run, the nodes and the host. */
 import { faces } from '../faults/index.ts';
 import { NODE_ID } from '../fields/fields.ts';
+import { checkMoment } from './meaning-moments.ts';
 import { aroundOf, checkHostCan, settingOf } from './meaning-nemesis.ts';
 import { isNode, nodeRange } from './node-names.ts';
 import { lookup, own, quoted, type Mistake, type Path } from '../fields/mistake.ts';
@@ -35,6 +36,7 @@ export function checkSchedule(
     const face = catalogue.isToRead || catalogue.isReplay ? undefined : lookup(faces, fault);
     mistakes.push(...(face?.scheduledMistakes?.(entry, aroundOf(path, setting)) ?? []));
     if (setting.nodes !== undefined) mistakes.push(...checkNodes(path, entry, setting.first, setting.nodes));
+    mistakes.push(...checkMoment(path, entry, setting));
     mistakes.push(...checkInTime(path, entry, own(data, 'time')));
   }
   return mistakes;

@@ -3,6 +3,7 @@ import type { Span, Timing } from '../../nemesis/entry.ts';
 import { faults } from '../../nemesis/faults.ts';
 import { lookup, own, quoted, type Mistake, type Path } from '../fields/mistake.ts';
 import type { WrittenEntry } from '../faults/index.ts';
+import { momentOf, writtenMoment } from '../faults/moment-fields.ts';
 import { DEFAULTS } from './schema.ts';
 import { flat, formatDuration, parseDuration, spanOf } from '../fields/units.ts';
 
@@ -12,12 +13,10 @@ export function timingOf(entry: WrittenEntry): Timing {
   const { every, for: lasts } = faults[entry.fault].defaults;
   const spans = { every: spanOf(entry.every ?? every), for: spanOf(entry.for ?? lasts) };
   if (entry.on !== undefined) {
-    return {
-      kind: 'mark',
-      mark: entry.on,
-      ...spans,
-      ...(entry.after !== undefined && { after: entry.after }),
-    };
+    const rest = { ...spans, ...(entry.after !== undefined && { after: entry.after }) };
+    return typeof entry.on === 'string'
+      ? { kind: 'mark', mark: entry.on, ...rest }
+      : { kind: 'moment', moment: momentOf(entry.on), ...rest };
   }
   return { kind: 'clock', ...spans, after: entry.after };
 }
@@ -27,7 +26,8 @@ export function fieldsOf(timing: Timing): Pick<WrittenEntry, 'every' | 'for' | '
   if (timing.kind === 'always') return { always: true };
   const spans = { every: flat(timing.every), for: flat(timing.for) };
   const after = timing.after !== undefined && { after: timing.after };
-  return timing.kind === 'mark' ? { on: timing.mark, ...spans, ...after } : { ...spans, ...after };
+  if (timing.kind === 'clock') return { ...spans, ...after };
+  return { on: timing.kind === 'mark' ? timing.mark : writtenMoment(timing.moment), ...spans, ...after };
 }
 
 /**

@@ -10,7 +10,8 @@ import type { Catalogue, SystemEntry, WorkloadEntry } from '../fields/catalogue.
 import { checkChecks, checkLevels } from './meaning-checks.ts';
 import { checkEffect } from './meaning-effect.ts';
 import { checkExplore } from './meaning-explore.ts';
-import { checkNemesis } from './meaning-nemesis.ts';
+import { checkSeesFiles } from './meaning-moments.ts';
+import { checkNemesis, settingOf } from './meaning-nemesis.ts';
 import { checkOperations } from './meaning-operations.ts';
 import { checkSchedule } from './meaning-schedule.ts';
 import { checkMaelstrom } from './meaning-maelstrom.ts';
@@ -60,6 +61,9 @@ export function checkMeaning(data: unknown, catalogue: Catalogue): Mistake[] {
     ...checkNemesis(data, knownSystem, catalogue),
     ...checkExplore(data, knownSystem, knownWorkload, catalogue, checkOption),
     ...checkSchedule(data, knownSystem, catalogue),
+    ...(own(data, 'traceFiles') === true
+      ? checkSeesFiles(['traceFiles'], settingOf(data, knownSystem, catalogue))
+      : []),
     ...checkOperations(data, knownWorkload),
     ...checkMaelstrom(data),
   ];

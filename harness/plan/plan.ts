@@ -51,6 +51,8 @@ export interface Plan {
   readonly checks: readonly CheckName[];
   /** The isolation level that the `transactions` check requires. */
   readonly isolation?: Level | undefined;
+  /** Records file operations even if no fault needs the disk. */
+  readonly traceFiles?: boolean | undefined;
   /** The `log-pattern` check fails if a line of a node's log matches this regular expression. */
   readonly logPattern?: string | undefined;
   /** A missed performance goal makes the verdict `invalid`. Any other unmet requirement makes it `unknown`. */

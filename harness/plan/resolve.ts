@@ -4,6 +4,7 @@ import type { Document } from 'yaml';
 import { absoluteSystem, isSystemPath } from '../hosts/system.ts';
 import type { Catalogue } from '../fields/catalogue.ts';
 import { fillIn } from './fill-in.ts';
+import { targetingTriggers } from './meaning-moments.ts';
 import { checkMeaning } from './meaning.ts';
 import { own, type Mistake, type Path, type SyntaxMistake } from '../fields/mistake.ts';
 import { applyOverrides, type Overrides, type Setting } from './overrides.ts';
@@ -55,7 +56,7 @@ export function resolvePlan(
   if ('mistakes' in content) return { problems: bounded([...syntax, ...content.mistakes], inText) };
 
   const given = withAbsolutePaths(emptyAsNone(content.data), dirname(file));
-  const written = discarding(isolatingTargets(given));
+  const written = discarding(isolatingTargets(targetingTriggers(given)));
   const sets = (...fields: readonly string[]): boolean =>
     settings.some(({ path }) => fields.includes(String(path[0])));
   const isShortened = overrides.time !== undefined;

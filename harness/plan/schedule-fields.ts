@@ -7,27 +7,30 @@
 import type { ScheduledFault } from '../../nemesis/index.ts';
 import { faceOf, type ScheduledEntry } from '../faults/index.ts';
 import { nanoseconds } from '../fields/units.ts';
+import { momentOf, writtenMoment } from '../faults/moment-fields.ts';
 
 /**
  * Normalizes a recorded fault as if it had been written to a plan and read back: rounds times to nanoseconds and orders
  * links.
  */
-export function scheduledFault({ at, until, effect }: ScheduledFault): ScheduledFault {
+export function scheduledFault({ at, until, on, effect }: ScheduledFault): ScheduledFault {
   const start = nanoseconds(at);
   const face = faceOf(effect.fault);
   return {
     at: start,
     until: nanoseconds(Math.max(start, until)),
+    ...(on && { on }),
     effect: face.toEffect(face.toScheduled(effect)),
   };
 }
 
 export function faultOf(entry: ScheduledEntry): ScheduledFault {
-  const { at, for: lasts } = entry;
-  return scheduledFault({ at, until: at + lasts, effect: faceOf(entry.fault).toEffect(entry) });
+  const { at, on, for: lasts } = entry;
+  const effect = faceOf(entry.fault).toEffect(entry);
+  return scheduledFault({ at, until: at + lasts, on: on && momentOf(on), effect });
 }
 
-export function writtenFault({ at, until, effect }: ScheduledFault): ScheduledEntry {
-  const when = { at, for: nanoseconds(until - at) };
+export function writtenFault({ at, until, on, effect }: ScheduledFault): ScheduledEntry {
+  const when = { at, ...(on && { on: writtenMoment(on) }), for: nanoseconds(until - at) };
   return { ...when, ...faceOf(effect.fault).toScheduled(effect) } as ScheduledEntry;
 }

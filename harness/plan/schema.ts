@@ -182,6 +182,12 @@ export const planSchema = fields({
     .describe(
       'Required isolation level. Adds the `transactions` check, which defaults to `strict-serializable`.',
     ),
+  traceFiles: z
+    .boolean({ error: 'true or false' })
+    .optional()
+    .describe(
+      "Records the file operations of a program's nodes in the run folder, even if no fault needs the disk.",
+    ),
   logPattern: regularExpression
     .optional()
     .describe(

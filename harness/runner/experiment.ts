@@ -14,7 +14,9 @@ import {
   type Hand,
   type RecordedFault,
 } from '../../nemesis/index.ts';
+import { Replies } from '../../nemesis/moments/replies.ts';
 import type { Invocation, SystemTraits } from '../../systems/contract.ts';
+import { isRead } from '../../systems/programs/kit/outcome.ts';
 import { implies } from '../../checkers/transactions/levels.ts';
 import { awaitingAppends } from '../../workloads/awaited-appends.ts';
 import type { Workload } from '../../workloads/types.ts';
@@ -79,10 +81,12 @@ export async function experiment(
   const { signal, live, onEvent = ignore } = options;
   const ms = (): number => timeline.now();
   const seconds = options.onEvent && new Seconds();
+  const replies = new Replies();
   const load = makeLoad(
     plan,
     stage,
     seconds,
+    replies,
     () => onEvent({ kind: 'first-op', ms: ms() }),
     options.onFailure,
   );
@@ -107,6 +111,7 @@ export async function experiment(
       plan,
       stage,
       { ...options, onEvent, signal: sooner },
+      replies,
       (given) => (hand = given),
     );
     live?.onHandle(handleOn(stage, load, () => hand, early, onEvent));
@@ -159,11 +164,13 @@ function injectFaults(
     live,
     schedule = plan.schedule && inLanes(plan.schedule),
   }: ExperimentOptions & Reporting,
+  replies: Replies,
   onHand: (hand: Hand) => void,
 ): Promise<readonly RecordedFault[]> {
   const start = timeline.now();
   const setting = {
     host,
+    replies,
     leaderRole: system.leaderRole,
     time: plan.time,
     clock: {
@@ -252,6 +259,7 @@ function makeLoad(
   plan: Plan,
   { system, workload: asked, host, timeline, history }: Stage,
   seconds: Seconds | undefined,
+  replies: Replies,
   onFirst: () => void,
   onFailure: ExperimentOptions['onFailure'],
 ): Load {
@@ -278,12 +286,14 @@ function makeLoad(
     clientEnv: (process, client) => host.clientEnv(subSeed(clientSeed, String(process)), client, process),
     readsOn: system.readsEachNode === true ? host.nodes : undefined,
     onFailure,
-    onCompletion: (completion, latency) => {
+    onCompletion: (completion, latency, request) => {
       if (first && completion.type === 'ok') {
         first = false;
         onFirst();
       }
       seconds?.add(completion, latency);
+      const node = completion.node ?? (host.nodes.length === 1 ? host.nodes[0] : undefined);
+      if (completion.type === 'ok' && node !== undefined && !isRead(request)) replies.add(node);
     },
   });
 }

@@ -43,7 +43,7 @@ export interface LoadOptions {
   /** The nodes on which each final read is done; undefined if any node will do. */
   readonly readsOn?: readonly NodeId[] | undefined;
   /** Called for each completion; `latency` in ms. */
-  readonly onCompletion: (completion: Completion, latency: number) => void;
+  readonly onCompletion: (completion: Completion, latency: number, request: Invocation) => void;
   /** Called once if a client or the workload throws; the load then stops. Without this callback the error propagates. */
   readonly onFailure?: ((error: unknown) => void) | undefined;
 }
@@ -58,6 +58,8 @@ interface Worker {
 
 interface Pending {
   readonly invocation: Invocation;
+  /** The invocation as the client received it. */
+  readonly request: Invocation;
   readonly startedAt: number;
   readonly retry: boolean;
 }
@@ -235,9 +237,9 @@ export class Load {
     const { process, connection } = worker;
     const { f, key, value, node: asked } = invocation;
     history.record({ process, type: 'invoke', f, key, value, node: asked });
-    const pending: Pending = { invocation, startedAt: timeline.now(), retry };
-    worker.current = pending;
     const translated = workload.toClient(invocation);
+    const pending: Pending = { invocation, request: translated, startedAt: timeline.now(), retry };
+    worker.current = pending;
     const object = this.#objectOf?.(translated);
     const typed = object === undefined ? translated : extended(translated, { object });
     const request = retry
@@ -253,7 +255,7 @@ export class Load {
     });
   }
 
-  #complete(worker: Worker, { invocation, startedAt }: Pending, answer: Completion): void {
+  #complete(worker: Worker, { invocation, request, startedAt }: Pending, answer: Completion): void {
     const { history, timeline, workload, onCompletion, source } = this.#options;
     const completion = workload.fromClient(invocation, answer);
     const latency = timeline.now() - startedAt;
@@ -263,7 +265,7 @@ export class Load {
     history.record({ process: worker.process, type, f, key, value, node, error });
     source.completed(invocation, completion);
     this.#free(worker, completion);
-    onCompletion(completion, latency);
+    onCompletion(completion, latency, request);
   }
 
   #free(worker: Worker, completion: Completion): void {
@@ -337,7 +339,7 @@ export class Load {
         error: completion.error,
       });
       this.#free(worker, completion);
-      this.#options.onCompletion(completion, now - pending.startedAt);
+      this.#options.onCompletion(completion, now - pending.startedAt, pending.request);
     }
   }
 

@@ -8,6 +8,7 @@ import { prepareSystem } from '../hosts/prepare.ts';
 import { systemOf } from '../programs/system-of.ts';
 import { attributed, catchUncaught, userCodeOf } from '../programs/user-code.ts';
 import { nodeNames, workloadNamed, type Plan } from '../plan/index.ts';
+import { writeFileOperations } from '../store/file-operations.ts';
 import type { RunFolder } from '../store/run-folder.ts';
 import { experiment, hostEntry } from './experiment.ts';
 import { LineFile } from './line-file.ts';
@@ -121,6 +122,7 @@ export async function realRun(
       );
       history.record(machine());
       folder.write(folder.schedule, `${JSON.stringify(happened, null, 2)}\n`);
+      writeFileOperations(folder, (await host.fileTraces?.()) ?? {});
     }
   } catch (error) {
     const wasStartInterrupted = host === undefined && options.signal.aborted;

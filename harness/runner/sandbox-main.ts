@@ -1,4 +1,5 @@
 /** Entry point of the child process, usually sandboxed, that starts the program and runs and records the experiment. */
+import type { RecordedFault } from '../../nemesis/index.ts';
 import type { SystemTraits } from '../../systems/contract.ts';
 import { isProgram } from '../../systems/program.ts';
 import { diskPlanOf } from '../hosts/program/disk/disk-plan.ts';
@@ -18,7 +19,13 @@ let decide: ((ends: boolean) => void) | undefined;
 
 const tell = (message: FromSandbox, sent = (): void => {}): void => void process.send?.(message, sent);
 
-async function startHost(system: SystemTraits, options: HostOptions, plan: Plan, run: SandboxRun) {
+async function startHost(
+  system: SystemTraits,
+  options: HostOptions,
+  plan: Plan,
+  run: SandboxRun,
+  schedule: readonly RecordedFault[] = [],
+) {
   if (!isProgram(system)) throw new Error(`${system.name} is not a program`);
   const { args = [], program, user } = plan.system;
   const { onStranger = () => undefined } = options;
@@ -30,7 +37,7 @@ async function startHost(system: SystemTraits, options: HostOptions, plan: Plan,
     executable: program,
     bin: plan.system.bin,
     user,
-    disks: diskPlanOf(run.faults),
+    disks: diskPlanOf([...plan.nemesis, ...(plan.schedule ?? []), ...schedule], plan.traceFiles),
   });
 }
 
@@ -68,14 +75,19 @@ async function make({ plan, folder, schedule, looksOn, asks }: Extract<ToSandbox
   };
   try {
     const run = sandboxRunOf(plan, folder, schedule);
-    const ending = await realRun((...given) => startHost(...given, run), plan, new RunFolder(folder), {
-      out: folder,
-      signal: stop.signal,
-      onEvent: (event) => tell({ kind: 'event', event }),
-      reproduce: () => [],
-      ...(schedule && { schedule }),
-      ...(looksOn && { live }),
-    });
+    const ending = await realRun(
+      (...given) => startHost(...given, run, schedule),
+      plan,
+      new RunFolder(folder),
+      {
+        out: folder,
+        signal: stop.signal,
+        onEvent: (event) => tell({ kind: 'event', event }),
+        reproduce: () => [],
+        ...(schedule && { schedule }),
+        ...(looksOn && { live }),
+      },
+    );
     tell({ kind: 'over', ending }, end);
   } catch (error) {
     const { name, message, stack } = error instanceof Error ? error : new Error(String(error));

@@ -23,8 +23,8 @@ export function explicitPlan({ plan, run }: Failing): Plan {
     schedule:
       plan.schedule ??
       run.schedule
-        .map(({ at, until, effect }) =>
-          scheduledFault({ at: after(at), until: Math.min(after(until), plan.time), effect }),
+        .map(({ at, until, on, effect }) =>
+          scheduledFault({ at: after(at), until: Math.min(after(until), plan.time), on, effect }),
         )
         .filter((fault) => lasts(fault, plan.time)),
   };

@@ -41,6 +41,10 @@ export class RunFolder {
   get messages(): string {
     return join(this.path, MESSAGES);
   }
+  /** The file operations of each node, in runs that see them. */
+  get fileOperations(): string {
+    return join(this.path, 'file-operations.json');
+  }
   /** The steps by which `shrink` derived the run's plan. */
   get shrink(): string {
     return join(this.path, 'shrink.json');

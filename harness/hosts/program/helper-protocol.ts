@@ -15,12 +15,12 @@ export type Answer =
 
 /** Helper side: handles requests, and kills the process when the host's end of the channel closes. */
 export function answerQuestions<Q extends Questions<Q>>(answers: {
-  readonly [name in keyof Q]: (ask: Q[name]['ask']) => Q[name]['answer'];
+  readonly [name in keyof Q]: (ask: Q[name]['ask']) => Q[name]['answer'] | Promise<Q[name]['answer']>;
 }): void {
-  process.on('message', (raw) => {
+  process.on('message', async (raw) => {
     const { id, name, ask } = raw as Question;
     try {
-      tell({ id, answer: answers[name as keyof Q](ask as never) });
+      tell({ id, answer: await answers[name as keyof Q](ask as never) });
     } catch (error) {
       tell({ id, error: error instanceof Error ? error.message : String(error) });
     }

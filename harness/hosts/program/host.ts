@@ -18,6 +18,8 @@ import {
   type Shape,
   type Skew,
 } from '../../../nemesis/host.ts';
+import type { FileTraces } from '../../../nemesis/moments/file-trace.ts';
+import type { HeldNode, Moment } from '../../../nemesis/moments/moment.ts';
 import type { ClientEnv, Json, NodeId, ProgramStatus } from '../../../systems/contract.ts';
 import type { ProgramEnv, ProgramSystem, RunOn } from '../../../systems/program.ts';
 import { within } from '../../../systems/programs/wire/within.ts';
@@ -27,8 +29,9 @@ import { uniform } from '../os/random.ts';
 import { setTimer } from '../os/timer.ts';
 import type { DiskPlan } from './disk/disk-plan.ts';
 import type { Flipped } from './disk/flip.ts';
-import type { Backend } from './backend.ts';
+import type { Backend, NodeDisk } from './backend.ts';
 import { Marks } from './marks.ts';
+import { holdFirstAt } from './moments.ts';
 import { ProgramNode } from './program-node.ts';
 import { Readiness } from './readiness.ts';
 import { releaseOf } from './release.ts';
@@ -64,6 +67,7 @@ class ProgramHost implements Host {
   readonly #backend: Backend;
   readonly #options: ProgramHostOptions;
   readonly #nodes = new Map<NodeId, ProgramNode>();
+  readonly #disks = new Map<NodeId, NodeDisk>();
   readonly #marks: Marks;
   readonly #ended = new AbortController();
   readonly #signal: AbortSignal;
@@ -110,9 +114,8 @@ class ProgramHost implements Host {
       mkdirSync(join(logs, 'data'), { recursive: true });
       const data = await this.#backend.shown(join(logs, 'data'), id);
       await user?.own([data]);
-      const disk = disks.areMounted
-        ? await prepared(this.#backend.disk(data, { logsNames: disks.logsNames }, id))
-        : undefined;
+      const disk = disks.areMounted ? await prepared(this.#backend.disk(data, disks, id)) : undefined;
+      if (disk !== undefined) this.#disks.set(id, disk);
       const pathOf = (name: string): string => executables.get(name) ?? name;
       const about = {
         id,
@@ -219,8 +222,9 @@ class ProgramHost implements Host {
     if (node.reason !== undefined) throw new Error(`${id} ended when it was started again: ${node.reason}`);
   }
 
-  skew(node: NodeId, skew: Skew | null): Promise<void> {
-    return this.#node(node).clockAndDisk.skew(skew);
+  async skew(node: NodeId, skew: Skew | null): Promise<void> {
+    // Setting a clock briefly stops the processes, which is impossible while they are held at a moment.
+    await Promise.all([this.#node(node).clockAndDisk.skew(skew), this.#disks.get(node)?.releaseHolds()]);
   }
 
   clockError(node: NodeId): Promise<number | undefined> {
@@ -264,6 +268,15 @@ class ProgramHost implements Host {
 
   reached(mark: string, signal: AbortSignal): Promise<NodeId | undefined> {
     return this.#marks.next(mark, signal);
+  }
+
+  holdAt(moment: Moment, signal: AbortSignal): Promise<HeldNode | undefined> {
+    return holdFirstAt(this.#disks, moment, signal);
+  }
+
+  async fileTraces(): Promise<FileTraces> {
+    const traces = [...this.#disks].map(async ([node, disk]) => [node, await disk.trace()] as const);
+    return Object.fromEntries(await Promise.all(traces));
   }
 
   async stop(): Promise<void> {

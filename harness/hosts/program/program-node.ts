@@ -130,7 +130,8 @@ export class ProgramNode {
   }
 
   pause(): Promise<void> {
-    return this.#life.pause();
+    // The signal is sent first, so a thread that was held at a moment stops as its system call returns.
+    return this.#life.pause(() => this.#options.disk?.releaseHolds());
   }
 
   resume(): Promise<void> {

@@ -2,7 +2,7 @@
  * Process of one node's disk: a FUSE file system mounted over its own backing folder, so that files have the same paths
  * with or without disk faults.
  *
- *   node disk-main.js FOLDER [--log-names]
+ *   node disk-main.js FOLDER SYNC_LATENCY [--log-names]
  */
 import { spawn } from 'node:child_process';
 import { openSync, read, writevSync } from 'node:fs';
@@ -12,6 +12,7 @@ import type { DiskQuestions } from './control.ts';
 import { errnoOf } from './errno.ts';
 import { Files } from './files.ts';
 import { flipStored } from './flip.ts';
+import { Gate } from './gate.ts';
 import { Health } from './health.ts';
 import { dataLoss } from './losses.ts';
 import { REQUEST_SIZE, readRequest } from './protocol.ts';
@@ -19,31 +20,36 @@ import { Requests } from './requests.ts';
 
 const { ENODEV, ENOENT, EINTR, EAGAIN } = constants.errno;
 
-const [folder = '', flag] = process.argv.slice(2);
+const [folder = '', latency, flag] = process.argv.slice(2);
 process.umask(0); // the kernel has already applied the program's umask
 process.chdir(folder); // after the mount, the backing folder is reachable only through the working directory
 const device = openSync('/dev/fuse', 'r+');
 const message = Buffer.alloc(REQUEST_SIZE);
 
-const health = new Health();
+const health = new Health(Number(latency));
 const files = new Files('.', { logsNames: flag === '--log-names' });
-const requests = new Requests({ files, health, root: '.', send });
+const gate = new Gate();
+const requests = new Requests({ files, health, gate, root: '.', send });
 
 answerQuestions<DiskQuestions>({
   trouble: (trouble) => (health.set(trouble), null),
   counters: () => health.counters,
-  settle: () => (files.settle(), null),
+  settle: () => (files.settle(), gate.restartTrace(), null),
   powerOff({ loses, seed }) {
     health.power(false);
+    gate.open(true);
     return dataLoss(loses, files.lose(loses, seed), !requests.seesSyncfs);
   },
-  failWaitingSyncs: () => (health.failWaiting(), null),
+  failWaitingSyncs: () => (gate.open(true), health.failWaiting(), null),
   powerOn() {
     files.refresh();
     requests.seesSyncfs = false;
     health.power(true);
     return null;
   },
+  watch: ({ id, moment }) => gate.watch(id, moment),
+  release: (id) => (id === null ? gate.open(false) : gate.release(id), null),
+  trace: () => gate.trace,
   flip: (where) => flipStored('.', where) ?? null,
 });
 

@@ -1,20 +1,37 @@
-/** Decides from a run's faults what its disks must be able to do. */
-import type { Effect, NemesisEntry } from '../../../../nemesis/faults.ts';
+/** Decides from a run's plan what its disks must be able to do. */
+import type { NemesisEntry } from '../../../../nemesis/faults.ts';
+import { isFileMoment } from '../../../../nemesis/moments/moment.ts';
+import type { ScheduledFault } from '../../../../nemesis/recorded.ts';
+
+/** Long enough for a reply to overtake a sync and trigger a fault, in ms. */
+const SYNC_LATENCY = 20;
 
 export interface DiskPlan {
   /** Whether data folders get a FUSE disk. */
   readonly areMounted: boolean;
   readonly logsNames: boolean;
+  /** The duration of a sync on a healthy disk, in ms. */
+  readonly syncLatency: number;
   /** A plan with `disk` or `flip` faults and no `power-loss` gets a power loss with each crash. */
   readonly isCrashPowerLoss: boolean;
 }
 
-export function diskPlanOf(faults: readonly (Effect | NemesisEntry)[]): DiskPlan {
+/** `planned` are the entries of a plan's `nemesis` and the faults of its schedules. */
+export function diskPlanOf(
+  planned: readonly (NemesisEntry | ScheduledFault)[],
+  traceFiles = false,
+): DiskPlan {
+  const faults = planned.map((each) => ('effect' in each ? each.effect : each));
+  const moments = planned.flatMap((each) => {
+    if ('effect' in each) return each.on ?? [];
+    return each.timing.kind === 'moment' ? each.timing.moment : [];
+  });
   const hasDiskFaults = faults.some(({ fault }) => fault === 'disk' || fault === 'flip');
   const losses = faults.flatMap((each) => (each.fault === 'power-loss' ? [each.loses] : []));
   return {
-    areMounted: hasDiskFaults || losses.length > 0,
+    areMounted: traceFiles || hasDiskFaults || losses.length > 0 || moments.some(isFileMoment),
     logsNames: losses.includes('names') || losses.includes('folders'),
+    syncLatency: moments.every(isFileMoment) ? 0 : SYNC_LATENCY,
     isCrashPowerLoss: hasDiskFaults && losses.length === 0,
   };
 }

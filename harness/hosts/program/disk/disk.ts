@@ -6,6 +6,8 @@ import { closeSync, openSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { errorText } from '../../../../nemesis/holds.ts';
 import type { DataLoss, DiskCounters, DiskTrouble, Losses } from '../../../../nemesis/host.ts';
+import type { FileTrace } from '../../../../nemesis/moments/file-trace.ts';
+import type { FileOperation, Moment } from '../../../../nemesis/moments/moment.ts';
 import { builtModule } from '../../../built.ts';
 import { findExecutable } from '../../executables.ts';
 import { Helper } from '../helper.ts';
@@ -18,14 +20,24 @@ const DEVICE = '/dev/fuse';
 export interface DiskOptions {
   /** Whether a power loss may undo creates, removes and renames. */
   readonly logsNames?: boolean;
+  /** The duration of a sync on a healthy disk, in ms. Defaults to 0. */
+  readonly syncLatency?: number;
   /** Arguments to put before the command that mounts the disk. */
   readonly within?: readonly string[];
+}
+
+interface Watch {
+  /** Resolves with the operation at which the disk is held, or with null if the watch or the disk ends first. */
+  readonly reached: Promise<FileOperation | null>;
+  /** Ends the watch and its hold. Never rejects. */
+  readonly release: () => Promise<void>;
 }
 
 export class Disk {
   /** Arguments to put before a program, so that the disk sees its `sync` and `syncfs` calls. */
   readonly wrapper: readonly string[];
   readonly #helper: Helper<DiskQuestions>;
+  #nextWatch = 0;
 
   private constructor(helper: Helper<DiskQuestions>, folder: string) {
     this.wrapper = syncFilter(folder, findExecutable('perl', process.env['PATH'] ?? ''));
@@ -33,7 +45,10 @@ export class Disk {
   }
 
   /** Mounts the disk over `folder`, which remains the backing store. */
-  static async mount(folder: string, { logsNames = false, within = [] }: DiskOptions = {}): Promise<Disk> {
+  static async mount(
+    folder: string,
+    { logsNames = false, syncLatency = 0, within = [] }: DiskOptions = {},
+  ): Promise<Disk> {
     try {
       closeSync(openSync(DEVICE, 'r+'));
     } catch (error) {
@@ -43,7 +58,14 @@ export class Disk {
       });
     }
     const main = fileURLToPath(builtModule(import.meta.url, 'disk-main'));
-    const command = [...within, process.execPath, main, folder, ...(logsNames ? ['--log-names'] : [])];
+    const command = [
+      ...within,
+      process.execPath,
+      main,
+      folder,
+      String(syncLatency),
+      ...(logsNames ? ['--log-names'] : []),
+    ];
     return new Disk(await Helper.start<DiskQuestions>(`the disk at ${folder}`, command), folder);
   }
 
@@ -69,7 +91,7 @@ export class Disk {
     return this.#helper.ask('powerOff', { loses, seed });
   }
 
-  /** Lets a killed program end even if it waits for a slow sync. */
+  /** Lets a killed program end even if it waits for a slow sync or is held at a moment. */
   async failWaitingSyncs(): Promise<void> {
     await this.#helper.ask('failWaitingSyncs', null);
   }
@@ -82,6 +104,25 @@ export class Disk {
   /** The program must be down; it sees the flipped bit after `powerOn`. */
   async flip(where: number): Promise<Flipped | undefined> {
     return (await this.#helper.ask('flip', where)) ?? undefined;
+  }
+
+  /** Waits for a moment. The disk then holds that request and all later changes until the watch is released. */
+  watch(moment: Moment): Watch {
+    const id = this.#nextWatch++;
+    return {
+      reached: this.#helper.ask('watch', { id, moment }).catch(() => null),
+      release: async () => void (await this.#helper.ask('release', id).catch(() => null)),
+    };
+  }
+
+  /** Ends all current holds. A thread that waits for the disk cannot be stopped by a signal. */
+  async releaseHolds(): Promise<void> {
+    await this.#helper.ask('release', null);
+  }
+
+  /** Returns the file operations since `settle`. */
+  trace(): Promise<FileTrace> {
+    return this.#helper.ask('trace', null);
   }
 
   async stop(): Promise<void> {

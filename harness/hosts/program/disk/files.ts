@@ -31,7 +31,7 @@ import {
 import type { Losses } from '../../../../nemesis/host.ts';
 import { stream } from '../../../../nemesis/random.ts';
 import { failure } from './errno.ts';
-import { Inodes, type Inode } from './inodes.ts';
+import { Inodes, ROOT, type Inode } from './inodes.ts';
 import { survivorsOf, type Undone } from './losses.ts';
 import { NameLog, type Name, type Removal } from './name-log.ts';
 import { DIRECTORY, typeOf, type DirectoryEntry } from './protocol.ts';
@@ -106,6 +106,14 @@ export class Files {
       if (file === undefined) lutimesSync(path, ...times);
       else futimesSync(file, ...times);
     }
+  }
+
+  /** Returns the path of an inode, or of the entry `name` in it, relative to the root. Undefined if it was removed. */
+  pathOf(id: number, name?: string): string | undefined {
+    const inode = this.#inodes.get(id);
+    if (id !== ROOT && inode.names.length === 0) return undefined;
+    const path = name === undefined ? this.#inodes.path(inode) : this.#inodes.pathOf(inode, name);
+    return this.#inodes.relative(path) || '.';
   }
 
   readlink(id: number): string {

@@ -11,6 +11,12 @@ export class Health {
   /** Callbacks that wake delayed syncs. */
   readonly #waiting = new Set<(isLost: boolean) => void>();
   #hasPower = true;
+  readonly #latency: number;
+
+  /** `latency` is the duration of a sync on a healthy disk, in ms. */
+  constructor(latency = 0) {
+    this.#latency = latency;
+  }
 
   get counters(): DiskCounters {
     return this.#counters;
@@ -59,14 +65,15 @@ export class Health {
     if (trouble?.kind === 'full') this.grow();
     this.#count({ failed: trouble?.kind === 'fail' ? 1 : 0, slowed: trouble?.kind === 'slow' ? 1 : 0 });
     if (trouble?.kind === 'fail') failure('EIO');
-    if (trouble?.kind !== 'slow') return done();
+    const delay = this.#latency + (trouble?.kind === 'slow' ? trouble.delay : 0);
+    if (delay === 0) return done();
     const wake = (isLost: boolean): void => {
       clearTimeout(timer);
       this.#waiting.delete(wake);
       if (isLost) fail(new SystemError('EIO'));
       else done();
     };
-    const timer = setTimeout(wake, trouble.delay, false);
+    const timer = setTimeout(wake, delay, false);
     this.#waiting.add(wake);
   }
 

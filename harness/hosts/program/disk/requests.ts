@@ -1,9 +1,12 @@
 /** Decodes the kernel's FUSE requests, executes them on `Files` and sends the replies. */
 import { constants, statfsSync } from 'node:fs';
-import { errnoOf, failure } from './errno.ts';
+import { SystemError, errnoOf, failure } from './errno.ts';
 import type { Changes, Entry, Files } from './files.ts';
+import type { Gate } from './gate.ts';
 import type { Health } from './health.ts';
+import { operationOf } from './operations.ts';
 import {
+  Body,
   OP,
   SET,
   attributesReply,
@@ -20,6 +23,8 @@ import {
 import { IOCTL_FILTERED, IOCTL_SYNC_ALL } from './sync-filter.ts';
 
 type Answer = Uint8Array | undefined;
+type Succeed = (answer?: Answer) => void;
+type Fail = (error: unknown) => void;
 type Send = (message: Uint8Array[]) => void;
 
 /** Mode flags of `fallocate`. */
@@ -34,6 +39,7 @@ const ACCESS = constants.O_WRONLY | constants.O_RDWR;
 export class Requests {
   readonly #files: Files;
   readonly #health: Health;
+  readonly #gate: Gate;
   readonly #root: string;
   readonly #send: Send;
   /** Snapshots of the folders being listed, by handle. */
@@ -42,9 +48,10 @@ export class Requests {
   /** Whether the running program's `sync` and `syncfs` calls reach the disk (`sync-filter.ts`). */
   seesSyncfs = false;
 
-  constructor(parts: { files: Files; health: Health; root: string; send: Send }) {
+  constructor(parts: { files: Files; health: Health; gate: Gate; root: string; send: Send }) {
     this.#files = parts.files;
     this.#health = parts.health;
+    this.#gate = parts.gate;
     this.#root = parts.root;
     this.#send = parts.send;
   }
@@ -55,14 +62,44 @@ export class Requests {
     if (op === OP.forget) return this.#files.forget(node);
     if (op === OP.batchForget) return this.#forgetAll(request);
     if (op === OP.interrupt) return;
+    const send: Succeed = (answer) => this.#send(reply(unique, 0, answer));
+    const fail: Fail = (error) => this.#send(reply(unique, errnoOf(error)));
     try {
       if (op !== OP.release && op !== OP.releasedir && op !== OP.init) this.#health.check();
-      if (op === OP.fsync) this.#sync(unique, body.u64(0));
-      else if (op === OP.fsyncdir) this.#pass(unique, true, this.#files.syncFolder(node));
-      else if (op === OP.ioctl) this.#ioctl(unique, body.u32(12));
-      else this.#send(reply(unique, 0, this.#do(request)));
+      const operation = operationOf(request, this.#files);
+      if (operation === undefined) return this.#execute(request, send, fail);
+      // The request may outlive the buffer that it was read into.
+      const copy = { ...request, body: new Body(Buffer.from(body.bytes)) };
+      const gate = this.#gate;
+      if (gate.isHolding) return gate.defer(() => this.answer(copy));
+      gate.pass('before', operation, (isCancelled) => {
+        if (isCancelled) fail(new SystemError('EIO'));
+        else this.#execute(copy, (answer) => gate.pass('after', operation, () => send(answer)), fail);
+      });
     } catch (error) {
-      this.#send(reply(unique, errnoOf(error)));
+      fail(error);
+    }
+  }
+
+  /** Calls either `succeed` or `fail`, which for a slow sync happens later. */
+  #execute(request: Request, succeed: Succeed, fail: Fail): void {
+    const { op, node, body } = request;
+    const files = this.#files;
+    const sync = (isSynced: boolean, commit: () => void, answer?: Answer): void => {
+      const done = (): void => {
+        commit();
+        succeed(answer);
+      };
+      this.#health.sync(isSynced, done, fail);
+    };
+    try {
+      if (op === OP.fsync) sync(files.isSynced(body.u64(0)), files.sync(body.u64(0)));
+      else if (op === OP.fsyncdir) sync(true, files.syncFolder(node));
+      else if (op === OP.ioctl && body.u32(12) === IOCTL_SYNC_ALL)
+        sync(files.isSynced(), files.syncAll(), IOCTL_DONE);
+      else succeed(this.#do(request));
+    } catch (error) {
+      fail(error);
     }
   }
 
@@ -128,6 +165,10 @@ export class Requests {
       case OP.releasedir:
         this.#folders.delete(body.u64(0));
         return undefined;
+      case OP.ioctl:
+        if (body.u32(12) !== IOCTL_FILTERED) failure('ENOTTY');
+        this.seesSyncfs = true;
+        return IOCTL_DONE;
       case OP.destroy:
         return undefined;
       default:
@@ -153,28 +194,6 @@ export class Requests {
     if (mode === 0) this.#files.extend(handle, to);
     else if (mode === (PUNCH_HOLE | KEEP_SIZE)) this.#files.clear(handle, from, to);
     else if (mode !== KEEP_SIZE) failure('EOPNOTSUPP');
-  }
-
-  #sync(unique: bigint, handle: number): void {
-    const isSynced = this.#files.isSynced(handle);
-    const succeed = this.#files.sync(handle);
-    this.#pass(unique, isSynced, succeed);
-  }
-
-  #ioctl(unique: bigint, command: number): void {
-    if (command === IOCTL_SYNC_ALL)
-      return this.#pass(unique, this.#files.isSynced(), this.#files.syncAll(), IOCTL_DONE);
-    if (command !== IOCTL_FILTERED) failure('ENOTTY');
-    this.seesSyncfs = true;
-    this.#send(reply(unique, 0, IOCTL_DONE));
-  }
-
-  #pass(unique: bigint, isSynced: boolean, succeed: () => void, answer?: Answer): void {
-    const done = (): void => {
-      succeed();
-      this.#send(reply(unique, 0, answer));
-    };
-    this.#health.sync(isSynced, done, (error) => this.#send(reply(unique, errnoOf(error))));
   }
 
   #forgetAll({ body }: Request): void {

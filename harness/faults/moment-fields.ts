@@ -1,0 +1,49 @@
+/** The plan syntax of a moment, such as `{ before: sync, file: '*.wal', nth: 3 }`. */
+import { z } from 'zod';
+import { FILE_OPERATIONS, parseOperation, type Moment } from '../../nemesis/moments/moment.ts';
+import { NODE_ID, count, fields, text } from '../fields/fields.ts';
+
+const PATTERN = "a file pattern such as '*.wal'";
+const STEP = "an operation other than write, such as 'sync *.wal' or 'rename db.tmp to db'";
+const MAX_NTH = 1_000_000_000;
+
+const step = z
+  .string({ error: STEP })
+  .refine((given) => (parseOperation(given)?.operation ?? 'write') !== 'write', { error: STEP });
+
+export const momentFields = fields({
+  before: z.enum(FILE_OPERATIONS).optional().describe('Holds a node just before this file operation.'),
+  after: z
+    .enum([...FILE_OPERATIONS, 'reply'])
+    .optional()
+    .describe('Holds a node just after this file operation. `reply`: a node has acknowledged a write.'),
+  file: text(PATTERN)
+    .optional()
+    .describe(
+      'Matches the end of a path in the data folder. `*` is any text and `#` a number. Defaults to any file.',
+    ),
+  to: text(PATTERN)
+    .optional()
+    .describe('The destination of a rename. Without `to`, `file` matches either name.'),
+  following: z
+    .array(step, { error: 'a list of operations' })
+    .optional()
+    .describe("The node's immediately preceding operations other than writes, oldest first."),
+  nth: count(1, MAX_NTH).optional().describe('Which occurrence, counted on each node. Defaults to 1.'),
+  node: z
+    .string({ error: 'a node such as n1' })
+    .regex(NODE_ID, { error: 'a node such as n1' })
+    .optional()
+    .describe('The node that must reach the moment. Defaults to any node.'),
+});
+
+export type WrittenMoment = z.output<typeof momentFields>;
+
+/** Converts a validated moment, which has either `before` or `after`. */
+export function momentOf({ before, after, ...rest }: WrittenMoment): Moment {
+  return { when: before === undefined ? 'after' : 'before', operation: before ?? after!, ...rest };
+}
+
+export function writtenMoment({ when, operation, following, ...rest }: Moment): WrittenMoment {
+  return { [when]: operation, ...rest, ...(following && { following: [...following] }) };
+}

@@ -1,0 +1,79 @@
+/** Traces a disk's file operations, and holds a request at a moment until the host has started a fault. */
+import { FileTracer, type FileTrace } from '../../../../nemesis/moments/file-trace.ts';
+import { MomentMatcher } from '../../../../nemesis/moments/matcher.ts';
+import type { FileOperation, Moment } from '../../../../nemesis/moments/moment.ts';
+
+/** Longest hold in ms. Prevents a deadlock if starting the fault needs the disk. */
+const HOLD_LIMIT = 10_000;
+
+interface Watch {
+  readonly matcher: MomentMatcher;
+  readonly resolve: (operation: FileOperation | null) => void;
+}
+
+/** Continues a request. `isCancelled` means that the program was killed and the operation must not happen. */
+type Continuation = (isCancelled: boolean) => void;
+
+export class Gate {
+  readonly #watches = new Map<number, Watch>();
+  /** The watches whose moment has come. Requests wait while there is one. */
+  readonly #holders = new Set<number>();
+  #queue: Continuation[] = [];
+  #timer: NodeJS.Timeout | undefined;
+  #tracer = new FileTracer();
+  #since = performance.now();
+
+  get trace(): FileTrace {
+    return this.#tracer.trace;
+  }
+
+  get isHolding(): boolean {
+    return this.#holders.size > 0;
+  }
+
+  restartTrace(): void {
+    this.#tracer = new FileTracer();
+    this.#since = performance.now();
+  }
+
+  /** Resolves with the operation at which the disk is held, or with null if the watch is released first. */
+  watch(id: number, moment: Moment): Promise<FileOperation | null> {
+    return new Promise((resolve) => this.#watches.set(id, { matcher: new MomentMatcher(moment), resolve }));
+  }
+
+  /** Ends a watch and its hold, if any. */
+  release(id: number): void {
+    this.#watches.get(id)?.resolve(null);
+    this.#watches.delete(id);
+    if (this.#holders.delete(id) && !this.isHolding) this.open(false);
+  }
+
+  /** Ends all holds. If the program was killed, the operation that was held before its start is cancelled. */
+  open(isKilled: boolean): void {
+    clearTimeout(this.#timer);
+    this.#holders.clear();
+    const queue = this.#queue;
+    this.#queue = [];
+    for (const proceed of queue) proceed(isKilled);
+  }
+
+  /** Runs `proceed` once the disk is no longer held. */
+  defer(proceed: () => void): void {
+    this.#queue.push(proceed);
+  }
+
+  /** Reports that an operation is about to start or has succeeded. Calls `proceed` now, or after the hold. */
+  pass(when: Moment['when'], operation: FileOperation, proceed: Continuation): void {
+    if (when === 'before') this.#tracer.add(operation, performance.now() - this.#since);
+    const reached = [...this.#watches].filter(([, { matcher }]) => matcher.see(when, operation));
+    if (reached.length === 0) return proceed(false);
+    for (const [id, { resolve }] of reached) {
+      this.#watches.delete(id);
+      this.#holders.add(id);
+      resolve(operation);
+    }
+    this.#queue.push(proceed);
+    clearTimeout(this.#timer);
+    this.#timer = setTimeout(() => this.open(false), HOLD_LIMIT);
+  }
+}

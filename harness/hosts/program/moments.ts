@@ -1,0 +1,31 @@
+/** Waits for a moment on the disks of all nodes. */
+import type { HeldNode, Moment } from '../../../nemesis/moments/moment.ts';
+import type { NodeId } from '../../../systems/contract.ts';
+import type { NodeDisk } from './backend.ts';
+
+/** Resolves with the first node to reach `moment`, or with undefined if `signal` aborts first. */
+export function holdFirstAt(
+  disks: ReadonlyMap<NodeId, NodeDisk>,
+  moment: Moment,
+  signal: AbortSignal,
+): Promise<HeldNode | undefined> {
+  if (signal.aborted) return Promise.resolve(undefined);
+  const watches = [...disks]
+    .filter(([node]) => (moment.node ?? node) === node)
+    .map(([node, disk]) => ({ node, ...disk.watch(moment) }));
+  return new Promise((resolve) => {
+    let isDecided = false;
+    const finish = (held?: HeldNode): void => {
+      if (isDecided) return;
+      isDecided = true;
+      signal.removeEventListener('abort', abort);
+      for (const { node, release } of watches) if (node !== held?.node) void release();
+      resolve(held);
+    };
+    const abort = (): void => finish();
+    signal.addEventListener('abort', abort);
+    for (const { node, reached, release } of watches) {
+      void reached.then((at) => at && finish({ node, at, release }));
+    }
+  });
+}

@@ -1,0 +1,87 @@
+/** Validates the moments of faults, and applies the default target of such faults. */
+import { faults } from '../../nemesis/faults.ts';
+import type { Catalogue } from '../fields/catalogue.ts';
+import { NODE_ID } from '../fields/fields.ts';
+import { lookup, own, quoted, type Mistake, type Path } from '../fields/mistake.ts';
+import { isNode, nodeRange } from './node-names.ts';
+
+interface Setting {
+  readonly catalogue: Catalogue;
+  readonly host: string;
+  readonly nodes: number | undefined;
+  readonly first: number;
+}
+
+const isMapping = (value: unknown): value is object =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
+
+/** Validates the `on` field of the raw entry at `path`, if that field is a moment. */
+export function checkMoment(path: Path, entry: object, setting: Setting): Mistake[] {
+  const moment = own(entry, 'on');
+  if (!isMapping(moment)) return [];
+  const has = (field: string): boolean => own(moment, field) !== undefined;
+  const wrong = (field: string, message: string, hint: string): Mistake => ({
+    path: [...path, 'on', field],
+    at: 'name',
+    message,
+    hint,
+  });
+  if (has('before') && has('after'))
+    return [wrong('after', '`before` and `after` are mutually exclusive', 'keep one of them')];
+  const operation = own(moment, 'before') ?? own(moment, 'after');
+  if (operation === undefined) {
+    const hint = "for example, on: { before: sync, file: '*.wal' }";
+    return [{ path: [...path, 'on'], at: 'value', message: 'a moment needs `before` or `after`', hint }];
+  }
+  const isReply = operation === 'reply';
+  const unused = isReply ? ['file', 'to', 'following'] : operation === 'rename' ? [] : ['to'];
+  const mistakes = unused
+    .filter(has)
+    .map((field) => wrong(field, `${quoted(String(operation))} takes no \`${field}\``, 'remove this field'));
+  for (const field of ['file', 'to']) {
+    if (!/^(\/|\{data\})/.test(String(own(moment, field)))) continue;
+    mistakes.push(wrong(field, 'a file pattern is relative to the data folder', "for example, 'wal/*.log'"));
+  }
+  const node = own(moment, 'node');
+  const { first, nodes } = setting;
+  if (typeof node === 'string' && NODE_ID.test(node) && nodes !== undefined && !isNode(node, first, nodes)) {
+    const expected = nodeRange(first, nodes);
+    mistakes.push({
+      path: [...path, 'on', 'node'],
+      at: 'value',
+      message: `no node ${quoted(node)}`,
+      expected,
+    });
+  }
+  return isReply ? mistakes : [...mistakes, ...checkSeesFiles([...path, 'on'], setting)];
+}
+
+/** A host sees file operations if it can undo them, that is, if it supports power losses. */
+export function checkSeesFiles(path: Path, { host, catalogue }: Setting): Mistake[] {
+  const able = Object.entries(catalogue.hosts).flatMap(([name, entry]) =>
+    entry.available && entry.faults.includes('power-loss') ? [name] : [],
+  );
+  // An unavailable host is reported separately.
+  if (able.includes(host) || lookup(catalogue.hosts, host)?.available !== true) return [];
+  const hint =
+    able.length > 0
+      ? `file operations are visible for programs on: ${able.join(', ')}`
+      : 'no host on this machine supports this; see `faultline doctor`';
+  return [{ path, at: 'value', message: `host ${quoted(host)} cannot see file operations`, hint }];
+}
+
+/** Defaults `target` to `trigger` in the raw entries that wait for a moment and accept a target. */
+export function targetingTriggers(data: unknown): unknown {
+  const entries = own(data, 'nemesis');
+  if (!Array.isArray(entries)) return data;
+  const nemesis = entries.map((entry: unknown) => {
+    if (!isMapping(own(entry, 'on')) || own(entry, 'target') !== undefined) return entry;
+    const fault = own(entry, 'fault');
+    const hasTarget =
+      fault === 'partition'
+        ? ['one', 'clients'].includes(String(own(entry, 'shape') ?? 'one'))
+        : own(lookup(faults, fault)?.defaults, 'target') !== undefined;
+    return hasTarget ? { ...(entry as object), target: 'trigger' } : entry;
+  });
+  return { ...(data as object), nemesis };
+}

@@ -1,0 +1,259 @@
+/** Runs the faults of one plan entry, one at a time, and records each step. `nemesis.ts` describes the records. */
+import type { Json, NodeId } from '../systems/contract.ts';
+import type { Clock } from './clock.ts';
+import type { Timing } from './entry.ts';
+import type { Active } from './fault.ts';
+import { aim, faults, parametersOf, start, type Effect, type NemesisEntry } from './faults.ts';
+import { linkText } from './grudge.ts';
+import { errorText, type Holds } from './holds.ts';
+import { operationText, type HeldNode, type Moment } from './moments/moment.ts';
+import { neverCame, releasingIfSilent, waitFor, type MomentSources } from './moments/waiting.ts';
+import { lengthOf, stream, type Random } from './random.ts';
+import type { LaneName, RecordedFault } from './recorded.ts';
+import { slots, type Slot } from './schedule.ts';
+
+/** A history entry recorded by the nemesis. */
+export interface NemesisRecord {
+  readonly process: string;
+  readonly type: 'invoke' | 'ok' | 'info';
+  readonly f: string;
+  readonly value?: Json;
+  readonly error?: string;
+}
+
+interface LaneContext extends MomentSources {
+  readonly holds: Holds;
+  readonly clock: Clock;
+  /** The run's length in ms. */
+  readonly time: number;
+  readonly signal: AbortSignal;
+  readonly leaderRole?: string;
+  readonly record: (entry: NemesisRecord) => void;
+  readonly onFault: (fault: RecordedFault) => void;
+}
+
+/** A moment that a node has reached. */
+interface Reached {
+  readonly moment: Moment;
+  readonly held: HeldNode;
+  /** When the wait began. Undefined if the node ran on before the fault, so that a replay must use the clock. */
+  readonly since: number | undefined;
+}
+
+interface Injection {
+  /** In ms. */
+  readonly duration: number;
+  readonly seed: number;
+  /** The number of earlier faults of the lane. */
+  readonly count: number;
+  readonly trigger?: NodeId;
+  readonly reached?: Reached;
+  /** Ends the fault early. */
+  readonly healed?: AbortSignal;
+}
+
+export class Lane {
+  readonly #name: LaneName;
+  readonly #context: LaneContext;
+  /** Derived from the nemesis's signal, because Node.js warns if one signal has many listeners. */
+  readonly #signal: AbortSignal;
+
+  constructor(name: LaneName, context: LaneContext) {
+    this.#name = name;
+    this.#context = context;
+    this.#signal = AbortSignal.any([context.signal]);
+  }
+
+  /** Injects the faults of `entry` until the run is over. */
+  follow(entry: NemesisEntry, seed: number): Promise<void> {
+    const { timing } = entry;
+    const times = stream(seed, this.#name, 'times');
+    return timing.kind === 'mark' || timing.kind === 'moment'
+      ? this.#followTrigger(entry, timing, seed, times)
+      : this.#followSlots(entry, slots(timing, this.#context.time, times), seed);
+  }
+
+  /** Repeats recorded faults on the same nodes and links, at the same times or moments. */
+  async replay(recorded: readonly RecordedFault[]): Promise<void> {
+    for (const { at, until, on: moment, effect } of recorded) {
+      await this.#sleepUntil(at);
+      if (this.#signal.aborted) return;
+      const f = `${effect.fault}.start`;
+      if (moment === undefined) {
+        this.#record('invoke', f, { replay: effect.about, until });
+        await this.#during(effect, () => until);
+        continue;
+      }
+      const held = await waitFor(moment, this.#context, this.#signal);
+      if (held === undefined)
+        return this.#skip(f, { replay: effect.about }, await neverCame(moment, this.#context));
+      const reached = { moment, held, since: at };
+      try {
+        this.#record('invoke', f, { replay: effect.about, trigger: held.node, moment: reachedText(reached) });
+        await this.#during(effect, (now) => now + until - at, { reached });
+      } finally {
+        await held.release();
+      }
+    }
+  }
+
+  /** Aims and runs one fault. */
+  async inject(entry: NemesisEntry, injection: Injection): Promise<void> {
+    const { host, holds, clock, leaderRole = 'leader' } = this.#context;
+    const { duration, seed, count, trigger, reached, healed } = injection;
+    const f = `${entry.fault}.start`;
+    const asked = {
+      ...parametersOf(entry),
+      ...(duration < Infinity && { for: duration }),
+      ...(trigger !== undefined && { trigger }),
+      ...(reached !== undefined && { moment: reachedText(reached) }),
+    };
+    this.#record('invoke', f, asked);
+    let target: Awaited<ReturnType<typeof aim>>;
+    try {
+      target = await aim(entry, {
+        host: reached === undefined ? host : releasingIfSilent(host, reached.held),
+        holds,
+        random: stream(seed, this.#name, 'targets', count),
+        clock,
+        signal: this.#signal,
+        trigger,
+        leaderRole,
+      });
+    } catch (error) {
+      this.#record('info', f, asked, errorText(error));
+      return;
+    }
+    if ('skipped' in target) this.#record('ok', f, { skipped: target.skipped });
+    else if (this.#signal.aborted) this.#record('ok', f, { skipped: 'the run was over' });
+    else if (healed?.aborted) this.#record('ok', f, { skipped: 'it was healed before it was on' });
+    else await this.#during(target.effect, (now) => now + duration, injection);
+  }
+
+  async #followSlots(entry: NemesisEntry, planned: Iterable<Slot>, seed: number): Promise<void> {
+    let count = 0;
+    for (const { at, until } of planned) {
+      await this.#sleepUntil(at);
+      if (this.#signal.aborted) return;
+      await this.inject(entry, { duration: until - at, seed, count: count++ });
+    }
+  }
+
+  async #followTrigger(
+    entry: NemesisEntry,
+    timing: Extract<Timing, { kind: 'mark' | 'moment' }>,
+    seed: number,
+    times: Random,
+  ): Promise<void> {
+    const { host, clock } = this.#context;
+    const { every, after = 0 } = timing;
+    let count = 0;
+    do {
+      const since = after > 0 ? undefined : clock.now();
+      let reached: Reached | undefined;
+      let trigger: NodeId | undefined;
+      if (timing.kind === 'mark') trigger = await host.reached(timing.mark, this.#signal);
+      else {
+        const held = await waitFor(timing.moment, this.#context, this.#signal);
+        reached = held && { moment: timing.moment, held, since };
+        trigger = held?.node;
+      }
+      if (trigger === undefined) break;
+      try {
+        if (after > 0) {
+          if (reached) await reached.held.release();
+          await this.#sleepUntil(clock.now() + after);
+        }
+        const duration = lengthOf(timing.for, times);
+        await this.inject(entry, { duration, seed, count: count++, trigger, ...(reached && { reached }) });
+      } finally {
+        if (reached) await reached.held.release();
+      }
+      await this.#sleepUntil(clock.now() + lengthOf(every, times));
+    } while (!this.#signal.aborted);
+    if (count > 0) return;
+    const reason =
+      timing.kind === 'mark'
+        ? `no node reached ${timing.mark}`
+        : await neverCame(timing.moment, this.#context);
+    this.#skip(`${entry.fault}.start`, parametersOf(entry), reason);
+  }
+
+  /** Starts and stops a fault whose invocation is already recorded. `until` maps the start time to the end time. */
+  async #during(
+    effect: Effect,
+    until: (now: number) => number,
+    { healed, reached }: Pick<Injection, 'healed' | 'reached'> = {},
+  ): Promise<void> {
+    const { host, holds, clock, time, onFault } = this.#context;
+    const at = clock.now();
+    const duration = Math.max(0, Math.min(until(at), time) - at);
+    if (reached && faults[effect.fault].needsRunningNode) await reached.held.release();
+    let active: Active;
+    try {
+      active = await start(effect, { host, holds, clock, duration });
+    } catch (error) {
+      this.#record('info', `${effect.fault}.start`, { about: effect.about }, errorText(error));
+      return;
+    }
+    this.#record('ok', `${effect.fault}.start`, {
+      about: effect.about,
+      targets: active.targets,
+      ...(effect.fault === 'partition' && { links: effect.links.map(linkText) }),
+      ...(active.mayHalt !== undefined && { mayHalt: active.mayHalt }),
+      ...(reached !== undefined && { moment: reachedText(reached) }),
+    });
+    if (reached) await reached.held.release();
+    const end = Math.min(until(clock.now()), time);
+    await clock.sleepUntil(end, healed ? AbortSignal.any([this.#signal, healed]) : this.#signal);
+    const stop = `${effect.fault}.stop`;
+    this.#record('invoke', stop);
+    const over = clock.now();
+    let failure: string | undefined;
+    try {
+      await active.stop();
+    } catch (error) {
+      failure = errorText(error);
+    }
+    const when =
+      reached?.since === undefined
+        ? { at, until: over }
+        : {
+            at: reached.since,
+            until: reached.since + duration,
+            on: { ...reached.moment, node: reached.held.node },
+          };
+    onFault({ lane: this.#name, ...when, effect });
+    const { observed, idle, evidence } = active.observe();
+    this.#record(
+      failure === undefined ? 'ok' : 'info',
+      stop,
+      { observed, ...(idle && { idle }), evidence },
+      failure,
+    );
+  }
+
+  #sleepUntil(ms: number): Promise<void> {
+    return this.#context.clock.sleepUntil(ms, this.#signal);
+  }
+
+  #skip(f: string, parameters: Json, reason: string): void {
+    this.#record('invoke', f, parameters);
+    this.#record('ok', f, { skipped: reason });
+  }
+
+  #record(type: NemesisRecord['type'], f: string, value?: Json, error?: string): void {
+    this.#context.record({
+      process: `nemesis-${this.#name}`,
+      type,
+      f,
+      ...(value !== undefined && { value }),
+      ...(error !== undefined && { error }),
+    });
+  }
+}
+
+/** Formats the exact operation: `before sync wal/0.wal on n1`. */
+function reachedText({ moment: { when, operation }, held: { node, at } }: Reached): string {
+  return `${when} ${operationText(at ?? { operation })} on ${node}`;
+}

@@ -1,0 +1,52 @@
+/** Matches the file operations of one node against a moment. Pure, so that every host can use it. */
+import { filePattern } from './file-pattern.ts';
+import { parseOperation, type FileOperation, type Moment } from './moment.ts';
+
+type Predicate = (operation: FileOperation) => boolean;
+
+/** Create one matcher for each node and each wait. The caller handles `moment.node`. */
+export class MomentMatcher {
+  readonly #when: Moment['when'];
+  readonly #matches: Predicate;
+  readonly #following: readonly Predicate[];
+  /** The latest operations other than writes, oldest first. */
+  readonly #recent: FileOperation[] = [];
+  #left: number;
+
+  constructor(moment: Moment) {
+    this.#when = moment.when;
+    this.#matches = predicateOf(moment);
+    this.#following = (moment.following ?? []).map((text) => {
+      const step = parseOperation(text);
+      return step === undefined ? () => false : predicateOf(step);
+    });
+    this.#left = moment.nth ?? 1;
+  }
+
+  /**
+   * Call with `before` when the node requests an operation, and with `after` when the operation has succeeded. Returns
+   * true once, at the moment.
+   */
+  see(when: Moment['when'], operation: FileOperation): boolean {
+    if (when !== this.#when) return false;
+    const isMatch =
+      this.#matches(operation) &&
+      this.#recent.length === this.#following.length &&
+      this.#following.every((matches, index) => matches(this.#recent[index]!));
+    if (operation.operation !== 'write') {
+      this.#recent.push(operation);
+      if (this.#recent.length > this.#following.length) this.#recent.shift();
+    }
+    return isMatch && --this.#left === 0;
+  }
+}
+
+function predicateOf(wanted: Pick<Moment, 'operation' | 'file' | 'to'>): Predicate {
+  const isFile = filePattern(wanted.file ?? '*');
+  const isDestination = wanted.to === undefined ? undefined : filePattern(wanted.to);
+  return ({ operation, file, to }) => {
+    if (operation !== wanted.operation) return false;
+    if (to === undefined) return isFile(file);
+    return isDestination === undefined ? isFile(file) || isFile(to) : isFile(file) && isDestination(to);
+  };
+}

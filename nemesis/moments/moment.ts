@@ -1,0 +1,67 @@
+/** Moments: exact points in a node's execution that can trigger a fault. */
+import { z } from 'zod';
+import type { NodeId } from '../../systems/contract.ts';
+
+export const FILE_OPERATIONS = ['create', 'write', 'sync', 'rename', 'remove'] as const;
+
+/** A change to a node's data folder. Paths are relative to that folder, which is itself `.`. */
+export interface FileOperation {
+  readonly operation: (typeof FILE_OPERATIONS)[number];
+  readonly file: string;
+  /** The destination of a rename. */
+  readonly to?: string;
+}
+
+export const momentSchema = z
+  .strictObject({
+    when: z.enum(['before', 'after']),
+    /** `reply`: a client has received the acknowledgement of a write. */
+    operation: z.enum([...FILE_OPERATIONS, 'reply']),
+    /** A file pattern (`file-pattern.ts`). Without `to`, it matches either name of a rename. */
+    file: z.string().optional(),
+    to: z.string().optional(),
+    /** The node's immediately preceding operations other than writes, oldest first, such as `sync *.wal`. */
+    following: z.array(z.string()).readonly().optional(),
+    /** Counted on each node from the start of the wait. Defaults to 1. */
+    nth: z.int().positive().optional(),
+    /** Defaults to any node. */
+    node: z.string().optional(),
+  })
+  .readonly();
+export type Moment = z.infer<typeof momentSchema>;
+
+export const isFileMoment = ({ operation }: Moment): boolean => operation !== 'reply';
+
+/** A node that has reached a moment and waits there. */
+export interface HeldNode {
+  readonly node: NodeId;
+  /** The operation that matched. Undefined for a reply. */
+  readonly at?: FileOperation;
+  /** Lets the node continue. Idempotent, harmless if the node has ended, and never rejects. */
+  release(): Promise<void>;
+}
+
+/** Formats an operation as `sync wal/0.wal` or `rename db.tmp to db`. */
+export function operationText({ operation, file, to }: Pick<Moment, 'operation' | 'file' | 'to'>): string {
+  return [operation, file, to === undefined ? undefined : `to ${to}`].filter(Boolean).join(' ');
+}
+
+/** The inverse of `operationText`. Returns undefined if `text` does not have that form. */
+export function parseOperation(text: string): FileOperation | undefined {
+  const [, name, rest] = /^(\w+) (.+)$/.exec(text) ?? [];
+  const operation = FILE_OPERATIONS.find((known) => known === name);
+  if (operation === undefined || rest === undefined) return undefined;
+  const [, file, to] = (operation === 'rename' && /^(.+?) to (.+)$/.exec(rest)) || [];
+  return file === undefined || to === undefined ? { operation, file: rest } : { operation, file, to };
+}
+
+/** Formats a moment as `before sync *.wal (occurrence 3) on n1`. */
+export function momentText(moment: Moment): string {
+  const { when, nth = 1, node, following = [] } = moment;
+  return [
+    `${when} ${operationText(moment)}`,
+    nth > 1 ? ` (occurrence ${nth})` : '',
+    node === undefined ? '' : ` on ${node}`,
+    following.length > 0 ? ` following [${following.join(', ')}]` : '',
+  ].join('');
+}

@@ -1,0 +1,51 @@
+/** Waits for a moment on behalf of a lane, and explains a moment that never came. */
+import type { NemesisHost } from '../host.ts';
+import { kindsOf } from './file-trace.ts';
+import { isFileMoment, momentText, operationText, type HeldNode, type Moment } from './moment.ts';
+import type { Replies } from './replies.ts';
+
+/** Most kinds of operation that are listed for a moment that never came. */
+const MAX_LISTED = 30;
+
+export interface MomentSources {
+  readonly host: NemesisHost;
+  readonly replies?: Replies | undefined;
+}
+
+/** Resolves with the first node to reach `moment`, or with undefined if `signal` aborts first. */
+export async function waitFor(
+  moment: Moment,
+  { host, replies }: MomentSources,
+  signal: AbortSignal,
+): Promise<HeldNode | undefined> {
+  return isFileMoment(moment) ? host.holdAt?.(moment, signal) : replies?.next(moment, signal);
+}
+
+/** Returns the reason for skipping a fault whose moment never came, with the moments that did. */
+export async function neverCame(moment: Moment, { host, replies }: MomentSources): Promise<string> {
+  const isCounted = (node: string): boolean => (moment.node ?? node) === node;
+  const traces = (await host.fileTraces?.().catch(() => undefined)) ?? {};
+  const acknowledged = [...(replies?.counts ?? [])].flatMap(([node, count]) =>
+    isCounted(node) ? count : [],
+  );
+  const seen = [
+    ...kindsOf(Object.fromEntries(Object.entries(traces).filter(([node]) => isCounted(node)))),
+    ...(acknowledged.length > 0 ? [{ operation: 'reply' as const, count: Math.max(...acknowledged) }] : []),
+  ].sort((a, b) => Number(b.operation === moment.operation) - Number(a.operation === moment.operation));
+  const listed = seen.slice(0, MAX_LISTED).map((kind) => `${operationText(kind)} (${kind.count}×)`);
+  if (seen.length > MAX_LISTED) listed.push(`${seen.length - MAX_LISTED} more`);
+  const others = listed.length === 0 ? 'no other moment came' : `these moments came: ${listed.join(', ')}`;
+  return `the moment "${momentText(moment)}" never came; ${others}`;
+}
+
+/** Wraps `host` so that a held node is released if it cannot report its status, which would hide it from role targets. */
+export function releasingIfSilent(host: NemesisHost, held: HeldNode): NemesisHost {
+  return {
+    ...host,
+    async status(node, timeout) {
+      const status = await host.status(node, timeout);
+      if (status === undefined && node === held.node) await held.release();
+      return status;
+    },
+  };
+}
