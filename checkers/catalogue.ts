@@ -26,7 +26,7 @@ import { QUEUE_FUNCTIONS, totalQueue, type TotalQueueOptions } from './objects/t
 import { Durability } from './transactions/durability.ts';
 import type { Level } from './transactions/levels.ts';
 import { Transactions } from './transactions/transactions.ts';
-import type { Checker } from './types.ts';
+import type { Checker, CheckResult } from './types.ts';
 import { audited } from './user-model/audit.ts';
 import { WellFormed } from './well-formed.ts';
 import { UNIQUE_IDS_FUNCTIONS, uniqueIds } from './objects/unique-ids.ts';
@@ -48,7 +48,7 @@ export interface MakeOptions
   /** The search timeout in ms. */
   readonly timeout: number;
   /** See `TransactionOptions`. */
-  readonly onDecided?: ((verdict: string) => void) | undefined;
+  readonly onDecided?: ((result: CheckResult) => void) | undefined;
   /** Makes `linearizable` work in segments, in bounded memory. */
   readonly long?: LongOptions | undefined;
 }

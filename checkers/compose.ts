@@ -16,6 +16,7 @@ export class CheckerSet {
   #ops = 0;
   readonly #checkers: readonly (readonly [name: string, checker: Checker])[];
   readonly #failures = new Map<string, unknown>();
+  readonly #results = new Map<string, CheckResult>();
 
   /** `checkers` is keyed by name. Results are returned in the same order. */
   constructor(checkers: { readonly [name: string]: Checker }, limits?: Limits) {
@@ -41,10 +42,28 @@ export class CheckerSet {
     }
   }
 
-  async finish(): Promise<readonly CheckResult[]> {
-    const results: CheckResult[] = [];
-    for (const [name, checker] of this.#checkers) results.push(await this.#resultOf(name, checker));
-    return results;
+  /** The names of the checkers that have no result yet, and the results of the others. */
+  get partial(): { readonly pending: readonly string[]; readonly checks: readonly CheckResult[] } {
+    const names = this.#checkers.map(([name]) => name);
+    return {
+      pending: names.filter((name) => !this.#results.has(name)),
+      checks: names.flatMap((name) => this.#results.get(name) ?? []),
+    };
+  }
+
+  /** Records a result that stands until the checker `name` finishes. */
+  anticipate(name: string, result: CheckResult): void {
+    this.#results.set(name, withPlainSummary(result));
+  }
+
+  /** Calls `onResult` after each checker. The first checkers search longest, so they finish last. */
+  async finish(onResult?: (result: CheckResult) => void): Promise<readonly CheckResult[]> {
+    for (const [name, checker] of this.#checkers.toReversed()) {
+      const result = await this.#resultOf(name, checker);
+      this.#results.set(name, result);
+      onResult?.(result);
+    }
+    return this.partial.checks;
   }
 
   async #resultOf(name: string, checker: Checker): Promise<CheckResult> {
@@ -54,11 +73,15 @@ export class CheckerSet {
       const result = await (this.#watch === undefined || UNINTERRUPTED.includes(name)
         ? checker.finish()
         : this.#watch.run(() => checker.finish()));
-      return { ...result, summary: withoutTags(result.summary) };
+      return withPlainSummary(result);
     } catch (error) {
       return error instanceof OutOfBudget ? overLimit(name, error) : crashed(name, error);
     }
   }
+}
+
+function withPlainSummary(result: CheckResult): CheckResult {
+  return { ...result, summary: withoutTags(result.summary) };
 }
 
 function overLimit(checker: string, { resource }: OutOfBudget): CheckResult {

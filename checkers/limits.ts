@@ -1,4 +1,7 @@
-/** Enforces an explicit time or memory limit on checkers that have no search of their own to interrupt. */
+/**
+ * Enforces a time or memory limit on checkers that run in the caller's thread, as those of the test matchers do.
+ * `faultline check` terminates a worker thread instead.
+ */
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { OutOfBudget } from './budget.ts';
@@ -54,9 +57,10 @@ function bytesInUse(): number {
   return heap + external;
 }
 
+/** A search gets this long even if reading used all the time, which is enough for most small histories. */
+const LAST_CHANCE_MS = 100;
+
 /** Returns what is left of `timeout` before `deadline`, in milliseconds. */
 export function timeLeft(timeout: number, deadline = Infinity): number {
-  const left = deadline - performance.now();
-  // A small difference is ignored, so that messages name the limit that the user set.
-  return left > timeout - GRACE_MS / 2 ? timeout : Math.max(1, Math.round(left));
+  return Math.min(timeout, Math.max(LAST_CHANCE_MS, Math.round(deadline - performance.now())));
 }

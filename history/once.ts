@@ -16,24 +16,26 @@ export function isReadOnce(path: string): boolean {
 }
 
 /** Returns a file descriptor for the whole content of `path`. The descriptor stays open. */
-export function keptCopy(path: string): Promise<number> {
+export function keptCopy(path: string, signal?: AbortSignal): Promise<number> {
   let copy = kept.get(path);
-  if (copy === undefined) kept.set(path, (copy = copyOf(path)));
+  if (copy === undefined) kept.set(path, (copy = copyOf(path, signal)));
   return copy;
 }
 
-async function copyOf(path: string): Promise<number> {
+/** Uses a copy that another thread made. A worker thread cannot read standard input itself. */
+export function adoptCopy(path: string, fd: number): void {
+  kept.set(path, Promise.resolve(fd));
+}
+
+async function copyOf(path: string, signal: AbortSignal | undefined): Promise<number> {
   const isInput = STDIN.has(path);
   if (isInput && fstatSync(0).isFile()) return 0;
   const folder = mkdtempSync(join(tmpdir(), 'faultline-input-'));
   const copy = openSync(join(folder, 'copy'), 'wx+');
   rmSync(folder, { recursive: true });
-  const source: AsyncIterable<unknown> = isInput
-    ? process.stdin
-    : statSync(path).isDirectory()
-      ? allReports(path)
-      : createReadStream(path);
-  for await (const chunk of source) {
+  const stream = isInput ? process.stdin : statSync(path).isDirectory() ? undefined : createReadStream(path);
+  signal?.addEventListener('abort', () => stream?.destroy());
+  for await (const chunk of stream ?? allReports(path)) {
     const bytes = chunk as Buffer; // a Buffer, since no encoding is set
     for (let at = 0; at < bytes.length;) at += writeSync(copy, bytes, at);
   }

@@ -10,7 +10,6 @@ import { MalformedHistoryError } from '../pairing.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { keyDetails, resultOf, withoutVerdict } from './details.ts';
 import { checkByElement } from './elements.ts';
-import { timeLeft } from '../limits.ts';
 import { OperationPairing } from './operations.ts';
 import { checkInParallel, type ParallelOptions } from './parallel.ts';
 
@@ -19,8 +18,6 @@ export type { CounterexampleDetails, KeyDetails, LinearizableDetails, OperationD
 export interface LinearizableOptions extends Omit<ParallelOptions, 'counterexample'> {
   /** Whether to search for a minimal counterexample, which can be slow. Defaults to true. */
   readonly explain?: boolean;
-  /** A value of `performance.now()` that shortens `timeout`, if reading has used part of the time. */
-  readonly deadline?: number | undefined;
 }
 
 export class Linearizable implements Checker {
@@ -50,13 +47,9 @@ export class Linearizable implements Checker {
     if (this.#malformed) return withoutVerdict(`malformed history: ${this.#malformed.message}`);
     const operations = this.#pairing.finish();
     if (operations.length === 0) return withoutVerdict('no operation to check');
-    const { explain = true, deadline, timeout = Infinity, ...options } = this.#options;
+    const { explain = true, ...options } = this.#options;
     const checked = await checkByElement(operations.recording, (recording) =>
-      checkInParallel(recording, {
-        ...options,
-        timeout: timeLeft(timeout, deadline),
-        counterexample: explain,
-      }),
+      checkInParallel(recording, { ...options, counterexample: explain }),
     );
     return resultOf(this.#model, {
       operations: operations.length,

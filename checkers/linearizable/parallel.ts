@@ -14,6 +14,7 @@ import {
   type Recording,
 } from 'porcupine-ts';
 import { modelNamed } from './models.ts';
+import { timeLeft } from '../limits.ts';
 import { composeVerdicts } from '../types.ts';
 
 /**
@@ -25,6 +26,10 @@ const FIRST_TRY_MS_PER_OPERATION = 0.01;
 const FIRST_TRY_MS_PER_KEY = 0.2;
 const DEFAULT_MEMORY = 2 ** 30;
 const OPERATIONS_MEMORY = 512 * 2 ** 20;
+/** A search uses up to this many times the memory that it counts, including garbage. */
+const MEMORY_FACTOR = 2.5;
+/** Under a limit for the whole process, each thread needs at least this much search memory to be worth its own heap. */
+const THREAD_MEMORY = 512 * 2 ** 20;
 /** Small keys are batched into about this many messages per thread. */
 const GROUPS_PER_THREAD = 16;
 /** The prefix of the reason for a key whose thread died. */
@@ -32,6 +37,10 @@ const ENDED = 'its thread ended';
 
 export interface ParallelOptions extends Omit<CheckOptions, 'onProgress' | 'exhaustive'> {
   readonly signal?: AbortSignal;
+  /** A value of `performance.now()` that shortens `timeout`, if reading has used part of the time. */
+  readonly deadline?: number | undefined;
+  /** Returns the bytes that the process may still allocate. If set, all searches together must fit in them. */
+  readonly spareMemory?: (() => number) | undefined;
   /** Called periodically with the number of decided keys. */
   readonly onProgress?: (decided: number, keys: number) => void;
   /** The total time in ms for the first attempt, without threads. */
@@ -58,31 +67,36 @@ export interface PartitionTask {
 /** Like `checkRecording`. Uses threads only if the model can be looked up by name. */
 export async function checkInParallel<S, I, O>(
   recording: Recording<S, I, O>,
-  { signal, onProgress, startThreads, modelOptions = {}, firstTry: tryFor, ...options }: ParallelOptions,
+  { signal, onProgress, startThreads, modelOptions = {}, firstTry: tryFor, ...limits }: ParallelOptions,
 ): Promise<CheckedHistory> {
   const start = performance.now();
-  const timeout = options.timeout ?? Infinity;
+  const { deadline, spareMemory, timeout: allowed = Infinity, ...options } = limits;
+  const timeout = timeLeft(allowed, deadline);
+  const spare = spareMemory === undefined ? Infinity : spareMemory() / MEMORY_FACTOR;
+  const memoryFor = (searches: number): number => Math.min(options.memory ?? DEFAULT_MEMORY, spare / searches);
   const { model, partitions } = recording;
   const keys = partitions.length;
-  const threaded = startThreads && modelNamed(model.name) !== undefined;
+  const threaded = startThreads && modelNamed(model.name) !== undefined && spare >= 2 * THREAD_MEMORY;
   const firstTry = threaded
     ? (tryFor ?? FIRST_TRY_MS + FIRST_TRY_MS_PER_OPERATION * recording.length + FIRST_TRY_MS_PER_KEY * keys)
     : timeout;
   const first = checkRecording(recording, {
     ...options,
     timeout: Math.min(firstTry, timeout),
+    memory: memoryFor(1),
     ...(signal && { signal }),
     ...(onProgress && { onProgress: ({ decided }) => onProgress(decided, keys) }),
   });
   const results = [...first.partitions];
   const open = [...results.keys()].filter((key) => isOpen(results[key]!, options));
   if (threaded && open.length > 0 && firstTry < timeout) {
-    const threads = Math.min(availableParallelism(), open.length);
+    const threads = Math.min(availableParallelism(), open.length, Math.floor(spare / THREAD_MEMORY));
+    const memory = memoryFor(threads);
     const groups = grouped(open, results, threads * GROUPS_PER_THREAD);
     let undecided = open.length;
     const tell = (): void => onProgress?.(keys - undecided, keys);
     // The checker counts about half of the memory that it really uses, and the operations need extra space.
-    const pool = startThreads(threads, 2 * (options.memory ?? DEFAULT_MEMORY) + OPERATIONS_MEMORY);
+    const pool = startThreads(threads, 2 * memory + OPERATIONS_MEMORY);
     const thread = async (): Promise<void> => {
       for (let group = groups.shift(); group !== undefined && !signal?.aborted; group = groups.shift()) {
         const left = timeout - (performance.now() - start);
@@ -94,7 +108,7 @@ export async function checkInParallel<S, I, O>(
             label: partitions[key]!.label,
             operations: partitions[key]!.operations,
           })),
-          options: forThread(options, share),
+          options: forThread({ ...options, memory }, share),
         };
         const before = group.map((key) => results[key]!);
         const after = await ask(pool, task, before, signal);
@@ -119,7 +133,7 @@ export async function checkInParallel<S, I, O>(
   }
   return {
     verdict: composeVerdicts(results.map(({ verdict }) => verdict)),
-    partitions: results.map((result) => inAllTheTime(result, timeout)),
+    partitions: results.map((result) => withUsersLimit(result, allowed, spare < Infinity)),
     annotations: first.annotations,
     elapsed: performance.now() - start,
   };
@@ -151,10 +165,13 @@ function grouped(keys: readonly number[], results: readonly CheckedPartition[], 
   return groups;
 }
 
-/** Reports a timeout with the user's overall limit instead of the key's last share of that limit. */
-function inAllTheTime(result: CheckedPartition, timeout: number): CheckedPartition {
-  if (result.reason?.kind !== 'timeout') return result;
-  return { ...result, reason: { ...result.reason, message: `no verdict within ${timeout / 1000} s` } };
+/** Reports the user's overall limit instead of the key's share of that limit. */
+function withUsersLimit(result: CheckedPartition, timeout: number, isMemoryShared: boolean): CheckedPartition {
+  const { reason } = result;
+  if (reason?.kind === 'timeout')
+    return { ...result, reason: { ...reason, message: `no verdict within ${timeout / 1000} s` } };
+  if (reason?.kind !== 'memory' || !isMemoryShared) return result;
+  return { ...result, reason: { ...reason, message: 'the search does not fit in the memory limit' } };
 }
 
 /** Whether a key timed out, or is invalid but still lacks the requested counterexample. */

@@ -1,6 +1,7 @@
 /** Chooses the check for a recording, and applies the time and memory limits to it. */
 import type { Json } from '../../history/op.ts';
 import { Budget, type Resource, WORK_PER_MS } from '../budget.ts';
+import type { CheckResult } from '../types.ts';
 import { initialValueHint } from './initial-value-hint.ts';
 import { type Judged, judgeLists, type Proof } from './judge.ts';
 import { type Level, LEVELS } from './levels.ts';
@@ -17,8 +18,8 @@ export interface TransactionOptions {
   readonly deadline?: number | undefined;
   /** Bytes. */
   readonly memory?: number | undefined;
-  /** Called with the verdict on the requested level if other levels keep the check running. */
-  readonly onDecided?: ((verdict: string) => void) | undefined;
+  /** Called with a preliminary result as soon as the requested level is decided, if other levels are still open. */
+  readonly onDecided?: ((result: CheckResult) => void) | undefined;
 }
 
 export interface Checked {
@@ -39,8 +40,12 @@ export const EXCEEDED: { readonly [resource in Resource]: string } = {
 const ASSIGNMENT_WORK = 2000 * WORK_PER_MS;
 
 /** Throws `OutOfBudget` if a limit is reached before any level is decided. */
-export function checkLevels(recording: Recording, requested: Level, options: TransactionOptions): Checked {
-  const { initial = null, timeout = 120_000, deadline, memory = Infinity, onDecided } = options;
+export function checkLevels(
+  recording: Recording,
+  requested: Level,
+  { initial = null, timeout = 120_000, deadline, memory = Infinity }: TransactionOptions,
+  onDecided?: (checked: Checked) => void,
+): Checked {
   const budget = new Budget(
     deadline === undefined ? { work: timeout * WORK_PER_MS, memory } : { deadline, memory },
   );
@@ -54,7 +59,7 @@ export function checkLevels(recording: Recording, requested: Level, options: Tra
       requested,
       budget,
       otherLevels: deadline === undefined ? 'brief' : 'unlimited',
-      onDecided: (holds) => onDecided?.(`${requested} ${holds ? 'holds' : 'is broken'}`),
+      onDecided: onDecided && ((early) => onDecided({ judged: early, recording, notes: hints(early) })),
     });
     return { judged, recording, notes: hints(judged) };
   }

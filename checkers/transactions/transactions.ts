@@ -82,8 +82,14 @@ export class Transactions implements Checker {
     if (problem !== undefined) return this.#result('unknown', problem, null);
     if (this.#recording.length === 0)
       return this.#result('unknown', 'there is no transaction to judge', null);
-    const checked = withinBudget(() => checkLevels(this.#recording, this.#level, this.#options));
+    const { onDecided } = this.#options;
+    const early = onDecided && ((checked: Checked): void => onDecided(this.#resultOf(checked)));
+    const checked = withinBudget(() => checkLevels(this.#recording, this.#level, this.#options, early));
     if (checked instanceof OutOfBudget) return this.#result('unknown', EXCEEDED[checked.resource], null);
+    return this.#resultOf(checked);
+  }
+
+  #resultOf(checked: Checked): CheckResult {
     const { judged } = checked;
     const details = this.#details(checked);
     const { committed, transactions } = details;

@@ -3,8 +3,6 @@ export interface Progress {
   read(history: string, bytes: number): void;
   /** Reports how many keys have a verdict. */
   checked(history: string, decided: number, keys: number): void;
-  /** Reports a verdict early, on a line of its own. */
-  decided?(history: string, verdict: string): void;
   /** Clears the status line. Call before writing other output. */
   clear(): void;
 }

@@ -80,7 +80,6 @@ export async function prepare(
       ...asked,
       isTimeoutDefault: wishes.isTimeoutDefault === true,
       limits: limitsOf(wishes, meaning),
-      onDecided: (verdict) => progress.decided?.(history, verdict),
       linearizable: {
         ...asked.linearizable,
         memory,

@@ -18,7 +18,7 @@ import { Recovery } from '../../checkers/run/recovery.ts';
 import { Stats } from '../../checkers/run/stats.ts';
 import type { Limits } from '../../checkers/limits.ts';
 import { NotChecked } from '../../checkers/not-checked.ts';
-import { composeVerdicts, type Checker } from '../../checkers/types.ts';
+import { composeVerdicts, type Checker, type CheckResult } from '../../checkers/types.ts';
 import { builtModule } from '../built.ts';
 import { logsBeside } from './logs.ts';
 import { canSegment, LongHistory, looksLong } from './long-history.ts';
@@ -59,14 +59,23 @@ export interface Question {
   readonly isTimeoutDefault?: boolean;
   /** Limits that the user set. They apply to every checker, and include reading the history. */
   readonly limits?: Limits | undefined;
-  /** Called with the verdict on the requested isolation level if other levels keep the check running. */
-  readonly onDecided?: (verdict: string) => void;
+  /** Set instead of `limits` if another thread enforces the user's limits. */
+  readonly supervisor?: Supervisor | undefined;
   /** Whether to also measure latency and availability under faults. Defaults to true. */
   readonly measured?: boolean;
   /** Further options of the check `linearizable`. */
   readonly linearizable?: Omit<LinearizableOptions, 'timeout' | 'startThreads'>;
   /** Options for reading and interpreting the history. */
   readonly reading?: Omit<Reading, 'onTorn' | 'onChange'>;
+}
+
+/** The thread that terminates a check at its limits. It can report only the results that it has been given by then. */
+export interface Supervisor {
+  /** A value of `performance.now()` at which searches should stop by themselves. */
+  readonly deadline: number | undefined;
+  readonly spareMemory: (() => number) | undefined;
+  /** Called with the results so far, and the names of the checks that have none yet. */
+  onPartial(judged: Omit<Judged, 'verdict'>, pending: readonly string[]): void;
 }
 
 export interface Judged extends Pick<RunVerdict, 'verdict' | 'ops' | 'checks'> {
@@ -98,12 +107,13 @@ export async function judge(file: string, question: Question): Promise<Judged> {
     },
   });
   if (isLong) return judgeInSegments(file, asked);
-  return { ...(await judgement.finish()), torn: notes.torn, format, changes: notes.changes };
+  return finished(judgement, notes, format, asked);
 }
 
 async function judgeInSegments(file: string, question: Question): Promise<Judged> {
   const { reading = {}, timeout, isTimeoutDefault = false } = question;
-  const long = new LongHistory(file, reading, timeout, isTimeoutDefault);
+  const deadline = question.supervisor?.deadline ?? question.limits?.deadline;
+  const long = new LongHistory(file, reading, timeout, isTimeoutDefault, deadline);
   const judgement = new Judgement(question, long);
   const notes = new ReadingNotes();
   let isLate = false;
@@ -112,7 +122,7 @@ async function judgeInSegments(file: string, question: Question): Promise<Judged
     () => (isLate = long.isLate),
     notes.listeners,
   );
-  const judged = { ...(await judgement.finish()), torn: notes.torn, format, changes: notes.changes };
+  const judged = await finished(judgement, notes, format, isLate ? {} : question);
   if (!isLate) return judged;
   // No check has seen the whole history.
   const seconds = long.timeLimit() / 1000;
@@ -120,6 +130,20 @@ async function judgeInSegments(file: string, question: Question): Promise<Judged
   const checks = [{ checker: 'linearizable', verdict: 'unknown' as const, summary, details: null }];
   return { ...judged, verdict: 'unknown', checks };
 }
+
+async function finished(
+  judgement: Judgement,
+  { torn, changes }: ReadingNotes,
+  format: FormatName,
+  { supervisor }: Pick<Question, 'supervisor'>,
+): Promise<Judged> {
+  const file = { torn, format, changes };
+  const onPartial: OnPartial | undefined =
+    supervisor && (({ pending, ...partial }) => supervisor.onPartial({ ...partial, ...file }, pending));
+  return { ...(await judgement.finish(onPartial)), ...file };
+}
+
+type OnPartial = (partial: Pick<RunVerdict, 'ops' | 'checks'> & { readonly pending: readonly string[] }) => void;
 
 /** Collects what the reader reports about the file. */
 class ReadingNotes {
@@ -137,10 +161,16 @@ export class Judgement {
   #ops = 0;
   /** Whether this is the history of a run that has not reached its final reads. */
   #endedEarly: boolean;
+  #onPartial: OnPartial | undefined;
 
   constructor(question: Omit<Question, 'reading'>, long?: LongOptions) {
     this.#endedEarly = question.require !== undefined;
-    this.#checkers = new CheckerSet(checkersFor(question, long), long ? undefined : question.limits);
+    const onDecided = (result: CheckResult): void => {
+      this.#checkers.anticipate(result.checker, result);
+      this.#reportPartial();
+    };
+    const checkers = checkersFor(question, long, question.supervisor && onDecided);
+    this.#checkers = new CheckerSet(checkers, long ? undefined : question.limits);
   }
 
   /** Whether a limit was reached, so that reading can stop. */
@@ -154,14 +184,24 @@ export class Judgement {
     this.#checkers.push(op);
   }
 
-  async finish(): Promise<Pick<RunVerdict, 'verdict' | 'ops' | 'checks'>> {
-    const results = await this.#checkers.finish();
-    const checks = this.#endedEarly ? afterEarlyEnd(results) : results;
-    return {
-      verdict: composeVerdicts(checks.map((check) => check.verdict)),
-      ops: this.#ops,
-      checks: checks as RunVerdict['checks'], // the details are JSON, but zod types them differently
-    };
+  /** Calls `onPartial` if a violation or the requested isolation level is known before all checks have finished. */
+  async finish(onPartial?: OnPartial): Promise<Pick<RunVerdict, 'verdict' | 'ops' | 'checks'>> {
+    this.#onPartial = onPartial;
+    const results = await this.#checkers.finish(({ verdict }) => {
+      if (verdict === 'invalid' && this.#checkers.partial.pending.length > 0) this.#reportPartial();
+    });
+    const checks = this.#shown(results);
+    return { verdict: composeVerdicts(checks.map((check) => check.verdict)), ops: this.#ops, checks };
+  }
+
+  #reportPartial(): void {
+    const { pending, checks } = this.#checkers.partial;
+    this.#onPartial?.({ ops: this.#ops, checks: this.#shown(checks), pending });
+  }
+
+  #shown(results: readonly CheckResult[]): RunVerdict['checks'] {
+    // The details are JSON, but zod types them differently.
+    return (this.#endedEarly ? afterEarlyEnd(results) : results) as RunVerdict['checks'];
   }
 }
 
@@ -178,12 +218,13 @@ function checkersFor(
     logs,
     timeout,
     limits,
-    onDecided,
+    supervisor,
     level,
     measured = true,
     linearizable,
   }: Omit<Question, 'reading'>,
   long: LongOptions | undefined,
+  onDecided: ((result: CheckResult) => void) | undefined,
 ): Record<string, Checker> {
   return {
     ...Object.fromEntries(
@@ -200,7 +241,8 @@ function checkersFor(
                 logPattern,
                 logs,
                 timeout,
-                ...(long === undefined && limits?.deadline !== undefined && { deadline: limits.deadline }),
+                deadline: long ? undefined : (supervisor ?? limits)?.deadline,
+ spareMemory: supervisor?.spareMemory,
                 ...(check === 'transactions' && { onDecided }),
                 long,
                 ...(level && { level }),

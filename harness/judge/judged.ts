@@ -6,7 +6,7 @@ import { explainFile, type Explanation } from '../explain/index.ts';
 import type { Progress } from './check-progress.ts';
 import { withDurability } from './durability.ts';
 import { prepare, type Prepared, type Wishes } from './history-question.ts';
-import { judge, type Judged } from './judge.ts';
+import { judge, type Judged, type Question, type Supervisor } from './judge.ts';
 import { otherChoice, PATIENCE_MS, type OtherChoice } from './other-choice.ts';
 
 export interface JudgedHistory {
@@ -16,28 +16,46 @@ export interface JudgedHistory {
   readonly otherChoice: OtherChoice | undefined;
 }
 
+/** Like `Supervisor`, for all steps from the verdict to its explanation. */
+export interface HistorySupervisor extends Omit<Supervisor, 'onPartial'> {
+  /** `pending` names the checks that have no result yet. */
+  onPartial(
+    prepared: Prepared,
+    judged: Omit<Judged, 'verdict'>,
+    pending: readonly string[],
+    explanation?: Explanation,
+  ): void;
+}
+
 /** `wishes` must be the options passed to `prepare`. Throws `HistoryFormatError` and `Unclear`. */
 export async function judgePrepared(
   prepared: Prepared,
   wishes: Wishes,
   progress: Progress,
+  supervisor?: HistorySupervisor,
 ): Promise<JudgedHistory> {
-  const question = prepared.question(progress);
-  const deadline = question.limits?.deadline;
+  const supervised = (onPartial: Supervisor['onPartial']): Partial<Question> =>
+    supervisor === undefined ? {} : { limits: undefined, supervisor: { ...supervisor, onPartial } };
+  const question: Question = {
+    ...prepared.question(progress),
+    ...supervised((judged, pending) => supervisor?.onPartial(prepared, judged, pending)),
+  };
+  const deadline = (supervisor ?? question.limits)?.deadline;
   try {
     const asked = await judge(prepared.history, question);
     // A plan or `--checker` says which checks apply.
     const isImplied = question.require === undefined && wishes.checker === undefined;
-    const judged =
-      isImplied && prepared.meaning.transactionsOn === 'lists'
-        ? await withDurability(asked, prepared.history, question.reading)
-        : asked;
+    const mayLoseAppends = isImplied && prepared.meaning.transactionsOn === 'lists';
+    if (mayLoseAppends) supervisor?.onPartial(prepared, asked, ['durability']);
+    const judged = mayLoseAppends ? await withDurability(asked, prepared.history, question.reading) : asked;
+    if (judged.verdict === 'invalid') supervisor?.onPartial(prepared, judged, []);
     const explanation = await explainFile(
       prepared.history,
       judged.checks as readonly CheckResult[],
       question.reading,
     );
     const other = await otherChoice(prepared.meaning, judged, async (said) => {
+      supervisor?.onPartial(prepared, judged, [], explanation);
       const again = {
         ...wishes,
         ...said,
@@ -49,6 +67,7 @@ export async function judgePrepared(
       );
       const hinted = await judge(prepared.history, {
         ...asked,
+        ...supervised(() => {}),
         linearizable: { ...linearizable, explain: false },
       });
       return hinted.verdict;
@@ -57,6 +76,6 @@ export async function judgePrepared(
   } catch (error) {
     // The sampled start may not represent the rest, so retry with an interpretation of the whole history.
     if (!(error instanceof HistoryFormatError) || prepared.isSure) throw error;
-    return judgePrepared(await prepare(prepared.history, wishes, true, progress), wishes, progress);
+    return judgePrepared(await prepare(prepared.history, wishes, true, progress), wishes, progress, supervisor);
   }
 }

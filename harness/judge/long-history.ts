@@ -27,23 +27,26 @@ export class LongHistory implements LongOptions {
   readonly #reading: Reading;
   readonly #timeout: number;
   readonly #grows: boolean;
-  readonly #start = performance.now();
+  readonly #start: number;
   /** Bytes read so far, in all passes. */
   #bytes = 0;
 
   /** If `grows` is set, `timeout` is granted anew for every `LONG_HISTORY_BYTES` that are read. */
-  constructor(file: string, reading: Reading, timeout: number, grows: boolean) {
+  constructor(file: string, reading: Reading, timeout: number, grows: boolean, deadline?: number) {
     this.#file = file;
     this.#reading = reading;
     this.#timeout = timeout;
     this.#grows = grows;
+    this.#start = deadline === undefined ? performance.now() : deadline - timeout;
   }
 
   readonly timeLimit = (): number =>
     this.#timeout * (this.#grows ? Math.max(1, Math.ceil(this.#bytes / LONG_HISTORY_BYTES)) : 1);
 
+  readonly timeLeft = (): number => Math.max(0, this.timeLimit() - (performance.now() - this.#start));
+
   get isLate(): boolean {
-    return performance.now() - this.#start >= this.timeLimit();
+    return this.timeLeft() === 0;
   }
 
   readonly reread = (

@@ -17,6 +17,8 @@ export interface LongOptions {
   readonly reread: Reread;
   /** Returns the time limit in milliseconds, which may grow while the history is read. Replaces `timeout`. */
   readonly timeLimit: () => number;
+  /** Returns what is left of the time limit. Defaults to counting from the creation of the checker. */
+  readonly timeLeft?: () => number;
   /** Operations per segment. Defaults to 50,000. */
   readonly size?: number;
 }
@@ -31,13 +33,12 @@ export class LongLinearizable implements Checker {
   readonly #start = performance.now();
   #malformed: MalformedHistoryError | undefined;
 
-  /** The time limit starts now, because searching and reading alternate. */
   constructor(
     model: Model,
     { timeout: _, explain = true, ...options }: LinearizableOptions,
-    { reread, timeLimit, size = SEGMENT_SIZE }: LongOptions,
+    { reread, timeLimit, size = SEGMENT_SIZE, ...long }: LongOptions,
   ) {
-    const timeLeft = (): number => Math.max(0, timeLimit() - (performance.now() - this.#start));
+    const { timeLeft = () => Math.max(0, timeLimit() - (performance.now() - this.#start)) } = long;
     const { memory, algorithm, signal, modelOptions } = options;
     this.#model = model;
     this.#timeLimit = timeLimit;

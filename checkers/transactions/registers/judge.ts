@@ -17,8 +17,8 @@ export interface Effort {
   readonly budget: Budget;
   /** How much of the budget the other levels may use: about as much as reading the history took, or all that is left. */
   readonly otherLevels: 'brief' | 'unlimited';
-  /** Called if the requested level is decided and other levels are about to use the rest of the budget. */
-  readonly onDecided?: ((holds: boolean) => void) | undefined;
+  /** Called as soon as the requested level is decided, if other levels are still open. */
+  readonly onDecided?: ((judged: Judged) => void) | undefined;
 }
 
 type Decidable = Exclude<Level, 'read-uncommitted'>;
@@ -104,13 +104,12 @@ class RegisterJudge {
 
   run({ requested, budget, otherLevels, onDecided }: Effort): Judged {
     if (requested !== 'read-uncommitted') this.#decideRequested(requested, budget);
+    const isAnyOpen = (): boolean => OTHERS.some((level) => this.#isOpen(level));
+    if (this.#isKnown(requested) && isAnyOpen()) onDecided?.(this.#judged(requested));
     const perStep = BRIEF_PER_STEP[this.#holds(requested) ? 'holding' : 'otherwise'];
     const brief = budget.part(BRIEF + perStep * this.#history.recording.stepKeys.length);
     for (const level of OTHERS) this.#try(level, brief.part(brief.left / 2));
-    if (otherLevels === 'unlimited' && !this.#isOutOfTime && OTHERS.some((level) => this.#isOpen(level))) {
-      if (this.#isKnown(requested)) onDecided?.(this.#holds(requested));
-      this.#inRounds(OTHERS, budget, () => OTHERS.some((level) => this.#isOpen(level)));
-    }
+    if (otherLevels === 'unlimited') this.#inRounds(OTHERS, budget, isAnyOpen);
     return this.#judged(requested);
   }
 

@@ -18,14 +18,14 @@ export function checkCommand(names: MeaningNames): Command {
     );
   return withMeaning(command, names)
     .addOption(
-      new Option('--timeout <duration>', 'time limit for checking; the verdict is unknown if it is exceeded')
+      new Option('--timeout <duration>', 'time limit for each history, from reading to explaining it; the verdict is unknown if none is reached in time. The default limits only searches')
         .argParser(toDuration)
         .default(CHECK_TIMEOUT_MS, formatDuration(CHECK_TIMEOUT_MS)),
     )
     .addOption(
       new Option(
         '--memory <bytes>',
-        'memory limit for checking (with a model: for the search of one key), such as 512MB; the verdict is unknown if it is exceeded',
+        'memory limit of the process, such as 512MB; the verdict is unknown if none is reached within it. The default limits only each search',
       )
         .argParser(toBytes)
         .default(CHECK_MEMORY, '1GB'),
@@ -68,14 +68,12 @@ If a file cannot be parsed, the error gives the position and no file is checked.
 Exit codes: 0 valid, 1 invalid, 2 unknown, 254 invalid arguments or unreadable history.`,
     )
     .action(async (files: string[], options: CheckCliOptions) => {
-      const { inLargerHeap } = await import('./larger-heap.ts');
-      const elsewhere = await inLargerHeap(files);
       const wishes = {
         ...options,
         isTimeoutDefault: command.getOptionValueSource('timeout') === 'default',
         isMemoryDefault: command.getOptionValueSource('memory') === 'default',
       };
-      process.exitCode = elsewhere ?? (await (await import('./check.ts')).check(files, wishes));
+      process.exitCode = await (await import('./check.ts')).check(files, wishes);
     });
 }
 

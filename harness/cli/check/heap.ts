@@ -1,10 +1,9 @@
-/** Restarts the command with a larger V8 heap if a history is too large for Node's default limit. */
+/** Chooses a larger V8 heap if a history is too large for Node's default limit. */
 import { statSync } from 'node:fs';
 import { totalmem } from 'node:os';
 import { getHeapStatistics } from 'node:v8';
 import { clientReports } from '../../../history/client-reports.ts';
 import { historyIn } from '../../../history/find.ts';
-import { EXIT } from '../exit-codes.ts';
 
 /** Worst-case heap bytes per byte of history, reached when there are few operations per key. */
 const PER_BYTE = 5;
@@ -21,28 +20,16 @@ export function heapFor(bytes: number, limit: number, memory: number): number | 
   return PER_BYTE * bytes > limit && most > 1.1 * limit ? Math.round(most / 2 ** 20) : undefined;
 }
 
-/**
- * Reruns the command with a larger heap if `files` need one. Returns its exit code, or undefined if no restart was
- * needed.
- */
-export async function inLargerHeap(files: readonly string[]): Promise<number | undefined> {
-  // Respect a heap limit that the user has set.
-  const isSaid = [...process.execArgv, process.env['NODE_OPTIONS'] ?? ''].some((text) =>
+/** Returns the heap size in MB that `files` need, or undefined if the current limit suffices or the user has set it. */
+export function largerHeap(files: readonly string[]): number | undefined {
+  const isSet = [...process.execArgv, process.env['NODE_OPTIONS'] ?? ''].some((text) =>
     /max[-_]old[-_]space[-_]size/.test(text),
   );
-  if (isSaid) return undefined;
+  if (isSet) return undefined;
   const bytes = files.reduce((most, file) => Math.max(most, sizeOf(file)), 0);
   // The container's memory limit. Without a limit, Node returns 0 or a value above the physical memory.
   const allowed = process.constrainedMemory() || Infinity;
-  const heap = heapFor(bytes, getHeapStatistics().heap_size_limit, Math.min(totalmem(), allowed));
-  if (heap === undefined) return undefined;
-  const { execa } = await import('execa');
-  const { exitCode } = await execa(
-    process.execPath,
-    [`--max-old-space-size=${heap}`, ...process.execArgv, ...process.argv.slice(1)],
-    { stdio: 'inherit', reject: false },
-  );
-  return exitCode ?? EXIT.interrupted;
+  return heapFor(bytes, getHeapStatistics().heap_size_limit, Math.min(totalmem(), allowed));
 }
 
 function sizeOf(path: string): number {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { heapFor } from './larger-heap.ts';
+import { heapFor } from './heap.ts';
 
 const GB = 2 ** 30;
 

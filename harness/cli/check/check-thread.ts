@@ -1,0 +1,4 @@
+/** The entry point of the worker thread of `supervised.ts`. */
+import { serve } from './serve.ts';
+
+serve();

@@ -1,0 +1,47 @@
+/** Builds the report of a check that was terminated at a limit. */
+import { composeVerdicts } from '../../../checkers/types.ts';
+import { formatDuration } from '../../fields/units.ts';
+import type { Wishes } from '../../judge/history-question.ts';
+import { count } from '../../words/text.ts';
+import type { PartialReport } from './protocol.ts';
+import type { Report } from './report.ts';
+
+export interface CutShort {
+  readonly limit: 'timeout' | 'memory';
+  /** Undefined if the history was not yet interpreted. */
+  readonly partial: PartialReport | undefined;
+  /** How much of the history the current pass had read. */
+  readonly bytes: number;
+}
+
+export function reportAtLimit(history: string, { limit, partial, bytes }: CutShort, wishes: Wishes): Report {
+  const { prepared, explanation, judged, pending = [wishes.checker ?? 'reading'] } = partial ?? {};
+  const name =
+    limit === 'timeout'
+      ? `the time limit of ${formatDuration(wishes.timeout)}`
+      : `the memory limit of ${megabytes(wishes.memory)}`;
+  const advice = `allow more with faultline check --${limit}`;
+  const read = judged === undefined && bytes >= 2 ** 20 ? `, after reading ${megabytes(bytes)}` : '';
+  const summary = `no verdict within ${name}${read}; ${advice}`;
+  const checks = [
+    ...pending.map((checker) => ({ checker, verdict: 'unknown' as const, summary, details: null })),
+    ...(judged?.checks ?? []),
+  ];
+  const verdict = composeVerdicts(checks.map((check) => check.verdict));
+  // The result of `transactions` contains its own explanation.
+  const lacksExplanation =
+    explanation === undefined &&
+    checks.some((check) => check.verdict === 'invalid' && check.checker !== 'transactions');
+  return {
+    history,
+    prepared,
+    judged: { ops: 0, torn: undefined, format: null, changes: [], ...judged, checks, verdict },
+    explanation,
+    otherChoice: undefined,
+    ...(lacksExplanation && { omitted: `The explanation did not finish within ${name}; ${advice}.` }),
+  };
+}
+
+function megabytes(bytes: number): string {
+  return bytes < 2 ** 20 ? `${Math.round(bytes / 2 ** 10)} KB` : `${count(Math.round(bytes / 2 ** 20))} MB`;
+}

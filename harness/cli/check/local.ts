@@ -1,0 +1,56 @@
+/** Checks histories in the current thread. */
+import { HistoryFormatError } from '../../../history/reader.ts';
+import { Unclear } from '../../interpret/unclear.ts';
+import type { Progress } from '../../judge/check-progress.ts';
+import { prepare, type Prepared, type Wishes } from '../../judge/history-question.ts';
+import { judgePrepared, type HistorySupervisor } from '../../judge/judged.ts';
+import type { Report } from './report.ts';
+
+/** Both methods reject with an error for which `isUsageError` is true if the history cannot be read or interpreted. */
+export interface HistoryChecks {
+  /** Reads the whole history, so that errors in several files are reported before the first verdict. */
+  validate(path: string): Promise<void>;
+  check(path: string): Promise<Report>;
+  close(): Promise<void>;
+}
+
+export class LocalChecks implements HistoryChecks {
+  readonly #wishes: Wishes;
+  readonly #progress: Progress;
+  readonly #validated = new Map<string, Prepared>();
+
+  constructor(wishes: Wishes, progress: Progress) {
+    this.#wishes = wishes;
+    this.#progress = progress;
+  }
+
+  async validate(path: string): Promise<void> {
+    this.#validated.set(path, await prepare(path, this.#wishes, true, this.#progress));
+  }
+
+  /** Calls `onPrepared` once the history is interpreted. */
+  async check(
+    path: string,
+    supervisor?: HistorySupervisor,
+    onPrepared?: (prepared: Prepared) => void,
+  ): Promise<Report> {
+    const first = this.#validated.get(path) ?? (await prepare(path, this.#wishes, false, this.#progress));
+    onPrepared?.(first);
+    const { prepared, ...result } = await judgePrepared(first, this.#wishes, this.#progress, supervisor);
+    return { history: prepared.history, prepared: interpretationOf(prepared), ...result };
+  }
+
+  close(): Promise<void> {
+    return Promise.resolve();
+  }
+}
+
+export function interpretationOf({ about, meaning, model, initial }: Prepared): Report['prepared'] {
+  return { about, meaning, model, initial };
+}
+
+/** File system errors, such as a missing file, count as usage errors. */
+export function isUsageError(error: unknown): error is Error {
+  if (error instanceof HistoryFormatError || error instanceof Unclear) return true;
+  return error instanceof Error && 'syscall' in error;
+}

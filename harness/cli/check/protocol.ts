@@ -1,0 +1,37 @@
+/** The messages between `supervised.ts` and its worker thread, `serve.ts`. */
+import type { Wishes } from '../../judge/history-question.ts';
+import type { Judged } from '../../judge/judge.ts';
+import type { Report } from './report.ts';
+
+export interface WorkerSetup {
+  readonly wishes: Wishes;
+  /** Whether reports must list every key. The text output shows only the worst key. */
+  readonly needsAllKeys: boolean;
+}
+
+export interface Task {
+  readonly kind: 'validate' | 'check';
+  readonly path: string;
+  /** A copy of a history that can be read only once, such as standard input. */
+  readonly copy: { readonly path: string; readonly fd: number } | undefined;
+  /** Milliseconds from now. */
+  readonly timeLeft: number | undefined;
+  /** The limit of the process's resident memory, in bytes. */
+  readonly memory: number | undefined;
+}
+
+/** What is known of a history if the worker is terminated now. */
+export interface PartialReport extends Pick<Report, 'prepared' | 'explanation'> {
+  /** Undefined until the whole file has been read and a check has a result. */
+  readonly judged: Omit<Judged, 'verdict'> | undefined;
+  /** The checks that have no result yet. */
+  readonly pending: readonly string[];
+}
+
+export type WorkerMessage =
+  | { readonly kind: 'ready' }
+  | { readonly kind: 'read'; readonly bytes: number }
+  | { readonly kind: 'checked'; readonly decided: number; readonly keys: number }
+  | { readonly kind: 'partial'; readonly partial: PartialReport }
+  | { readonly kind: 'refused'; readonly message: string }
+  | { readonly kind: 'done'; readonly report: Report | undefined };

@@ -1,0 +1,62 @@
+/** The result of checking one history, as plain data that can be sent between threads, and its text and JSON forms. */
+import chalk from 'chalk';
+import type { KeyDetails, LinearizableDetails } from '../../../checkers/linearizable/linearizable.ts';
+import type { CheckResult } from '../../../checkers/types.ts';
+import type { Explanation } from '../../explain/index.ts';
+import type { Prepared } from '../../judge/history-question.ts';
+import type { Judged } from '../../judge/judge.ts';
+import { meaningAsJson, sourcesOf } from '../../judge/meaning-words.ts';
+import type { OtherChoice } from '../../judge/other-choice.ts';
+import { checkLines, warningLines } from '../../report/terminal/verdict.ts';
+import { printableLine } from '../../words/printable.ts';
+
+export interface Report {
+  readonly history: string;
+  /** Undefined if a limit was reached before the history was interpreted. */
+  readonly prepared: Pick<Prepared, 'about' | 'meaning' | 'model' | 'initial'> | undefined;
+  /** `format` is null if a limit was reached before the end of the file. */
+  readonly judged: Omit<Judged, 'format'> & { readonly format: Judged['format'] | null };
+  readonly explanation: Explanation | undefined;
+  readonly otherChoice: OtherChoice | undefined;
+  /** Says what is missing from a verdict that was reached just before a limit. */
+  readonly omitted?: string;
+}
+
+export function keysOf({ checks }: Pick<Judged, 'checks'>): readonly KeyDetails[] {
+  const found = checks.find(({ checker }) => checker === 'linearizable')?.details;
+  // The `linearizable` checker always returns `LinearizableDetails`.
+  return (found as unknown as LinearizableDetails | null | undefined)?.keys ?? [];
+}
+
+export function reportAsJson({ history, prepared, judged, explanation, otherChoice, omitted }: Report): object {
+  const { torn, ...rest } = judged;
+  return {
+    history,
+    model: prepared?.model ?? null,
+    initial: prepared?.initial ?? null,
+    meaning: prepared === undefined ? null : meaningAsJson(prepared.meaning),
+    otherChoice: otherChoice ?? null,
+    tornLine: torn?.line ?? null,
+    ...rest,
+    explanation: explanation ?? null,
+    omitted,
+  };
+}
+
+export function reportLines(report: Report): readonly string[] {
+  const { history, prepared, judged, explanation, otherChoice, omitted } = report;
+  const { verdict, torn, changes } = judged;
+  const checks = judged.checks as readonly CheckResult[];
+  const about = prepared === undefined ? '' : chalk.dim(` · ${printableLine(prepared.about)}`);
+  const notes = prepared === undefined ? changes : [sourcesOf(prepared.meaning), ...changes];
+  const hint = otherChoice && `With ${otherChoice.option} it is ${otherChoice.verdict}: ${otherChoice.why}.`;
+  return [
+    `${chalk.bold(printableLine(history))} ${verdict}${about}`,
+    ...notes.map((note) => chalk.dim(`  ${printableLine(note)}`)),
+    ...(torn === undefined ? [] : [chalk.yellow(`line ${torn.line} is truncated and was ignored`)]),
+    ...warningLines(checks),
+    ...checkLines(verdict, checks, explanation),
+    ...[hint, omitted].flatMap((text) => (text === undefined ? [] : ['', chalk.yellow(printableLine(text))])),
+    '',
+  ];
+}

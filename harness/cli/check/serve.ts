@@ -1,0 +1,63 @@
+/** The worker thread of `supervised.ts`: checks one history per task, and reports partial results as they arise. */
+import { adoptCopy } from '../../../history/once.ts';
+import type { Judged } from '../../judge/judge.ts';
+import type { HistorySupervisor } from '../../judge/judged.ts';
+import { interpretationOf, isUsageError, LocalChecks } from './local.ts';
+import type { PartialReport, Task, WorkerMessage, WorkerSetup } from './protocol.ts';
+import { keysOf, type Report } from './report.ts';
+
+export function serve(): void {
+  const { parentPort, workerData } = process.getBuiltinModule('node:worker_threads');
+  const { wishes, needsAllKeys } = workerData as WorkerSetup;
+  const post = (message: WorkerMessage): void => parentPort!.postMessage(message);
+  const postPartial = (partial: PartialReport): void => post({ kind: 'partial', partial });
+  const sendable = needsAllKeys ? <T>(judged: T): T => judged : withoutValidKeys;
+  const checks = new LocalChecks(wishes, {
+    read: (_, bytes) => post({ kind: 'read', bytes }),
+    checked: (_, decided, keys) => post({ kind: 'checked', decided, keys }),
+    clear: () => {},
+  });
+
+  const check = async ({ path, timeLeft, memory }: Task): Promise<Report> => {
+    const supervisor: HistorySupervisor = {
+      deadline: timeLeft === undefined ? undefined : performance.now() + timeLeft,
+      spareMemory: memory === undefined ? undefined : () => memory - process.memoryUsage.rss(),
+      onPartial: (prepared, judged, pending, explanation) =>
+        postPartial({ prepared: interpretationOf(prepared), judged: sendable(judged), pending, explanation }),
+    };
+    const report = await checks.check(path, supervisor, (prepared) =>
+      postPartial({
+        prepared: interpretationOf(prepared),
+        judged: undefined,
+        pending: prepared.meaning.checks,
+        explanation: undefined,
+      }),
+    );
+    return { ...report, judged: sendable(report.judged) };
+  };
+
+  // Any other error is an unhandled rejection, which Node passes to the supervisor.
+  const perform = async (task: Task): Promise<void> => {
+    if (task.copy !== undefined) adoptCopy(task.copy.path, task.copy.fd);
+    try {
+      if (task.kind === 'validate') await checks.validate(task.path);
+      post({ kind: 'done', report: task.kind === 'check' ? await check(task) : undefined });
+    } catch (error) {
+      if (!isUsageError(error)) throw error;
+      post({ kind: 'refused', message: error.message });
+    }
+  };
+  parentPort!.on('message', (task: Task) => void perform(task));
+  post({ kind: 'ready' });
+}
+
+/** Copying a million keys to another thread takes seconds. */
+function withoutValidKeys<T extends Pick<Judged, 'checks'>>(judged: T): T {
+  const keys = keysOf(judged).filter(({ verdict }, at) => at === 0 || verdict !== 'valid');
+  const checks = judged.checks.map((check) =>
+    check.checker === 'linearizable' && keys.length > 0
+      ? { ...check, details: { ...(check.details as object), keys } }
+      : check,
+  );
+  return { ...judged, checks };
+}

@@ -1,0 +1,137 @@
+/**
+ * Checks histories in a worker thread, and terminates the thread at `--timeout` or `--memory`. Searches stop by
+ * themselves just before, but only termination also binds reading, sorting, explaining and every checker. The worker
+ * reports partial results, so a verdict that was reached before the limit is kept.
+ */
+import { statSync } from 'node:fs';
+import { getHeapStatistics, setFlagsFromString } from 'node:v8';
+import type { Worker } from 'node:worker_threads';
+import { historyAt } from '../../../history/find.ts';
+import { isReadOnce, keptCopy } from '../../../history/once.ts';
+import { builtModule } from '../../built.ts';
+import { Unclear } from '../../interpret/unclear.ts';
+import type { Progress } from '../../judge/check-progress.ts';
+import { reportAtLimit, type CutShort } from './cut-short.ts';
+import type { HistoryChecks } from './local.ts';
+import type { PartialReport, Task, WorkerMessage, WorkerSetup } from './protocol.ts';
+import type { Report } from './report.ts';
+
+const MB = 2 ** 20;
+/** After the deadline, a search that stopped by itself gets this long to report, or this share of the timeout. */
+const GRACE_MS = 600;
+const GRACE_SHARE = 0.05;
+const POLL_MS = 5;
+/** Node.js needs memory of its own, so a very small limit still leaves the check this much. */
+const LEAST_ROOM = 24 * MB;
+
+export interface SupervisedOptions extends WorkerSetup {
+  /** The worker's heap limit in MB. Defaults to that of the main thread. */
+  readonly heap: number | undefined;
+  readonly progress: Progress;
+  readonly onPartial: (history: string, partial: PartialReport) => void;
+}
+
+export class SupervisedChecks implements HistoryChecks {
+  readonly #options: SupervisedOptions;
+  #worker: Worker | undefined;
+  /** The limit of resident memory. Set when the first worker has started. */
+  #memory: number | undefined;
+  /** By path: the milliseconds that validation took, or the report if it reached a limit. */
+  readonly #validated = new Map<string, number | Report>();
+
+  constructor(options: SupervisedOptions) {
+    this.#options = options;
+  }
+
+  async validate(path: string): Promise<void> {
+    const start = performance.now();
+    const report = await this.#perform('validate', path, 0);
+    this.#validated.set(path, report ?? performance.now() - start);
+  }
+
+  async check(path: string): Promise<Report> {
+    const validated = this.#validated.get(path) ?? 0;
+    return typeof validated === 'number' ? (await this.#perform('check', path, validated))! : validated;
+  }
+
+  async close(): Promise<void> {
+    await this.#worker?.terminate();
+    this.#worker = undefined;
+  }
+
+  async #perform(kind: Task['kind'], path: string, spent: number): Promise<Report | undefined> {
+    const { wishes } = this.#options;
+    const history = historyAt(path);
+    const worker = (this.#worker ??= await this.#start());
+    const deadline = wishes.isTimeoutDefault ? undefined : performance.now() + wishes.timeout - spent;
+    const abort = new AbortController();
+    const known: Known = { partial: undefined, bytes: 0 };
+    const work = async (): Promise<Report | undefined> => {
+      const isStream = isReadOnce(history) && !statSync(history).isDirectory();
+      const copy = isStream ? { path: history, fd: await keptCopy(history, abort.signal) } : undefined;
+      const timeLeft = deadline && deadline - performance.now();
+      worker.postMessage({ kind, path, copy, timeLeft, memory: this.#memory } satisfies Task);
+      return this.#answer(worker, history, known);
+    };
+    try {
+      const outcome = await Promise.race([work(), this.#limit(deadline, abort.signal)]);
+      if (typeof outcome !== 'string') return outcome;
+      await this.close();
+      return reportAtLimit(history, { limit: outcome, ...known }, wishes);
+    } finally {
+      abort.abort();
+      worker.removeAllListeners('message').removeAllListeners('error');
+    }
+  }
+
+  async #start(): Promise<Worker> {
+    const { wishes, needsAllKeys, heap = getHeapStatistics().heap_size_limit / MB } = this.#options;
+    const memory = wishes.isMemoryDefault ? undefined : wishes.memory;
+    const { Worker } = process.getBuiltinModule('node:worker_threads');
+    const worker = new Worker(builtModule(import.meta.url, 'check-thread'), {
+      workerData: { wishes, needsAllKeys } satisfies WorkerSetup,
+      resourceLimits: {
+        // V8 may abort the whole process at its own heap limit, so that limit stays far above the user's.
+        maxOldGenerationSizeMb: Math.ceil(Math.max(heap, (3 * (memory ?? 0)) / MB)),
+        maxYoungGenerationSizeMb: Math.ceil(Math.min(48, Math.max(6, (memory ?? Infinity) / MB / 16))),
+      },
+    });
+    await new Promise((resolve, reject) => worker.once('message', resolve).once('error', reject));
+    if (memory !== undefined) {
+      this.#memory ??= Math.max(memory, process.memoryUsage.rss() + LEAST_ROOM);
+      // By default the heap may grow to four times its live size between collections.
+      setFlagsFromString('--heap-growing-percent=25');
+    }
+    return worker;
+  }
+
+  /** Resolves with the worker's result, and keeps `known` up to date until then. */
+  #answer(worker: Worker, history: string, known: Known): Promise<Report | undefined> {
+    const { progress, onPartial } = this.#options;
+    return new Promise((resolve, reject) => {
+      worker.on('error', reject).on('message', (message: WorkerMessage) => {
+        if (message.kind === 'read') progress.read(history, (known.bytes = message.bytes));
+        else if (message.kind === 'checked') progress.checked(history, message.decided, message.keys);
+        else if (message.kind === 'partial') onPartial(history, (known.partial = message.partial));
+        else if (message.kind === 'refused') reject(new Unclear(message.message));
+        else if (message.kind === 'done') resolve(message.report);
+      });
+    });
+  }
+
+  /** Resolves when a limit is reached. */
+  #limit(deadline: number | undefined, signal: AbortSignal): Promise<CutShort['limit']> {
+    const end = (deadline ?? Infinity) + Math.max(GRACE_MS, GRACE_SHARE * this.#options.wishes.timeout);
+    const memory = this.#memory;
+    return new Promise((resolve) => {
+      const poll = (): void => {
+        if (performance.now() > end) resolve('timeout');
+        else if (memory !== undefined && process.memoryUsage.rss() > memory) resolve('memory');
+      };
+      const timer = setInterval(poll, memory === undefined ? 10 * POLL_MS : POLL_MS);
+      signal.addEventListener('abort', () => clearInterval(timer));
+    });
+  }
+}
+
+type Known = { -readonly [Name in 'partial' | 'bytes']: CutShort[Name] };
