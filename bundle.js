@@ -2,8 +2,9 @@
  * The last step of the build: programs that start often, each with its modules in a few files (`harness/built.ts`
  * finds them). Nothing is done where the compiler changed nothing since.
  */
-import { readFileSync, readdirSync, statSync } from 'node:fs';
-import { join, relative, sep } from 'node:path';
+import { execFileSync } from 'node:child_process';
+import { readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join, relative, sep } from 'node:path';
 
 const bundled = join(import.meta.dirname, 'dist', 'bundled');
 const changed = (...path) =>
@@ -15,14 +16,59 @@ const compiled = Math.max(
   changed('package-lock.json'),
 );
 
+/** Returns code for the URL of `file`, given code for the URL of a bundle. */
+const urlOf = (file, base) =>
+  `new URL(${JSON.stringify(relative(bundled, file).split(sep).join('/'))}, ${base}).href`;
+
 /** Modules find their files and threads from the place that they were compiled to. */
-const inPlace = {
+const inPlace = (base) => ({
   name: 'in-place',
+  transform: (code, id) => code.replaceAll('import.meta.url', urlOf(id, base)),
+});
+
+/** The lazily imported modules that every `faultline check` needs. */
+const IN_CHECK_SCRIPT = /[\\/]cli[\\/](?:options[\\/]meaning-names|check[\\/]\w+)\.js$/;
+
+/** Makes those imports static. Any other lazy import loads its bundle if there is one, and otherwise its module. */
+const lazyImports = {
+  name: 'lazy-imports',
   transform(code, id) {
-    const place = JSON.stringify(relative(bundled, id).split(sep).join('/'));
-    return code.replaceAll('import.meta.url', `new URL(${place}, import.meta.url).href`);
+    const imports = [];
+    const body = code.replaceAll(/\bimport\(["'](\.[^"']+)["']\)/g, (_, path) => {
+      const file = join(dirname(id), path);
+      const name = `eager${imports.length}`;
+      if (IN_CHECK_SCRIPT.test(file)) {
+        imports.push(`import * as ${name} from '${path}';`);
+        return `Promise.resolve(${name})`;
+      }
+      const hasBundle = Object.hasOwn(ENTRIES, basename(file, '.js'));
+      return `importModule(${urlOf(hasBundle ? join(bundled, basename(file)) : file, 'scriptUrl')})`;
+    });
+    return [body, ...imports].join('\n');
   },
 };
+
+/** Bundles `faultline check` into one script and stores its bytecode, for `precompiled` in `harness/built.ts`. */
+async function precompileCheck(build) {
+  const { output } = await build({
+    ...COMMON,
+    input: 'dist/harness/cli/check/script.js',
+    plugins: [lazyImports, inPlace('scriptUrl')],
+    output: { format: 'cjs', codeSplitting: false, dynamicImportInCjs: false },
+    write: false,
+  });
+  // ASCII is read several times faster than UTF-8.
+  const code = output[0].code.replaceAll(
+    /[^\0-\x7f]/g,
+    (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`,
+  );
+  writeFileSync(
+    join(bundled, 'check.script.js'),
+    `(function (exports, require, scriptUrl, importModule) {'use strict';${code}\n})`,
+  );
+  const warmUp = join(import.meta.dirname, 'dist/harness/cli/check/warm-up.js');
+  execFileSync(process.execPath, [warmUp], { stdio: ['ignore', 'ignore', 'inherit'] });
+}
 
 /** The licence of each package of which something is copied. */
 const licences = {
@@ -40,36 +86,44 @@ const licences = {
   },
 };
 
-if (changed('dist', 'bundled', 'start.js') < compiled) {
+const ENTRIES = {
+  start: 'dist/harness/cli/start.js',
+  'node-main': 'dist/harness/hosts/process/node-main.js',
+  'supervisor-main': 'dist/harness/hosts/os/supervisor-main.js',
+  'proxy-worker': 'dist/harness/hosts/proxy/proxy-worker.js',
+  'watch-worker': 'dist/harness/judge/watch-worker.js',
+  'seed-worker': 'dist/harness/explore/seed-worker.js',
+  'recorded-plan': 'dist/harness/judge/recorded-plan.js',
+  // Started by tests and benchmarks, and not in the package.
+  'bench/sim': 'dist/bench/sim.js',
+  'fixtures/stage': 'dist/harness/tui/dashboard/fixtures/stage.js',
+  'testing/fingerprints': 'dist/harness/runner/testing/fingerprints.js',
+};
+
+const COMMON = {
+  cwd: import.meta.dirname,
+  platform: 'node',
+  // What may not be installed, and what starts threads from files of its own.
+  external: [
+    'amqplib',
+    'bullmq',
+    'ioredis',
+    'mysql2',
+    'mysql2/promise',
+    'pg',
+    'piscina',
+    'react-devtools-core',
+  ],
+  logLevel: 'warn',
+};
+
+if (changed('dist', 'bundled', 'check.script.js') < compiled) {
   const { build } = await import('rolldown');
   await build({
-    input: {
-      start: 'dist/harness/cli/start.js',
-      'node-main': 'dist/harness/hosts/process/node-main.js',
-      'supervisor-main': 'dist/harness/hosts/os/supervisor-main.js',
-      'proxy-worker': 'dist/harness/hosts/proxy/proxy-worker.js',
-      'watch-worker': 'dist/harness/judge/watch-worker.js',
-      'seed-worker': 'dist/harness/explore/seed-worker.js',
-      // Started by tests and benchmarks, and not in the package.
-      'bench/sim': 'dist/bench/sim.js',
-      'fixtures/stage': 'dist/harness/tui/dashboard/fixtures/stage.js',
-      'testing/fingerprints': 'dist/harness/runner/testing/fingerprints.js',
-    },
-    cwd: import.meta.dirname,
-    platform: 'node',
-    // What may not be installed, and what starts threads from files of its own.
-    external: [
-      'amqplib',
-      'bullmq',
-      'ioredis',
-      'mysql2',
-      'mysql2/promise',
-      'pg',
-      'piscina',
-      'react-devtools-core',
-    ],
-    plugins: [inPlace, licences],
+    ...COMMON,
+    input: ENTRIES,
+    plugins: [inPlace('import.meta.url'), licences],
     output: { dir: bundled, format: 'esm', cleanDir: true, chunkFileNames: '[name]-[hash].js' },
-    logLevel: 'warn',
   });
+  await precompileCheck(build);
 }

@@ -5,8 +5,9 @@
  * Frequently started programs are also bundled into a few files each (`bundle.js`), because Node.js takes three times
  * as long to load their modules individually.
  */
-import { statSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
+// An `import` of a built-in module evaluates all its lazy exports, which costs every command several milliseconds.
+const { existsSync, readFileSync, statSync, writeFileSync } = process.getBuiltinModule('node:fs');
+const { fileURLToPath } = process.getBuiltinModule('node:url');
 
 const root = new URL('../', import.meta.url);
 const dist = import.meta.url.endsWith('.js') ? root : new URL('dist/', root);
@@ -18,6 +19,46 @@ export function builtModule(beside: string, name: string, extension = '.js'): UR
   if (beside.endsWith('.js')) return new URL(`./${name}${extension}`, beside);
   const place = beside.slice(root.href.length);
   return new URL(`./${name}${extension}`, new URL(place, dist));
+}
+
+/** The body of a script in `dist/bundled/` is one function of this type. */
+type ScriptBody = (
+  exports: object,
+  require: (builtin: string) => unknown,
+  scriptUrl: string,
+  importModule: (url: string) => Promise<unknown>,
+) => void;
+
+export interface Precompiled<Exports> {
+  readonly exports: Exports;
+  /** Stores the bytecode of all functions that have run so far, for later processes. */
+  storeCache(): void;
+}
+
+/**
+ * Runs a script that `bundle.js` has made. With its V8 code cache, the script loads in a fraction of the time of a
+ * module. Returns undefined if the script is missing or out of date.
+ */
+export function precompiled<Exports>(name: string): Precompiled<Exports> | undefined {
+  const url = new URL(`bundled/${name}.script.js`, dist);
+  if (!isCurrent(url)) return undefined;
+  const filename = fileURLToPath(url);
+  const cache = `${filename}.${process.arch}-${process.versions.v8}.cache`;
+  const cachedData = existsSync(cache) ? readFileSync(cache) : undefined;
+  const { Script } = process.getBuiltinModule('node:vm');
+  const script = new Script(readFileSync(filename, 'latin1'), { filename, cachedData });
+  const exports = {};
+  (script.runInThisContext() as ScriptBody)(exports, lazyBuiltin, url.href, (module) => import(module));
+  return { exports: exports as Exports, storeCache: () => writeFileSync(cache, script.createCachedData()) };
+}
+
+/** Built-in modules that are slow to load, and that libraries require although few commands use them. */
+const RARE = /^(?:node:)?(?:child_process|zlib|readline|crypto|net)$/;
+
+function lazyBuiltin(name: string): unknown {
+  const load = (): Record<PropertyKey, unknown> =>
+    process.getBuiltinModule(name) as Record<PropertyKey, unknown>;
+  return RARE.test(name) ? new Proxy({}, { get: (_, member) => load()[member] }) : load();
 }
 
 /** Returns whether the bundle exists and is no older than any `.tsbuildinfo`. Published packages lack those files. */

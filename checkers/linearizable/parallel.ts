@@ -73,7 +73,8 @@ export async function checkInParallel<S, I, O>(
   const { deadline, spareMemory, timeout: allowed = Infinity, ...options } = limits;
   const timeout = timeLeft(allowed, deadline);
   const spare = spareMemory === undefined ? Infinity : spareMemory() / MEMORY_FACTOR;
-  const memoryFor = (searches: number): number => Math.min(options.memory ?? DEFAULT_MEMORY, spare / searches);
+  const memoryFor = (searches: number): number =>
+    Math.min(options.memory ?? DEFAULT_MEMORY, spare / searches);
   const { model, partitions } = recording;
   const keys = partitions.length;
   const threaded = startThreads && modelNamed(model.name) !== undefined && spare >= 2 * THREAD_MEMORY;
@@ -166,7 +167,11 @@ function grouped(keys: readonly number[], results: readonly CheckedPartition[], 
 }
 
 /** Reports the user's overall limit instead of the key's share of that limit. */
-function withUsersLimit(result: CheckedPartition, timeout: number, isMemoryShared: boolean): CheckedPartition {
+function withUsersLimit(
+  result: CheckedPartition,
+  timeout: number,
+  isMemoryShared: boolean,
+): CheckedPartition {
   const { reason } = result;
   if (reason?.kind === 'timeout')
     return { ...result, reason: { ...reason, message: `no verdict within ${timeout / 1000} s` } };

@@ -161,12 +161,14 @@ async function surveyOf(
   return { format, survey: surveyor.finish(), isWhole };
 }
 
+/** Imported lazily: most histories have no plan, and loading the plan code would slow down small checks. */
+const recordedPlan = () => import('./recorded-plan.ts');
+
 /** Skips the checks that need the model of a user's workload module, which is not loaded. */
 async function withoutModules<T extends Question>(asked: T, history: string, workload: string): Promise<T> {
-  const { isSystemPath } = await import('../hosts/system.ts');
+  const { isSystemPath, notCheckedAgain } = await recordedPlan();
   const folder = findRunFolder(history);
   if (!isSystemPath(workload) || folder === undefined) return asked;
-  const { notCheckedAgain } = await import('./recorded-modules.ts');
   return { ...asked, workload: { missing: (check) => notCheckedAgain(check, workload, folder.verdict) } };
 }
 
@@ -177,7 +179,7 @@ async function invariantsOf(history: string, plan: Plan | undefined): Promise<Sy
       `${history}: only a plan beside a history says which system's invariants to check; expected a run folder`,
     );
   }
-  const { invariantsBeside } = await import('./recorded-modules.ts');
+  const { invariantsBeside } = await recordedPlan();
   return invariantsBeside(plan, folder.verdict);
 }
 
@@ -185,12 +187,10 @@ async function invariantsOf(history: string, plan: Plan | undefined): Promise<Sy
 async function planBeside(history: string, { checker, model, workload }: Wishes): Promise<Plan | undefined> {
   const folder = findRunFolder(history);
   if (folder === undefined || !existsSync(folder.plan)) return undefined;
-  // Imported lazily: most histories have no plan, and loading the plan code would slow down small checks.
-  const { catalogueToRead, formatProblems, loadPlan } = await import('../plan/index.ts');
-  const loaded = loadPlan(folder.plan, { set: [] }, await catalogueToRead(folder.plan));
+  const loaded = await (await recordedPlan()).readPlan(folder.plan);
   if ('plan' in loaded) return loaded.plan;
   if (checker !== undefined && (model ?? workload) !== undefined) return undefined;
   throw new Unclear(
-    `the plan beside ${history} says what to check, and can't be read; mend it, or say both --checker and --model\n${formatProblems(loaded.problems)}`,
+    `the plan beside ${history} says what to check, and can't be read; mend it, or say both --checker and --model\n${loaded.problems}`,
   );
 }

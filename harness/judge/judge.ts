@@ -143,7 +143,9 @@ async function finished(
   return { ...(await judgement.finish(onPartial)), ...file };
 }
 
-type OnPartial = (partial: Pick<RunVerdict, 'ops' | 'checks'> & { readonly pending: readonly string[] }) => void;
+type OnPartial = (
+  partial: Pick<RunVerdict, 'ops' | 'checks'> & { readonly pending: readonly string[] },
+) => void;
 
 /** Collects what the reader reports about the file. */
 class ReadingNotes {
@@ -242,7 +244,7 @@ function checkersFor(
                 logs,
                 timeout,
                 deadline: long ? undefined : (supervisor ?? limits)?.deadline,
- spareMemory: supervisor?.spareMemory,
+                spareMemory: supervisor?.spareMemory,
                 ...(check === 'transactions' && { onDecided }),
                 long,
                 ...(level && { level }),

@@ -76,6 +76,11 @@ export async function judgePrepared(
   } catch (error) {
     // The sampled start may not represent the rest, so retry with an interpretation of the whole history.
     if (!(error instanceof HistoryFormatError) || prepared.isSure) throw error;
-    return judgePrepared(await prepare(prepared.history, wishes, true, progress), wishes, progress, supervisor);
+    return judgePrepared(
+      await prepare(prepared.history, wishes, true, progress),
+      wishes,
+      progress,
+      supervisor,
+    );
   }
 }

@@ -4,7 +4,8 @@
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { z } from 'zod';
+import { memberOf } from '../../history/json.ts';
+import type { Json } from '../../history/op.ts';
 import { Unprepared } from '../hosts/prepare.ts';
 import { isSafeFile } from './run-files.ts';
 
@@ -13,12 +14,11 @@ const FORMAT = 1;
 export const ABOUT = 'run.json';
 const ENDINGS = ['', '.js', '.mjs', '.ts'];
 
-const aboutSchema = z.looseObject({
-  format: z.number().int().min(1),
+interface About {
+  readonly format: number;
   /** Path of the user's system module, if any, relative to the run folder and to the working directory. */
-  module: z.object({ fromFolder: z.string(), fromProject: z.string() }).optional(),
-});
-type About = z.infer<typeof aboutSchema>;
+  readonly module: { readonly fromFolder: string; readonly fromProject: string } | undefined;
+}
 
 export function aboutText(faultline: string, module: About['module']): string {
   return `${JSON.stringify({ format: FORMAT, faultline, module }, null, 2)}\n`;
@@ -51,8 +51,18 @@ function isThere(path: string): boolean {
 function aboutOf(folder: string): About | undefined {
   if (!isSafeFile(folder, join(folder, ABOUT))) return undefined;
   try {
-    return aboutSchema.safeParse(JSON.parse(readFileSync(join(folder, ABOUT), 'utf8'))).data;
+    return parseAbout(JSON.parse(readFileSync(join(folder, ABOUT), 'utf8')) as Json);
   } catch {
     return undefined; // unreadable, e.g. truncated at the start of the run
   }
+}
+
+/** Validated by hand, because every `faultline check` loads this module, and loading zod takes longer than a small check. */
+function parseAbout(about: Json): About | undefined {
+  const format = memberOf(about, 'format');
+  if (typeof format !== 'number' || !Number.isInteger(format) || format < 1) return undefined;
+  const module = memberOf(about, 'module') ?? null;
+  const [fromFolder, fromProject] = [memberOf(module, 'fromFolder'), memberOf(module, 'fromProject')];
+  const hasModule = typeof fromFolder === 'string' && typeof fromProject === 'string';
+  return { format, module: hasModule ? { fromFolder, fromProject } : undefined };
 }

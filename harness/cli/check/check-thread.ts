@@ -1,4 +1,6 @@
 /** The entry point of the worker thread of `supervised.ts`. */
-import { serve } from './serve.ts';
+import { precompiled } from '../../built.ts';
+import type * as CheckScript from './script.ts';
 
+const { serve } = precompiled<typeof CheckScript>('check')?.exports ?? (await import('./serve.ts'));
 serve();

@@ -18,7 +18,10 @@ export function checkCommand(names: MeaningNames): Command {
     );
   return withMeaning(command, names)
     .addOption(
-      new Option('--timeout <duration>', 'time limit for each history, from reading to explaining it; the verdict is unknown if none is reached in time. The default limits only searches')
+      new Option(
+        '--timeout <duration>',
+        'time limit for each history, from reading to explaining it; the verdict is unknown if none is reached in time. The default limits only searches',
+      )
         .argParser(toDuration)
         .default(CHECK_TIMEOUT_MS, formatDuration(CHECK_TIMEOUT_MS)),
     )

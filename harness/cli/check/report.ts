@@ -28,7 +28,14 @@ export function keysOf({ checks }: Pick<Judged, 'checks'>): readonly KeyDetails[
   return (found as unknown as LinearizableDetails | null | undefined)?.keys ?? [];
 }
 
-export function reportAsJson({ history, prepared, judged, explanation, otherChoice, omitted }: Report): object {
+export function reportAsJson({
+  history,
+  prepared,
+  judged,
+  explanation,
+  otherChoice,
+  omitted,
+}: Report): object {
   const { torn, ...rest } = judged;
   return {
     history,

@@ -1,11 +1,20 @@
 /**
- * Handles plans that name user modules. The modules are not loaded, because a history may be untrusted and loading
- * would execute arbitrary code. The run's recorded verdict is reported instead.
+ * Reads the plan of a recorded run. User modules that the plan names are not loaded, because a history may be untrusted
+ * and loading would execute arbitrary code. The run's recorded verdict is reported instead.
  */
 import type { SystemInvariants } from '../../checkers/invariants/invariants.ts';
 import { isSystemPath, shownSystem, systemNamed } from '../hosts/system.ts';
-import type { Plan } from '../plan/index.ts';
+import { catalogueToRead, formatProblems, loadPlan, type Plan } from '../plan/index.ts';
 import { readVerdict } from '../store/read-verdict.ts';
+
+export { isSystemPath };
+
+export async function readPlan(
+  file: string,
+): Promise<{ readonly plan: Plan } | { readonly problems: string }> {
+  const loaded = loadPlan(file, { set: [] }, await catalogueToRead(file));
+  return 'plan' in loaded ? loaded : { problems: formatProblems(loaded.problems) };
+}
 
 /** Returns the invariants of the system that the plan names. */
 export async function invariantsBeside(

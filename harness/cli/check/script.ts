@@ -1,0 +1,9 @@
+/** The exports of the precompiled script of `faultline check`; see `bundle.js`. */
+import { guarded } from '../guard.ts';
+import { main } from '../program.ts';
+
+export { serve } from './serve.ts';
+
+export function start(): void {
+  guarded(main);
+}

@@ -1,0 +1,72 @@
+import { execa } from 'execa';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { PassThrough } from 'node:stream';
+import { fileURLToPath } from 'node:url';
+import { afterAll, expect, test } from 'vitest';
+import { reportAtLimit } from './cut-short.ts';
+import type { PartialReport } from './protocol.ts';
+import { reportLines } from './report.ts';
+
+const MAIN = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
+const folder = mkdtempSync(join(tmpdir(), 'supervised-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const check = (args: readonly string[], input: string | PassThrough = '') =>
+  execa(process.execPath, [MAIN, 'check', ...args], { cwd: folder, input, reject: false });
+
+const operation = (f: string, value: number): string =>
+  `{"process":0,"type":"invoke","f":"${f}","value":${f === 'read' ? null : value}}\n` +
+  `{"process":0,"type":"ok","f":"${f}","value":${value}}\n`;
+const STALE = operation('write', 1) + operation('write', 2) + operation('read', 1);
+writeFileSync(join(folder, 'stale.jsonl'), STALE);
+
+test('limits that are not reached change nothing, also for standard input', async () => {
+  const [plain, limited] = await Promise.all([
+    check(['-'], STALE),
+    check(['-', '--timeout', '1m', '--memory', '1GB'], STALE),
+  ]);
+  expect(plain.stdout).toContain('stale read');
+  expect([limited.exitCode, limited.stdout]).toEqual([1, plain.stdout]);
+});
+
+test('a malformed history is a usage error under a limit too', async () => {
+  const { exitCode, stderr } = await check(['-', '--timeout', '1m'], `${STALE}{"process":\n${STALE}`);
+  expect(exitCode).toBe(254);
+  expect(stderr).toContain('/dev/stdin:7:');
+});
+
+test('--timeout ends a check whose input never ends', async () => {
+  const input = new PassThrough();
+  input.write(STALE);
+  const { exitCode, stdout } = await check(['-', '--timeout', '50ms', '--json'], input);
+  expect(exitCode).toBe(2);
+  expect(JSON.parse(stdout)).toMatchObject({
+    verdict: 'unknown',
+    checks: [{ summary: expect.stringContaining('the time limit of 50ms') as string }],
+  });
+});
+
+test('--memory ends a check while it reads', async () => {
+  // Whole operations are held in memory to be sorted.
+  const rows = Array.from({ length: 400_000 }, (_, at) => `0,${2 * at},${2 * at + 1},write,${at}`);
+  writeFileSync(join(folder, 'large.csv'), `client,start,end,op,value\n${rows.join('\n')}`);
+  const { exitCode, stdout } = await check(['large.csv', '--memory', '64MB']);
+  expect(exitCode).toBe(2);
+  expect(stdout).toContain('no verdict within the memory limit of 64 MB');
+});
+
+test.each([
+  ['linearizable', 'invalid', [], 'invalid', true],
+  ['invariants', 'invalid', ['linearizable'], 'invalid', true],
+  ['invariants', 'valid', ['linearizable'], 'unknown', false],
+  ['transactions', 'valid', [], 'valid', false],
+] as const)('at a limit, %s %s with %j pending is %s', (checker, verdict, pending, expected, isOmitted) => {
+  const checks = [{ checker, verdict, summary: '', details: null }];
+  const judged = { ops: 1, checks, torn: undefined, format: 'jsonl', changes: [] } as const;
+  const partial: PartialReport = { prepared: undefined, explanation: undefined, judged, pending };
+  const report = reportAtLimit('h', { limit: 'timeout', partial, bytes: 0 }, { timeout: 5000, memory: 1 });
+  expect(report.judged.verdict).toBe(expected);
+  expect(reportLines(report).join('\n').includes('The explanation did not finish')).toBe(isOmitted);
+});
