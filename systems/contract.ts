@@ -230,6 +230,24 @@ export interface Completion {
   readonly value?: Json;
   readonly node?: NodeId;
   readonly error?: string;
+  /** What the client sent for this operation. A run stores the trace beside the history. */
+  readonly trace?: Trace;
+}
+
+export interface Trace {
+  /** The statements that configured the connection. */
+  readonly session: readonly string[];
+  readonly statements: SentStatement[];
+}
+
+/** Times are those of `ClientEnv.now`. An answer has the returned `rows`, the `count` of changed rows, or an `error`. */
+export interface SentStatement {
+  readonly text: string;
+  readonly sent: number;
+  readonly answered?: number;
+  readonly rows?: readonly (readonly Json[])[];
+  readonly count?: number;
+  readonly error?: string;
 }
 
 /** A logical client that performs one operation at a time. After an `info` outcome it is closed and not reused. */

@@ -119,6 +119,8 @@ export interface Program {
   settle?(env: ProgramEnv, runOn: RunOn, options: OptionValues): Promise<void>;
   /** Polled at cluster startup until it returns true. A rejection counts as false. */
   ready(env: ProgramEnv, nodes: readonly NodeId[], runOn: RunOn): Promise<boolean>;
+  /** Called once when all nodes are ready, before the first client connects: creates a schema, for example. */
+  prepare?(env: ProgramEnv, runOn: RunOn, options: OptionValues): Promise<void>;
   /** Whether a restarted node must pass `ready` on its own, in addition to answering `status`. */
   readonly isReadyAfterRestart?: boolean;
   /** A regular expression that a line of the program's output must also match before the node counts as ready. */

@@ -5,13 +5,18 @@ import { FUNCTIONS } from '../programs/fields.ts';
 import { REQUEST_WORDS } from '../programs/fillings.ts';
 import { own, quoted, type Mistake, type Path } from '../fields/mistake.ts';
 import { checkPlaceholders, entriesOf } from './placeholders.ts';
+import { dialectOf } from '../programs/sql-client.ts';
+import { sqlFields } from '../programs/sql-fields.ts';
+import { checkSqlClient } from './meaning-sql.ts';
 
 const PATH = ['system', 'client'];
 /** The kinds of client. Exactly one must be given. */
-const KINDS = ['http', 'module', 'program'];
+const KINDS = ['http', 'module', 'program', 'sql'];
 /** The kinds of client to which a field applies. */
 const APPLIES_TO: { readonly [field: string]: readonly string[] } = {
   ...Object.fromEntries([...FUNCTIONS, 'requests', 'refused', 'headers'].map((field) => [field, ['http']])),
+  ...Object.fromEntries(Object.keys(sqlFields).map((field) => [field, ['sql']])),
+  append: ['http', 'sql'],
   clients: ['program'],
   options: ['module', 'program'],
 };
@@ -20,7 +25,12 @@ export function checkClient(client: unknown): Mistake[] {
   if (client === undefined) {
     const message = 'missing field `client`, which defines how to send requests to the program';
     return [
-      { path: PATH, at: 'name', message, expected: 'client: { http: … }, { module: … } or { program: … }' },
+      {
+        path: PATH,
+        at: 'name',
+        message,
+        expected: 'client: { http: … }, { module: … }, { program: … } or { sql: … }',
+      },
     ];
   }
   if (typeof client !== 'object' || client === null || Array.isArray(client)) return [];
@@ -29,9 +39,9 @@ export function checkClient(client: unknown): Mistake[] {
   if (kind === undefined || kinds.length > 1) {
     const message =
       kind === undefined
-        ? 'the client has no `http`, `module` or `program`'
+        ? 'the client has no `http`, `module`, `program` or `sql`'
         : `${kinds.map(quoted).join(' and ')} are mutually exclusive`;
-    return [{ path: PATH, at: 'value', message, expected: 'one of http, module, program' }];
+    return [{ path: PATH, at: 'value', message, expected: 'one of http, module, program, sql' }];
   }
   const foreign = Object.entries(APPLIES_TO)
     .filter(([field, kinds]) => own(client, field) !== undefined && !kinds.includes(kind))
@@ -39,6 +49,7 @@ export function checkClient(client: unknown): Mistake[] {
       const message = `${quoted(field)} applies only to a client with ${kinds.map(quoted).join(' or ')}`;
       return { path: [...PATH, field], at: 'name', message, hint: 'remove this field' };
     });
+  if (kind === 'sql') return [...foreign, ...checkSqlClient(client, dialectOf(client))];
   if (kind === 'http') return [...foreign, ...checkHttpClient(client)];
   const mistakes = [...foreign, ...checkClientCommand(own(client, 'program'))];
   if (own(client, 'operations') !== undefined) return mistakes;
@@ -87,6 +98,8 @@ function checkHttpClient(client: unknown): Mistake[] {
 }
 
 function checkRequest(path: Path, request: unknown): Mistake[] {
+  if (typeof request === 'string' || Array.isArray(request))
+    return [{ path, at: 'value', message: 'expected a request, such as `{ do: POST /{key}, ok: 200 }`' }];
   const mistakes = [
     ...['do', 'body', 'json', 'headers'].flatMap((field) =>
       checkPlaceholders([...path, field], own(request, field), REQUEST_WORDS),

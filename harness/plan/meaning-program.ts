@@ -5,6 +5,7 @@ import type { SystemEntry } from '../fields/catalogue.ts';
 import { checkClient, checkRequestLine } from './meaning-client.ts';
 import { own, quoted, type Mistake, type Path } from '../fields/mistake.ts';
 import { checkPlaceholders, entriesOf } from './placeholders.ts';
+import { checkSqlAction } from './meaning-sql.ts';
 
 /** The program fields that are also allowed for a built-in system. */
 const COMMON = ['command', 'user'];
@@ -31,7 +32,13 @@ export function checkProgram(system: unknown, known: SystemEntry | undefined): M
     ...checkRequestLine(['system', 'ready', 'http'], own(own(system, 'ready'), 'http')),
     ...checkProbe(['system', 'status'], own(system, 'status')),
     ...entriesOf(own(system, 'actions')).flatMap(([name, action]) =>
-      checkProbe(['system', 'actions', name], action),
+      own(action, 'sql') === undefined
+        ? checkProbe(['system', 'actions', name], action)
+        : checkSqlAction(
+            ['system', 'actions', name],
+            action,
+            own(own(system, 'client'), 'sql') !== undefined,
+          ),
     ),
     ...checkClient(own(system, 'client')),
   ];

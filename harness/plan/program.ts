@@ -7,6 +7,7 @@ import { maelstromSystem } from '../programs/maelstrom/system.ts';
 import type { SystemEntry } from '../fields/catalogue.ts';
 import { own } from '../fields/mistake.ts';
 import type { WellFormed } from './schema.ts';
+import { sqlActionsOf } from '../programs/sql-client.ts';
 
 /** Builds a catalogue entry from the raw, possibly invalid section. Returns undefined if there is no `command`. */
 export function entryOfProgram(system: unknown): SystemEntry | undefined {
@@ -23,7 +24,10 @@ export function entryOfProgram(system: unknown): SystemEntry | undefined {
     hasInvariants: false,
     isProgram: true,
     hasPorts: portsOf(system).length > 0,
-    actions: Object.keys((own(system, 'actions') as object | null | undefined) ?? {}),
+    actions: [
+      ...Object.keys((own(system, 'actions') as object | null | undefined) ?? {}),
+      ...sqlActionsOf(client),
+    ],
     // Roles are known only at run time, and only if the plan defines a `status` probe.
     roles: own(system, 'status') === undefined ? [] : undefined,
     operations: Array.isArray(listed)

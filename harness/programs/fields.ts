@@ -6,6 +6,7 @@ import { z } from 'zod';
 import { duration, fields, text } from '../fields/fields.ts';
 import { TOPOLOGIES } from '../hosts/stdio/topologies.ts';
 import { commandLine } from './command-line.ts';
+import { forms, sqlFields, statements } from './sql-fields.ts';
 
 /** The operations that have a field of their own in an HTTP mapping. Any other operation goes under `requests`. */
 export const FUNCTIONS = [
@@ -103,6 +104,11 @@ const probe = {
     .describe("A command that must exit with 0. It runs in the node's environment."),
 };
 
+const action = fields({
+  ...probe,
+  sql: statements.optional().describe('SQL that the SQL client sends to the node, once for each `{table}`.'),
+});
+
 const client = fields({
   http: port
     .optional()
@@ -110,6 +116,10 @@ const client = fields({
   ...(Object.fromEntries(
     FUNCTIONS.map((name) => [name, operation.optional().describe(`The HTTP request for \`${name}\`.`)]),
   ) as Record<(typeof FUNCTIONS)[number], z.ZodOptional<typeof operation>>),
+  append: z
+    .union([operation, forms])
+    .optional()
+    .describe('The HTTP request for `append`, or the SQL forms that append `{value}` to the list `{key}`.'),
   requests: z
     .record(z.string(), operation, { error: 'a mapping of operations to requests' })
     .optional()
@@ -134,13 +144,14 @@ const client = fields({
     .enum(['each', 'shared'])
     .optional()
     .describe('Whether each client gets its own process (the default) or all clients share one.'),
+  ...sqlFields,
 });
 export type ClientFields = z.output<typeof client>;
 
 /** Returns the requests of an HTTP mapping by operation. */
 export function requestsOf(client: ClientFields): ReadonlyMap<string, HttpOperation> {
   const direct = FUNCTIONS.flatMap((name) =>
-    client[name] === undefined ? [] : [[name, client[name]] as const],
+    client[name] === undefined ? [] : [[name, client[name] as HttpOperation] as const],
   );
   return new Map([...direct, ...Object.entries(client.requests ?? {})]);
 }
@@ -244,11 +255,11 @@ export const programFields = {
     .optional()
     .describe('Marks that can trigger faults, each with a regular expression that matches a line of output.'),
   actions: z
-    .record(z.string().regex(/^[\w-]+$/), fields({ http: probe.http, command: probe.command }), {
+    .record(z.string().regex(/^[\w-]+$/), action, {
       error: "a mapping such as { promote: { http: 'POST :8080/promote' } }",
     })
     .optional()
-    .describe('Actions for the `do` fault, each an HTTP request or a command.'),
+    .describe('Actions for the `do` fault, each an HTTP request, a command or SQL.'),
   client: client.optional().describe('How clients send operations to the program.'),
 };
 

@@ -1,6 +1,7 @@
 /** Determines the ports of a program that a plan describes. */
 import { memberOf } from '../../history/json.ts';
 import { programFields } from './fields.ts';
+import { dialectOf } from './sql-client.ts';
 
 /** `{host}:8080`, `{ip}:8080`. */
 const NAMED = /\{(?:host|ip)\}:(\d{1,5})\b/g;
@@ -22,7 +23,8 @@ export function portsOf(system: unknown): readonly number[] {
     ...text.matchAll(NAMED),
     ...[ASKED.exec(text)].filter((found) => found !== null),
   ]);
-  const asked = [memberOf(ready, 'port'), memberOf(client, 'http')];
+  const sqlPort = memberOf(client, 'port') ?? dialectOf(client)?.login.port;
+  const asked = [memberOf(ready, 'port'), memberOf(client, 'http'), sqlPort];
   return [...new Set([...numbersIn(asked), ...named.map(([, port]) => Number(port))])];
 }
 

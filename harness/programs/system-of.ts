@@ -3,6 +3,7 @@ import type { SystemTraits } from '../../systems/contract.ts';
 import { systemNamed } from '../hosts/system.ts';
 import { describedSystem, type Described } from './described.ts';
 import { maelstromSystem } from './maelstrom/system.ts';
+import { withPlanSql } from './sql-client.ts';
 
 /** Rejects with `Unprepared`, as `systemNamed` does. */
 export async function systemOf({
@@ -13,5 +14,6 @@ export async function systemOf({
   readonly described?: Described;
 }): Promise<SystemTraits> {
   if (described === undefined) return systemNamed(name);
-  return described.protocol === 'maelstrom' ? maelstromSystem(described) : describedSystem(described);
+  if (described.protocol === 'maelstrom') return maelstromSystem(described);
+  return withPlanSql(describedSystem(described), described);
 }

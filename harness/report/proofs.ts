@@ -6,7 +6,8 @@ import { circleLines } from '../words/circle.ts';
 import { count } from '../words/text.ts';
 import type { TransactionProof } from './page/data.ts';
 
-export type Proof = TransactionsDetails['broken'][number];
+/** A run with an SQL client adds the `statements` of the proof's transactions. */
+export type Proof = TransactionsDetails['broken'][number] & { readonly statements?: readonly string[] };
 
 /** Returns a suffix such as ` · 3 more like it`, or '' if `more` is 0. */
 export function moreLikeIt(more = 0): string {
@@ -38,7 +39,7 @@ export function drawnProofs(checks: Parameters<typeof proofsIn>[0]): readonly Tr
       origin: originOf(row),
     })),
     sentences: proof.sentences,
-    picture: circleLines(proof),
+    picture: [...circleLines(proof), ...(proof.statements?.length ? ['', ...proof.statements] : [])],
   }));
 }
 

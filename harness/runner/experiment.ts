@@ -34,6 +34,7 @@ import { seedOf } from './seeds.ts';
 import { randomOf, subSeed, type Random } from '../../nemesis/random.ts';
 import { keepAsking, recordStatuses, type NodeLook } from './statuses.ts';
 import type { Timeline } from '../hosts/timeline.ts';
+import type { StatementLog } from './statement-log.ts';
 
 /** Default time allowed for answering all final reads after the last heal, in ms. */
 const SETTLE_MS = 15_000;
@@ -44,6 +45,7 @@ export interface Stage {
   readonly host: Host;
   readonly timeline: Timeline;
   readonly history: Recorder;
+  readonly statements?: StatementLog;
 }
 
 export interface ExperimentOptions {
@@ -257,7 +259,7 @@ function awaitsAppends({ checks, isolation = 'strict-serializable' }: Plan): boo
 
 function makeLoad(
   plan: Plan,
-  { system, workload: asked, host, timeline, history }: Stage,
+  { system, workload: asked, host, timeline, history, statements }: Stage,
   seconds: Seconds | undefined,
   replies: Replies,
   onFirst: () => void,
@@ -286,6 +288,7 @@ function makeLoad(
     clientEnv: (process, client) => host.clientEnv(subSeed(clientSeed, String(process)), client, process),
     readsOn: system.readsEachNode === true ? host.nodes : undefined,
     onFailure,
+    onTrace: statements?.record.bind(statements),
     onCompletion: (completion, latency, request) => {
       if (first && completion.type === 'ok') {
         first = false;

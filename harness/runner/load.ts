@@ -12,6 +12,7 @@ import type {
   NodeId,
   SystemConfig,
   SystemTraits,
+  Trace,
 } from '../../systems/contract.ts';
 import { isProgram } from '../../systems/program.ts';
 import { objectTyper } from '../../workloads/object-type.ts';
@@ -20,6 +21,7 @@ import { extended } from '../../history/extended.ts';
 import type { Recorder } from '../../history/recorder.ts';
 import type { Next, Source } from './source.ts';
 import type { Timeline } from '../hosts/timeline.ts';
+import type { Op } from '../../history/op.ts';
 
 /** Maximum number of consecutive dispatches before yielding to the event loop. */
 const BURST = 256;
@@ -44,6 +46,8 @@ export interface LoadOptions {
   readonly readsOn?: readonly NodeId[] | undefined;
   /** Called for each completion; `latency` in ms. */
   readonly onCompletion: (completion: Completion, latency: number, request: Invocation) => void;
+  /** Called for each completion that has a trace, with the index of its invocation. */
+  readonly onTrace?: ((invocation: number, completion: Op, trace: Trace) => void) | undefined;
   /** Called once if a client or the workload throws; the load then stops. Without this callback the error propagates. */
   readonly onFailure?: ((error: unknown) => void) | undefined;
 }
@@ -60,6 +64,7 @@ interface Pending {
   readonly invocation: Invocation;
   /** The invocation as the client received it. */
   readonly request: Invocation;
+  readonly index: number;
   readonly startedAt: number;
   readonly retry: boolean;
 }
@@ -236,9 +241,9 @@ export class Load {
     const { history, timeline, workload, opTimeout } = this.#options;
     const { process, connection } = worker;
     const { f, key, value, node: asked } = invocation;
-    history.record({ process, type: 'invoke', f, key, value, node: asked });
+    const { index } = history.record({ process, type: 'invoke', f, key, value, node: asked });
     const translated = workload.toClient(invocation);
-    const pending: Pending = { invocation, request: translated, startedAt: timeline.now(), retry };
+    const pending: Pending = { invocation, index, request: translated, startedAt: timeline.now(), retry };
     worker.current = pending;
     const object = this.#objectOf?.(translated);
     const typed = object === undefined ? translated : extended(translated, { object });
@@ -255,14 +260,15 @@ export class Load {
     });
   }
 
-  #complete(worker: Worker, { invocation, request, startedAt }: Pending, answer: Completion): void {
+  #complete(worker: Worker, { invocation, index, request, startedAt }: Pending, answer: Completion): void {
     const { history, timeline, workload, onCompletion, source } = this.#options;
     const completion = workload.fromClient(invocation, answer);
     const latency = timeline.now() - startedAt;
     const { f, key } = invocation;
     const { type, node, error } = completion;
     const value = completion.value === undefined ? invocation.value : completion.value;
-    history.record({ process: worker.process, type, f, key, value, node, error });
+    const op = history.record({ process: worker.process, type, f, key, value, node, error });
+    if (answer.trace !== undefined) this.#options.onTrace?.(index, op, answer.trace);
     source.completed(invocation, completion);
     this.#free(worker, completion);
     onCompletion(completion, latency, request);

@@ -20,6 +20,7 @@ import type { Ending, RunOptions } from './running.ts';
 import { seedOf } from './seeds.ts';
 import { Watch } from '../judge/watch.ts';
 import type { SeenViolation } from '../judge/watch-protocol.ts';
+import { StatementLog } from './statement-log.ts';
 
 type StartHost = (system: SystemTraits, options: HostOptions, plan: Plan) => Promise<Host>;
 
@@ -82,6 +83,7 @@ export async function realRun(
         },
       )
     : undefined;
+  const statements = new StatementLog(folder, timeline, fail);
   let strangers = 0;
   const exited = new Set<string>();
   let host: Host | undefined;
@@ -117,7 +119,7 @@ export async function realRun(
     if (!signal.aborted) {
       const happened = await experiment(
         plan,
-        { system, workload, host, timeline, history },
+        { system, workload, host, timeline, history, statements },
         { signal, onEvent, schedule, live, onFailure: (error) => fail(attributed(userCode, error)) },
       );
       history.record(machine());
@@ -131,6 +133,7 @@ export async function realRun(
     await keepMessages(host, folder, timeline).catch(fail);
     await host?.stop();
     if (strangers > 0) history.record({ process: 'host', type: 'info', f: 'strangers', value: strangers });
+    statements.close();
     history.close();
     process.off('exit', keep);
     await watch?.close();

@@ -19,6 +19,7 @@ import { environment, version } from './environment.ts';
 import type { Judged } from '../judge/judge.ts';
 import type { Running, RunOptions } from './running.ts';
 import type { SeenViolation } from '../judge/watch-protocol.ts';
+import { withStatements } from './statement-log.ts';
 
 export interface RunOutcome {
   readonly folder: string;
@@ -91,6 +92,7 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
     host: plan.host,
     started: started.toISOString(),
     ...judged,
+    checks: await withStatements(judged.checks, folder.history),
     rate: paceOf(plan),
     expect: plan.expect,
     met: judged.verdict === plan.expect || isAllowed(judged.verdict, interrupted, plan),

@@ -5,6 +5,7 @@ import { Unprepared } from '../hosts/prepare.ts';
 import { ABOUT, refuseNewer } from './about-run.ts';
 import { makeFolder } from './make-folder.ts';
 import { replaceFileAtomically, whyUnsafe } from './run-files.ts';
+import { STATEMENTS } from './statements.ts';
 
 /** The name of the message log, which is next to the history. */
 export const MESSAGES = 'messages.jsonl';
@@ -44,6 +45,10 @@ export class RunFolder {
   /** The file operations of each node, in runs that see them. */
   get fileOperations(): string {
     return join(this.path, 'file-operations.json');
+  }
+  /** What SQL clients sent for each operation. */
+  get statements(): string {
+    return join(this.path, STATEMENTS);
   }
   /** The steps by which `shrink` derived the run's plan. */
   get shrink(): string {

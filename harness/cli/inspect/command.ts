@@ -9,7 +9,7 @@ export function inspectCommand(names: MeaningNames): Command {
     .description('browse the verdict, operations, faults and counterexample of a run')
     .argument('[run]', 'run folder, history file or directory of runs; defaults to the list of all runs')
     .option('--diff <run>', 'compare with another run')
-    .option('--messages <op>', 'show the messages exchanged for the operation with this index')
+    .option('--messages <op>', 'show the messages or SQL statements of the operation with this index')
     .option('--ops', 'print the operations that match the filters')
     .option('--filter <text>', 'filter expression, as typed after / in the inspector');
   for (const [flags, about] of FILTER_OPTIONS) command.option(flags, about);

@@ -26,6 +26,8 @@ import { complain, stderr, stdout } from '../output.ts';
 import { count } from '../../words/text.ts';
 import { shorterThan } from '../../report/shorter.ts';
 import { verdictLines } from '../../report/terminal/verdict.ts';
+import { readStatements, statementsBeside } from '../../store/statements.ts';
+import { answerText, statementLine } from '../../words/statements.ts';
 
 /** The width for side-by-side output, since a pipe has no width. */
 const WIDTH = 120;
@@ -107,6 +109,8 @@ export async function printMessages(run: Run, written: string, json: boolean): P
   const index = /^#?(\d{1,15})$/.exec(written)?.[1];
   if (index === undefined) throw new BadFilterError('--messages: expected the index of an op, such as 2630');
   const { file } = run.history;
+  const statements = statementsBeside(file);
+  if (statements !== undefined) return printStatements(run, statements, Number(index), json);
   const messages = messagesBeside(file);
   if (messages === undefined) throw new NothingThereError(`${run.name} has no messages: ${whyNone(run)}`);
   const ops = new AskedOps([Number(index)]);
@@ -121,6 +125,19 @@ export async function printMessages(run: Run, written: string, json: boolean): P
   }
   stdout.line(printableLine(titleOf(asked)));
   for (const { text, kind } of drawnWay(way, WIDTH)) write([span(text, WAY_STYLES[kind])]);
+}
+
+async function printStatements(run: Run, file: string, index: number, json: boolean): Promise<void> {
+  const [record] = await readStatements(file, (other) => other === index);
+  if (record === undefined) throw new NothingThereError(`${run.name} has no statements for op ${index}`);
+  if (json) return stdout.json(record);
+  const { op, end, type, node, session, statements } = record;
+  const lines = [
+    `-- op ${op} – ${end}, ${node}, ${type}`,
+    ...session.map((text) => statementLine(text, 'when connecting', '')),
+    ...statements.map((one) => statementLine(one.text, `${(one.sent / 1000).toFixed(4)} s`, answerText(one))),
+  ];
+  stdout.lines(lines.map((line) => printableLine(line)));
 }
 
 const KEPT_OF = 'a run keeps only its most recent messages, and a Maelstrom run only its earliest';

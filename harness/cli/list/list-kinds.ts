@@ -12,5 +12,6 @@ export const KINDS = [
   'checks',
   'invariants',
   'models',
+  'statements',
 ] as const;
 export type Kind = (typeof KINDS)[number];

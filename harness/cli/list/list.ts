@@ -16,6 +16,8 @@ import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { KINDS, type Kind } from './list-kinds.ts';
 import { complain, stdout } from '../output.ts';
 import { printableLine } from '../../words/printable.ts';
+import { GROUPS, textOf } from '../../../systems/programs/sql/catalogue.ts';
+import { dialects } from '../../programs/sql-client.ts';
 
 export interface ListCliOptions {
   readonly system?: string;
@@ -35,7 +37,7 @@ export async function list(what: Kind | undefined, options: ListCliOptions): Pro
   const own = options.system === undefined ? undefined : await ownSystem(options.system);
   if (own === 'none') return EXIT.usage;
   const all = await catalogue(own);
-  const kinds = what === undefined ? KINDS : [what];
+  const kinds = what === undefined ? KINDS.filter((kind) => kind !== 'statements') : [what];
   if (options.json) {
     stdout.json(what === undefined ? all : all[what]);
     return EXIT.met;
@@ -101,6 +103,14 @@ async function catalogue(own: SystemTraits | undefined): Promise<Record<Kind, re
       name,
       about: `${summary}: ${Object.keys(functions).join(', ')}`,
     })),
+    statements: Object.values(dialects).flatMap(({ name: dialect, catalogue: { forms } }) =>
+      GROUPS.flatMap((group) =>
+        forms[group].map(({ name, send }) => ({
+          name,
+          about: `${dialect} ${group}: ${send.map(textOf).join('; ')}`,
+        })),
+      ),
+    ),
     hosts: Object.entries(hosts).map(([name, host]) => ({
       name,
       about: host.available ? `faults: ${host.faults.join(', ')}` : `not available: ${host.why}`,

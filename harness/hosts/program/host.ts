@@ -168,6 +168,7 @@ class ProgramHost implements Host {
     } else await Promise.all(nodes.map(start));
     await prepared(Promise.resolve(program.settle?.(this.#env(0, 'harness'), this.#runOn, options)));
     await this.#readiness.atStart(nodes);
+    await prepared(Promise.resolve(program.prepare?.(this.#env(0, 'harness'), this.#runOn, options)));
   }
 
   /** Spreads clients evenly over the nodes, because a node without a client would go unchecked. */

@@ -81,7 +81,7 @@ const SUBJECTS: { readonly [name: string]: Subject } = {
   postgres: {
     serve: (answer) => postgresServer({ answer }),
     ok: DONE,
-    noEffect: ['40001', '40P01', '23505', '25006'].map((state) => pgError('ERROR', state)),
+    noEffect: ['40001', '40P01', '23505', '55P03', '25006'].map((state) => pgError('ERROR', state)),
     unknown: [
       ...['58030', '53100', 'XX000', '57014', '08006', '40003'].map((state) => pgError('ERROR', state)),
       pgError('PANIC', '58030'),
@@ -93,6 +93,12 @@ const SUBJECTS: { readonly [name: string]: Subject } = {
     ok: changed(1),
     noEffect: [1205, 1062, 1047].map(mysqlError),
     unknown: [1213, 1180, 1317].map(mysqlError),
+  },
+  mysql: {
+    serve: mysqlServer,
+    ok: changed(1),
+    noEffect: [1205, 1062, 1290].map(mysqlError),
+    unknown: [1213, 1180, 1317, 1598].map(mysqlError),
   },
   rabbitmq: {
     serve: (onRequest) => broker((_, socket) => onRequest(socket)),

@@ -10,9 +10,11 @@ import { HttpAdapter } from './http-client.ts';
 import { LineAdapter } from './line-client.ts';
 import { LinePool } from './line-pool.ts';
 import { loadClientModule, type CreateClient } from './module-client.ts';
+import { OPERATIONS } from '../../../systems/programs/sql/operations.ts';
 
 /** Returns the operations that the client supports. */
 export function operationsOf(client: ClientFields | undefined): readonly string[] {
+  if (client?.sql !== undefined) return client.operations ?? OPERATIONS;
   return client === undefined ? [] : (client.operations ?? [...requestsOf(client).keys()]);
 }
 

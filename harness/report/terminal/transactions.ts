@@ -9,7 +9,7 @@ import { printable } from '../../words/printable.ts';
 
 export function transactionLines(check: CheckResult, { columns }: Room = ENDLESS): readonly string[] {
   return proofsIn([check]).flatMap((proof) => {
-    const { level, sentences, transactions, circle, more } = proof;
+    const { level, sentences, transactions, circle, more, statements = [] } = proof;
     const width = Math.max(0, ...transactions.map(({ process }) => String(process).length));
     return [
       '',
@@ -22,6 +22,7 @@ export function transactionLines(check: CheckResult, { columns }: Room = ENDLESS
       }),
       ...sentences.flatMap((sentence) => wrapped(`  ${printable(sentence)}`, columns, '    ')),
       ...circleLines({ circle }).map((line) => `    ${printable(line)}`),
+      ...statements.map((line) => chalk.dim(`  ${printable(line)}`)),
     ];
   });
 }

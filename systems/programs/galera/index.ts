@@ -3,15 +3,20 @@
  * acknowledged. The other nodes have then received the commit, but may not have applied it yet.
  */
 import type { NodeId, ProgramStatus } from '../../contract.ts';
-import type { ProgramEnv, ProgramNode, ProgramSystem } from '../../program.ts';
-import { clientOf } from '../kit/client.ts';
-import { STORE_OBJECTS } from '../kit/store.ts';
-import { OPERATIONS } from '../sql/operations.ts';
-import { GaleraAdapter } from './client.ts';
-import { GALERA_PORT, once } from './connection.ts';
-import { mysql } from './driver.ts';
-import { TABLES } from './statements.ts';
+import type { ProgramEnv, ProgramNode } from '../../program.ts';
+import { once } from '../sql/database.ts';
+import { mysql } from '../sql/mysql/index.ts';
+import {
+  ineffectiveSqlOptions,
+  serverSettings,
+  settingsFrom,
+  sqlOptions,
+  withSqlClient,
+  type Server,
+} from '../sql/system.ts';
 
+/** The `wsrep_sync_wait` bits for reads, updates and inserts. */
+const ALL_STATEMENTS = 7;
 /** Probe timeout in ms, generous for slow machines. */
 const PATIENCE = 3000;
 const PROVIDER = '/usr/lib/galera/libgalera_smm.so';
@@ -30,14 +35,12 @@ const ROLES: { readonly [state: string]: string } = {
   Initialized: 'apart',
 };
 
-export const system: ProgramSystem = {
+const server: Server = {
   name: 'galera',
   about: 'MariaDB with Galera: every node takes writes; what one acknowledged the others have, and soon show',
   roles: ['synced', 'donor', 'joining', 'apart'],
   leaderRole: 'synced',
   nodes: { default: 3, min: 1, max: 9 },
-  operations: OPERATIONS,
-  objects: STORE_OBJECTS,
   bugs: {},
   options: {
     syncWait: {
@@ -52,19 +55,12 @@ export const system: ProgramSystem = {
       min: 0,
       max: 2,
     },
-    isolation: {
-      about: 'the isolation level of all transactions and single statements',
-      kind: 'choice',
-      default: 'repeatable read',
-      values: ['read committed', 'repeatable read', 'serializable'],
-    },
+    ...sqlOptions(mysql),
   },
-  ineffectiveOptions: ({ nodes }) => ({
+  ineffectiveOptions: ({ nodes, options, operations }) => ({
+    ...ineffectiveSqlOptions(mysql, { options, operations }),
     syncWait: nodes === 1 && 'a single node has no other node to wait for',
   }),
-  async prepare() {
-    mysql();
-  },
   program: {
     needs: [
       { name: 'mariadbd', paths: ['/usr/sbin'], package: 'mariadb-server' },
@@ -87,9 +83,6 @@ export const system: ProgramSystem = {
       if (node.restarted) return { argv: ['sh', '-c', RECOVERED, 'faultline', ...argv] };
       return { argv: [...argv, ...(node.id === node.nodes[0] ? ['--wsrep-new-cluster'] : [])] };
     },
-    async settle(env) {
-      for (const table of TABLES) await once(env, env.nodes[0]!, table, PATIENCE * 3);
-    },
     async ready(env, nodes) {
       const all = await Promise.all(nodes.map((node) => variablesOf(env, node)));
       return all.every(
@@ -100,11 +93,20 @@ export const system: ProgramSystem = {
     },
     status: statusOf,
   },
-  createClient(env, { options }) {
-    const settings = { syncWait: options['syncWait'] === true, isolation: String(options['isolation']) };
-    return clientOf(env, new GaleraAdapter(env as ProgramEnv, settings));
-  },
 };
+
+export const system = withSqlClient(server, {
+  dialect: mysql,
+  settingsOf: (options) => ({
+    ...settingsFrom(options),
+    login: mysql.login,
+    reads: undefined,
+    cancelAfter: 0,
+    session: [`set session wsrep_sync_wait = ${options['syncWait'] === true ? ALL_STATEMENTS : 0}`],
+    // MariaDB's "Galera Cluster Known Limitations" excludes XA transactions and explicit table locks.
+    without: ['two-phase', 'one-phase', 'read-lock'],
+  }),
+});
 
 function settingsOf({ id, nodes, address, addressOf, data, options }: ProgramNode): string[] {
   const provider = [
@@ -116,7 +118,7 @@ function settingsOf({ id, nodes, address, addressOf, data, options }: ProgramNod
     `--datadir=${data}/mysql`,
     `--socket=${data}/socket`,
     `--bind-address=${address}`,
-    `--port=${GALERA_PORT}`,
+    `--port=${mysql.login.port}`,
     '--skip-grant-tables',
     '--skip-name-resolve',
     ...['--character-set-server=utf8mb4', '--collation-server=utf8mb4_bin'],
@@ -126,12 +128,12 @@ function settingsOf({ id, nodes, address, addressOf, data, options }: ProgramNod
     ...['--wsrep-on=ON', `--wsrep-provider=${PROVIDER}`, `--wsrep-provider-options=${provider.join(';')}`],
     `--wsrep-cluster-address=gcomm://${nodes.map(addressOf).join(',')}`,
     ...[`--wsrep-node-address=${addressOf(id)}`, `--wsrep-node-name=${id}`, '--wsrep-sst-method=rsync'],
+    ...serverSettings(options).map((setting) => `--${setting}`),
   ];
 }
 
 async function variablesOf(env: ProgramEnv, node: NodeId): Promise<ReadonlyMap<unknown, unknown>> {
-  const answer = await once(env, node, `show status like 'wsrep%'`, PATIENCE);
-  const rows = 'affectedRows' in answer ? [] : answer;
+  const { rows = [] } = await once(mysql, env, node, mysql.login, [`show status like 'wsrep%'`], PATIENCE);
   return new Map(rows.map((row) => [row['Variable_name'], row['Value']]));
 }
 

@@ -1,9 +1,11 @@
 /** One operation in progress: its node, its deadline, and whether a request that can take effect has left. */
-import type { ClientEnv, NodeId } from '../../contract.ts';
+import type { ClientEnv, NodeId, Trace } from '../../contract.ts';
 
 export class Attempt {
   /** The node that is asked, as the history records it. An adapter with its own routing sets this field. */
   node: NodeId | undefined;
+  /** The statements sent so far, if the adapter records them. */
+  trace: Trace | undefined;
   readonly #env: ClientEnv;
   readonly #deadline: number;
   #stage: 'connecting' | 'connected' | 'sent' = 'connecting';

@@ -47,12 +47,18 @@ export function clientOf(env: ClientEnv, adapter: Adapter): Client {
   };
 }
 
-function completionOf(invocation: Invocation, outcome: Outcome, { node, wasSent }: Attempt): Completion {
+function completionOf(
+  invocation: Invocation,
+  outcome: Outcome,
+  { node, wasSent, trace }: Attempt,
+): Completion {
   const completion: { -readonly [Field in keyof Completion]: Completion[Field] } = {
     type: completionType(invocation, outcome, wasSent),
   };
   if (node !== undefined) completion.node = node;
   if (outcome.kind !== 'ok') completion.error = outcome.error;
   if (outcome.value !== undefined) completion.value = outcome.value;
+  // Not enumerable, so that the trace is never copied or serialized as part of the result.
+  if (trace !== undefined) Object.defineProperty(completion, 'trace', { value: trace });
   return completion;
 }

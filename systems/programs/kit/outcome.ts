@@ -28,7 +28,7 @@ export function isRead({ f, value }: Pick<Invocation, 'f' | 'value'>): boolean {
 }
 
 export function isReadStep(name: unknown): boolean {
-  return name === 'r' || name === 'read';
+  return name === 'r' || name === 'read' || name === 'select';
 }
 
 /** The error that is recorded when the condition of a conditional operation does not hold. */

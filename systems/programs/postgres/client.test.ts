@@ -1,13 +1,14 @@
 import type { Socket } from 'node:net';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { clientFor, closedPort, envOf, invoked } from '../testing/mock.ts';
-import { GREETING, postgresServer } from '../testing/postgres.ts';
+import { GREETING, postgresServer, recoveryRow } from '../testing/postgres.ts';
 import { system } from './index.ts';
 
 const PUT = { f: 'put', key: 'k1', value: '1' };
 const READ_ONLY = { f: 'txn', value: [['r', 'k1', null]] };
+const withRows = (socket: Socket): void => void socket.write(recoveryRow(false));
 const silent = () => postgresServer({ greet: () => undefined });
-const standby = () => postgresServer({ isStandby: true });
+const standby = () => postgresServer({ isStandby: true, answer: withRows });
 const envFor = (servers: readonly { readonly port: number }[]) => envOf(...servers.map(({ port }) => port));
 
 test('a connection that outlasts one operation is used by the next', async () => {
@@ -41,7 +42,10 @@ test('without a primary, the error says why each node was rejected', async () =>
 test.each(['n2', 'n3'])(
   'with `reads: standby`, a client at %s sends read-only transactions there',
   async (home) => {
-    const env = { ...envFor(await Promise.all([postgresServer(), standby(), standby()])), home };
+    const env = {
+      ...envFor(await Promise.all([postgresServer({ answer: withRows }), standby(), standby()])),
+      home,
+    };
     const client = clientFor(system, env, { reads: 'standby' });
     const writing = { f: 'txn', value: [...READ_ONLY.value, ['append', 'k1', 1]] };
     expect(await invoked(client, READ_ONLY)).toMatchObject({ type: 'ok', node: home });

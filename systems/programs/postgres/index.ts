@@ -4,16 +4,24 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeId, ProgramStatus } from '../../contract.ts';
-import type { ProgramEnv, ProgramNode, ProgramSystem } from '../../program.ts';
-import { clientOf } from '../kit/client.ts';
-import { STORE_OBJECTS } from '../kit/store.ts';
+import type { ProgramEnv, ProgramNode } from '../../program.ts';
 import { isAtLeast } from '../kit/version.ts';
-import { OPERATIONS } from '../sql/operations.ts';
-import { PostgresAdapter } from './client.ts';
-import { once, POSTGRES_PORT, USER } from './connection.ts';
-import { pg } from './driver.ts';
-import { TABLES } from './statements.ts';
+import { once } from '../sql/database.ts';
+import type { Row } from '../sql/dialect.ts';
+import { postgres } from '../sql/postgres/index.ts';
+import type { Settings } from '../sql/settings.ts';
+import {
+  ineffectiveSqlOptions,
+  serverSettings,
+  settingsFrom,
+  sqlOptions,
+  withSqlClient,
+  type Server,
+} from '../sql/system.ts';
 
+const POSTGRES_PORT = 5432;
+const USER = 'faultline';
+const LOGIN = { port: POSTGRES_PORT, user: USER, database: 'postgres' };
 /** Probe timeout in ms, generous for slow machines. */
 const PATIENCE = 3000;
 /** Debian's binary directories for each version, newest first so that the newest installed version is used. */
@@ -21,15 +29,13 @@ const FOLDERS = [18, 17, 16, 15, 14, 13, 12, 11, 10, 9.6, 9.5].map(
   (version) => `/usr/lib/postgresql/${version}/bin`,
 );
 
-export const system: ProgramSystem = {
+const server: Server = {
   name: 'postgres',
   about:
     'PostgreSQL, a primary with standbys: what is acknowledged is on one node, or on two where it is synchronous',
   roles: ['primary', 'standby'],
   leaderRole: 'primary',
   nodes: { default: 2, min: 1, max: 5 },
-  operations: OPERATIONS,
-  objects: STORE_OBJECTS,
   bugs: {},
   options: {
     replication: {
@@ -50,12 +56,7 @@ export const system: ProgramSystem = {
       default: 'primary',
       values: ['primary', 'standby', 'any'],
     },
-    isolation: {
-      about: 'the isolation level of all transactions and single statements',
-      kind: 'choice',
-      default: 'read committed',
-      values: ['read committed', 'repeatable read', 'serializable'],
-    },
+    ...sqlOptions(postgres),
     cancelAfter: {
       about:
         'clients cancel a statement after so long, as JDBC does, and believe what it says then; 0: never',
@@ -66,6 +67,7 @@ export const system: ProgramSystem = {
     },
   },
   ineffectiveOptions: ({ options, nodes, operations, opTimeout }) => ({
+    ...ineffectiveSqlOptions(postgres, { options, operations }),
     replication: nodes === 1 && 'a single node has no standby',
     commit: options['replication'] !== 'sync' && 'a commit waits for a standby only with `replication: sync`',
     reads:
@@ -75,9 +77,6 @@ export const system: ProgramSystem = {
     cancelAfter:
       Number(options['cancelAfter']) >= opTimeout && 'clients give up earlier, at `workload.opTimeout`',
   }),
-  async prepare() {
-    pg();
-  },
   program: {
     needs: ['postgres', 'initdb', 'pg_basebackup', 'pg_ctl'].map((name) => ({
       name,
@@ -103,13 +102,10 @@ export const system: ProgramSystem = {
     command: (node) => ({
       argv: ['postgres', '-D', `${node.data}/pg`, ...settingsOf(node).flatMap((setting) => ['-c', setting])],
     }),
-    async settle(env) {
-      await once(env, env.nodes[0]!, TABLES, PATIENCE * 3);
-    },
     async ready(env, nodes) {
-      await Promise.all(nodes.map((node) => once(env, node, 'select 1', PATIENCE)));
+      await Promise.all(nodes.map((node) => rowsOf(env, node, 'select 1')));
       const query = `select 1 from pg_stat_replication where state = 'streaming'`;
-      return (await once(env, nodes[0]!, query, PATIENCE)).length === nodes.length - 1;
+      return (await rowsOf(env, nodes[0]!, query)).length === nodes.length - 1;
     },
     status: statusOf,
     actions: {
@@ -128,15 +124,22 @@ export const system: ProgramSystem = {
       },
     },
   },
-  createClient(env, { options }) {
-    const adapter = new PostgresAdapter(env as ProgramEnv, {
-      reads: options['reads'] as 'primary' | 'standby' | 'any',
-      cancelAfter: Number(options['cancelAfter']) || undefined,
-      isolation: String(options['isolation']),
-    });
-    return clientOf(env, adapter);
-  },
 };
+
+export const system = withSqlClient(server, {
+  dialect: postgres,
+  settingsOf: (options) => ({
+    ...settingsFrom(options),
+    login: LOGIN,
+    reads: options['reads'] as Settings['reads'],
+    cancelAfter: Number(options['cancelAfter']),
+    session: [],
+  }),
+});
+
+async function rowsOf(env: ProgramEnv, node: NodeId, text: string): Promise<readonly Row[]> {
+  return (await once(postgres, env, node, LOGIN, [text], PATIENCE)).rows ?? [];
+}
 
 /** Returns the server settings. They go on the command line so that standbys do not copy the primary's settings. */
 function settingsOf({ id, nodes, at, address, data, options, version }: ProgramNode): string[] {
@@ -153,6 +156,11 @@ function settingsOf({ id, nodes, at, address, data, options, version }: ProgramN
     ...['wal_receiver_timeout=2s', 'wal_sender_timeout=2s', 'wal_retrieve_retry_interval=200ms'],
     // Allow many connections: a client that times out leaves a backend process waiting for the standby.
     ...['max_connections=500', 'shared_buffers=32MB'],
+    'max_prepared_transactions=100',
+    // By default, a deadlock is detected only after a second, when the client has timed out.
+    'deadlock_timeout=20ms',
+    // Disabling a plan type raises costs so much that every query would be compiled.
+    ...(isAtLeast(version, '11') ? ['jit=off'] : []),
     isAtLeast(version, '13') ? 'wal_keep_size=256MB' : 'wal_keep_segments=16',
     ...(isAtLeast(version, '10') ? [] : ['wal_level=hot_standby', 'max_wal_senders=10', 'hot_standby=on']),
     ...(id === first
@@ -160,11 +168,12 @@ function settingsOf({ id, nodes, at, address, data, options, version }: ProgramN
       : isAtLeast(version, '12')
         ? [`primary_conninfo=host=${host} port=${port} user=${USER} application_name=${id}`]
         : []),
+    ...serverSettings(options),
   ];
 }
 
 async function statusOf(env: ProgramEnv, node: NodeId): Promise<ProgramStatus | undefined> {
-  const rows = await once(env, node, 'select pg_is_in_recovery() as standby', PATIENCE);
+  const rows = await rowsOf(env, node, 'select pg_is_in_recovery() as standby');
   const isStandby = rows[0]?.['standby'] === true;
   return { role: isStandby ? 'standby' : 'primary', leader: isStandby ? null : node };
 }

@@ -1,10 +1,11 @@
-/** Each store operation as one SQL statement, which the server executes atomically. Each dialect has its own texts. */
+/** Each store operation as one SQL statement, which the server executes atomically. Each dialect has its own statements. */
 import type { Json } from '../../contract.ts';
 import { DECLINED, type Outcome } from '../kit/outcome.ts';
 import { decodeElement, decodeNumber, decodeValue, type StoreOperation } from '../kit/store.ts';
+import type { Result } from './dialect.ts';
 
-/** Each comment lists the parameters `$1`, `$2`, … of the statement. */
-export interface Texts {
+/** Each comment lists the parameters `$1`, `$2`, … of the statement. Results are in the column `v`. */
+export interface StoreStatements {
   /** key */
   readonly get: string;
   /** key, value */
@@ -44,15 +45,7 @@ export interface Texts {
 export const OPERATIONS =
   'get put cas append delete add read enqueue dequeue acquire release generate transfer txn'.split(' ');
 
-/** Results are in the column `v`. */
-export type Row = { readonly [column: string]: unknown };
-export interface Result {
-  readonly rows: readonly Row[];
-  /** The number of rows that the statement changed or returned. */
-  readonly count: number;
-}
-
-export interface Statement {
+interface Statement {
   readonly text: string;
   readonly values: readonly Json[];
   outcome(result: Result): Outcome;
@@ -63,14 +56,14 @@ const ok = (value: Json): Outcome => ({ kind: 'ok', value });
 const done: Decode = () => ({ kind: 'ok' });
 const first =
   (decode: (text: string) => Json, absent: Json = null): Decode =>
-  ({ rows: [row] }) =>
+  ({ rows: [row] = [] }) =>
     ok(row === undefined ? absent : decode(String(row['v'])));
 const unlessUnchanged =
   (error: string, decode: Decode): Decode =>
   (result) =>
     result.count === 0 ? { kind: 'declined', error } : decode(result);
 
-export function statementFor(texts: Texts, operation: StoreOperation): Statement {
+export function statementFor(texts: StoreStatements, operation: StoreOperation): Statement {
   const { key } = operation;
   const statement = (text: string, values: readonly Json[], outcome: Decode): Statement => ({
     text,
@@ -96,7 +89,9 @@ export function statementFor(texts: Texts, operation: StoreOperation): Statement
     case 'set-add':
       return statement(texts.add, [key, operation.text], done);
     case 'set-read':
-      return statement(texts.read, [key], ({ rows }) => ok(rows.map(({ v }) => decodeElement(String(v)))));
+      return statement(texts.read, [key], ({ rows = [] }) =>
+        ok(rows.map(({ v }) => decodeElement(String(v)))),
+      );
     case 'dequeue':
       return statement(texts.dequeue, [key], first(decodeElement));
     case 'acquire':
@@ -123,7 +118,7 @@ export function statementFor(texts: Texts, operation: StoreOperation): Statement
       return statement(texts.transfer, rows.flat(), done);
     }
     case 'bank-read':
-      return statement(texts.accounts, [], ({ rows }) =>
+      return statement(texts.accounts, [], ({ rows = [] }) =>
         ok(Object.fromEntries(rows.map(({ k, v }) => [k, decodeNumber(v)]))),
       );
   }

@@ -1,49 +1,146 @@
-/** Runs a transaction with one statement for each step, as an application would. */
+/** Runs a transaction step by step, as an application would, with a form drawn for each step. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Invocation, Json } from '../../contract.ts';
-import type { Attempt } from '../kit/attempt.ts';
-import { isReadStep, type Outcome } from '../kit/outcome.ts';
-import type { Result } from './operations.ts';
+import { isRead, isReadStep, type Outcome } from '../kit/outcome.ts';
+import { decodeElement } from '../kit/store.ts';
+import { filled, textOf, type Form, type Forms, type Group, type Values } from './catalogue.ts';
+import type { Dialect, Result } from './dialect.ts';
 
-/** `$1` is the key and `$2` the written value. */
-export interface TransactionTexts {
-  readonly append: string;
-  readonly write: string;
-  readonly readList: string;
-  readonly readRegister: string;
-}
-
-/** Sends one statement without retries. */
-export type Query = (text: string, values?: readonly Json[]) => Promise<Result>;
-
-interface TransactionDialect {
-  readonly transaction: TransactionTexts;
-  decodeList(stored: unknown): Json;
+export interface Context {
+  readonly dialect: Dialect;
+  readonly forms: Forms;
+  /** The catalogue's basic forms, for a transaction that none of `forms` fits. */
+  readonly fallback: Forms;
+  /** Values of the placeholders `{isolation}` and `{txn}`. */
+  readonly values: Values;
+  readonly pause: number;
+  readonly isOnStandby: boolean;
+  /** Returns the values of the placeholders `{key}` and `{table}`. */
+  locate(key: Json): Values;
+  random(): number;
+  query(text: string): Promise<Result>;
+  /** Called before the first statement that can commit. Throws if the operation has timed out. */
+  committing(): void;
 }
 
 type Step = readonly [f: string, key: Json, value: Json];
 
-/** Nothing takes effect before `commit` is sent, so an earlier error or timeout is a `fail`. */
-export async function transact(
-  query: Query,
-  { transaction: texts, decodeList }: TransactionDialect,
-  { value, object }: Invocation,
-  attempt: Attempt,
-): Promise<Outcome> {
-  const isOfLists = object === 'lists';
-  const results: Json[] = [];
-  await query('begin');
-  for (const [f, key, written] of value as unknown as readonly Step[]) {
-    if (isReadStep(f)) {
-      const { rows } = await query(isOfLists ? texts.readList : texts.readRegister, [String(key)]);
-      const stored = (rows[0]?.['v'] as Json | undefined) ?? null;
-      results.push([f, key, isOfLists && stored !== null ? decodeList(stored) : stored]);
-    } else if (f === 'append' || f === 'w' || f === 'write') {
-      if (!Number.isInteger(written)) throw new Error('transactions can only write integers');
-      await query(f === 'append' ? texts.append : texts.write, [String(key), written]);
-      results.push([f, key, written]);
-    } else throw new Error(`a transaction has no step ${f}`);
+/** The transaction was not committed, and must be rolled back. */
+export class Abandoned extends Error {}
+
+export class Transaction {
+  /** True once a commit of several statements has begun. An error then proves nothing, and `rollback` is not enough. */
+  isPastPrepare = false;
+  /** False if the transaction has its own `begin`, as XA transactions do, so that `rollback` does not end it. */
+  canRollBack = true;
+  readonly #context: Context;
+  readonly #invocation: Invocation;
+  readonly #steps: readonly Step[];
+
+  constructor(context: Context, invocation: Invocation) {
+    this.#context = context;
+    this.#invocation = invocation;
+    this.#steps = invocation.value as unknown as readonly Step[];
   }
-  attempt.sending();
-  await query('commit');
-  return { kind: 'ok', value: results };
+
+  async run(): Promise<Outcome> {
+    const { query, values, committing } = this.#context;
+    const forms = this.#steps.map((step) => this.#draw(groupOf(step)));
+    const isSingle =
+      forms.length === 1 && forms[0]!.send.length === 1 && typeof forms[0]!.send[0] === 'string';
+    const isReadOnly = isRead(this.#invocation) && !forms.some(({ needsPrimary }) => needsPrimary);
+    const traits = { single: isSingle, reads: isReadOnly };
+    const commit = this.#draw('commit', traits);
+    const begin = commit.begin ?? this.#draw('begin', traits).send.map(textOf);
+    this.canRollBack = commit.begin === undefined || commit.begin.length === 0;
+    for (const text of begin) await query(filled(text, values));
+    if (commit.send.length === 0) committing();
+    const results: Json[] = [];
+    for (const [at, step] of this.#steps.entries()) {
+      await this.#pause();
+      results.push(await this.#perform(step, forms[at]!));
+    }
+    if (commit.aborts !== true) committing();
+    for (const statement of commit.send) {
+      await query(filled(textOf(statement), values));
+      this.isPastPrepare = true;
+    }
+    return commit.aborts === true
+      ? { kind: 'declined', error: 'rolled back' }
+      : { kind: 'ok', value: results };
+  }
+
+  #draw(group: Group, traits = { single: false, reads: false }): Form {
+    const { forms, fallback, isOnStandby, random } = this.#context;
+    const fitting = forms[group].filter(
+      ({ only, needsPrimary, aborts }) =>
+        (only === undefined || traits[only]) &&
+        !(needsPrimary === true && isOnStandby) &&
+        !(aborts === true && this.#invocation.final === true),
+    );
+    let left = random() * fitting.reduce((sum, { weight = 1 }) => sum + weight, 0);
+    return fitting.find(({ weight = 1 }) => (left -= weight) < 0) ?? fallback[group][0]!;
+  }
+
+  /** Most pauses are short, and a few are long enough for other transactions to begin and commit. */
+  async #pause(): Promise<void> {
+    const { pause, random } = this.#context;
+    const time = pause * random() ** 3;
+    if (time >= 1 && this.#invocation.final !== true) await sleep(time);
+  }
+
+  async #perform(step: Step, form: Form): Promise<Json> {
+    const [f, target, value] = step;
+    const { locate, values } = this.#context;
+    if (!isReadStep(f)) {
+      if (!Number.isInteger(value)) throw new Abandoned('transactions can only write integers');
+      await this.#write(form, { ...values, ...locate(target), value: value as number });
+      return step;
+    }
+    const [key, low, high] = groupOf(step) === 'range' ? (target as [Json, number, number]) : [target, 0, 0];
+    const cells = await this.#read(form, { ...values, ...locate(key), low, high });
+    const elements = cells.flatMap((cell) => cell.split(',')).map(decodeElement);
+    if (f === 'select') return [f, target, elements.toSorted((a, b) => Number(a) - Number(b))];
+    if (elements.length === 0) return [f, target, null];
+    if (this.#invocation.object === 'lists') return [f, target, elements];
+    // Two rows for one register are a value that nobody wrote, which the checker reports.
+    return [f, target, elements.length === 1 ? elements[0]! : cells.join(',')];
+  }
+
+  /** Returns the first column of the last result set, without nulls and empty strings. */
+  async #read({ send }: Form, values: Values): Promise<readonly string[]> {
+    let rows: Result['rows'];
+    for (const statement of send)
+      rows = (await this.#context.query(filled(textOf(statement), values))).rows ?? rows;
+    if (rows === undefined) throw new Abandoned('the statements of a read returned no result set');
+    return rows.map((row) => String(Object.values(row)[0] ?? '')).filter((cell) => cell !== '');
+  }
+
+  async #write({ send }: Form, values: Values): Promise<void> {
+    const { query, dialect } = this.#context;
+    for (const statement of send) {
+      const text = filled(textOf(statement), values);
+      if (typeof statement === 'string') {
+        if ((await query(text)).count > 0) return;
+      } else if ('always' in statement) await query(text);
+      else {
+        await query('savepoint s');
+        try {
+          if ((await query(text)).count > 0) return;
+        } catch (error) {
+          if (!dialect.isDuplicate(error)) throw error;
+          await query('rollback to savepoint s');
+        }
+      }
+    }
+    throw new Abandoned('no row changed');
+  }
+}
+
+function groupOf([f, target]: Step): Group {
+  if (f === 'select') return Array.isArray(target) ? 'range' : 'select';
+  if (isReadStep(f)) return 'r';
+  if (f === 'append' || f === 'insert') return f;
+  if (f === 'w' || f === 'write') return 'w';
+  throw new Abandoned(`a transaction has no step ${f}`);
 }

@@ -16,6 +16,16 @@ const GREETING = packet(
 export const changed = (rows: number, place = 1): Buffer => packet(place, [0, rows, 0, 2, 0, 0, 0]);
 export const mysqlError = (code: number): Buffer => packet(1, [0xff, code & 0xff, code >> 8], '#HY000no');
 
+const END = [0xfe, 0, 0, 2, 0];
+/** A result set with `0` in its one column, `standby`. */
+const NOT_STANDBY = Buffer.concat([
+  packet(1, [1]),
+  packet(2, '\x03def\0\0\0\x07standby\0', [0x0c, 33, 0, 1, 0, 0, 0, 0x08], ZEROS(5)),
+  packet(3, END),
+  packet(4, '\x010'),
+  packet(5, END),
+]);
+
 /** Starts a server that passes every statement except session settings to `answer`, and lists them. */
 export async function mysqlServer(
   answer: (socket: Socket, statement: string) => void,
@@ -26,6 +36,7 @@ export async function mysqlServer(
     const statement = text.slice(5);
     if (isLogin) socket.write(changed(0, 2));
     else if (statement.startsWith('set session')) socket.write(changed(0));
+    else if (statement.includes('read_only')) socket.write(NOT_STANDBY);
     else {
       statements.push(statement);
       answer(socket, statement);

@@ -18,7 +18,7 @@ export function pgError(severity: string, state: string): Buffer {
   return Buffer.concat([message('E', `S${severity}\0C${state}\0Mit went wrong\0\0`), READY]);
 }
 
-function recoveryRow(isStandby: boolean): Buffer {
+export function recoveryRow(isStandby: boolean): Buffer {
   const column = Buffer.concat([Buffer.from([0, 1]), Buffer.from('standby\0'), Buffer.alloc(18)]);
   column.writeUInt32BE(16, column.length - 12); // the type boolean
   const row = Buffer.concat([Buffer.from([0, 1, 0, 0, 0, 1]), Buffer.from(isStandby ? 't' : 'f')]);

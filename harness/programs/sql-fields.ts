@@ -1,0 +1,81 @@
+/** Schema of the `client` fields that configure the SQL client. */
+import { z } from 'zod';
+import { ISOLATION_LEVELS } from '../../systems/programs/sql/catalogue.ts';
+import { count, duration, fields, text } from '../fields/fields.ts';
+
+export const DIALECTS = ['postgres', 'mysql'] as const;
+
+const sql = text('an SQL statement');
+
+/** One statement, or a list of them. */
+export const statements = z.union([sql, z.array(sql)], { error: 'an SQL statement, or a list of them' });
+
+const statement = z.union([
+  sql,
+  fields({ savepoint: sql.describe('Runs in a savepoint; a duplicate key rolls back to the savepoint.') }),
+  fields({ always: sql.describe('Does not end the write, even if it returns or changes a row.') }),
+]);
+
+/** One statement, or a list of forms that are each a statement or a list of statements. */
+export const forms = z.union([sql, z.array(z.union([statement, z.array(statement).min(1)])).min(1)], {
+  error: 'an SQL statement, or a list of forms that are each a statement or a list of statements',
+});
+
+const step = (what: string) =>
+  forms.optional().describe(`SQL forms that ${what}. One is drawn for each step.`);
+
+const parts = {
+  schema: statements.optional().describe('SQL that creates the tables, sent once when all nodes are ready.'),
+  session: statements.optional().describe('SQL for each new connection.'),
+  begin: statements.optional().describe('SQL that starts a transaction.'),
+  commit: statements.optional().describe('SQL that commits a transaction. `{txn}` is a unique name.'),
+  r: step('return the list or register `{key}`, as elements separated by commas or in several rows'),
+  w: step('write `{value}` to the register `{key}`'),
+  insert: step('insert the row `{value}` into the group `{key}`'),
+  select: step('return the rows of the group `{key}`'),
+  range: step('return the rows of the group `{key}` from `{low}` to `{high}`'),
+};
+
+const STORE_STATEMENTS =
+  'get put cas create append delete add read enqueue dequeue acquire release generate count sum transfer accounts';
+
+/** `append` is defined with the HTTP fields, which have a field of the same name. */
+export const sqlFields = {
+  sql: z.enum(DIALECTS).optional().describe('Selects the [SQL client](sql.md) and its protocol.'),
+  port: count(1, 65_535).optional().describe('Port of the SQL server. Defaults to 5432 or 3306.'),
+  user: text('a user name').optional().describe('SQL user. Defaults to `postgres` or `root`.'),
+  password: text('a password').optional().describe("The SQL user's password, which is saved with each run."),
+  database: text('a database name')
+    .optional()
+    .describe('An empty database. Defaults to `postgres` or `test`.'),
+  isolation: z
+    .enum(ISOLATION_LEVELS)
+    .optional()
+    .describe("Isolation level of SQL sessions, and the value of `{isolation}`. Defaults to the dialect's."),
+  statements: text('basic, all, or names of forms')
+    .optional()
+    .describe('Built-in SQL forms to use: `basic` (the default), `all`, or names separated by commas.'),
+  subset: count(0, 1_000_000_000).optional().describe('Seed of a random subset of `statements`; 0 uses all.'),
+  tables: count(1, 16).optional().describe('Number of SQL tables; `{table}` is the number of a key’s table.'),
+  pause: fields({ max: duration({ max: 10_000 }).describe('Most pauses are much shorter.') })
+    .optional()
+    .describe('A random pause before each step of an SQL transaction.'),
+  readsOn: z
+    .enum(['primary', 'standby', 'any'])
+    .optional()
+    .describe(
+      'Sends SQL writes to the primary, and reads to these nodes. By default each client uses its home node.',
+    ),
+  ...parts,
+  more: fields({ ...parts, append: step('append `{value}` to the list `{key}`') })
+    .optional()
+    .describe('SQL that is added to the built-in statements instead of replacing them.'),
+  store: z
+    .partialRecord(z.enum(STORE_STATEMENTS.split(' ')), sql, {
+      error: 'a mapping of operations to SQL statements',
+    })
+    .optional()
+    .describe(
+      'SQL for operations outside transactions, such as `get` and `put`, with the parameters `$1`, `$2`, ….',
+    ),
+};

@@ -1,0 +1,62 @@
+/** `statements.jsonl`: what an SQL client sent for each operation, one operation on each line. */
+import { createReadStream } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { z } from 'zod';
+import type { SentStatement } from '../../systems/contract.ts';
+import { isSafeFile } from './run-files.ts';
+
+export const STATEMENTS = 'statements.jsonl';
+
+const recordSchema = z.object({
+  /** The indices of the invocation and the completion. */
+  op: z.int(),
+  end: z.int(),
+  type: z.enum(['ok', 'fail', 'info']),
+  node: z.string().optional(),
+  session: z.array(z.string()),
+  statements: z.array(
+    z.object({
+      text: z.string(),
+      /** Milliseconds since the start of the run. */
+      sent: z.number(),
+      answered: z.number().optional(),
+      rows: z.array(z.array(z.json())).optional(),
+      count: z.number().optional(),
+      error: z.string().optional(),
+    }),
+  ),
+});
+
+export interface OpStatements {
+  readonly op: number;
+  readonly end: number;
+  readonly type: 'ok' | 'fail' | 'info';
+  readonly node?: string | undefined;
+  readonly session: readonly string[];
+  readonly statements: readonly SentStatement[];
+}
+
+/** Returns the statements file of the run that a history belongs to, if there is one. */
+export function statementsBeside(history: string): string | undefined {
+  const file = join(dirname(history), STATEMENTS);
+  return isSafeFile(dirname(history), file) ? file : undefined;
+}
+
+/** Returns the operations whose invocation or completion index satisfies `isWanted`. Skips damaged lines. */
+export async function readStatements(
+  file: string,
+  isWanted: (index: number) => boolean,
+): Promise<readonly OpStatements[]> {
+  const found: OpStatements[] = [];
+  for await (const line of createInterface({ input: createReadStream(file) })) {
+    const [, op, end] = /^\{"op":(\d+),"end":(\d+),/.exec(line) ?? [];
+    if (op === undefined || !(isWanted(Number(op)) || isWanted(Number(end)))) continue;
+    try {
+      found.push(recordSchema.parse(JSON.parse(line)) as OpStatements);
+    } catch {
+      // The last line is incomplete if the run was killed.
+    }
+  }
+  return found;
+}

@@ -1,0 +1,174 @@
+/** The adapter for all SQL databases: one statement or one transaction for each operation. */
+import type { Invocation, NodeId } from '../../contract.ts';
+import type { ProgramEnv } from '../../program.ts';
+import type { Attempt } from '../kit/attempt.ts';
+import type { Adapter } from '../kit/client.ts';
+import { Connections } from '../kit/connections.ts';
+import { homeOf } from '../kit/node-choice.ts';
+import { errorText, isRead, type Outcome } from '../kit/outcome.ts';
+import { newClientName, storeOperation } from '../kit/store.ts';
+import type { Database } from './database.ts';
+import { limited, type Result } from './dialect.ts';
+import { statementFor } from './operations.ts';
+import { CONNECT_TIMEOUT, findServer, type Server } from './servers.ts';
+import { traced } from './trace.ts';
+import { Abandoned, Transaction } from './transaction.ts';
+
+/** A node, the primary, or the first standby starting from the client's home node. */
+type Target = `node ${NodeId}` | 'primary' | 'standby';
+
+interface Session extends Server {
+  /** The statements that configured the connection. */
+  readonly setup: readonly string[];
+}
+
+type Query = (text: string, values?: readonly unknown[]) => Promise<Result>;
+
+export class SqlAdapter implements Adapter {
+  readonly routing: Adapter['routing'];
+  readonly #env: ProgramEnv;
+  readonly #database: Database;
+  readonly #name = newClientName();
+  readonly #sessions = new Connections<Target, Session>({
+    open: (target, onClose) => this.#open(target, onClose),
+    close: ({ connection }) => connection.close(),
+  });
+
+  constructor(env: ProgramEnv, database: Database) {
+    this.#env = env;
+    this.#database = database;
+    this.routing = database.settings.reads === undefined ? 'any-node' : 'own';
+  }
+
+  async invoke(invocation: Invocation, attempt: Attempt): Promise<Outcome> {
+    const { dialect, settings } = this.#database;
+    const target = this.#targetOf(invocation, attempt);
+    const session = await this.#sessions.use(target, attempt);
+    attempt.node = session.node;
+    const send = traced(
+      this.#env,
+      dialect,
+      session.connection,
+      (attempt.trace = { session: session.setup, statements: [] }),
+    );
+    let isUnreplicated = false;
+    const query: Query = async (text, values) => {
+      const result = await send(text, values);
+      isUnreplicated ||= attempt.wasSent && result.isUnreplicated === true;
+      return result;
+    };
+    const { cancelAfter } = settings;
+    const timer = cancelAfter > 0 ? setTimeout(() => void this.#cancel(session), cancelAfter) : undefined;
+    try {
+      const outcome = await (invocation.f === 'txn'
+        ? this.#transact(invocation, attempt, target, query)
+        : this.#operate(invocation, attempt, query));
+      const isDoubtful = outcome.kind === 'ok' && isUnreplicated && cancelAfter === 0;
+      return isDoubtful ? { kind: 'error', error: 'not replicated' } : outcome;
+    } finally {
+      clearTimeout(timer);
+    }
+  }
+
+  close(): void {
+    this.#sessions.close();
+  }
+
+  async #operate(invocation: Invocation, attempt: Attempt, query: Query): Promise<Outcome> {
+    const { dialect, catalogue } = this.#database;
+    const statement = statementFor(catalogue.store, storeOperation(invocation, this.#name));
+    attempt.sending();
+    try {
+      return statement.outcome(await query(statement.text, statement.values));
+    } catch (error) {
+      return dialect.noEffect(error, !isRead(invocation)) ?? Promise.reject(error);
+    }
+  }
+
+  /** Nothing takes effect before the commit is sent, so an earlier error or timeout is a `fail`. */
+  async #transact(invocation: Invocation, attempt: Attempt, target: Target, query: Query): Promise<Outcome> {
+    const database = this.#database;
+    const { dialect, settings } = database;
+    const txn = database.prepared.begin();
+    const transaction = new Transaction(
+      {
+        dialect,
+        forms: database.catalogue.forms,
+        fallback: database.fallback,
+        values: { isolation: settings.isolation, txn },
+        pause: settings.pause,
+        isOnStandby: target === 'standby',
+        locate: (key) => database.locate(key),
+        random: () => this.#env.random('statement'),
+        query,
+        committing: () => attempt.sending(),
+      },
+      invocation,
+    );
+    try {
+      return await transaction.run();
+    } catch (error) {
+      if (transaction.isPastPrepare) throw error;
+      const isAnswer = error instanceof Abandoned || dialect.codeOf(error) !== undefined;
+      const outcome: Outcome | undefined =
+        dialect.noEffect(error, attempt.wasSent && !isRead(invocation)) ??
+        (isAnswer && !attempt.wasSent ? { kind: 'declined', error: errorText(error) } : undefined);
+      // The kit closes the connection after an error or a refusal, which also rolls back.
+      if (outcome === undefined) throw error;
+      if (outcome.kind === 'refused') return outcome;
+      // MySQL undoes only the failed statement after some errors, and the next `begin` would commit the rest.
+      const isRolledBack = transaction.canRollBack && (await query('rollback').then(Boolean, () => false));
+      if (!isRolledBack && !attempt.isOver) this.#sessions.drop(target);
+      return outcome;
+    } finally {
+      database.prepared.end(txn);
+    }
+  }
+
+  #targetOf(invocation: Invocation, attempt: Attempt): Target {
+    const { reads } = this.#database.settings;
+    if (reads === undefined) return `node ${attempt.node!}`;
+    // The final transactions show which appends were kept, so they must not read from a standby that lags.
+    const isFinalTransaction = invocation.final === true && invocation.f === 'txn';
+    if (reads === 'primary' || !isRead(invocation) || isFinalTransaction) return 'primary';
+    return reads === 'any' && this.#env.random('reads') < 0.5 ? 'primary' : 'standby';
+  }
+
+  async #open(target: Target, onClose: () => void): Promise<Session> {
+    const server = await this.#find(target);
+    const { connection } = server;
+    const setup = this.#database.sessionStatements(() => this.#env.random('setting'));
+    const configure = async (): Promise<void> => {
+      if (target !== 'standby') await this.#database.prepared.rollBackAbandoned(connection);
+      for (const text of setup) await connection.query(text);
+    };
+    try {
+      await limited(connection, CONNECT_TIMEOUT, configure());
+    } catch (error) {
+      connection.close();
+      throw error;
+    }
+    connection.onClose(onClose);
+    return { ...server, setup };
+  }
+
+  async #find(target: Target): Promise<Server> {
+    const { nodes } = this.#env;
+    const connect = (node: NodeId) => this.#database.connect(this.#env, node);
+    if (target !== 'primary' && target !== 'standby') {
+      const node = target.slice('node '.length);
+      return { node, connection: await connect(node) };
+    }
+    const home = nodes.indexOf(homeOf(this.#env));
+    // Standbys follow the first primary in `nodes`, so the last node that accepts writes was promoted last.
+    const candidates =
+      target === 'primary' ? nodes.toReversed() : [...nodes.slice(home), ...nodes.slice(0, home)];
+    return findServer(this.#database.dialect, connect, target, candidates);
+  }
+
+  /** Cancels the current statement from another connection, as drivers with a query timeout do. */
+  async #cancel({ node, connection }: Session): Promise<void> {
+    // If cancelling fails, the statement continues until the operation times out.
+    await this.#database.once(this.#env, node, [connection.cancel], 1000).catch(() => undefined);
+  }
+}

@@ -1,0 +1,91 @@
+/**
+ * The statements of an SQL client, as data. Statements may contain the placeholders `{table}` (the number of the key's
+ * table), `{key}` (a number), `{value}`, `{low}` and `{high}` (a range), `{isolation}` and `{txn}` (a unique name).
+ */
+import type { StoreStatements } from './operations.ts';
+
+export const ISOLATION_LEVELS = ['read uncommitted', 'read committed', 'repeatable read', 'serializable'];
+
+/** The statements of a write are sent in order until a plain or `savepoint` statement changes a row. */
+export type Statement =
+  | string
+  /** Runs in a savepoint. After a duplicate key, the client rolls back to the savepoint and continues. */
+  | { readonly savepoint: string }
+  /** Does not end a write, even if the statement returns or changes a row. */
+  | { readonly always: string };
+
+/** One way to perform a step. */
+export interface Form {
+  readonly name: string;
+  readonly send: readonly Statement[];
+  /** Creates the indexes or functions that the form uses. Sent once for each table. */
+  readonly schema?: readonly string[];
+  /** Sent on each new connection, once for each table. */
+  readonly session?: readonly string[];
+  /** The weakest isolation level at which the vendor documents that the form does what its step says. */
+  readonly from?: string;
+  /** A read that a standby rejects, such as one that locks rows. */
+  readonly needsPrimary?: boolean;
+  /** Restricts a `begin` or `commit` form to transactions that only read, or to those with a single step. */
+  readonly only?: 'reads' | 'single';
+  /** For `commit`: replaces the `begin` form. If both are empty, the transaction's one statement commits itself. */
+  readonly begin?: readonly string[];
+  /** For `commit`: the form ends the transaction without committing. */
+  readonly aborts?: boolean;
+  /** Relative frequency. Defaults to 1. */
+  readonly weight?: number;
+}
+
+/** The steps of transactions: lists (`r`, `append`), registers (`r`, `w`) and predicates. */
+export const STEPS = ['r', 'append', 'w', 'insert', 'select', 'range'] as const;
+export type StepName = (typeof STEPS)[number];
+
+export const GROUPS = ['table', 'setting', 'begin', 'commit', 'maintenance', ...STEPS] as const;
+export type Group = (typeof GROUPS)[number];
+
+/** The first form of each group is the basic one. */
+export type Forms = { readonly [group in Group]: readonly Form[] };
+
+export interface Catalogue {
+  /** Creates the tables of `store`. */
+  readonly schema: readonly string[];
+  readonly session: readonly string[];
+  /** Sent before maintenance, which must not wait for locks indefinitely. */
+  readonly maintenanceSession: readonly string[];
+  readonly forms: Forms;
+  /** Operations outside transactions. */
+  readonly store: StoreStatements;
+  /** `list` returns the names of prepared transactions in its last column, and `rollback` ends `{txn}`. */
+  readonly prepared: { readonly list: string; readonly rollback: string };
+}
+
+export function form(
+  name: string,
+  send: Statement | readonly Statement[],
+  traits: Omit<Form, 'name' | 'send'> = {},
+): Form {
+  return { name, send: [send].flat(), ...traits };
+}
+
+export function textOf(statement: Statement): string {
+  if (typeof statement === 'string') return statement;
+  return 'savepoint' in statement ? statement.savepoint : statement.always;
+}
+
+export type Values = { readonly [placeholder: string]: string | number };
+
+/** Leaves other braces alone, because SQL uses them for arrays and JSON. */
+export function filled(text: string, values: Values): string {
+  return text.replaceAll(/\{(\w+)\}/g, (whole, name: string) =>
+    Object.hasOwn(values, name) ? String(values[name]) : whole,
+  );
+}
+
+/** Returns each statement once for each table, or once if the statement names no table. */
+export function forEachTable(texts: readonly string[], tables: number, values: Values = {}): string[] {
+  return texts.flatMap((text) =>
+    Array.from({ length: text.includes('{table}') ? tables : 1 }, (_, table) =>
+      filled(text, { ...values, table }),
+    ),
+  );
+}

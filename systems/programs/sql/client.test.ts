@@ -1,0 +1,138 @@
+import { expect, onTestFinished, test } from 'vitest';
+import type { Invocation } from '../../contract.ts';
+import { clientOf } from '../kit/client.ts';
+import { envOf, invoked } from '../testing/mock.ts';
+import { SqlAdapter } from './adapter.ts';
+import { GROUPS } from './catalogue.ts';
+import { Database } from './database.ts';
+import type { Dialect, Result } from './dialect.ts';
+import { mysql } from './mysql/index.ts';
+import { postgres } from './postgres/index.ts';
+import { selected, type Settings } from './settings.ts';
+
+const SETTINGS: Settings = {
+  login: postgres.login,
+  isolation: 'serializable',
+  statements: 'basic',
+  subset: 0,
+  tables: 2,
+  pause: 0,
+  reads: undefined,
+  cancelAfter: 0,
+  session: [],
+  changes: {},
+};
+
+const failure = (code: string): Error => Object.assign(new Error('no'), { code, severity: 'ERROR' });
+const txn = (...steps: readonly unknown[]): Invocation => ({
+  f: 'txn',
+  object: 'lists',
+  value: steps as never,
+});
+const APPEND = txn(['append', 'k3', 7]);
+
+/** A client whose server answers with `answer`, or else reports one changed row. */
+function start(
+  settings: Partial<Settings>,
+  answer: (text: string) => Result | Error | undefined = () => undefined,
+) {
+  const sent: string[] = [];
+  const dialect: Dialect = {
+    ...postgres,
+    connect: async () => ({
+      async query(text) {
+        sent.push(text);
+        const result = answer(text) ?? { count: 1 };
+        return result instanceof Error ? Promise.reject(result) : result;
+      },
+      close: () => undefined,
+      onClose: () => undefined,
+      cancel: '',
+    }),
+  };
+  const env = envOf(0);
+  const database = new Database(dialect, { ...SETTINGS, ...settings });
+  const client = clientOf(env, new SqlAdapter(env, database));
+  onTestFinished(() => client.close());
+  return { sent, client, database, env };
+}
+
+test('a write tries its statements in turn, and survives a duplicate key in a savepoint', async () => {
+  const append = [[{ always: 'lock {key}' }, 'a {table}', { savepoint: 'b {value}' }, 'c', 'd']];
+  const { sent, client } = start({ changes: { append, begin: ['start {isolation}'] } }, (text) =>
+    text === 'a 1' ? { count: 0 } : text === 'b 7' ? failure('23505') : undefined,
+  );
+  const completion = await invoked(client, APPEND);
+  expect(completion.type).toBe('ok');
+  expect(sent.join('; ')).toBe(
+    'start serializable; lock 3; a 1; savepoint s; b 7; rollback to savepoint s; c; commit',
+  );
+  expect(completion.trace?.statements.map(({ text }) => text)).toEqual(sent);
+});
+
+test('a write that changes no row is rolled back', async () => {
+  const { sent, client } = start({}, () => ({ count: 0 }));
+  expect(await invoked(client, APPEND)).toMatchObject({ type: 'fail', error: 'no row changed' });
+  expect(sent.at(-1)).toBe('rollback');
+});
+
+test('a read returns every row, so that a duplicated row reaches the checker', async () => {
+  const { client } = start({}, () => ({ count: 2, rows: [{ val: '1,2' }, { val: '1' }] }));
+  const read = txn(['r', 'k1', null]);
+  expect((await invoked(client, read)).value).toEqual([['r', 'k1', [1, 2, 1]]]);
+  expect((await invoked(client, { ...read, object: 'registers' })).value).toEqual([['r', 'k1', '1,2,1']]);
+});
+
+test.each([
+  ['commit', 'insert', 'XX000', 'fail'],
+  ['commit', 'commit', '40001', 'fail'],
+  ['commit', 'commit', 'XX000', 'info'],
+  ['two-phase', 'prepare', '40001', 'fail'],
+  ['two-phase', 'prepare', '53100', 'info'],
+  ['two-phase', 'commit prepared', '40001', 'info'],
+  ['autocommit', 'insert', '40001', 'fail'],
+  ['autocommit', 'insert', 'XX000', 'info'],
+])('with the form %s, %s failing with %s is %s', async (statements, failing, code, type) => {
+  const { client, env } = start({ statements }, (text) =>
+    text.startsWith(failing) ? failure(code) : undefined,
+  );
+  env.random = () => 0.99;
+  expect((await invoked(client, APPEND)).type).toBe(type);
+});
+
+test('a new connection rolls back abandoned prepared transactions, and no others', async () => {
+  const rows = ['faultline_1', 'faultline_2', 'other'].map((gid) => ({ gid }));
+  const { sent, client, database } = start({ statements: 'two-phase' }, (text) =>
+    text.includes('pg_prepared_xacts') ? { count: 3, rows } : undefined,
+  );
+  database.prepared.end(database.prepared.begin());
+  database.prepared.begin();
+  await invoked(client, APPEND);
+  expect(sent.filter((text) => text.startsWith('rollback'))).toEqual([`rollback prepared 'faultline_1'`]);
+});
+
+test('a form that the server rejects is left out, unless the plan asks for it', async () => {
+  const noMerge = (text: string) => (text.startsWith('merge') ? failure('42601') : undefined);
+  const { database, env } = start({ statements: 'all' }, noMerge);
+  await database.setUp(env);
+  const names = database.catalogue.forms.append.map(({ name }) => name);
+  expect(names).toHaveLength(postgres.catalogue.forms.append.length - 1);
+  expect(names).not.toContain('merge');
+  for (const settings of [{ statements: 'merge' }, { changes: { more: { append: ['merge {key}'] } } }])
+    await expect(start(settings, noMerge).database.setUp(env)).rejects.toThrow(/rejected `merge .*42601/);
+});
+
+test.each([postgres, mysql])(
+  'subsets of $name are small, and together cover the catalogue',
+  ({ catalogue }) => {
+    const subsets = Array.from({ length: 200 }, (_, at) =>
+      selected(catalogue, { ...SETTINGS, statements: 'all', subset: at + 1 }),
+    );
+    for (const group of GROUPS) {
+      expect(new Set(subsets.flatMap(({ forms }) => forms[group]))).toEqual(new Set(catalogue.forms[group]));
+      expect(Math.max(...subsets.map(({ forms }) => forms[group].length))).toBeLessThanOrEqual(5);
+    }
+    const weak = selected(catalogue, { ...SETTINGS, statements: 'all', isolation: 'read committed' });
+    expect(weak.forms.append.filter(({ from }) => from === 'repeatable read')).toEqual([]);
+  },
+);

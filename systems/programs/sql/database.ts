@@ -1,0 +1,145 @@
+/** The state that the clients, actions and scripts of one run share: the selected statements and the schema. */
+import type { Json, NodeId } from '../../contract.ts';
+import type { ProgramEnv } from '../../program.ts';
+import { errorText } from '../kit/outcome.ts';
+import {
+  forEachTable,
+  GROUPS,
+  textOf,
+  type Catalogue,
+  type Form,
+  type Forms,
+  type Values,
+} from './catalogue.ts';
+import { limited, type Connection, type Dialect, type Result } from './dialect.ts';
+import { PreparedTransactions } from './prepared.ts';
+import { CONNECT_TIMEOUT, findServer } from './servers.ts';
+import { SetUp } from './set-up.ts';
+import { selected, type Settings } from './settings.ts';
+
+/** Time allowed for creating the schema and for one action, ms. */
+const SLOW_TIMEOUT = 60_000;
+/** How often an action is tried if it loses a race for a lock. */
+const TRIES = 3;
+
+export class Database {
+  readonly dialect: Dialect;
+  readonly settings: Settings;
+  readonly prepared: PreparedTransactions;
+  /** The basic forms, or the plan's replacements for them. */
+  readonly fallback: Forms;
+  catalogue: Catalogue;
+  /** The statements that created the schema. */
+  schema: readonly string[] = [];
+  readonly #keyNumbers = new Map<string, number>();
+  #actions = 0;
+
+  constructor(dialect: Dialect, settings: Settings) {
+    this.dialect = dialect;
+    this.settings = settings;
+    this.catalogue = selected(dialect.catalogue, settings);
+    this.fallback = selected(dialect.catalogue, { ...settings, statements: 'basic', subset: 0 }).forms;
+    this.prepared = new PreparedTransactions(dialect, () => this.catalogue);
+  }
+
+  connect(env: ProgramEnv, node: NodeId): Promise<Connection> {
+    const { login, isolation } = this.settings;
+    return this.dialect.connect(env.reach(node, login.port), login, CONNECT_TIMEOUT, isolation);
+  }
+
+  /** Returns the primary, or the first node if all nodes are equal. */
+  async writer(env: ProgramEnv): Promise<NodeId> {
+    if (this.settings.reads === undefined || env.nodes.length === 1) return env.nodes[0]!;
+    const connect = (node: NodeId) => this.connect(env, node);
+    const { node, connection } = await findServer(this.dialect, connect, 'primary', env.nodes.toReversed());
+    connection.close();
+    return node;
+  }
+
+  /** Sends statements on a new connection, and returns the last result. */
+  once(env: ProgramEnv, node: NodeId, texts: readonly string[], timeout = SLOW_TIMEOUT): Promise<Result> {
+    return once(this.dialect, env, node, this.settings.login, texts, timeout);
+  }
+
+  /** Creates the schema and leaves out the forms that the server does not support. */
+  async setUp(env: ProgramEnv): Promise<void> {
+    const node = await this.writer(env);
+    const setUp = new SetUp(this.dialect, this.settings, this.catalogue, async (work) => {
+      const connection = await this.connect(env, node);
+      return limited(connection, SLOW_TIMEOUT, work(connection)).finally(() => connection.close());
+    });
+    const { forms, schema, unsupported } = await setUp.run();
+    this.catalogue = { ...this.catalogue, forms };
+    this.schema = schema;
+    // The output of the sandbox process goes to clients.log.
+    for (const line of unsupported) process.stderr.write(`left out the form ${line}\n`);
+  }
+
+  /** Returns the statements for a new connection, with one of the selected settings. */
+  sessionStatements(random: () => number): readonly string[] {
+    const { session, forms } = this.catalogue;
+    const setting = forms.setting[Math.floor(random() * forms.setting.length)]?.send.map(textOf) ?? [];
+    const forForms = GROUPS.flatMap((group) => forms[group].flatMap((form) => form.session ?? []));
+    const { tables, isolation } = this.settings;
+    return forEachTable([...session, ...setting, ...new Set(forForms)], tables, { isolation });
+  }
+
+  /** Returns `{key}` and `{table}`. The key `k12` is 12, and keys with other names get negative numbers. */
+  locate(key: Json): Values {
+    const name = typeof key === 'string' ? key : JSON.stringify(key);
+    let number = /^k[1-9]\d{0,7}$/.test(name) ? Number(name.slice(1)) : this.#keyNumbers.get(name);
+    if (number === undefined) this.#keyNumbers.set(name, (number = -1 - this.#keyNumbers.size));
+    return { key: number, table: Math.abs(number) % this.settings.tables };
+  }
+
+  /** Runs an action on every table, and returns what was sent. */
+  async act(env: ProgramEnv, node: NodeId, texts: readonly string[]): Promise<readonly string[]> {
+    for (let tries = 1; ; tries++) {
+      const values = { isolation: this.settings.isolation, txn: `_${++this.#actions}` };
+      const sent = forEachTable(texts, this.settings.tables, values);
+      try {
+        await this.once(env, node, [...this.catalogue.maintenanceSession, ...sent]);
+        return sent;
+      } catch (error) {
+        if (tries === TRIES || !this.dialect.isConflict(error)) throw error;
+      }
+    }
+  }
+
+  /** Runs the next of the selected maintenance forms that the server accepts. */
+  async maintain(env: ProgramEnv, node: NodeId): Promise<readonly string[]> {
+    const errors: string[] = [];
+    for (const _ of this.catalogue.forms.maintenance) {
+      const [next, ...others] = this.catalogue.forms.maintenance as [Form, ...Form[]];
+      this.catalogue = {
+        ...this.catalogue,
+        forms: { ...this.catalogue.forms, maintenance: [...others, next] },
+      };
+      try {
+        return await this.act(env, node, next.send.map(textOf));
+      } catch (error) {
+        if (this.dialect.codeOf(error) === undefined) throw error;
+        errors.push(`${next.name}: ${errorText(error)}`);
+      }
+    }
+    throw new Error(errors.join('; '));
+  }
+}
+
+/** Sends statements on a new connection, and returns the last result. */
+export async function once(
+  dialect: Dialect,
+  env: ProgramEnv,
+  node: NodeId,
+  login: Settings['login'],
+  texts: readonly string[],
+  timeout: number,
+): Promise<Result> {
+  const connection = await dialect.connect(env.reach(node, login.port), login, timeout);
+  const sendAll = async (): Promise<Result> => {
+    let result: Result = { count: 0 };
+    for (const text of texts) result = await connection.query(text);
+    return result;
+  };
+  return limited(connection, timeout, sendAll()).finally(() => connection.close());
+}

@@ -1,0 +1,92 @@
+/** The protocol of MySQL and MariaDB through the driver `mysql2`, which users install in their project. */
+import { connect as connectTo, type Socket } from 'node:net';
+import type { Address } from '../../../program.ts';
+import { fromProject } from '../../wire/project-module.ts';
+import type { Connection, Dialect, Login, NoEffect, Row } from '../dialect.ts';
+import { catalogue } from './catalogue.ts';
+
+interface MysqlConnection {
+  query(
+    text: string,
+    values?: readonly unknown[],
+  ): Promise<readonly [readonly Row[] | { readonly affectedRows: number }, unknown]>;
+  destroy(): void;
+  on(event: 'error', listener: () => void): void;
+  readonly threadId: number;
+}
+
+interface Mysql {
+  createConnection(options: { readonly [option: string]: unknown }): Promise<MysqlConnection>;
+}
+
+const mysql2 = (): Mysql =>
+  fromProject('mysql2', 'MySQL and MariaDB', (require) => require('mysql2/promise')) as Mysql;
+
+/**
+ * Errors that the server raises before it commits or replicates a write ("InnoDB Error Handling" in MySQL's manual).
+ * ER_LOCK_DEADLOCK counts only before the commit: `certify_commit` in Galera's wsrep-lib also reports it if the
+ * connection to the group fails.
+ */
+const NO_EFFECT: { readonly [code: string]: NoEffect['kind'] } = {
+  ER_LOCK_WAIT_TIMEOUT: 'declined',
+  ER_DUP_ENTRY: 'declined',
+  ER_OPTION_PREVENTS_STATEMENT: 'refused', // the node is read-only
+  ER_UNKNOWN_COM_ERROR: 'refused', // a Galera node has no quorum, or is catching up
+};
+
+function codeOf(error: unknown): string | undefined {
+  const { code, errno, sqlState } = error as { code?: string; errno?: number; sqlState?: string };
+  return sqlState === undefined ? undefined : (code ?? String(errno));
+}
+
+export const mysql: Dialect = {
+  name: 'mysql',
+  login: { port: 3306, user: 'root', database: 'test' },
+  levels: ['read uncommitted', 'read committed', 'repeatable read', 'serializable'],
+  defaultLevel: 'repeatable read',
+  catalogue,
+  load: () => void mysql2(),
+  connect,
+  async isStandby(connection) {
+    const { rows } = await connection.query('select @@global.read_only as standby');
+    return !['0', 'OFF'].includes(String(rows?.[0]?.['standby']));
+  },
+  codeOf,
+  noEffect(error, wasCommitSent) {
+    const code = codeOf(error) ?? '';
+    if (code === 'ER_LOCK_DEADLOCK' && !wasCommitSent) return { kind: 'declined', error: code };
+    return Object.hasOwn(NO_EFFECT, code) ? { kind: NO_EFFECT[code]!, error: code } : undefined;
+  },
+  isDuplicate: (error) => codeOf(error) === 'ER_DUP_ENTRY',
+  isConflict: (error) => ['ER_LOCK_DEADLOCK', 'ER_LOCK_WAIT_TIMEOUT'].includes(codeOf(error) ?? ''),
+};
+
+async function connect(
+  address: Address,
+  { user, password, database }: Login,
+  timeout: number,
+): Promise<Connection> {
+  let socket: Socket | undefined;
+  const connection = await mysql2().createConnection({
+    stream: () => (socket = connectTo({ ...address, noDelay: true })),
+    user,
+    password,
+    database,
+    connectTimeout: Math.max(1, timeout),
+  });
+  connection.on('error', () => undefined); // the current or the next statement rejects
+  return {
+    async query(text, values) {
+      // The driver's placeholders are positional.
+      const placed = values && [...text.matchAll(/\$(\d)/g)].map(([, number]) => values[Number(number) - 1]);
+      const [answer] = await connection.query(placed ? text.replaceAll(/\$\d/g, '?') : text, placed);
+      return 'affectedRows' in answer
+        ? { count: answer.affectedRows }
+        : { rows: answer, count: answer.length };
+    },
+    // The driver's own `destroy` would leave a pending query unsettled.
+    close: () => void socket?.destroy(new Error('connection closed')),
+    onClose: (listener) => connection.on('error', listener),
+    cancel: `kill query ${connection.threadId}`,
+  };
+}

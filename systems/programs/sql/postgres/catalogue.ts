@@ -1,0 +1,126 @@
+/** PostgreSQL's tables, settings and transaction control, from the manual's reference of SQL commands. */
+import { form, type Catalogue, type Form } from '../catalogue.ts';
+import { MAINTENANCE } from './maintenance.ts';
+import { INSERTS, RANGES, READS, SELECTS, writes } from './steps.ts';
+import { STORE, STORE_SCHEMA } from './store.ts';
+
+/** `lists` holds a list or a register in `val`; `sk` repeats `id`. `members` holds the rows that predicates select. */
+function tables(name: string, { columns = '', suffix = '', then = [] as readonly string[] } = {}): Form {
+  return form(name, [
+    `create table lists{table} (id int primary key, sk int not null, val text, writes int not null default 0${columns})${suffix}`,
+    ...then,
+    'create table members{table} (grp int not null, id int not null)',
+  ]);
+}
+
+const partition = (name: string, bound: string): string =>
+  `create table lists{table}_${name} partition of lists{table} ${bound}`;
+
+const TABLES = [
+  tables('plain-table'),
+  tables('sparse-pages', { suffix: ' with (fillfactor = 10)' }),
+  tables('eager-autovacuum', {
+    suffix:
+      ' with (autovacuum_vacuum_threshold = 1, autovacuum_vacuum_scale_factor = 0, autovacuum_freeze_min_age = 0)',
+  }),
+  tables('hash-partitions', {
+    suffix: ' partition by hash (id)',
+    then: [0, 1, 2].map((part) => partition(`p${part}`, `for values with (modulus 3, remainder ${part})`)),
+  }),
+  tables('range-partitions', {
+    suffix: ' partition by range (id)',
+    then: [partition('low', 'for values from (0) to (50)'), partition('rest', 'default')],
+  }),
+  // A row that cannot shrink below the threshold makes the server move even short values out of line.
+  tables('toasted-values', {
+    columns: `, pad text default repeat('x', 2100)`,
+    then: ['alter table lists{table} alter pad set storage plain, alter val set storage external'],
+  }),
+  tables('row-trigger', {
+    then: [
+      `create or replace function unchanged() returns trigger language plpgsql as 'begin return new; end'`,
+      'create trigger unchanged before insert or update on lists{table} for each row execute procedure unchanged()',
+    ],
+  }),
+  // Checks of a foreign key take shared row locks, which creates multixacts.
+  tables('foreign-key', {
+    columns: ', owner int default 0 references owners deferrable initially deferred',
+  }),
+];
+
+const setting = (name: string, ...assignments: readonly string[]): Form =>
+  form(
+    name,
+    assignments.map((assignment) => `set ${assignment}`),
+  );
+
+const CHEAP_WORKERS = [
+  'parallel_setup_cost = 0',
+  'parallel_tuple_cost = 0',
+  'min_parallel_table_scan_size = 0',
+];
+
+const SETTINGS = [
+  form('default-settings', []),
+  setting('no-seq-scans', 'enable_seqscan = off'),
+  setting('bitmap-scans', 'enable_seqscan = off', 'enable_indexscan = off'),
+  setting('index-scans', 'enable_seqscan = off', 'enable_bitmapscan = off'),
+  setting('seq-scans', 'enable_indexscan = off', 'enable_bitmapscan = off'),
+  setting('no-nested-loops', 'enable_nestloop = off'),
+  setting('no-pruning', 'enable_partition_pruning = off'),
+  setting('parallel-scans', ...CHEAP_WORKERS, 'min_parallel_index_scan_size = 0'),
+  setting('generic-plans', 'plan_cache_mode = force_generic_plan'),
+  setting('little-memory', `work_mem = '64kB'`),
+  setting('group-commit', 'commit_delay = 2000', 'commit_siblings = 1'),
+  setting('lock-timeout', `lock_timeout = '30ms'`),
+  setting('wal-compression', 'wal_compression = on'),
+];
+
+const BEGIN = 'begin isolation level {isolation}';
+
+export const catalogue: Catalogue = {
+  schema: [...STORE_SCHEMA, 'create table owners (id int primary key)', 'insert into owners values (0)'],
+  session: [],
+  maintenanceSession: [`set lock_timeout = '2s'`],
+  store: STORE,
+  prepared: { list: 'select gid from pg_prepared_xacts', rollback: `rollback prepared '{txn}'` },
+  forms: {
+    table: TABLES,
+    setting: SETTINGS,
+    maintenance: MAINTENANCE,
+    begin: [
+      form('begin', BEGIN),
+      form('read-only', `${BEGIN} read only`, { only: 'reads' }),
+      form('deferrable', `${BEGIN} read only deferrable`, { only: 'reads' }),
+      form('early-snapshot', [BEGIN, 'select 1']),
+      form('early-xid', [BEGIN, 'select txid_current()'], { needsPrimary: true }),
+      form('subtransaction', [BEGIN, 'savepoint whole']),
+      // A session caches 64 subtransaction IDs. With more, other sessions must look them up in pg_subtrans.
+      form(
+        'many-subtransactions',
+        [
+          BEGIN,
+          'do $$ begin for i in 1..70 loop begin insert into scratch values (i); exception when division_by_zero then end; end loop; end $$',
+        ],
+        { schema: ['create table if not exists scratch (n int)'], needsPrimary: true, weight: 0.2 },
+      ),
+    ],
+    commit: [
+      form('commit', 'commit'),
+      form('two-phase', [`prepare transaction '{txn}'`, `commit prepared '{txn}'`], { needsPrimary: true }),
+      form('autocommit', [], { begin: [], only: 'single' }),
+      form('rollback', 'rollback', { aborts: true, weight: 0.1 }),
+      form('two-phase-rollback', [`prepare transaction '{txn}'`, `rollback prepared '{txn}'`], {
+        aborts: true,
+        needsPrimary: true,
+        weight: 0.1,
+      }),
+    ],
+    r: READS,
+    append: writes('append', (old) => `${old} || ',' || `),
+    w: writes('write', () => ''),
+    insert: INSERTS,
+    select: SELECTS,
+    range: RANGES,
+  },
+};

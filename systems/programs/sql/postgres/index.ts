@@ -1,0 +1,130 @@
+/** PostgreSQL's protocol through the driver `pg`, which users install in their project. */
+import { Socket } from 'node:net';
+import type { Address } from '../../../program.ts';
+import { fromProject } from '../../wire/project-module.ts';
+import type { Connection, Dialect, Login, NoEffect, Row } from '../dialect.ts';
+import { catalogue } from './catalogue.ts';
+
+interface PgResult {
+  readonly command: string;
+  readonly fields: readonly unknown[];
+  readonly rows: readonly Row[];
+  readonly rowCount: number | null;
+}
+
+interface PgError {
+  readonly code?: string;
+  readonly severity?: string;
+}
+
+interface PgClient {
+  connect(): Promise<void>;
+  /** Resolves with a list if the text has several statements. */
+  query(text: string, values?: readonly unknown[]): Promise<PgResult | PgResult[]>;
+  on(event: 'error' | 'end' | 'notice', listener: (notice: PgError) => void): void;
+  readonly processID: number;
+  readonly connection: { readonly stream: { destroy(): void } };
+}
+
+interface Pg {
+  readonly Client: new (options: { readonly [option: string]: unknown }) => PgClient;
+}
+
+const pg = (): Pg => fromProject('pg', 'PostgreSQL', (require) => require('pg')) as Pg;
+
+/**
+ * SQLSTATEs that are raised before the commit record is written. In `CommitTransaction` (xact.c), deferred constraints
+ * and `PreCommit_CheckForSerializationFailure` precede `HOLD_INTERRUPTS` and `RecordTransactionCommit`. Other errors can
+ * come from the cleanup that follows, when it is "too late to abort the transaction".
+ */
+const NO_EFFECT: { readonly [state: string]: NoEffect['kind'] } = {
+  '40001': 'declined', // serialization_failure
+  '40P01': 'declined', // deadlock_detected
+  '23505': 'declined', // unique_violation
+  '55P03': 'declined', // lock_not_available
+  '25006': 'refused', // read_only_sql_transaction: the node is a standby
+};
+
+/** The warning of a commit that stopped waiting for its standby (`SyncRepWaitForLSN` in syncrep.c). */
+const NOT_REPLICATED = '01000';
+
+/** After FATAL or PANIC the session is over, and the server may still recover a commit, whatever the SQLSTATE is. */
+function codeOf(error: unknown): string | undefined {
+  const { code, severity } = error as PgError;
+  return severity === 'ERROR' ? code : undefined;
+}
+
+export const postgres: Dialect = {
+  name: 'postgres',
+  login: { port: 5432, user: 'postgres', database: 'postgres' },
+  levels: ['read committed', 'repeatable read', 'serializable'],
+  defaultLevel: 'read committed',
+  catalogue,
+  load: () => void pg(),
+  connect,
+  async isStandby(connection) {
+    try {
+      const { rows } = await connection.query('select pg_is_in_recovery() as standby');
+      return rows?.[0]?.['standby'] === true;
+    } catch (error) {
+      // A standby rejects every query in a serializable session.
+      if (codeOf(error) === '0A000') return true;
+      throw error;
+    }
+  },
+  codeOf,
+  noEffect(error) {
+    const code = codeOf(error) ?? '';
+    return Object.hasOwn(NO_EFFECT, code) ? { kind: NO_EFFECT[code]!, error: code } : undefined;
+  },
+  isDuplicate: (error) => codeOf(error) === '23505',
+  isConflict: (error) => ['40001', '40P01', '55P03'].includes(codeOf(error) ?? ''),
+};
+
+async function connect(
+  address: Address,
+  { user, password, database }: Login,
+  timeout: number,
+  isolation = 'read committed',
+): Promise<Connection> {
+  // The driver takes every setting that is left out from a PG* variable or from ~/.pgpass.
+  const client = new (pg().Client)({
+    stream: () => socketTo(address),
+    host: address.host,
+    port: address.port,
+    user,
+    password: () => password ?? '',
+    database,
+    ssl: false,
+    sslnegotiation: 'postgres',
+    replication: 'false',
+    options: `-c default_transaction_isolation=${isolation.replace(' ', '\\ ')}`,
+    connectionTimeoutMillis: Math.max(1, timeout),
+  });
+  let isUnreplicated = false;
+  client.on('error', () => undefined); // the current or the next query rejects
+  client.on('notice', ({ code }) => (isUnreplicated ||= code === NOT_REPLICATED));
+  await client.connect();
+  return {
+    async query(text, values) {
+      isUnreplicated = false;
+      const { command, fields, rows, rowCount } = [await client.query(text, values)].flat().at(-1)!;
+      // The server acknowledges the commit of a failed transaction, with the tag ROLLBACK.
+      if (command === 'ROLLBACK' && /^\s*(commit|end|prepare)\b/i.test(text)) {
+        const message = 'the transaction had failed and was rolled back';
+        throw Object.assign(new Error(message), { code: '25P02', severity: 'ERROR' });
+      }
+      return { ...(fields.length > 0 && { rows }), count: rowCount ?? 0, isUnreplicated };
+    },
+    close: () => client.connection.stream.destroy(),
+    onClose: (listener) => client.on('end', listener),
+    cancel: `select pg_cancel_backend(${client.processID})`,
+  };
+}
+
+/** The driver has no option for the local address, so the socket is bound to the whole address. */
+function socketTo(address: Address): Socket {
+  const socket = new Socket();
+  const connectTo = socket.connect.bind(socket);
+  return Object.assign(socket, { connect: () => connectTo(address) });
+}

@@ -1,0 +1,51 @@
+/**
+ * Maintenance that must not change what transactions see. TRUNCATE and the forms of ALTER TABLE that rewrite a table are
+ * left out, because they are not MVCC-safe ("Caveats" in the manual's chapter on concurrency control).
+ */
+import { form } from '../catalogue.ts';
+
+const alter = (...changes: readonly string[]): string[] =>
+  changes.map((change) => `alter table lists{table} ${change}`);
+
+const eachIndex = (method: string, call: string): string =>
+  `select ${call}(c.oid) from pg_class c join pg_am a on a.oid = c.relam where a.amname = '${method}' and c.relkind = 'i'`;
+
+export const MAINTENANCE = [
+  form('vacuum', ['vacuum lists{table}', 'vacuum members{table}']),
+  form('vacuum-freeze', ['vacuum freeze lists{table}', 'vacuum freeze members{table}']),
+  form('vacuum-full', ['vacuum full lists{table}', 'vacuum full members{table}']),
+  form('vacuum-heap-only', 'vacuum (index_cleanup off) lists{table}'),
+  form('cluster', 'cluster lists{table} using lists{table}_pkey'),
+  form('analyze', ['analyze lists{table}', 'analyze members{table}']),
+  form('checkpoint', 'checkpoint'),
+  form('switch-wal', 'select pg_switch_wal()'),
+  form('reindex', ['reindex table lists{table}', 'reindex table members{table}']),
+  form('reindex-concurrently', [
+    'reindex table concurrently lists{table}',
+    'reindex table concurrently members{table}',
+  ]),
+  form('create-index', [
+    'drop index if exists lists{table}_sk',
+    'create index lists{table}_sk on lists{table} (sk)',
+  ]),
+  form('create-index-concurrently', [
+    'drop index concurrently if exists lists{table}_sk',
+    'create index concurrently lists{table}_sk on lists{table} (sk)',
+  ]),
+  form('add-column', alter('drop column if exists extra', 'add column extra int')),
+  form(
+    'validate-constraint',
+    alter(
+      'drop constraint if exists same_keys',
+      'add constraint same_keys check (sk <= id) not valid',
+      'validate constraint same_keys',
+    ),
+  ),
+  form('set-fillfactor', alter('set (fillfactor = 50)', 'reset (fillfactor)')),
+  form('clean-gin', eachIndex('gin', 'gin_clean_pending_list')),
+  form('summarize-brin', eachIndex('brin', 'brin_summarize_new_values')),
+  form(
+    'terminate-session',
+    `select pg_terminate_backend(pid) from (select pid from pg_stat_activity where xact_start is not null and usename = user and pid <> pg_backend_pid() limit 1) s`,
+  ),
+];

@@ -1,0 +1,185 @@
+/** The ways to read and write a row in PostgreSQL. */
+import { form, type Form } from '../catalogue.ts';
+
+const FROM = 'select val from lists{table}';
+const BY_ID = `${FROM} where id = {key}`;
+const BY_SK = `${FROM} where sk = {key}`;
+
+const index = (
+  name: string,
+  definition: string,
+  table = 'lists',
+): { readonly schema: readonly string[] } => ({
+  schema: [`create index if not exists ${table}{table}_${name} on ${table}{table} ${definition}`],
+});
+const SECONDARY = index('sk', '(sk)');
+const LOCKS = { needsPrimary: true };
+
+export const READS = [
+  form('primary-key', BY_ID),
+  form('secondary-key', BY_SK, SECONDARY),
+  form('scan', `${FROM} where id + 0 = {key}`),
+  form('key-range', `${FROM} where id > {key} - 1 and id < {key} + 1`),
+  form('backward-scan', `${FROM} where sk between {key} and {key} order by sk desc`, SECONDARY),
+  form('key-array', `${FROM} where id = any (array[{key}, 2000000000])`),
+  form('either-key', `${FROM} where id = {key} or sk = {key}`, SECONDARY),
+  form('row-address', `${FROM} where id = {key} and ctid = (select ctid from lists{table} where id = {key})`),
+  form('join', 'select b.val from lists{table} a join lists{table} b on b.id = a.sk where a.id = {key}'),
+  form('aggregate', `select string_agg(val, ',') from lists{table} where sk = {key}`),
+  form('sample', `${FROM} tablesample bernoulli (100) where id = {key}`),
+  form('cursor', [`declare c cursor for ${BY_ID}`, 'fetch all from c', 'close c']),
+  form('prepared', 'execute read{table}({key})', {
+    session: [`prepare read{table}(int) as ${FROM} where sk = $1`],
+  }),
+  form('function', 'select read{table}({key})', {
+    schema: [
+      `create function read{table}(k int) returns setof text language plpgsql as 'begin return query ${FROM} where id = k; end'`,
+    ],
+  }),
+  form('index-only', `${FROM} where sk + 1 = {key} + 1 and sk = {key}`, index('covering', '(sk, val)')),
+  form('partial-index', `${BY_SK} and val is not null`, index('partial', '(sk) where val is not null')),
+  form('hash-index', `${FROM} where sk + 2 = {key} + 2`, index('hash', 'using hash ((sk + 2))')),
+  form('gin-index', `${FROM} where array[sk] @> array[{key}]`, index('gin', 'using gin ((array[sk]))')),
+  form(
+    'gin-direct-index',
+    `${FROM} where array[id] @> array[{key}]`,
+    index('gin_direct', 'using gin ((array[id])) with (fastupdate = off)'),
+  ),
+  form(
+    'gist-index',
+    `${FROM} where point(sk, 0) ~= point({key}, 0)`,
+    index('gist', 'using gist (point(sk, 0))'),
+  ),
+  form(
+    'spgist-index',
+    `${FROM} where point(0, sk) ~= point(0, {key})`,
+    index('spgist', 'using spgist (point(0, sk))'),
+  ),
+  form(
+    'brin-index',
+    `${FROM} where sk + 3 = {key} + 3`,
+    index('brin', 'using brin ((sk + 3)) with (pages_per_range = 1)'),
+  ),
+  form('for-update', `${BY_ID} for update`, LOCKS),
+  form('for-no-key-update', `${BY_SK} for no key update`, { ...SECONDARY, ...LOCKS }),
+  form('for-share', `${BY_ID} for share`, LOCKS),
+  form('for-key-share', `${BY_ID} for key share`, LOCKS),
+  form('nowait', `${BY_ID} for share nowait`, LOCKS),
+  form('released-lock', ['savepoint r', `${BY_ID} for share`, 'rollback to savepoint r'], LOCKS),
+  form('read-in-savepoint', ['savepoint r', BY_ID, 'release savepoint r']),
+];
+
+/** `prefix(old)` is the SQL that precedes the new value: a concatenation for an append, nothing for a register. */
+export function writes(verb: string, prefix: (old: string) => string): readonly Form[] {
+  const next = (old: string): string => `${prefix(old)}'{value}'`;
+  const into = 'insert into lists{table} as t (id, sk, val)';
+  const insert = `${into} values ({key}, {key}, '{value}')`;
+  const set = `set val = ${next('t.val')}`;
+  const upsert = `${insert} on conflict (id) do update ${set}`;
+  const update = `update lists{table} t ${set} where id = {key}`;
+  const updateBySk = `update lists{table} t ${set} where sk = {key}`;
+  // At read committed, a statement that waited for a row skips it if the row was deleted or its key changed.
+  const movesRow = { from: 'repeatable read' };
+  return [
+    form('upsert', upsert),
+    form('upsert-returning', `${upsert} where t.sk = excluded.sk returning id`),
+    form('insert-or-update', [`${insert} on conflict do nothing`, update]),
+    form('update-or-insert', [update, insert]),
+    form('savepoint-insert', [update, { savepoint: insert }, update]),
+    form('insert-first', [{ savepoint: insert }, update]),
+    form('update-by-secondary-key', [updateBySk, upsert], SECONDARY),
+    form('update-by-scan', [`update lists{table} t ${set} where id + 0 = {key}`, upsert]),
+    form('update-from', [
+      `update lists{table} t ${set} from (values ({key})) s (k) where t.id = s.k`,
+      upsert,
+    ]),
+    form('update-subquery', [
+      `update lists{table} t ${set} where id in (select id from lists{table} where sk = {key} for update)`,
+      upsert,
+    ]),
+    form('update-indexed-column', `${upsert}, writes = t.writes + 1`, index('writes', '(writes)')),
+    form('lock-then-update', [{ always: `${BY_ID} for update` }, update, upsert]),
+    form('upgrade-lock', [{ always: `${BY_ID} for key share` }, update, upsert]),
+    form('writable-cte', [`with u as (${update} returning id) select id from u`, upsert]),
+    form(
+      'merge',
+      `merge into lists{table} t using (values ({key})) s (k) on t.id = s.k when matched then update ${set} when not matched then insert (id, sk, val) values (k, k, '{value}')`,
+    ),
+    form('updatable-view', [`update view{table} t ${set} where id = {key}`, upsert], {
+      schema: ['create or replace view view{table} as select id, val from lists{table}'],
+    }),
+    form('exception-block', `select ${verb}{table}({key}, '{value}')`, {
+      schema: [
+        `create function ${verb}{table}(k int, v text) returns void language plpgsql as $$ begin insert into lists{table} (id, sk, val) values (k, k, v); exception when unique_violation then update lists{table} set val = ${prefix('val')}v where id = k; if not found then raise serialization_failure; end if; end $$`,
+      ],
+    }),
+    form('undone-write', [
+      { always: 'savepoint w' },
+      { always: `${into} values ({key}, {key}, '-1') on conflict (id) do update set val = '-1'` },
+      { always: 'rollback to savepoint w' },
+      upsert,
+    ]),
+    form(
+      'delete-and-insert',
+      [
+        `with old as (delete from lists{table} where id = {key} returning val) ${into} select {key}, {key}, ${next('old.val')} from old`,
+        insert,
+      ],
+      movesRow,
+    ),
+    form(
+      'change-key',
+      [
+        { always: 'update lists{table} set id = id + 1000000000 where id = {key}' },
+        `update lists{table} t ${set}, id = {key} where id = {key} + 1000000000`,
+        insert,
+      ],
+      movesRow,
+    ),
+  ];
+}
+
+const MEMBER = 'insert into members{table} (grp, id)';
+const GROUP = 'select id from members{table} where grp = {key}';
+const BY_GROUP = index('grp', '(grp, id)', 'members');
+
+export const INSERTS = [
+  form('insert', `${MEMBER} values ({key}, {value})`),
+  form('insert-select', `${MEMBER} select {key}, {value}`),
+  form('insert-in-savepoint', { savepoint: `${MEMBER} values ({key}, {value}) on conflict do nothing` }),
+  form('move-into-group', [
+    { always: `${MEMBER} values ({key} + 1000000000, {value})` },
+    'update members{table} set grp = {key} where grp = {key} + 1000000000 and id = {value}',
+  ]),
+];
+
+export const SELECTS = [
+  form('select-by-index', GROUP, BY_GROUP),
+  form('select-by-scan', 'select id from members{table} where grp + 0 = {key}'),
+  form('select-for-share', `${GROUP} for share`, { ...BY_GROUP, ...LOCKS }),
+  form(
+    'select-by-hash',
+    'select id from members{table} where grp + 2 = {key} + 2',
+    index('hash', 'using hash ((grp + 2))', 'members'),
+  ),
+  form(
+    'select-by-gin',
+    'select id from members{table} where array[grp] @> array[{key}]',
+    index('gin', 'using gin ((array[grp]))', 'members'),
+  ),
+  form(
+    'select-by-brin',
+    'select id from members{table} where grp + 3 = {key} + 3',
+    index('brin', 'using brin ((grp + 3)) with (pages_per_range = 1)', 'members'),
+  ),
+];
+
+export const RANGES = [
+  form('range-by-index', `${GROUP} and id between {low} and {high}`, BY_GROUP),
+  form('range-backward', `${GROUP} and id >= {low} and id <= {high} order by id desc`, BY_GROUP),
+  form(
+    'range-by-gist',
+    'select id from members{table} where point(grp, id) <@ box(point({key}, {low}), point({key}, {high}))',
+    index('gist', 'using gist (point(grp, id))', 'members'),
+  ),
+];

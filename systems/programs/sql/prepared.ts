@@ -1,0 +1,52 @@
+/**
+ * The transaction manager for two-phase commit. A prepared transaction keeps its locks after its client has gone, even
+ * across a crash, so each new connection rolls back those that no client is still working on.
+ */
+import { filled, textOf, type Catalogue } from './catalogue.ts';
+import type { Connection, Dialect } from './dialect.ts';
+
+const PREFIX = 'faultline_';
+
+export class PreparedTransactions {
+  readonly #dialect: Dialect;
+  readonly #catalogue: () => Catalogue;
+  readonly #active = new Set<string>();
+  #count = 0;
+
+  constructor(dialect: Dialect, catalogue: () => Catalogue) {
+    this.#dialect = dialect;
+    this.#catalogue = catalogue;
+  }
+
+  /** Returns a new value for `{txn}`. */
+  begin(): string {
+    const name = `${PREFIX}${++this.#count}`;
+    this.#active.add(name);
+    return name;
+  }
+
+  end(name: string): void {
+    this.#active.delete(name);
+  }
+
+  /** The operations of abandoned transactions were recorded as `fail` or `info`, which both allow a rollback. */
+  async rollBackAbandoned(connection: Connection): Promise<void> {
+    const { prepared, forms } = this.#catalogue();
+    if (!forms.commit.some(({ send }) => send.some((one) => textOf(one).includes('{txn}')))) return;
+    await this.rollBack(connection, prepared, (name) => name.startsWith(PREFIX) && !this.#active.has(name));
+  }
+
+  async rollBack(
+    connection: Connection,
+    { list, rollback }: Catalogue['prepared'],
+    isAbandoned: (name: string) => boolean,
+  ): Promise<void> {
+    // Another connection may end the same transaction first, and some servers have no two-phase commit.
+    const ignoreAnswer = (error: unknown): undefined => {
+      if (this.#dialect.codeOf(error) === undefined) throw error;
+    };
+    const { rows = [] } = (await connection.query(list).catch(ignoreAnswer)) ?? {};
+    for (const txn of rows.map((row) => String(Object.values(row).at(-1))).filter(isAbandoned))
+      await connection.query(filled(rollback, { txn })).catch(ignoreAnswer);
+  }
+}

@@ -1,0 +1,57 @@
+/** Finds the primary or a standby by querying every node's role. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { NodeId } from '../../contract.ts';
+import { errorText } from '../kit/outcome.ts';
+import { limited, type Connection, type Dialect } from './dialect.ts';
+
+/** How long a server may take to greet a client, and again to answer its first statements, ms. */
+export const CONNECT_TIMEOUT = 3000;
+/** How long a search waits for a preferred server after it has found another one, ms. */
+const GRACE = 300;
+
+export type Role = 'primary' | 'standby';
+
+export interface Server {
+  readonly node: NodeId;
+  readonly connection: Connection;
+}
+
+/** Connects to the first of `candidates` that has the role. Rejects with the reason of each node if none has. */
+export async function findServer(
+  dialect: Dialect,
+  connect: (node: NodeId) => Promise<Connection>,
+  role: Role,
+  candidates: readonly NodeId[],
+): Promise<Server> {
+  const connectAs = async (node: NodeId): Promise<Server> => {
+    const connection = await connect(node);
+    try {
+      const isStandby = await limited(connection, CONNECT_TIMEOUT, dialect.isStandby(connection));
+      const actual = isStandby ? 'standby' : 'primary';
+      if (actual !== role) throw new Error(actual);
+      return { node, connection };
+    } catch (error) {
+      connection.close();
+      throw error;
+    }
+  };
+  const reasons = new Map<NodeId, string>();
+  const tries = candidates.map((node) =>
+    connectAs(node).catch((error: unknown) => void reasons.set(node, errorText(error))),
+  );
+  const graceOver = Promise.any(
+    tries.map(async (one) => (await one) ?? Promise.reject(new Error('no match'))),
+  ).then(
+    () => sleep(GRACE, undefined),
+    () => undefined,
+  );
+  let found: Server | undefined;
+  for (const one of tries) {
+    found = await Promise.race([one, graceOver]);
+    if (found !== undefined) break;
+  }
+  for (const one of tries) void one.then((other) => other !== found && other?.connection.close());
+  if (found !== undefined) return found;
+  const all = candidates.toSorted().map((node) => `${node}: ${reasons.get(node)}`);
+  throw new Error(`no ${role} (${all.join(', ')})`);
+}

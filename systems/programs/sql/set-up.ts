@@ -1,0 +1,147 @@
+/**
+ * Creates the schema, and tries each form once to learn which ones the server supports. The same catalogue therefore
+ * serves old and new releases, and other servers that speak the protocol, without rules about versions.
+ */
+import { errorText } from '../kit/outcome.ts';
+import {
+  filled,
+  forEachTable,
+  GROUPS,
+  textOf,
+  type Catalogue,
+  type Form,
+  type Forms,
+  type Group,
+} from './catalogue.ts';
+import type { Connection, Dialect } from './dialect.ts';
+import { namesIn, PLAN_FORM, type Settings } from './settings.ts';
+
+/** Forms are tried with a key that no workload uses, in a transaction that is rolled back. */
+const TRIAL = { key: 999_999_999, value: 1, low: 1, high: 2, table: 0 };
+
+export interface Prepared {
+  /** The forms that the server supports. */
+  readonly forms: Forms;
+  /** The statements that created the schema. */
+  readonly schema: readonly string[];
+  /** For each form that was left out, its name and the server's error. */
+  readonly unsupported: readonly string[];
+}
+
+class Rejected extends Error {}
+
+export class SetUp {
+  readonly #dialect: Dialect;
+  readonly #settings: Settings;
+  readonly #catalogue: Catalogue;
+  readonly #withConnection: <T>(work: (connection: Connection) => Promise<T>) => Promise<T>;
+  readonly #schema = new Set<string>();
+  readonly #unsupported = new Set<string>();
+  #trials = 0;
+
+  constructor(
+    dialect: Dialect,
+    settings: Settings,
+    catalogue: Catalogue,
+    withConnection: <T>(work: (connection: Connection) => Promise<T>) => Promise<T>,
+  ) {
+    this.#dialect = dialect;
+    this.#settings = settings;
+    this.#catalogue = catalogue;
+    this.#withConnection = withConnection;
+  }
+
+  /** Rejects if the server does not accept a statement that the plan wrote or named. */
+  async run(): Promise<Prepared> {
+    const { tables, changes, isolation } = this.#settings;
+    const { schema, session, forms } = this.#catalogue;
+    await this.#withConnection(async (connection) => {
+      await this.#create(connection, schema);
+      for (let table = 0; table < tables && forms.table.length > 0; table++)
+        await this.#createTable(connection, table);
+      await this.#create(connection, changes.more?.schema ?? []);
+      for (const text of forEachTable(session, tables, { isolation })) await this.#send(connection, text);
+    });
+    const supported: Partial<Record<Group, readonly Form[]>> = {};
+    for (const group of GROUPS) {
+      const isTried = group !== 'table' && group !== 'maintenance';
+      supported[group] = isTried ? await this.#supportedIn(group) : forms[group];
+    }
+    return { forms: supported as Forms, schema: [...this.#schema], unsupported: [...this.#unsupported] };
+  }
+
+  async #create(connection: Connection, texts: readonly string[]): Promise<void> {
+    for (const text of forEachTable(texts, this.#settings.tables)) {
+      if (!this.#schema.has(text)) await this.#send(connection, text);
+      this.#schema.add(text);
+    }
+  }
+
+  async #createTable(connection: Connection, table: number): Promise<void> {
+    const forms = this.#catalogue.forms.table;
+    const textsOf = ({ send }: Form): string[] => send.map((one) => filled(textOf(one), { table }));
+    const form = forms[table % forms.length]!;
+    try {
+      await this.#create(connection, textsOf(form));
+    } catch (error) {
+      this.#leaveOut(form, error);
+      for (const text of textsOf(form)) this.#schema.delete(text);
+      await this.#send(connection, `drop table if exists lists${table} cascade`);
+      await this.#create(connection, textsOf(this.#dialect.catalogue.forms.table[0]!));
+    }
+  }
+
+  /** Uses a new connection after each rejection, because the state of a session is then unknown. */
+  async #supportedIn(group: Group): Promise<readonly Form[]> {
+    const left = [...this.#catalogue.forms[group]];
+    const supported: Form[] = [];
+    while (left.length > 0) {
+      await this.#withConnection(async (connection) => {
+        for (; left.length > 0; supported.push(left.shift()!)) await this.#try(connection, group, left[0]!);
+      }).catch((error: unknown) => this.#leaveOut(left.shift()!, error));
+    }
+    return supported;
+  }
+
+  async #try(connection: Connection, group: Group, form: Form): Promise<void> {
+    const values = { ...TRIAL, isolation: this.#settings.isolation, txn: `trial_${++this.#trials}` };
+    await this.#create(connection, form.schema ?? []);
+    const own = form.send.map(textOf);
+    const texts =
+      group === 'setting'
+        ? own
+        : group === 'begin'
+          ? [...own, 'rollback']
+          : group === 'commit'
+            ? [
+                ...(form.begin ??
+                  (form.name === PLAN_FORM ? this.#catalogue.forms.begin[0]!.send.map(textOf) : ['begin'])),
+                ...own,
+              ]
+            : ['begin', ...own, 'rollback'];
+    // The plan's own `begin` and `commit` may only work as a pair, so they are tried together.
+    if (group === 'begin' && form.name === PLAN_FORM) return;
+    for (const text of [...(form.session ?? []), ...texts]) {
+      // The statements of a write are alternatives, so sending all of them may insert the row twice.
+      await this.#send(connection, filled(text, values), (error) => this.#dialect.isDuplicate(error));
+    }
+  }
+
+  async #send(connection: Connection, text: string, isExpected = (_: unknown) => false): Promise<void> {
+    try {
+      await connection.query(text);
+    } catch (error) {
+      if (this.#dialect.codeOf(error) === undefined) throw error;
+      // PostgreSQL rejects all statements after a duplicate key, until the rollback.
+      if (isExpected(error) || (this.#dialect.codeOf(error) === '25P02' && !/^(commit|prepare)/.test(text)))
+        return;
+      throw new Rejected(`the server rejected \`${text}\`: ${errorText(error)}`);
+    }
+  }
+
+  #leaveOut({ name }: Form, error: unknown): void {
+    const isAsked = name === PLAN_FORM || namesIn(this.#settings.statements).includes(name);
+    if (isAsked || !(error instanceof Rejected)) throw error;
+    this.#unsupported.add(`${name}: ${error.message}`);
+  }
+}

@@ -1,0 +1,120 @@
+/** The settings of an SQL client, and the part of a catalogue that they select. */
+import { createHash } from 'node:crypto';
+import {
+  GROUPS,
+  ISOLATION_LEVELS,
+  type Catalogue,
+  type Form,
+  type Forms,
+  type Group,
+  type Statement,
+  type StepName,
+} from './catalogue.ts';
+import type { Login } from './dialect.ts';
+import type { StoreStatements } from './operations.ts';
+
+type WrittenForm = Statement | readonly Statement[];
+
+/** Statements from a plan. A step has a list of forms; `begin` and `commit` have the statements of one form. */
+export type PlanStatements = {
+  readonly [step in StepName]?: readonly WrittenForm[] | undefined;
+} & {
+  readonly schema?: readonly string[] | undefined;
+  readonly session?: readonly string[] | undefined;
+  readonly begin?: readonly string[] | undefined;
+  readonly commit?: readonly string[] | undefined;
+};
+
+/** What a plan changes in a catalogue: its statements replace a part, and those under `more` add to it. */
+export interface Changes extends PlanStatements {
+  readonly more?: PlanStatements | undefined;
+  readonly store?: Partial<StoreStatements> | undefined;
+}
+
+export interface Settings {
+  readonly login: Login;
+  /** The isolation level, as SQL spells it. */
+  readonly isolation: string;
+  /** `basic`, `all`, or names of forms separated by commas. */
+  readonly statements: string;
+  /** If not 0, the seed of a random subset of `statements`. */
+  readonly subset: number;
+  readonly tables: number;
+  /** The longest pause before a step, ms. */
+  readonly pause: number;
+  /** Which node answers reads. If undefined, all nodes are equal and each client uses its home node. */
+  readonly reads: 'primary' | 'standby' | 'any' | undefined;
+  /** Milliseconds after which the client cancels a statement and then trusts its result; 0 for never. */
+  readonly cancelAfter: number;
+  /** Statements for each new connection, in addition to the catalogue's. */
+  readonly session: readonly string[];
+  /** Names of forms that the system does not support. */
+  readonly without?: readonly string[];
+  readonly changes: Changes;
+}
+
+/** The name of every form that a plan defines. */
+export const PLAN_FORM = 'plan';
+
+/** The most forms of one group in a subset. Few forms at a time give each combination enough transactions. */
+const MAX_SUBSET = 4;
+
+export function namesIn(statements: string): readonly string[] {
+  if (statements === 'basic' || statements === 'all') return [];
+  return statements.split(/[\s,]+/).filter((name) => name !== '');
+}
+
+export function formNames({ forms }: Catalogue): readonly string[] {
+  return [...new Set(GROUPS.flatMap((group) => forms[group].map(({ name }) => name)))];
+}
+
+/** Returns the catalogue with the plan's changes, and only the forms that the settings select. */
+export function selected(catalogue: Catalogue, settings: Settings): Catalogue {
+  const { changes } = settings;
+  const { more = {} } = changes;
+  const formsOf = (group: Group): readonly Form[] => {
+    if (group === 'table') return changes.schema === undefined ? chosen(catalogue, group, settings) : [];
+    if (group === 'setting' || group === 'maintenance') return chosen(catalogue, group, settings);
+    const written = (given: PlanStatements): readonly Form[] => {
+      const forms = group === 'begin' || group === 'commit' ? given[group] && [given[group]] : given[group];
+      return (forms ?? []).map((send) => ({ name: PLAN_FORM, send: [send].flat() }));
+    };
+    const shipped = chosen(catalogue, group, settings).filter(
+      ({ begin }) => begin === undefined || changes.begin === undefined,
+    );
+    return [...(changes[group] === undefined ? shipped : written(changes)), ...written(more)];
+  };
+  return {
+    ...catalogue,
+    schema: changes.schema ?? catalogue.schema,
+    session: [...catalogue.session, ...(changes.session ?? []), ...settings.session, ...(more.session ?? [])],
+    store: { ...catalogue.store, ...changes.store },
+    forms: Object.fromEntries(GROUPS.map((group) => [group, formsOf(group)])) as Forms,
+  };
+}
+
+function chosen({ forms }: Catalogue, group: Group, settings: Settings): readonly Form[] {
+  const { statements, subset, isolation, without = [] } = settings;
+  const names = namesIn(statements);
+  const named = forms[group].filter(({ name }) => names.includes(name));
+  const isAll = statements === 'all' || (group === 'maintenance' && named.length === 0);
+  const candidates = (isAll ? forms[group] : named).filter(
+    ({ name, from = isolation }) =>
+      !without.includes(name) && ISOLATION_LEVELS.indexOf(isolation) >= ISOLATION_LEVELS.indexOf(from),
+  );
+  const basic = forms[group][0]!;
+  const kept = subset === 0 ? candidates : sample(candidates, `${subset} ${group}`);
+  // Some transactions fit none of the special forms of these groups.
+  const needsBasic = kept.length === 0 || (['begin', 'commit'].includes(group) && kept.every(isSpecial));
+  return needsBasic ? [basic, ...kept] : kept;
+}
+
+function isSpecial({ only, aborts, weight }: Form): boolean {
+  return only !== undefined || aborts === true || weight !== undefined;
+}
+
+function sample(forms: readonly Form[], seed: string): readonly Form[] {
+  const rank = (name: string): number => createHash('sha1').update(`${seed} ${name}`).digest().readUInt32BE();
+  const size = 1 + (rank('size') % MAX_SUBSET);
+  return forms.toSorted((a, b) => rank(a.name) - rank(b.name)).slice(0, size);
+}

@@ -1,0 +1,160 @@
+/** Gives a program the SQL client: its operations, its schema and its maintenance actions. */
+import type { OptionSpec, OptionValues, RunShape } from '../../contract.ts';
+import type { Action, ProgramEnv, ProgramSystem } from '../../program.ts';
+import { clientOf } from '../kit/client.ts';
+import { STORE_OBJECTS } from '../kit/store.ts';
+import { SqlAdapter } from './adapter.ts';
+import { textOf } from './catalogue.ts';
+import { Database } from './database.ts';
+import type { Dialect } from './dialect.ts';
+import { OPERATIONS } from './operations.ts';
+import { formNames, namesIn, type Settings } from './settings.ts';
+
+const MAX_TABLES = 16;
+
+export interface SqlClient {
+  readonly dialect: Dialect;
+  /** Defaults to all operations. */
+  readonly operations?: readonly string[];
+  settingsOf(options: OptionValues): Settings;
+}
+
+export type Server = Omit<ProgramSystem, 'operations' | 'createClient'>;
+
+export interface SqlSystem extends ProgramSystem {
+  readonly sql: {
+    readonly server: Server;
+    readonly client: SqlClient;
+    /** Returns the state of the current run. Throws before the nodes have started. */
+    database(): Database;
+  };
+}
+
+export function isSqlSystem(system: object): system is SqlSystem {
+  return 'sql' in system;
+}
+
+/** `actions` are further actions, each a list of statements. */
+export function withSqlClient(
+  server: Server,
+  client: SqlClient,
+  actions: { readonly [name: string]: readonly string[] } = {},
+): SqlSystem {
+  const { dialect, settingsOf, operations = OPERATIONS } = client;
+  let current: Database | undefined;
+  const database = (): Database => {
+    if (current === undefined) throw new Error('the database has not been set up');
+    return current;
+  };
+  const actionOf = (texts: readonly string[]): Action => ({
+    about: texts.join('; '),
+    run: (env, node) => database().act(env, node, texts),
+  });
+  const maintenance = dialect.catalogue.forms.maintenance;
+  return {
+    ...server,
+    operations,
+    objects: STORE_OBJECTS,
+    sql: { server, client, database },
+    async prepare(config, load) {
+      dialect.load();
+      await server.prepare?.(config, load);
+    },
+    program: {
+      ...server.program,
+      async prepare(env, runOn, options) {
+        await server.program.prepare?.(env, runOn, options);
+        current = new Database(dialect, settingsOf(options));
+        await current.setUp(env);
+      },
+      actions: {
+        ...Object.fromEntries(maintenance.map(({ name, send }) => [name, actionOf(send.map(textOf))])),
+        maintain: {
+          about: 'run the next of the maintenance actions that `statements` and `subset` select',
+          run: (env, node) => database().maintain(env, node),
+        },
+        ...server.program.actions,
+        ...Object.fromEntries(Object.entries(actions).map(([name, texts]) => [name, actionOf(texts)])),
+      },
+    },
+    createClient: (env, { options }) =>
+      clientOf(env, new SqlAdapter(env as ProgramEnv, current ?? new Database(dialect, settingsOf(options)))),
+  };
+}
+
+/** The options that all built-in SQL systems have. */
+export function sqlOptions({ levels, defaultLevel }: Dialect): { readonly [name: string]: OptionSpec } {
+  return {
+    isolation: {
+      about: 'the isolation level of all transactions and single statements',
+      kind: 'choice',
+      default: defaultLevel,
+      values: levels,
+    },
+    statements: {
+      about: 'the forms of statements that transactions use: basic, all, or names separated by commas',
+      kind: 'text',
+      default: 'basic',
+    },
+    subset: {
+      about: 'the seed of a random subset of `statements`; 0: use all of them',
+      kind: 'count',
+      default: 0,
+      min: 0,
+      max: 1_000_000_000,
+      fixed: true,
+    },
+    tables: {
+      about: 'the number of tables over which the keys of transactions are spread',
+      kind: 'count',
+      default: 1,
+      min: 1,
+      max: MAX_TABLES,
+    },
+    pause: {
+      about: 'the longest pause before a step of a transaction; most pauses are much shorter',
+      kind: 'duration',
+      default: 0,
+      min: 0,
+      max: 10_000,
+    },
+    settings: {
+      about: 'further server settings, as name=value separated by spaces',
+      kind: 'text',
+      default: '',
+    },
+  };
+}
+
+/** Returns the settings that `sqlOptions` determine. */
+export function settingsFrom(
+  options: OptionValues,
+): Pick<Settings, 'isolation' | 'statements' | 'subset' | 'tables' | 'pause' | 'changes'> {
+  return {
+    isolation: String(options['isolation']),
+    statements: String(options['statements']),
+    subset: Number(options['subset']),
+    tables: Number(options['tables']),
+    pause: Number(options['pause']),
+    changes: {},
+  };
+}
+
+export function serverSettings(options: OptionValues): readonly string[] {
+  return String(options['settings']).match(/\S+/g) ?? [];
+}
+
+/** Returns the reason why each of `sqlOptions` would have no effect, or false. */
+export function ineffectiveSqlOptions(
+  { catalogue }: Dialect,
+  { options, operations }: Pick<RunShape, 'options' | 'operations'>,
+): { readonly [option: string]: string | false } {
+  const noTransactions = !operations.includes('txn') && 'this workload has no transactions';
+  const unknown = namesIn(String(options['statements'])).find((name) => !formNames(catalogue).includes(name));
+  return {
+    statements: unknown !== undefined && `there is no form named ${unknown}; see "faultline list statements"`,
+    subset: options['statements'] === 'basic' && noTransactions,
+    tables: noTransactions,
+    pause: noTransactions,
+  };
+}

@@ -1,0 +1,42 @@
+/** Records the statements of an operation with their times and results. */
+import type { ClientEnv, Json, SentStatement, Trace } from '../../contract.ts';
+import { errorText } from '../kit/outcome.ts';
+import type { Connection, Dialect, Result } from './dialect.ts';
+
+/** Returns a `query` function that appends to `trace`. */
+export function traced(
+  clock: Pick<ClientEnv, 'now'>,
+  dialect: Dialect,
+  connection: Connection,
+  trace: Trace,
+): Connection['query'] {
+  return async (text, values) => {
+    const statement: SentStatement = { text: withLiterals(text, values), sent: clock.now() };
+    trace.statements.push(statement);
+    try {
+      const result = await connection.query(text, values);
+      Object.assign(statement, { answered: clock.now() }, answerOf(result));
+      return result;
+    } catch (error) {
+      if (dialect.codeOf(error) !== undefined)
+        Object.assign(statement, { answered: clock.now(), error: errorText(error) });
+      throw error;
+    }
+  };
+}
+
+export function answerOf({ rows, count }: Result): Pick<SentStatement, 'rows' | 'count'> {
+  return rows === undefined ? { count } : { rows: rows.map((row) => Object.values(row).map(cellOf)) };
+}
+
+function cellOf(value: unknown): Json {
+  return value === null || typeof value === 'number' || typeof value === 'boolean' ? value : String(value);
+}
+
+function withLiterals(text: string, values: readonly unknown[] | undefined): string {
+  if (values === undefined) return text;
+  return text.replaceAll(/\$(\d)/g, (_, number: string) => {
+    const value = values[Number(number) - 1];
+    return typeof value === 'number' ? String(value) : `'${String(value).replaceAll("'", "''")}'`;
+  });
+}
