@@ -21,7 +21,7 @@ install project "$(ls "$PWD"/faultline-*.tgz)"
 npx faultline list plans >plans.txt
 head -3 plans.txt
 npx faultline run raft-kv --host sim --time 5s >run.txt
-again=$(sed -n 's/^see it again: *//p' run.txt)
+again=$(sed -n 's/^to reproduce: *//p' run.txt)
 echo "\$ $again"
 bash -c "$again" | tail -1
 npx faultline init demo

@@ -25,7 +25,7 @@ const shape = (line) =>
     .replaceAll(/\b(ns|ms|µs)\b/g, 's')
     .replaceAll(/\s+/g, ' ')
     // Printed only on a busy machine.
-    .replace(', #/s where #/s were asked for', '')
+    .replace(', #/s instead of the planned #/s', '')
     .trim();
 
 let folder = scratch;

@@ -72,7 +72,7 @@ export interface CatalogueEntry {
 const catalogue = {
   linearizable: {
     name: 'linearizable',
-    summary: 'each key has an order of its operations that real time and the model allow',
+    summary: 'the operations on each key have an order that respects real time and the model',
     functions: undefined,
     make: ({ model, long, ...options }) =>
       long === undefined
@@ -81,7 +81,7 @@ const catalogue = {
   },
   sequential: {
     name: 'sequential',
-    summary: 'all keys have one order that each process and the model allow; small histories',
+    summary: 'all operations have one order that respects each process and the model; for small histories',
     functions: undefined,
     make: ({ model, timeout, deadline, memory, modelOptions }) =>
       audited(
@@ -92,37 +92,37 @@ const catalogue = {
   },
   set: {
     name: 'set',
-    summary: 'the final read has all that was added, and nothing else',
+    summary: 'the final read contains every added element and nothing else',
     functions: SET_FUNCTIONS,
     make: set,
   },
   'set-full': {
     name: 'set-full',
-    summary: 'no read shows that an element was lost, or is from nowhere; how stale reads were',
+    summary: 'no read shows a lost or unexpected element; also measures stale reads',
     functions: SET_FUNCTIONS,
     make: setFull,
   },
   everywhere: {
     name: 'everywhere',
-    summary: 'what was added to a set is in the last read of every node; how long that took',
+    summary: 'every added element is in the last read of every node; also measures propagation time',
     functions: SET_FUNCTIONS,
     make: () => new Everywhere(),
   },
   echo: {
     name: 'echo',
-    summary: 'each answer is what was said',
+    summary: 'each response equals its request',
     functions: ECHO_FUNCTIONS,
     make: echo,
   },
   'total-queue': {
     name: 'total-queue',
-    summary: 'what goes into the queue comes out, and nothing else',
+    summary: 'every enqueued element is dequeued, and nothing else is',
     functions: QUEUE_FUNCTIONS,
     make: totalQueue,
   },
   counter: {
     name: 'counter',
-    summary: 'each read is a sum that the counter may have been',
+    summary: 'each read is within the bounds that concurrent additions allow',
     functions: COUNTER_FUNCTIONS,
     importedFunctions: ['inc', 'dec'],
     make: ({ modelOptions: { initial } = {}, ...options }) =>
@@ -130,21 +130,21 @@ const catalogue = {
   },
   'final-sum': {
     name: 'final-sum',
-    summary: 'in the end every node has the sum of all that was added',
+    summary: 'the final read of every node equals the sum of all additions',
     functions: COUNTER_FUNCTIONS,
     importedFunctions: ['inc', 'dec'],
     make: ({ modelOptions }) => new WellFormed('final-sum', new FinalSum(initialInteger(modelOptions))),
   },
   logs: {
     name: 'logs',
-    summary: 'what was sent to a log stays at its offset, and polls skip nothing',
+    summary: 'each message keeps its offset, and polls skip no message',
     functions: LOGS_FUNCTIONS,
     importedFunctions: JEPSEN_LOGS_FUNCTIONS,
     make: () => new WellFormed('logs', new JepsenLogs(new Logs())),
   },
   'unique-ids': {
     name: 'unique-ids',
-    summary: 'no id is given out twice',
+    summary: 'no ID is generated twice',
     functions: UNIQUE_IDS_FUNCTIONS,
     make: uniqueIds,
   },
@@ -156,21 +156,20 @@ const catalogue = {
   },
   'gfs-regions': {
     name: 'gfs-regions',
-    summary: 'each read is of a value that its region may hold, as GFS promises; reads may be a while behind',
+    summary: 'each read returns a value that GFS allows for its region; stale reads are allowed for a time',
     functions: REGION_FUNCTIONS,
     readsAgain: { after: STALENESS / 1e6, times: 4 },
     make: gfsRegions,
   },
   'record-append': {
     name: 'record-append',
-    summary:
-      'records are whole, and those acknowledged lie where they were said to; reads may be a while behind',
+    summary: 'records are intact and at their acknowledged offsets; stale reads are allowed for a time',
     functions: RECORD_FUNCTIONS,
     make: recordAppend,
   },
   transactions: {
     name: 'transactions',
-    summary: 'transactions are as isolated as they should be; which levels hold, and why others don’t',
+    summary: 'transactions meet the required isolation level; also reports the other levels',
     functions: ['txn', 'transaction'],
     make: ({ level, modelOptions, timeout, deadline, memory, onDecided }) =>
       new Transactions(level, {
@@ -189,37 +188,37 @@ const catalogue = {
   },
   invariants: {
     name: 'invariants',
-    summary: 'nothing that nodes said of themselves breaks an invariant of their system',
+    summary: 'the statuses that nodes report satisfy the invariants of their system',
     functions: 'any',
     make: ({ invariants }) => new Invariants(invariants),
   },
   'mapreduce-output': {
     name: 'mapreduce-output',
-    summary: 'each job’s output is that of the sequential run, every partition once',
+    summary: 'each job’s output equals that of a sequential run, with every partition once',
     functions: MAPREDUCE_FUNCTIONS,
     make: mapreduceOutput,
   },
   draws: {
     name: 'draws',
-    summary: 'tokens drawn by the system are distinct, and every read sees the one drawn last',
+    summary: 'generated tokens are distinct, and every read returns the latest one',
     functions: DRAWS_FUNCTIONS,
     make: ({ model: _, ...options }) => new Draws(options),
   },
   ticks: {
     name: 'ticks',
-    summary: 'time told by the system never runs backwards',
+    summary: 'timestamps returned by the system never decrease',
     functions: TICKS_FUNCTIONS,
     make: ticks,
   },
   answers: {
     name: 'answers',
-    summary: 'each answer has the form that the protocol says, and every function succeeds',
+    summary: 'each response follows the protocol, and every operation type succeeds at least once',
     functions: 'any',
     make: () => new WellFormed('answers', new Answers()),
   },
   'log-pattern': {
     name: 'log-pattern',
-    summary: 'no line of a node’s log matches a pattern, by default that of a panic',
+    summary: 'no line of a node’s log matches a pattern; the default pattern matches panics',
     functions: 'any',
     make: ({ logPattern = PANICS, logs = () => [] }) => new LogPattern(new RegExp(logPattern), logs),
   },

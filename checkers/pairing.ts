@@ -60,7 +60,10 @@ export class Pairing {
   #complete(op: Op): Paired {
     const open = this.#processes.get(op.process);
     if (open === undefined || open === ENDED) {
-      throw new MalformedHistoryError(op, `process ${op.process} completes what it did not invoke`);
+      throw new MalformedHistoryError(
+        op,
+        `process ${op.process} completes an operation that it did not invoke`,
+      );
     }
     if (op.f !== open.f || (op.key !== undefined && op.key !== open.key)) {
       throw new MalformedHistoryError(op, `it does not complete op ${open.index}, ${open.f}`);

@@ -98,7 +98,7 @@ async function* gunzipped(fd: number, file: string, onCut: () => void): AsyncGen
   } catch (error) {
     if (!isZlibError(error)) throw error;
     if (error.code !== 'Z_BUF_ERROR')
-      throw new HistoryFormatError(file, 1, 1, `expected gzip data, but they are damaged: ${error.message}`);
+      throw new HistoryFormatError(file, 1, 1, `the gzip data is damaged: ${error.message}`);
     // The file is truncated. Decompress again with a sync flush to get the output that zlib held back.
     for await (const chunk of gunzip(fd, constants.Z_SYNC_FLUSH)) {
       if (given < chunk.length) yield chunk.subarray(given);

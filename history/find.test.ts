@@ -50,7 +50,7 @@ test('where each client has its own file, the folder is the history, and one fil
   }
   expect(historyAt(folder)).toBe(folder);
   for (const alone of [part(1), join(folder, 'client-1')]) {
-    expect(() => historyAt(alone)).toThrow(/one of 2 clients did.*name the folder/);
+    expect(() => historyAt(alone)).toThrow(/one of 2 clients.*pass the folder/);
   }
   rmSync(join(folder, 'client-2'), { recursive: true });
   expect(historyAt(part(1))).toBe(part(1));

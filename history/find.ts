@@ -33,7 +33,7 @@ export function historyAt(path: string): string {
   if (report !== undefined) {
     const count = clientReports(report).length;
     throw new NoHistoryError(
-      `${path} has what one of ${count} clients did, and its reads see what the others wrote: name the folder of them all, ${report}`,
+      `${path} holds the operations of only one of ${count} clients, and its reads see the others’ writes; pass the folder that contains them all, ${report}`,
     );
   }
   if (!BINARY.test(basename(path))) return path;
@@ -52,5 +52,7 @@ function inFolder(folder: string, expected: string): string {
   if (found !== undefined && found !== folder && !statSync(found).isFile() && !statSync(found).isDirectory())
     throw new NoHistoryError(`${found} is not a regular file`);
   if (found !== undefined) return found;
-  throw new NoHistoryError(`no history at ${folder}: ${expected} (${NAMES.join(', ')}, perhaps packed)`);
+  throw new NoHistoryError(
+    `no history at ${folder}: ${expected} (${NAMES.join(', ')}, optionally compressed)`,
+  );
 }

@@ -114,7 +114,7 @@ describe('what is no history is refused, with its place', () => {
     [
       'a key that is no text',
       `{"index":0,"time":1,"process":1,"type":"ok","f":"x","key":7}\n`,
-      /expected "key": a text, but found 7/,
+      /expected "key": a string, but found 7/,
     ],
   ];
   test.each(table)('%s', (_, text, message) => {

@@ -18,7 +18,7 @@ export class Processes {
     const doing = this.#doing.get(op.process);
     if (op.type === 'invoke') {
       if (doing === ENDED)
-        return `expected no more of process ${op.process}, whose last op ended with info, but it invokes ${op.f}`;
+        return `expected no further op from process ${op.process}, whose last op ended with info, but it invokes ${op.f}`;
       if (doing !== undefined)
         return `expected process ${op.process} to complete ${doing.f} first, but it invokes ${op.f}`;
       this.#doing.set(op.process, op);

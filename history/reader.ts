@@ -94,7 +94,7 @@ export async function readOps(
     if (onProgress?.(bytes) === 'stop') return format;
   }
   if (cut && (parser === undefined || format !== 'jsonl')) {
-    throw new HistoryFormatError(file, 1, 1, 'expected all of a packed file, but its end is missing');
+    throw new HistoryFormatError(file, 1, 1, 'the compressed file is truncated');
   }
   parser?.end(cut);
   return format;

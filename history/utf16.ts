@@ -43,7 +43,7 @@ function decoded(decoder: Decoder, chunk: Buffer | undefined, file: string): Buf
   try {
     return Buffer.from(chunk === undefined ? decoder.decode() : decoder.decode(chunk, { stream: true }));
   } catch {
-    throw new HistoryFormatError(file, 1, 1, `expected text in ${decoder.encoding}, but some of it is none`);
+    throw new HistoryFormatError(file, 1, 1, `expected text in ${decoder.encoding}, but found invalid bytes`);
   }
 }
 

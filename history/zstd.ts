@@ -16,7 +16,7 @@ export function* unpackedZstd(pieces: Iterable<Buffer>, file: string, onCut: () 
     } catch (error) {
       const { code, message } = error as ZstdError;
       if (code === ZstdErrorCode.UnexpectedEOF) return false;
-      throw new HistoryFormatError(file, 1, 1, `expected zstd data, but they are damaged: ${message}`);
+      throw new HistoryFormatError(file, 1, 1, `the zstd data is damaged: ${message}`);
     }
   };
   for (const piece of pieces) {

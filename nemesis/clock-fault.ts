@@ -72,13 +72,13 @@ type Skews = z.infer<typeof effect>['skews'];
 
 export const clock: Fault<ClockEntry, z.infer<typeof effect>> = {
   name: 'clock',
-  about: 'set the clocks of nodes ahead or back, make them drift, or jump to and fro',
+  about: 'shift the clocks of nodes, change their speed, or make them jump back and forth',
   parameters: [
     { name: 'target', about: 'which nodes' },
-    { name: 'mode', about: 'bump: off by offset; drift: too fast or too slow; strobe: to and fro' },
-    { name: 'offset', about: 'how far ahead; negative: behind. For bump and strobe' },
-    { name: 'drift', about: 'how much faster; negative: slower' },
-    { name: 'period', about: 'from one jump of a strobe to the next' },
+    { name: 'mode', about: 'bump: shift by offset; drift: run fast or slow; strobe: jump back and forth' },
+    { name: 'offset', about: 'clock offset for bump and strobe; negative values set the clock back' },
+    { name: 'drift', about: 'change in clock speed; negative values slow the clock down' },
+    { name: 'period', about: 'time between the jumps of a strobe' },
   ],
   defaults: { target: 'one', mode: 'bump', offset: CLOCK_DEFAULTS.offset, every: 10_000, for: 3000 },
   needs: ['skew', 'clockError', 'state'],

@@ -25,7 +25,7 @@ const effect = z.strictObject({ fault: z.literal('crash'), about, nodes }).reado
 
 export const crash: Fault<CrashEntry, z.infer<typeof effect>> = {
   name: 'crash',
-  about: 'kill nodes (SIGKILL) and start them again on what their disks hold',
+  about: 'kill nodes (SIGKILL) and restart them with the data on their disks',
   parameters: [{ name: 'target', about: 'which nodes' }],
   defaults: { target: 'one', every: 10_000, for: 2000 },
   needs: ['crash', 'restart', 'state'],

@@ -32,11 +32,11 @@ const effect = z
 
 export const delay: Fault<DelayEntry, z.infer<typeof effect>> = {
   name: 'delay',
-  about: 'slow messages down by a fixed time and a random one on top',
+  about: 'delay messages by a fixed time plus random jitter',
   parameters: [
-    { name: 'links', about: 'all, those between nodes, or those between clients and nodes' },
-    { name: 'delay', about: 'added to every message' },
-    { name: 'jitter', about: 'up to this much on top, at random' },
+    { name: 'links', about: 'all links, links between nodes, or links between clients and nodes' },
+    { name: 'delay', about: 'delay added to every message' },
+    { name: 'jitter', about: 'maximum additional random delay' },
   ],
   defaults: { links: 'nodes', delay: 50, jitter: 0, every: 10_000, for: 5000 },
   needs: ['shape', 'counters'],

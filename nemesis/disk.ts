@@ -53,8 +53,8 @@ export const disk: Fault<SlowDiskEntry | FailingDiskEntry, z.infer<typeof effect
   about: 'make the disks of nodes slow, failing or full',
   parameters: [
     { name: 'target', about: 'which nodes' },
-    { name: 'trouble', about: 'slow: every sync takes longer; fail: none works; full: nothing can be added' },
-    { name: 'delay', about: 'how much longer a sync takes on a slow disk' },
+    { name: 'trouble', about: 'slow: every sync is delayed; fail: every sync fails; full: no free space' },
+    { name: 'delay', about: 'latency added to each sync on a slow disk' },
   ],
   defaults: { target: 'one', trouble: 'slow', delay: SLOW_DISK, every: 10_000, for: 3000 },
   needs: ['trouble', 'diskCounters', 'state', 'restart'],

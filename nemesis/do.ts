@@ -33,10 +33,10 @@ const effect = z
 
 export const doing: Fault<DoEntry, z.infer<typeof effect>> = {
   name: 'do',
-  about: 'have the system do one of its actions: promote a standby, add a member',
+  about: 'run an action of the system, such as promoting a standby or adding a member',
   parameters: [
-    { name: 'run', about: "which action; the system's README names them" },
-    { name: 'target', about: 'which nodes do it' },
+    { name: 'run', about: 'the action to run; see the system’s README' },
+    { name: 'target', about: 'the nodes that run the action' },
   ],
   defaults: { run: '', target: 'one', every: 20_000, for: 0 },
   needs: ['act', 'state'],

@@ -38,7 +38,7 @@ const effect = z
 
 export const flip: Fault<FlipEntry, z.infer<typeof effect>> = {
   name: 'flip',
-  about: 'flip a bit of what nodes have stored; no more nodes in a run than a minority',
+  about: 'flip a bit in stored data, on at most a minority of nodes per run',
   parameters: [{ name: 'target', about: 'which nodes' }],
   defaults: { target: 'one', every: 20_000, for: 1000 },
   needs: ['flip', 'crash', 'restart', 'state'],

@@ -29,50 +29,55 @@ export interface ShapeSpec {
 }
 
 export const shapes: Readonly<Record<PartitionShape, ShapeSpec>> = {
-  one: { about: 'one node alone, at random or as targeted', minNodes: 2, sided: true, targeted: true },
+  one: { about: 'isolates one node, random or targeted', minNodes: 2, sided: true, targeted: true },
   'random-halves': {
-    about: 'two halves at random; the smaller is the isolated side',
+    about: 'splits the nodes into two random halves; the smaller half is the isolated side',
     minNodes: 2,
     sided: true,
     targeted: false,
   },
   'majority-minority': {
-    about: 'the largest minority, at random, cut from the majority',
+    about: 'isolates the largest possible minority, chosen at random',
     minNodes: 3,
     sided: true,
     targeted: false,
   },
   'majorities-ring': {
-    about: 'every node hears a majority, no two the same one',
+    about: 'every node reaches a majority, and no two nodes reach the same one',
     minNodes: 3,
     sided: false,
     targeted: false,
   },
   bridge: {
-    about: 'two halves that only one node connects',
+    about: 'two halves connected only through one node',
     minNodes: 3,
     sided: true,
     targeted: false,
   },
   'minority-third': {
-    about: 'fewer than a third of the nodes, at random, cut from the rest',
+    about: 'isolates fewer than a third of the nodes, chosen at random',
     minNodes: 4,
     sided: true,
     targeted: false,
   },
   'isolate-leader': {
-    about: 'the leader of the moment alone',
+    about: 'isolates the current leader',
     minNodes: 2,
     sided: true,
     targeted: false,
   },
   clients: {
-    about: 'the clients cut from one node, at random or as targeted; nodes still hear each other',
+    about: 'cuts the clients off from one node, random or targeted; links between nodes stay up',
     minNodes: 1,
     sided: true,
     targeted: true,
   },
-  link: { about: 'one directed link between two nodes', minNodes: 2, sided: false, targeted: false },
+  link: {
+    about: 'cuts one direction of one link between two nodes',
+    minNodes: 2,
+    sided: false,
+    targeted: false,
+  },
 };
 
 export interface GrudgeOptions {

@@ -36,15 +36,15 @@ const effect = z
 
 export const packet: Fault<PacketEntry, z.infer<typeof effect>> = {
   name: 'packet',
-  about: 'lose, duplicate and reorder single messages',
+  about: 'drop, duplicate and reorder individual messages',
   parameters: [
-    { name: 'links', about: 'all, those between nodes, or those between clients and nodes' },
-    { name: 'loss', about: 'how probably a message is lost' },
+    { name: 'links', about: 'all links, links between nodes, or links between clients and nodes' },
+    { name: 'loss', about: 'probability that a message is lost' },
     {
       name: 'duplicate',
-      about: 'how probably it arrives twice; never a client’s request, which arrives once at most',
+      about: 'probability that a message is duplicated; client requests are never duplicated',
     },
-    { name: 'reorder', about: 'how probably it is held back, so that later ones overtake it' },
+    { name: 'reorder', about: 'probability that a message is overtaken by later ones' },
   ],
   defaults: { links: 'nodes', loss: 0.05, duplicate: 0, reorder: 0, every: 10_000, for: 5000 },
   needs: ['shape', 'counters'],

@@ -43,14 +43,14 @@ export const partition: Fault<PartitionEntry, z.infer<typeof effect>> = {
     { name: 'shape', about: 'which links are cut' },
     {
       name: 'direction',
-      about:
-        'both: all traffic to and from the isolated side; in or out: only what would reach it or leave it',
+      about: 'both: all traffic to and from the isolated side; in or out: only incoming or outgoing traffic',
     },
     {
       name: 'mode',
-      about: 'stall: bytes wait for the heal; reset: connections are reset; discard: messages vanish',
+      about:
+        'stall: data is held until the partition heals; reset: connections are reset; discard: messages are dropped',
     },
-    { name: 'target', about: 'who is isolated, for the shapes one and clients' },
+    { name: 'target', about: 'the node to isolate, for the shapes one and clients' },
   ],
   defaults: { shape: 'majority-minority', direction: 'both', mode: 'stall', every: 10_000, for: 5000 },
   needs: ['cut', 'heal', 'counters'],

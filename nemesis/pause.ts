@@ -23,7 +23,7 @@ const effect = z.strictObject({ fault: z.literal('pause'), about, nodes }).reado
 
 export const pause: Fault<PauseEntry, z.infer<typeof effect>> = {
   name: 'pause',
-  about: 'stop the processes of nodes (SIGSTOP) and let them go on (SIGCONT)',
+  about: 'suspend nodes (SIGSTOP) and resume them (SIGCONT)',
   parameters: [{ name: 'target', about: 'which nodes' }],
   defaults: { target: 'one', every: 10_000, for: 3000 },
   needs: ['pause', 'resume', 'state', 'status'],

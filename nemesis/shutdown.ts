@@ -22,7 +22,7 @@ const effect = z.strictObject({ fault: z.literal('shutdown'), about, nodes }).re
 
 export const shutdown: Fault<ShutdownEntry, z.infer<typeof effect>> = {
   name: 'shutdown',
-  about: 'ask programs to end in good order (SIGTERM) and start them again',
+  about: 'shut programs down gracefully (SIGTERM) and restart them',
   parameters: [{ name: 'target', about: 'which nodes' }],
   defaults: { target: 'one', every: 10_000, for: 1000 },
   needs: ['shutdown', 'restart', 'state'],

@@ -12,13 +12,13 @@ import type { Random } from './random.ts';
 
 export const targets: Readonly<Record<NamedTarget, string>> = {
   one: 'one node at random',
-  minority: 'the largest minority, at random: its loss leaves a majority',
-  majority: 'the smallest majority, at random: its loss leaves none',
+  minority: 'the largest possible minority, chosen at random; a majority remains',
+  majority: 'the smallest possible majority, chosen at random; no majority remains',
   all: 'every node',
-  leader: 'the leader of the highest term; skipped when no node leads',
-  followers: 'every node but the leader; skipped when no node leads',
-  random: 'a random set of nodes, of any size but none',
-  trigger: 'the node that reached the mark or moment that the fault waits for',
+  leader: 'the leader with the highest term; skipped if there is no leader',
+  followers: 'every node except the leader; skipped if there is no leader',
+  random: 'a random non-empty set of nodes',
+  trigger: 'the node that reached the triggering mark or moment',
 };
 
 /** How long to look for a role, in ms; longer while a running node has not reported any status. */

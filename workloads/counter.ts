@@ -13,7 +13,7 @@ const FUNCTIONS = { add: 1, read: 1 };
 
 export const counter: Workload = {
   name: 'counter',
-  about: 'add to counters and read them; no addition is lost or counted twice',
+  about: 'add to counters and read them; no addition may be lost or counted twice',
   functions: FUNCTIONS,
   defaultKeys: 3,
   needs: ['add', 'read'],

@@ -15,7 +15,7 @@ const vocabulary: Vocabulary = {
 
 export const draw: Workload = {
   name: 'draw',
-  about: 'make the system draw random tokens by key, and read them',
+  about: 'have the system generate a random token per key, and read the tokens',
   functions: { read: 5, draw: 3 },
   defaultKeys: 5,
   needs: ['get', 'draw'],

@@ -17,7 +17,7 @@ const vocabulary: Vocabulary = {
 
 export const kv: Workload = {
   name: 'kv',
-  about: 'get, put and cas strings by key; append and delete where weights switch them on',
+  about: 'get, put and cas strings by key; also append and delete if they have a weight',
   functions: { get: 5, put: 3, cas: 2, append: 0, delete: 0 },
   defaultKeys: 10,
   needs: ['get', 'put'],

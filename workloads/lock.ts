@@ -17,7 +17,7 @@ const FUNCTIONS = { acquire: 1, release: 1 };
 
 export const lock: Workload = {
   name: 'lock',
-  about: 'acquire and release locks; one holder at a time, and fencing tokens that grow',
+  about: 'acquire and release locks; one holder at a time, with increasing fencing tokens',
   functions: FUNCTIONS,
   defaultKeys: 5,
   needs: ['acquire', 'release'],

@@ -101,7 +101,7 @@ function sequential({ key, spec }: AskedFor): Invocation {
 
 export const mapreduceJob: Workload = {
   name: 'mapreduce-job',
-  about: 'run jobs of MapReduce and read their outputs; `run-module` runs the module of the user’s',
+  about: 'run MapReduce jobs and read their outputs; `run-module` runs your own job module',
   functions: { run: 3, 'run-module': 0, output: 1, sequential: 0 },
   defaultKeys: 50,
   needs: ['run', 'output', 'sequential'],

@@ -64,7 +64,7 @@ export function ownWorkload(own: OwnWorkload): Workload {
   const isOfNumbers = !isOfTexts(own) && names.every((f) => isNumeric(functions[f]!.value));
   return {
     name: model,
-    about: `operations of the plan's own: ${models[model]!.summary}`,
+    about: `operations defined in the plan, on ${models[model]!.summary}`,
     functions: Object.fromEntries(names.map((f) => [f, functions[f]!.weight])),
     defaultKeys: 3,
     needs: names.filter((f) => functions[f]!.weight > 0).map(wordOf),

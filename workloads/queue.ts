@@ -16,8 +16,7 @@ const FUNCTIONS = { enqueue: 1, dequeue: 1 };
 
 export const queue: Workload = {
   name: 'queue',
-  about:
-    'enqueue and dequeue; in the end the queues are emptied, and what was acknowledged must have come out',
+  about: 'enqueue and dequeue, then drain the queues; every acknowledged element must be dequeued',
   functions: FUNCTIONS,
   defaultKeys: 1,
   needs: ['enqueue', 'dequeue'],

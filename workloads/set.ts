@@ -19,7 +19,7 @@ const FUNCTIONS = { add: 9, read: 1 };
 
 export const set: Workload = {
   name: 'set',
-  about: 'add elements to sets and read all of them; what was acknowledged must stay',
+  about: 'add elements to sets and read the sets; no acknowledged element may be lost',
   functions: FUNCTIONS,
   defaultKeys: 1,
   needs: ['add', 'read'],

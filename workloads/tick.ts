@@ -4,7 +4,7 @@ import type { Workload } from './types.ts';
 
 export const tick: Workload = {
   name: 'tick',
-  about: 'ask for the time; what was told never runs backwards',
+  about: 'request timestamps, which must never decrease',
   functions: { tick: 1 },
   defaultKeys: 1,
   needs: ['tick'],

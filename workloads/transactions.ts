@@ -25,7 +25,7 @@ export const listAppend: Workload = {
   name: 'list-append',
   checks: ['transactions', 'durability'],
   object: 'lists',
-  about: 'transactions that append to lists and read them; tells every level of isolation apart',
+  about: 'transactions that append to and read lists; distinguishes all isolation levels',
   defaultKeys: 5,
   generator: (options, random) => new TransactionGenerator('append', options, random),
 };
@@ -41,7 +41,7 @@ export const rwRegister: Workload = {
 export const longFork: Workload = {
   ...SHARED,
   name: 'long-fork',
-  about: 'single writes, and reads of several keys that must agree which was written first',
+  about: 'single writes, and multi-key reads that must agree on the order of the writes',
   defaultKeys: 4,
   generator: (options, random) => new ForkGenerator(options, random),
 };

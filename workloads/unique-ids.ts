@@ -4,7 +4,7 @@ import type { Workload } from './types.ts';
 
 export const uniqueIds: Workload = {
   name: 'unique-ids',
-  about: 'make the system generate ids; none is given out twice',
+  about: 'generate IDs, which must be unique',
   functions: { generate: 1 },
   defaultKeys: 1,
   needs: ['generate'],

@@ -21,7 +21,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
      ${LATE + 3} 1 invoke read x
      ${LATE + 4} 1 ok     read x "1"`,
     'valid',
-    /2 reads, each of a value that may be there/,
+    /2 reads, each with an allowed value/,
   ],
   [
     'valid: a read that is a little behind',
@@ -91,7 +91,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
      ${LATE + 5} 0 invoke read
      ${LATE + 6} 0 ok     read "2"`,
     'invalid',
-    /a read \(op 6\) saw "2", and another one \(op 4\) did not, though all writes had succeeded long before/,
+    /a read \(op 6\) saw "2", and another read \(op 4\) did not, although all writes had succeeded long before/,
   ],
   [
     'invalid: the same, though a third is of unknown outcome',
@@ -187,7 +187,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
      2 1 invoke read
      3 1 ok     read {"torn":"k1=1;k1=2"}`,
     'invalid',
-    /saw {"torn":"k1=1;k1=2"}, though no write of it here had begun/,
+    /saw {"torn":"k1=1;k1=2"}, although no write of that value to the region had begun/,
   ],
   [
     'invalid: what is written only later',
@@ -196,7 +196,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
      2 0 invoke write "1"
      3 0 ok     write "1"`,
     'invalid',
-    /a read \(op 0\) saw "1", though no write of it here had begun/,
+    /a read \(op 0\) saw "1", although no write of that value to the region had begun/,
   ],
   [
     'invalid: of another region',
@@ -207,7 +207,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     'invalid',
     /"b": a read \(op 2\) saw "1"/,
   ],
-  ['unknown: nothing was read', '0 0 invoke write "1"', 'unknown', /no read was answered/],
+  ['unknown: nothing was read', '0 0 invoke write "1"', 'unknown', /no read succeeded/],
   [
     'unknown: a value is written twice',
     `0 0 invoke write "1"

@@ -128,8 +128,8 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
       bad: listed(bad, (read) => read),
     };
     if (bad[0]) return { verdict: 'invalid', summary: `${said(bad[0])}${others(bad.length - 1)}`, details };
-    if (this.#reads === 0) return { verdict: 'unknown', summary: 'no read was answered', details };
-    const summary = `${counted(this.#reads, 'read')}, each of a value that may be there`;
+    if (this.#reads === 0) return { verdict: 'unknown', summary: 'no read succeeded', details };
+    const summary = `${counted(this.#reads, 'read')}, each with an allowed value`;
     return { verdict: 'valid', summary, details };
   }
 
@@ -197,13 +197,13 @@ function said({ read, value, why, write, after, other }: BadRead): string {
   const seen = `a read (op ${read}) saw ${formatValue(value)}`;
   switch (why) {
     case 'nowhere':
-      return `${seen}, though no write of it here had begun`;
+      return `${seen}, although no write of that value to the region had begun`;
     case 'failed':
       return `${seen}, whose write (op ${write}) failed`;
     case 'lost':
       return `${seen}, though a later write (op ${after}) had been acknowledged long before`;
     case 'inconsistent':
-      return `${seen}, and another one (op ${other}) did not, though all writes had succeeded long before both`;
+      return `${seen}, and another read (op ${other}) did not, although all writes had succeeded long before both`;
   }
 }
 

@@ -21,7 +21,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
      ${LATE + 3} 0 invoke records
      ${LATE + 4} 0 ok     records [[0,"1"],[20,"2"],[40,"1"]]`,
     'valid',
-    /2 records acknowledged and where they were said to be, in 1 read/,
+    /2 records acknowledged and found at their offsets, in 1 read/,
   ],
   [
     'valid: one of unknown outcome may be there, or not, or twice',
@@ -67,7 +67,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
      1 1 invoke records
      2 1 ok     records [[0,{"torn":"k1=1;k"}]]`,
     'invalid',
-    /a read \(op 1\) shows {"torn":"k1=1;k"} at offset 0, though no append of it had begun/,
+    /a read \(op 1\) shows {"torn":"k1=1;k"} at offset 0, although no append of that record had begun/,
   ],
   [
     'invalid: of another file',
@@ -76,7 +76,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
      2 1 invoke records b
      3 1 ok     records b [[0,"1"]]`,
     'invalid',
-    /"b": a read \(op 2\) shows "1" at offset 0, though no append of it had begun/,
+    /"b": a read \(op 2\) shows "1" at offset 0, although no append of that record had begun/,
   ],
   [
     'invalid: one that failed',
@@ -94,7 +94,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
      2 2 invoke records
      3 2 ok     records [[20,"1"],[0,"2"]]`,
     'invalid',
-    /shows "2" at offset 0, not after the record before it/,
+    /shows "2" at offset 0, which does not follow the previous record/,
   ],
   [
     'invalid: nor two in one place',
@@ -103,7 +103,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
      2 2 invoke records
      3 2 ok     records [[20,"1"],[20,"2"]]`,
     'invalid',
-    /shows "2" at offset 20, not after the record before it/,
+    /shows "2" at offset 20, which does not follow the previous record/,
   ],
   [
     'invalid: one offset for two',
@@ -114,7 +114,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     'invalid',
     /two records were acknowledged at offset 0 \(ops 0 and 2\)/,
   ],
-  ['unknown: nothing was read', '0 0 invoke append "1"', 'unknown', /no read was answered/],
+  ['unknown: nothing was read', '0 0 invoke append "1"', 'unknown', /no read succeeded/],
   [
     'unknown: an answer without an offset',
     `0 0 invoke append "1"

@@ -102,8 +102,8 @@ class RecordJudge implements ObjectJudge<RecordDetails> {
     };
     const more = bad.length > 1 ? `; and ${bad.length - 1} more` : '';
     if (bad[0]) return { verdict: 'invalid', summary: `${said(bad[0])}${more}`, details };
-    if (this.#reads === 0) return { verdict: 'unknown', summary: 'no read was answered', details };
-    const summary = `${counted(this.#acknowledged.length, 'record')} acknowledged and where they were said to be, in ${counted(this.#reads, 'read')}`;
+    if (this.#reads === 0) return { verdict: 'unknown', summary: 'no read succeeded', details };
+    const summary = `${counted(this.#acknowledged.length, 'record')} acknowledged and found at their offsets, in ${counted(this.#reads, 'read')}`;
     return { verdict: 'valid', summary, details };
   }
 
@@ -170,11 +170,11 @@ function said({ why, record, offset, append, read }: BadRecord): string {
   const what = `${formatValue(record)} at offset ${offset}`;
   switch (why) {
     case 'nowhere':
-      return `a read (op ${read}) shows ${what}, though no append of it had begun`;
+      return `a read (op ${read}) shows ${what}, although no append of that record had begun`;
     case 'failed':
       return `a read (op ${read}) shows ${what}, whose append (op ${append}) failed`;
     case 'order':
-      return `a read (op ${read}) shows ${what}, not after the record before it`;
+      return `a read (op ${read}) shows ${what}, which does not follow the previous record`;
     case 'lost':
       return `a read (op ${read}) does not show ${what}, where it was acknowledged (op ${append})`;
     case 'twice':

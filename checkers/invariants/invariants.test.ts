@@ -34,14 +34,14 @@ test('enough to look at, and nothing broken', () => {
 });
 
 test.each<[string, SystemInvariants | undefined, readonly Op[], RegExp]>([
-  ['no node asked', RAFT, [], /^no node was ever asked/],
-  ['no answer', RAFT, [look(0, 'n1'), look(1, 'n2')], /^none of 2 nodes ever answered/],
-  ['one node answered', RAFT, [look(0, 'n1', SAME), look(1, 'n2')], /^only n1 ever answered/],
+  ['no node asked', RAFT, [], /^no node status was sampled/],
+  ['no answer', RAFT, [look(0, 'n1'), look(1, 'n2')], /^none of the 2 nodes reported/],
+  ['one node answered', RAFT, [look(0, 'n1', SAME), look(1, 'n2')], /^only n1 reported/],
   [
     'nothing to compare',
     RAFT,
     [look(0, 'n1', SAME), look(1, 'n2', { led: [3], committed: [[32, 1, 9]] })],
-    /^logs-match: no two nodes told anything/,
+    /^logs-match: no two nodes reported comparable/,
   ],
   [
     'a system without invariants',
@@ -55,7 +55,7 @@ test.each<[string, SystemInvariants | undefined, readonly Op[], RegExp]>([
     [look(0, 'n1', SAME)],
     /^in .\/system$/,
   ],
-  ['no system', undefined, [look(0, 'n1', SAME)], /^the history does not say which system/],
+  ['no system', undefined, [look(0, 'n1', SAME)], /^the history does not name its system/],
 ])('too little to check: %s', (_, system, ops, summary) => {
   const result = judge(new Invariants(system), ops);
   expect(result.verdict).toBe('unknown');

@@ -102,15 +102,15 @@ export class Invariants implements Checker {
     if (this.#of?.missing !== undefined) return this.#of.missing;
     if (all.length === 0) {
       return this.#of === undefined
-        ? 'the history does not say which system this was'
+        ? 'the history does not name its system'
         : `${this.#of.system} has no invariants`;
     }
-    if (answers.size === 0) return 'no node was ever asked for its status';
+    if (answers.size === 0) return 'no node status was sampled';
     const answering = [...answers].flatMap(([node, n]) => (n > 0 ? [node] : []));
-    if (answering.length === 0) return `none of ${answers.size} nodes ever answered with its status`;
-    if (answering.length === 1) return `only ${answering[0]} ever answered with its status`;
+    if (answering.length === 0) return `none of the ${answers.size} nodes reported a status`;
+    if (answering.length === 1) return `only ${answering[0]} reported a status`;
     const idle = all.find(({ invariant: { compared } }) => compared === 0);
-    return idle && `${idle.invariant.name}: no two nodes told anything that could be compared`;
+    return idle && `${idle.invariant.name}: no two nodes reported comparable statuses`;
   }
 
   #result(verdict: CheckResult['verdict'], summary: string, details: InvariantsDetails | null): CheckResult {

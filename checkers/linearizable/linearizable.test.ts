@@ -130,7 +130,7 @@ describe('unknown', () => {
       2 1 ok     get x "a"`);
     expect(verdict).toBe('unknown');
     expect(summary).toBe(
-      'malformed history: op 0 (line 1 of the history): process 0 completes what it did not invoke',
+      'malformed history: op 0 (line 1 of the history): process 0 completes an operation that it did not invoke',
     );
   });
 
@@ -140,7 +140,7 @@ describe('unknown', () => {
       1 0 ok     increment x`);
     expect(verdict).toBe('unknown');
     expect(summary).toMatch(
-      /^no verdict on key "x": TypeError: a key-value store has no .*; 0 of 1 completions explained$/,
+      /^no verdict on key "x": TypeError: a key-value store has no operation .*; 0 of 1 completions explained$/,
     );
   });
 

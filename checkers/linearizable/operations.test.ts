@@ -111,14 +111,19 @@ describe('pairing', () => {
 
 describe('a malformed history is refused, and the op named', () => {
   test.each<readonly [string, string, number, string]>([
-    ['a completion without an invocation', '0 0 ok get x 1', 0, 'process 0 completes what it did not invoke'],
+    [
+      'a completion without an invocation',
+      '0 0 ok get x 1',
+      0,
+      'process 0 completes an operation that it did not invoke',
+    ],
     [
       'two completions',
       `0 0 invoke put x 1
        1 0 ok     put x
        2 0 ok     put x`,
       2,
-      'process 0 completes what it did not invoke',
+      'process 0 completes an operation that it did not invoke',
     ],
     [
       'two open invocations of a process',

@@ -33,7 +33,7 @@ const THREAD_MEMORY = 512 * 2 ** 20;
 /** Small keys are batched into about this many messages per thread. */
 const GROUPS_PER_THREAD = 16;
 /** The prefix of the reason for a key whose thread died. */
-const ENDED = 'its thread ended';
+const ENDED = 'the worker thread exited';
 
 export interface ParallelOptions extends Omit<CheckOptions, 'onProgress' | 'exhaustive'> {
   readonly signal?: AbortSignal;

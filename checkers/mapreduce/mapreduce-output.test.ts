@@ -92,7 +92,7 @@ describe('one thing changed in a good history is a violation, and named', () => 
     [
       'a partition from elsewhere',
       { output: result([PART_0, PART_1, without(PART_0, { partition: 2 })]) },
-      'output: has a partition 2, of 2 there are',
+      'output: has partition 2, but there are only 2 partitions',
     ],
     [
       'a checksum, told to the run',
@@ -131,7 +131,7 @@ describe('one thing changed in a good history is a violation, and named', () => 
     ],
     ['failed', { run: { failed: 'boom' } }, 'run: failed, though the sequential run does not: boom'],
     ['did not fail', { sequential: { failed: 'boom' } }, 'output: has an output, though the job fails: boom'],
-    ['gone', { output: null }, 'is gone after it was run to its end'],
+    ['gone', { output: null }, 'is missing after it completed'],
   ])('%s', (_, change, summary) => {
     const { verdict, summary: found } = verdictOf(good(change));
     expect({ verdict, found }).toEqual({
@@ -207,7 +207,7 @@ describe('what can’t be', () => {
     );
     expect(verdictOf(ops)).toMatchObject({
       verdict: 'invalid',
-      summary: expect.stringContaining('was there before it was run') as string,
+      summary: expect.stringContaining('had an output before it was submitted') as string,
     });
   });
 
@@ -220,7 +220,7 @@ describe('what can’t be', () => {
     );
     expect(verdictOf(ops)).toMatchObject({
       verdict: 'invalid',
-      summary: expect.stringContaining('every run was refused') as string,
+      summary: expect.stringContaining('every submission was rejected') as string,
     });
   });
 });
@@ -230,14 +230,14 @@ describe('what proves nothing', () => {
     [
       'no sequential run',
       good().filter(({ f }) => f !== 'sequential'),
-      'what the sequential run gives is not known',
+      'the result of the sequential run is unknown',
     ],
     [
       'the sequential run of another job',
       good().map((op) =>
         op.f === 'sequential' && op.type === 'invoke' ? { ...op, value: { kind: 'grep' } } : op,
       ),
-      'what the sequential run gives is not known',
+      'the result of the sequential run is unknown',
     ],
     ['no final look', good().filter(({ f }) => f !== 'output'), 'the output was not read after the last run'],
     ['an answer that is no result', good({ run: 'yes' }), 'expected the result of a job'],
@@ -255,7 +255,7 @@ describe('what proves nothing', () => {
     const both = [...other, ...ops].map((op, index) => ({ ...op, index, time: index }));
     expect(verdictOf(both)).toMatchObject({
       verdict: 'unknown',
-      summary: expect.stringContaining('several jobs were asked for') as string,
+      summary: expect.stringContaining('several jobs were submitted') as string,
     });
   });
 });

@@ -92,13 +92,13 @@ class JobJudge implements ObjectJudge<MapReduceDetails> {
       summary,
       details,
     });
-    if (this.#asked.size > 1) return unknown('several jobs were asked for under one id');
+    if (this.#asked.size > 1) return unknown('several jobs were submitted with one ID');
     const unproven = [...this.#asked.keys()].some((asked) => !this.#expected.has(asked));
-    if (unproven && results.length > 0) return unknown('what the sequential run gives is not known');
+    if (unproven && results.length > 0) return unknown('the result of the sequential run is unknown');
     const wasRead = this.#said.some(({ by, invoked }) => by === 'output' && invoked > (finalReads ?? 0));
     if (details.runs > 0 && !wasRead) return unknown('the output was not read after the last run');
-    if (results.length === 0) return { verdict: 'valid', summary: 'never run to its end', details };
-    const summary = `${counted(details.runs, 'run')} and ${counted(details.outputs, 'look')}, all as the sequential run`;
+    if (results.length === 0) return { verdict: 'valid', summary: 'never completed', details };
+    const summary = `${counted(details.runs, 'run')} and ${counted(details.outputs, 'output read')}, all equal to the sequential run`;
     return { verdict: 'valid', summary, details };
   }
 
@@ -108,7 +108,9 @@ class JobJudge implements ObjectJudge<MapReduceDetails> {
     return this.#said.flatMap(({ by, result, completed }) => {
       if (by === 'run' || result === null || (completed > this.#firstRun && !isRefused)) return [];
       const what =
-        completed > this.#firstRun ? 'was run, though every run was refused' : 'was there before it was run';
+        completed > this.#firstRun
+          ? 'has an output, although every submission was rejected'
+          : 'had an output before it was submitted';
       return [{ what, ops: [completed] }];
     });
   }
@@ -119,7 +121,7 @@ class JobJudge implements ObjectJudge<MapReduceDetails> {
     if (over === undefined) return [];
     return this.#said.flatMap(({ result, invoked, completed }) => {
       if (result !== null || invoked < over.completed) return [];
-      return [{ what: 'is gone after it was run to its end', ops: [over.completed, completed] }];
+      return [{ what: 'is missing after it completed', ops: [over.completed, completed] }];
     });
   }
 

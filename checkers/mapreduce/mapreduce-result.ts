@@ -53,7 +53,7 @@ function partitionTrouble({ parts }: Output, { parts: expected }: Output): strin
     if (times > 1) return `has partition ${partition} ${times} times`;
   }
   const foreign = parts.find(({ partition }) => !expected.some((part) => part.partition === partition));
-  return foreign && `has a partition ${foreign.partition}, of ${expected.length} there are`;
+  return foreign && `has partition ${foreign.partition}, but there are only ${expected.length} partitions`;
 }
 
 function textTrouble({ parts }: Output, { parts: expected }: Output): string | undefined {

@@ -94,7 +94,7 @@ class BankJudge implements ObjectJudge<BankDetails> {
 function totalOf(read: Op): number {
   const { value } = read;
   if (typeof value !== 'object' || value === null || Array.isArray(value)) {
-    throw new NotUnderstood(read, 'expected a mapping of accounts to balances');
+    throw new NotUnderstood(read, 'expected a map of accounts to balances');
   }
   return Object.values(value).reduce<number>((sum, balance: unknown) => {
     const total = typeof balance === 'number' ? sum + balance : NaN;

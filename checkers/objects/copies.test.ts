@@ -44,10 +44,10 @@ describe('a set that every node has', () => {
 
 describe('a counter that every node has', () => {
   test.each([
-    [['3', '8'], 'valid', 'all 2 nodes came to 3, or from 3 to 8'],
-    [['3', '5'], 'invalid', 'read in the end: 5 on n1'],
-    [['10'], 'invalid', 'read in the end: 10 on n0'],
-    [[], 'unknown', 'not read in the end'],
+    [['3', '8'], 'valid', 'all 2 nodes reached the total 3, or from 3 to 8'],
+    [['3', '5'], 'invalid', 'final reads returned 5 on n1'],
+    [['10'], 'invalid', 'final reads returned 10 on n0'],
+    [[], 'unknown', 'has no final read'],
   ])('read as %s is %s', (values, verdict, summary) => {
     const result = judge(new FinalSum(), reads(...values));
     expect(result.summary).toContain(summary);
@@ -78,7 +78,7 @@ test('an echo is what was said', () => {
   expect(judge(echo(), said('"a"')).verdict).toBe('valid');
   expect(judge(echo(), said('"b"'))).toMatchObject({
     verdict: 'invalid',
-    summary: '1 of 1 answer not what was said: n1 answered "a" with "b" (op 1)',
+    summary: '1 of 1 answer did not match the request: n1 answered "a" with "b" (op 1)',
   });
 });
 
@@ -97,7 +97,7 @@ describe('answers', () => {
   test('that never came leave the run open', () => {
     expect(ended('fail', 'timeout')).toMatchObject({
       verdict: 'unknown',
-      summary: 'no `read` ever succeeded; the last: timeout',
+      summary: 'no `read` ever succeeded; last error: timeout',
     });
     expect(ended('ok').verdict).toBe('valid');
   });

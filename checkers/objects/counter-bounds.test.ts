@@ -32,7 +32,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
      2 0 invoke read
      3 0 ok     read 0`,
     'invalid',
-    /op 3 read 0, where the counter was from 2 to 2/,
+    /op 3 read 0, but the counter was between 2 and 2/,
   ],
   [
     'valid: an add under way, seen',
@@ -59,7 +59,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
      2 1 ok     read 2
      3 0 fail   add`,
     'invalid',
-    /from 0 to 0/,
+    /between 0 and 0/,
   ],
   [
     'valid: an add of unknown outcome, seen later, or not',
@@ -96,7 +96,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
      2 0 invoke read
      3 0 ok     read 0`,
     'invalid',
-    /from -2 to -2/,
+    /between -2 and -2/,
   ],
   ['valid: before the decrement', `${DECREMENT_AFTER} 5`, 'valid', /1 read/],
   ['valid: before both', `${DECREMENT_AFTER} 0`, 'valid', /1 read/],
@@ -104,7 +104,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     'invalid: the decrement without the increment before it',
     `${DECREMENT_AFTER} -3`,
     'invalid',
-    /from 0 to 5/,
+    /between 0 and 5/,
   ],
   [
     'invalid: two such reads',
@@ -132,7 +132,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
      4 0 invoke read
      5 0 ok     read 0`,
     'unknown',
-    /beyond what numbers can hold/,
+    /exceed the safe integer range/,
   ],
 ];
 

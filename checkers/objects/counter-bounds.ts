@@ -126,7 +126,7 @@ class CounterJudge implements ObjectJudge<CounterDetails> {
       final: { lower, upper },
     };
     if (!bounds.exact) {
-      return { verdict: 'unknown', summary: 'sums beyond what numbers can hold exactly', details };
+      return { verdict: 'unknown', summary: 'the sums exceed the safe integer range', details };
     }
     const worst = errors[0];
     if (worst) return { verdict: 'invalid', summary: describe(worst, errors.length), details };
@@ -176,5 +176,5 @@ function integer(op: Op): number {
 
 function describe({ completed, value, lower, upper }: ReadBounds, errors: number): string {
   const more = errors > 1 ? `, and ${errors - 1} more such ${errors === 2 ? 'read' : 'reads'}` : '';
-  return `op ${completed} read ${value}, where the counter was from ${lower} to ${upper}${more}`;
+  return `op ${completed} read ${value}, but the counter was between ${lower} and ${upper}${more}`;
 }

@@ -48,10 +48,14 @@ class EchoJudge implements ObjectJudge<EchoDetails> {
     const [first] = wrong.first;
     if (first !== undefined) {
       const { index, node, said, answered } = first;
-      const summary = `${wrong.count} of ${counted(this.#answered, 'answer')} not what was said: ${node ?? 'a node'} answered ${formatValue(said)} with ${formatValue(answered)} (op ${index})`;
+      const summary = `${wrong.count} of ${counted(this.#answered, 'answer')} did not match the request: ${node ?? 'a node'} answered ${formatValue(said)} with ${formatValue(answered)} (op ${index})`;
       return { verdict: 'invalid', summary, details };
     }
-    if (this.#answered === 0) return { verdict: 'unknown', summary: 'nothing was answered', details };
-    return { verdict: 'valid', summary: `${counted(this.#answered, 'answer')}, each what was said`, details };
+    if (this.#answered === 0) return { verdict: 'unknown', summary: 'no request was answered', details };
+    return {
+      verdict: 'valid',
+      summary: `${counted(this.#answered, 'answer')}, each equal to its request`,
+      details,
+    };
   }
 }

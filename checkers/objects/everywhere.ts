@@ -140,7 +140,8 @@ function lostText(lost: readonly LostElement[], known: number): string {
 }
 
 function arrivedText(known: number, nodes: number, latency: Quantiles | null): string {
-  const how = latency === null ? '' : `; half within ${ms(latency.p50)}, the last after ${ms(latency.max)}`;
+  const how =
+    latency === null ? '' : `; propagation took ${ms(latency.p50)} (median), at most ${ms(latency.max)}`;
   return `${counted(known, 'element')} reached ${nodes === 1 ? 'the only node' : `all ${nodes} nodes`}${how}`;
 }
 

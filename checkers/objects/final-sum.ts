@@ -63,12 +63,12 @@ export class FinalSum implements Checker {
     const expected = least === greatest ? `${sum}` : `${sum}, or from ${least} to ${greatest}`;
     if (wrong.length > 0) {
       const found = wrong.map((node) => `${last.get(node)!.value} on ${node}`).join(', ');
-      const problem = `what was added comes to ${expected}; read in the end: ${found}`;
+      const problem = `the additions total ${expected}, but the final reads returned ${found}`;
       return isSettled ? result('invalid', problem + note) : result('unknown', unsettled(problem));
     }
-    if (last.size === 0 || !isComplete) return result('unknown', 'the counter was not read in the end');
+    if (last.size === 0 || !isComplete) return result('unknown', 'the counter has no final read');
     const where = last.size === 1 ? 'the only node' : `all ${last.size} nodes`;
-    return result('valid', `${where} came to ${expected}${note}`);
+    return result('valid', `${where} reached the total ${expected}${note}`);
   }
 
   #add({ process, type, value, index }: Op): void {

@@ -96,7 +96,7 @@ export class Logs implements Checker {
     if (polled === 0) return result('unknown', 'no message was polled');
     return result(
       'valid',
-      `${counted(sent, 'message')} in ${counted(this.#logs.size, 'log')}, each where it was sent to`,
+      `${counted(sent, 'message')} in ${counted(this.#logs.size, 'log')}, each at its acknowledged offset`,
     );
   }
 

@@ -89,7 +89,7 @@ const cases: readonly [
      3 1 ok     read []`,
     true,
     'unknown',
-    /no element was seen to stay/,
+    /no element became stable/,
   ],
   [
     'valid: not in a read that overlaps with the add',
@@ -111,7 +111,7 @@ const cases: readonly [
      3 1 ok     read []`,
     true,
     'unknown',
-    /no element was seen to stay/,
+    /no element became stable/,
   ],
   [
     'invalid: a phantom',
@@ -157,7 +157,7 @@ const cases: readonly [
     OVERLAPPING,
     true,
     'invalid',
-    /op 2?1 was over before op 3, and must come after it/,
+    /op 2?1 completed before op 3 began, but must be ordered after it/,
   ],
   ['valid: the same where reads may be stale', OVERLAPPING, false, 'valid', /2 elements stable/],
   [
@@ -165,10 +165,10 @@ const cases: readonly [
     INCOMPARABLE,
     true,
     'invalid',
-    /reads of ops 2 and 3 lacks something/,
+    /reads in ops 2 and 3 each lack an element/,
   ],
   ['valid: the same where reads may be stale', INCOMPARABLE, false, 'valid', /2 elements stable/],
-  ['unknown: never read', ADDED, false, 'unknown', /no element was seen to stay, in 0 reads/],
+  ['unknown: never read', ADDED, false, 'unknown', /no element became stable in 0 reads/],
 ];
 
 describe('set-full', () => {

@@ -266,7 +266,7 @@ export function stabilitySummary({
   reads,
   linearizable,
 }: SetFullDetails): string {
-  if (stable === 0) return `no element was seen to stay, in ${counted(reads, 'read')}`;
+  if (stable === 0) return `no element became stable in ${counted(reads, 'read')}`;
   const parts = [`${counted(stable, 'element')} stable in ${counted(reads, 'read')}`];
   if (linearizable) parts.push('linearizable');
   if (stale.count > 0) parts.push(`${stale.count} stale for up to ${stale.first[0]!.latency!.toFixed(1)} ms`);

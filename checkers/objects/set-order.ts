@@ -119,7 +119,7 @@ export class SetOrder {
 
 export function describeOrder(violation: OrderViolation): string {
   if (violation.kind === 'reversed') {
-    return `op ${violation.first} was over before op ${violation.second}, and must come after it`;
+    return `op ${violation.first} completed before op ${violation.second} began, but must be ordered after it`;
   }
-  return `each of the reads of ops ${violation.reads.join(' and ')} lacks something that the other has`;
+  return `the reads in ops ${violation.reads.join(' and ')} each lack an element that the other contains`;
 }

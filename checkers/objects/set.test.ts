@@ -163,7 +163,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
      5 0 invoke read
      6 0 fail   read`,
     'unknown',
-    /no final read was answered/,
+    /no final read succeeded/,
   ],
   [
     'unknown: a read that is no list',

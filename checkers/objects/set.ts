@@ -82,7 +82,7 @@ class SetJudge implements ObjectJudge<SetDetails> {
     const details = this.#details();
     const unknown = (summary: string): Judgement<SetDetails> => ({ verdict: 'unknown', summary, details });
     if (details.read === null) return unknown('the set was never read');
-    if (finalReads !== undefined && details.read < finalReads) return unknown('no final read was answered');
+    if (finalReads !== undefined && details.read < finalReads) return unknown('no final read succeeded');
     const violations = this.#violations(details);
     if (violations.length > 0) return { verdict: 'invalid', summary: violations.join(', '), details };
     if (details.acknowledged === 0) return unknown('no add was acknowledged');

@@ -18,7 +18,7 @@ describe('ticks', () => {
        4 0 invoke tick
        5 0 ok     tick 7`,
       'valid',
-      /3 times, none earlier/,
+      /3 timestamps, none decreasing/,
     ],
     [
       'invalid: asked later, told an earlier time',
@@ -27,7 +27,7 @@ describe('ticks', () => {
        2 1 invoke tick
        3 1 ok     tick 5`,
       'invalid',
-      /5 \(op 3\) was told to one who asked after 7 \(op 1\)/,
+      /5 \(op 3\) was returned to a request that began after 7 was returned \(op 1\)/,
     ],
     [
       'valid: asked before the later time was told',
@@ -47,7 +47,7 @@ describe('ticks', () => {
        4 0 invoke tick
        5 0 ok     tick 6`,
       'invalid',
-      /6 \(op 5\) .* 7 \(op 2\)/,
+      /6 \(op 5\) .* 7 was returned \(op 2\)/,
     ],
     [
       'valid: what failed and what is unknown told nothing',
@@ -59,9 +59,9 @@ describe('ticks', () => {
        5 2 fail   tick 5
        6 3 invoke tick`,
       'valid',
-      /1 time,/,
+      /1 timestamp,/,
     ],
-    ['unknown: nothing told', '0 0 invoke tick', 'unknown', /no time was told/],
+    ['unknown: nothing told', '0 0 invoke tick', 'unknown', /no timestamp was returned/],
     [
       'unknown: no number',
       `0 0 invoke tick

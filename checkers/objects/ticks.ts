@@ -74,13 +74,14 @@ class TicksJudge implements ObjectJudge<TicksDetails> {
     if (first !== undefined) {
       const { before, told, after, then } = first;
       const more = this.#backwards.length > 1 ? `, and ${this.#backwards.length - 1} more` : '';
-      const summary = `time ran backwards: ${then} (op ${after}) was told to one who asked after ${told} (op ${before})${more}`;
+      const summary = `time ran backwards: ${then} (op ${after}) was returned to a request that began after ${told} was returned (op ${before})${more}`;
       return { verdict: 'invalid', summary, details };
     }
-    if (this.#acknowledged === 0) return { verdict: 'unknown', summary: 'no time was told', details };
+    if (this.#acknowledged === 0)
+      return { verdict: 'unknown', summary: 'no timestamp was returned', details };
     return {
       verdict: 'valid',
-      summary: `${counted(this.#acknowledged, 'time')}, none earlier than one told before`,
+      summary: `${counted(this.#acknowledged, 'timestamp')}, none decreasing`,
       details,
     };
   }

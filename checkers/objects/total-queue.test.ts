@@ -31,7 +31,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
      3 0 ok     dequeue
      4 runner info final-reads`,
     'unknown',
-    /no drain after that shows whether they would/,
+    /no later drain shows whether they are still queued/,
   ],
   [
     'valid: what went in came out',
@@ -39,7 +39,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
      2 0 invoke dequeue
      3 0 ok     dequeue 1`,
     'valid',
-    /all of 1 acknowledged element came out, 1 in all/,
+    /all 1 acknowledged element dequeued, 1 dequeues in total/,
   ],
   [
     'valid: it came out in a drain',
@@ -47,17 +47,22 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
      2 0 invoke drain
      3 0 ok     drain [1]`,
     'valid',
-    /came out/,
+    /none lost/,
   ],
   [
-    'invalid: a drain, and it did not come out',
+    'invalid: a drain, and it was never dequeued',
     `${PUT}
      2 0 invoke drain
      3 0 ok     drain []`,
     'invalid',
     /1 lost element \(1\)/,
   ],
-  ['unknown: it may still be in there', PUT, 'unknown', /1 acknowledged element did not come out; no drain/],
+  [
+    'unknown: it may still be in there',
+    PUT,
+    'unknown',
+    /1 acknowledged element never dequeued; no later drain/,
+  ],
   [
     'unknown: added while the drain was under way',
     `0 1 invoke drain
@@ -65,7 +70,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
      2 0 ok     enqueue
      3 1 ok     drain []`,
     'unknown',
-    /no drain after that/,
+    /no later drain/,
   ],
   [
     'unknown: a drain that failed shows nothing',
@@ -73,7 +78,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
      2 0 invoke drain
      3 0 fail   drain`,
     'unknown',
-    /no drain after that/,
+    /no later drain/,
   ],
   [
     'unknown: a dequeue of unknown outcome may have taken it',
@@ -83,7 +88,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
      4 0 invoke drain
      5 0 ok     drain []`,
     'unknown',
-    /removals of unknown outcome may have taken as many/,
+    /dequeues with an unknown outcome may have removed them/,
   ],
   [
     'invalid: but not two of them',
@@ -107,7 +112,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
      6 0 invoke drain
      7 0 ok     drain []`,
     'unknown',
-    /2 acknowledged elements did not come out; removals/,
+    /2 acknowledged elements never dequeued; dequeues/,
   ],
   [
     'invalid: from nowhere',
@@ -144,7 +149,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
      4 0 invoke drain
      5 0 ok     drain [1,2]`,
     'valid',
-    /2 in all, 1 recovered/,
+    /2 dequeued in total, 1 recovered/,
   ],
   [
     'valid: it came out twice',
@@ -162,7 +167,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
      4 0 invoke drain
      5 0 ok     drain [1,1]`,
     'valid',
-    /all of 2 acknowledged elements came out, 2 in all$/,
+    /all 2 acknowledged elements dequeued, 2 dequeues in total$/,
   ],
   [
     'invalid: the same element, put in twice and out once',

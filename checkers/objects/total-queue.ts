@@ -112,7 +112,7 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
       else this.#empty = Math.max(this.#empty ?? 0, invocation.index);
       return;
     }
-    if (!isList(value)) throw new NotUnderstood(completion, 'expected the list of what it took');
+    if (!isList(value)) throw new NotUnderstood(completion, 'expected the list of drained elements');
     for (const element of value) this.#cameOut(element);
     this.#drained = Math.max(this.#drained ?? 0, invocation.index);
   }
@@ -131,13 +131,13 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
     const violations = this.#violations(details, lost);
     if (violations.length > 0) return judgement('invalid', violations.join(', '));
     if (lost > 0) {
-      const many = `${counted(lost, 'acknowledged element')} did not come out`;
-      return judgement('unknown', `${many}; removals of unknown outcome may have taken as many`);
+      const many = `${counted(lost, 'acknowledged element')} never dequeued`;
+      return judgement('unknown', `${many}; dequeues with an unknown outcome may have removed them`);
     }
     const remaining = this.#times((tally) => this.#remaining(tally));
     if (remaining > 0) {
-      const many = `${counted(remaining, 'acknowledged element')} did not come out`;
-      return judgement('unknown', `${many}; no drain after that shows whether they would`);
+      const many = `${counted(remaining, 'acknowledged element')} never dequeued`;
+      return judgement('unknown', `${many}; no later drain shows whether they are still queued`);
     }
     if (details.acknowledged === 0) return judgement('unknown', 'no enqueue was acknowledged');
     return judgement('valid', summaryOf(details));
@@ -227,7 +227,9 @@ function recoveredTimes({ attempted, failed, acknowledged, out }: Tally): number
 }
 
 function summaryOf({ acknowledged, dequeued, recovered, duplicated }: TotalQueueDetails): string {
-  const parts = [`all of ${counted(acknowledged, 'acknowledged element')} came out, ${dequeued} in all`];
+  const parts = [
+    `${counted(acknowledged, 'acknowledged element')} dequeued and none lost, ${dequeued} dequeued in total`,
+  ];
   if (recovered.count > 0) parts.push(`${recovered.count} recovered`);
   if (duplicated.count > 0) parts.push(`${duplicated.count} more than once`);
   return parts.join(', ');

@@ -23,7 +23,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
      2 1 invoke generate
      3 1 ok     generate 1 @n2`,
     'invalid',
-    /1 id given out more than once: 1 2 times \(ops 1, 3\)/,
+    /1 id generated more than once: 1 2 times \(ops 1, 3\)/,
   ],
   [
     'valid: what failed and what is unknown gave nothing out',
@@ -36,7 +36,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     'valid',
     /1 id, all distinct/,
   ],
-  ['unknown: none', '0 0 invoke generate', 'unknown', /no id was given out/],
+  ['unknown: none', '0 0 invoke generate', 'unknown', /no id was generated/],
   [
     'unknown: an answer without an id',
     `0 0 invoke generate

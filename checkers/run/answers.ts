@@ -58,9 +58,9 @@ export class Answers implements Checker {
     const [untested] = never;
     if (untested !== undefined) {
       const [f, error = 'no answer'] = untested;
-      return result('unknown', `no \`${f}\` ever succeeded; the last: ${error}`);
+      return result('unknown', `no \`${f}\` ever succeeded; last error: ${error}`);
     }
-    if (this.#answered === 0) return result('unknown', 'nothing was asked');
-    return result('valid', `${this.#answered} answers, each of the form that the protocol has`);
+    if (this.#answered === 0) return result('unknown', 'no request was sent');
+    return result('valid', `${this.#answered} responses, all well-formed`);
   }
 }

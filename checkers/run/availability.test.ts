@@ -56,7 +56,7 @@ describe('windows', () => {
       seconds: 0.4,
       functions: { put: { ok: 2, fail: 0, info: 0 } },
     });
-    expect(summary).toBe('1 fault: 0 ok in 0.5 s while one was on, 2 ok in 0.4 s while none was');
+    expect(summary).toBe('1 fault: 0 ok in 0.5 s during faults, 2 ok in 0.4 s otherwise');
   });
 
   test('the first ok is that of an op invoked after the start', () => {

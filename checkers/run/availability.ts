@@ -175,5 +175,5 @@ function summaryOf({ windows, inside, outside }: AvailabilityDetails): string {
   // Do not claim that there were no faults, since they may not have been recorded.
   if (windows.length === 0) return rate(outside);
   const count = `${windows.length} ${windows.length === 1 ? 'fault' : 'faults'}`;
-  return `${count}: ${rate(inside)} while one was on, ${rate(outside)} while none was`;
+  return `${count}: ${rate(inside)} during faults, ${rate(outside)} otherwise`;
 }

@@ -11,7 +11,7 @@ const results = (logs: Verdict): CheckResult[] => [
 test('a run that ended at a violation has no goals and no advice on its faults', () => {
   expect(afterEarlyEnd(results('invalid')).map(({ checker, summary }) => [checker, summary])).toEqual([
     ['logs', ''],
-    ['non-vacuity', 'not judged: the run ended early'],
+    ['non-vacuity', 'not checked: the run ended early'],
   ]);
   expect(afterEarlyEnd(results('valid'))).toEqual(results('valid'));
 });

@@ -59,7 +59,7 @@ describe('a function that never succeeded', () => {
       check([ok('put'), ...Array<Call>(times).fill(failed('cas', 'mismatch'))]);
     expect(mismatches(10)).toMatchObject({
       verdict: 'unknown',
-      summary: expect.stringContaining('no cas succeeded (0 of 10): 10 found another value'),
+      summary: expect.stringContaining('no cas succeeded (0 of 10): 10 found an unexpected value'),
     });
     expect(mismatches(9)).toMatchObject({
       verdict: 'valid',

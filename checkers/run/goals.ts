@@ -65,9 +65,9 @@ export class GoalsMet implements Checker {
     };
     const { messagesPerOp, stable, availability } = this.#goals;
     const lines = [
-      atMost('messages an operation', found.messagesPerOp, messagesPerOp, ''),
-      atMost('half everywhere within', found.stable?.p50, stable?.p50, ' ms'),
-      atMost('the last everywhere after', found.stable?.max, stable?.max, ' ms'),
+      atMost('messages per operation', found.messagesPerOp, messagesPerOp, ''),
+      atMost('median propagation time', found.stable?.p50, stable?.p50, ' ms'),
+      atMost('maximum propagation time', found.stable?.max, stable?.max, ' ms'),
       atLeast(found.availability, availability),
     ].flatMap((line) => line ?? []);
     const missed = lines.filter(({ isMet }) => !isMet);
@@ -78,7 +78,7 @@ export class GoalsMet implements Checker {
       verdict: missed.length === 0 ? 'valid' : isOpen ? 'unknown' : 'invalid',
       summary:
         [...missed, ...lines.filter(({ isMet }) => isMet)].map(({ text }) => text).join('; ') ||
-        'the plan has none, and the run ended before its messages were counted',
+        'the plan sets no goals, and the run ended before messages were counted',
       details,
     };
   }
@@ -102,8 +102,12 @@ function atMost(
   const isMet = goal === undefined || (isKnown && found <= goal);
   const amount = isKnown ? `${Math.round(found * 10) / 10}${unit}` : 'unknown';
   const asked =
-    goal === undefined ? '' : isMet ? `, at most ${goal}${unit}` : `, and not ${goal}${unit} at most`;
-  const text = what === 'messages an operation' ? `${amount} ${what}${asked}` : `${what} ${amount}${asked}`;
+    goal === undefined
+      ? ''
+      : isMet
+        ? `, within the limit of ${goal}${unit}`
+        : `, over the limit of ${goal}${unit}`;
+  const text = what === 'messages per operation' ? `${amount} ${what}${asked}` : `${what} ${amount}${asked}`;
   return { text, isMet, isKnown };
 }
 
@@ -112,7 +116,7 @@ function atLeast(found: number | null, goal: number | undefined): Line | undefin
   const percent = (share: number): string => `${Math.round(share * 1000) / 10}%`;
   const isKnown = found !== null;
   const isMet = isKnown && found >= goal;
-  const text = `${isKnown ? percent(found) : 'none'} of all operations succeeded, ${isMet ? 'at least' : 'and not'} ${percent(goal)}`;
+  const text = `${isKnown ? percent(found) : 'none'} of all operations succeeded, ${isMet ? 'meeting the required' : 'below the required'} ${percent(goal)}`;
   return { text, isMet, isKnown };
 }
 

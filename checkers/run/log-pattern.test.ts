@@ -23,7 +23,7 @@ const cases: readonly [
     /panic/,
     [log('n1', 'started', 'stopped'), log('n2')],
     'valid',
-    'no line matches /panic/, of 2 in 2 logs',
+    'no line matches /panic/ (2 lines in 2 logs)',
   ],
   [
     'invalid: one does',

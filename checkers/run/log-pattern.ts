@@ -107,7 +107,7 @@ function summaryOf({ pattern, matches, problems, logs, lines }: LogPatternDetail
   const problem = problems[0];
   if (problem) return `${problem.file} of ${problem.node} could not be read: ${problem.error}`;
   if (logs === 0) return 'there are no logs';
-  return `no line matches ${pattern}, of ${lines} in ${logs} ${logs === 1 ? 'log' : 'logs'}`;
+  return `no line matches ${pattern} (${lines} lines in ${logs} ${logs === 1 ? 'log' : 'logs'})`;
 }
 
 /** Escapes control characters, because the system under test must not control the user's terminal. */

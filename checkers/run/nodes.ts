@@ -65,10 +65,10 @@ export class Nodes implements Checker {
     const unexcused = ended.filter(({ because }) => because === null);
     const first = unexcused.find(({ failedRestart }) => failedRestart !== undefined) ?? unexcused[0];
     if (first === undefined) {
-      if (!this.#isOurs) return result('valid', 'the history does not say whether a node ended');
+      if (!this.#isOurs) return result('valid', 'the history does not record node exits');
       return result(
         'valid',
-        [`no node ended by itself${describeExcused(ended)}`, ...summarizeLosses(losses)].join('; '),
+        [`no node exited unexpectedly${describeExcused(ended)}`, ...summarizeLosses(losses)].join('; '),
       );
     }
     const { node, how, time, reason, failedRestart } = first;
@@ -76,7 +76,7 @@ export class Nodes implements Checker {
     const more = unexcused.length > 1 ? `, and ${unexcused.length - 1} more` : '';
     const rest = `at ${(time / 1e9).toFixed(1)} s: ${reasonLine(reason)}${log}${more}`;
     return failedRestart === undefined
-      ? result('unknown', `${node} ${how} by itself ${rest}`)
+      ? result('unknown', `${node} ${how} unexpectedly ${rest}`)
       : result('invalid', `${node} could not restart on its own data ${rest}`);
   }
 
@@ -101,5 +101,5 @@ function excuses({ name, mayHalt, from, until, outcome, undone }: Fault, { node,
 function describeExcused(ended: NodesDetails['ended']): string {
   if (ended.length === 0) return '';
   const nodes = new Set(ended.map(({ node, because }) => `${node} (${because})`));
-  return ` but ${ended.length} that halted for a fault, as they should: ${[...nodes].join(', ')}`;
+  return `; ${ended.length} halted as expected after a fault: ${[...nodes].join(', ')}`;
 }

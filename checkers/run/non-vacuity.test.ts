@@ -64,25 +64,25 @@ describe('proves too little', () => {
       'marks that no node reached',
       { okOps: 1, faults: 0, marks: ['leader', 'figure-8', 'torn-tail'] },
       OK + REACHED,
-      ['no node reached figure-8, which is required', 'no node reached torn-tail, which is required'],
+      ['no node reached the required mark figure-8', 'no node reached the required mark torn-tail'],
     ],
     [
       'a fault that was on only while the workload was paused',
       { okOps: 1, faults: 1 },
       OK + PAUSED + FAULT,
-      ['no fault of nemesis-0 was ever on: the workload was paused while it was'],
+      ['nemesis-0 never injected a fault: the workload was paused for the whole fault'],
     ],
     [
       'the same, where some lane is enough',
       { okOps: 1, faults: 1, lanes: 'some' },
       OK + PAUSED + FAULT,
-      ['no fault of nemesis-0 was ever on: the workload was paused while it was'],
+      ['nemesis-0 never injected a fault: the workload was paused for the whole fault'],
     ],
     [
       'a fault by hand is none that the plan asked for',
       { okOps: 1, faults: 1 },
       OK + FAULT.replaceAll('nemesis-0', 'nemesis-hand'),
-      ['no fault of nemesis-0 was ever on'],
+      ['nemesis-0 never injected a fault'],
     ],
     [
       'a fault by hand that was not seen to take effect',
@@ -95,7 +95,7 @@ describe('proves too little', () => {
       { okOps: 1, faults: 0, marks: ['leader'] },
       `${OK}
   2 0 invoke reached x "leader"`,
-      ['no node reached leader, which is required'],
+      ['no node reached the required mark leader'],
     ],
     ['an empty history', { okOps: 0, faults: 0 }, '', ['0 ok ops, 1 required']],
     ['too little traffic', { okOps: 2, faults: 0 }, OK, ['1 ok ops, 2 required']],
@@ -103,25 +103,25 @@ describe('proves too little', () => {
       'a planned fault that only ever was idle',
       { okOps: 1, faults: 1 },
       OK + IDLE,
-      ['no fault of nemesis-0 was ever on: there was nothing for it to take effect on'],
+      ['nemesis-0 never injected a fault: the fault had nothing to affect'],
     ],
     [
       'a planned fault that is not in the history',
       { okOps: 1, faults: 1 },
       OK,
-      ['no fault of nemesis-0 was ever on'],
+      ['nemesis-0 never injected a fault'],
     ],
     [
       'a lane of which every fault was skipped',
       { okOps: 1, faults: 1 },
       OK + SKIPPED,
-      ['no fault of nemesis-0 was ever on: no leader'],
+      ['nemesis-0 never injected a fault: no leader'],
     ],
     [
       'no lane, where some is enough',
       { okOps: 1, faults: 2, lanes: 'some' },
       OK + SKIPPED,
-      ['no fault of nemesis-0 was ever on: no leader', 'no fault of nemesis-1 was ever on'],
+      ['nemesis-0 never injected a fault: no leader', 'nemesis-1 never injected a fault'],
     ],
     [
       'a fault without effect, where some lanes are enough',
@@ -129,7 +129,7 @@ describe('proves too little', () => {
       OK + FAULT.replace('true', 'false'),
       ['pause of nemesis-0 at 0.0 s was not observed to take effect'],
     ],
-    ['one lane of two', { okOps: 1, faults: 2 }, OK + FAULT, ['no fault of nemesis-1 was ever on']],
+    ['one lane of two', { okOps: 1, faults: 2 }, OK + FAULT, ['nemesis-1 never injected a fault']],
     [
       'a fault that did not take effect',
       { okOps: 1, faults: 1 },
@@ -146,7 +146,7 @@ describe('proves too little', () => {
       'a fault that was on when the history ended',
       { okOps: 1, faults: 1 },
       OK + FAULT.split('\n').slice(0, 3).join('\n'),
-      ['pause of nemesis-0 at 0.0 s was not seen to take effect before the history ended'],
+      ['pause of nemesis-0 at 0.0 s was not observed to take effect before the history ended'],
     ],
     [
       'a fault that failed to start',
@@ -210,6 +210,6 @@ test('a fault without effect says why, and what to change', () => {
     '{"observed":false,"evidence":{"asked":0,"answered":[]}}',
   );
   expect(check({ okOps: 1, faults: 1 }, OK + stopped).lacks).toEqual([
-    'pause of nemesis-0 at 0.0 s was not observed to take effect: it was over before a node could be asked; let it last longer (for)',
+    'pause of nemesis-0 at 0.0 s was not observed to take effect: the pause ended before any node was probed; raise `for`',
   ]);
 });

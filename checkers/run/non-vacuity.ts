@@ -22,7 +22,7 @@ import { WorkloadPauses } from './workload-pauses.ts';
 
 /** From this many invocations on, a compare-and-set that always mismatches is not taken for chance. */
 const FEW_MISMATCHES = 10;
-const NOT_BEGUN = 'the run ended before; let it begin earlier (after), or the run last longer (time)';
+const NOT_BEGUN = 'the run ended first; lower `after` or raise `time`';
 
 export interface Requirements {
   readonly okOps: number;
@@ -136,7 +136,7 @@ export class NonVacuity implements Checker {
     const more = lacks.length > 1 ? `, and ${lacks.length - 1} more` : '';
     const summary =
       lacks.length > 0
-        ? `the run proves too little: ${lacks[0]}${more}`
+        ? `inconclusive run: ${lacks[0]}${more}`
         : `${this.#okOps} ok ops${faultsText(on, observed.length)}${this.#interventions()}`;
     const warnings = [
       ...(lacks.length > 0 ? faults.flatMap(otherMomentsText) : []),
@@ -163,7 +163,7 @@ export class NonVacuity implements Checker {
       this.#endedEarly === undefined ? '' : `; ended early, at ${seconds(this.#endedEarly)}`,
       this.#foreignConnections === 0
         ? ''
-        : `; connections of other programs that were closed: ${this.#foreignConnections}`,
+        : `; connections from other programs closed: ${this.#foreignConnections}`,
     ].join('');
   }
 
@@ -197,7 +197,7 @@ export class NonVacuity implements Checker {
 
   #missing(): string[] {
     const missing = (this.#require.marks ?? []).filter((mark) => !this.#reached.has(mark));
-    return missing.map((mark) => `no node reached ${mark}, which is required`);
+    return missing.map((mark) => `no node reached the required mark ${mark}`);
   }
 
   #idleLanes(on: readonly Fault[]): string[] {
@@ -209,13 +209,13 @@ export class NonVacuity implements Checker {
       if (lanes.has(lane)) continue;
       const tried = this.#log.faults.findLast((fault) => fault.lane === lane);
       const why = tried === undefined ? NOT_BEGUN : this.#whyNot(tried);
-      idle.push(`no fault of ${lane} was ever on: ${why}`);
+      idle.push(`${lane} never injected a fault: ${why}`);
     }
     return idle;
   }
 
   #whyNot(fault: Fault): string {
-    return this.#wasPaused(fault) ? 'the workload was paused while it was' : neverOnText(fault);
+    return this.#wasPaused(fault) ? 'the workload was paused for the whole fault' : neverOnText(fault);
   }
 
   /** Whether the workload was paused for the whole duration of the fault. */
@@ -237,8 +237,8 @@ function unproven(fault: Fault): string[] {
   const { name, lane, outcome, observed, idle, problem } = fault;
   const which = `${name} of ${lane} at ${(startOf(fault) / 1e9).toFixed(1)} s`;
   if (outcome === 'failed') return [`${which} failed${problem === undefined ? '' : `: ${problem}`}`];
-  if (outcome === 'starting') return [`${which} was never on`];
+  if (outcome === 'starting') return [`${which} never became active`];
   if (outcome === 'skipped' || idle || observed === true) return [];
-  if (outcome === 'on') return [`${which} was not seen to take effect before the history ended`];
+  if (outcome === 'on') return [`${which} was not observed to take effect before the history ended`];
   return [`${which} was not observed to take effect${withoutEffectText(fault)}`];
 }

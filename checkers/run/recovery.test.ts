@@ -70,7 +70,7 @@ test('recovery: stuck in virtual time is a violation, told with what every node 
   expect(result).toMatchObject({
     verdict: 'invalid',
     summary:
-      'stuck: 1 of 1 final reads were not answered within 15 s of virtual time, with nothing broken any more',
+      'stuck: 1 of 1 final reads were not answered within 15 s of virtual time after all faults were healed',
     details: { stuck: { within: 15_000, nodes: { n1: { role: 'candidate' }, n2: { role: 'follower' } } } },
   });
 });
@@ -148,7 +148,7 @@ test.each<readonly [string, readonly Line[], 'valid' | 'unknown']>([
 
 test('nodes: those that halted for a fault are told', () => {
   expect(judged(new Nodes(), [...on('disk'), halted('n1'), ...over('disk')]).summary).toBe(
-    'no node ended by itself but 1 that halted for a fault, as they should: n1 (disk)',
+    'no node exited unexpectedly; 1 halted as expected after a fault: n1 (disk)',
   );
 });
 
@@ -162,7 +162,7 @@ test('nodes: one that halted makes the run unknown, with its reason', () => {
   };
   const result = judged(new Nodes(), [mark, ended]);
   expect(result.verdict).toBe('unknown');
-  expect(result.summary).toBe('n2 halted by itself at 1.0 s: log is corrupt at byte 7');
+  expect(result.summary).toBe('n2 halted unexpectedly at 1.0 s: log is corrupt at byte 7');
 
   const thrown = judged(new Nodes(), [mark, { ...ended, f: 'node.exited', error: 'Error: oh no' }]);
   expect(thrown.summary).toBe('n2 exited by itself at 1.0 s: Error: oh no; see nodes/n2/node.log');

@@ -82,13 +82,13 @@ export class Recovery implements Checker {
     if (this.#stuck !== undefined && !this.#isServing && this.#isViolationExpected) {
       return result(
         'unknown',
-        'no client was ever answered, which is not the violation that the plan expects: look in nodes/*/node.log for why the nodes do not serve, and run the plan without faults and bugs first',
+        'no client request was ever answered, which is not the violation that the plan expects; check nodes/*/node.log for the cause, and run the plan without faults and bugs first',
       );
     }
     if (this.#stuck !== undefined) {
       return result(
         'invalid',
-        `stuck: ${unanswered.length} of ${this.#reads.size} final reads were not answered within ${Number(within) / 1000} s of virtual time, with nothing broken any more`,
+        `stuck: ${unanswered.length} of ${this.#reads.size} final reads were not answered within ${Number(within) / 1000} s of virtual time after all faults were healed`,
       );
     }
     if (unanswered.length > 0) {

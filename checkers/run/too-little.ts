@@ -6,17 +6,16 @@ const NEVER_CAME = /^(the moment .* never came); (.*)$/;
 
 /** Explains why a lane's fault was never active, and what to change. */
 export function neverOnText({ idle, name, problem }: Fault): string {
-  if (idle) return `there was nothing for it to take effect on${onNothing(name)}`;
-  if (problem === undefined) return 'it did not begin';
+  if (idle) return `the fault had nothing to affect${onNothing(name)}`;
+  if (problem === undefined) return 'the fault did not start';
   const missed = NEVER_CAME.exec(problem);
   if (missed !== null) return missed[1]!;
   if (/leader/.test(problem)) {
-    return `${problem}; let it begin later (after), or aim it at any node (target: random)`;
+    return `${problem}; raise \`after\`, or use \`target: random\``;
   }
-  if (/was over/.test(problem))
-    return `${problem}; let it begin earlier (after), or the run last longer (time)`;
+  if (/was over/.test(problem)) return `${problem}; lower \`after\` or raise \`time\``;
   if (/no node reached/.test(problem)) {
-    return `${problem}; let the run last longer (time), or wait for another mark (faultline list marks)`;
+    return `${problem}; raise \`time\`, or choose another mark (faultline list marks)`;
   }
   return problem;
 }
@@ -30,13 +29,13 @@ export function otherMomentsText({ lane, problem = '' }: Fault): string[] {
 function onNothing(name: string): string {
   const nothing: { readonly [name: string]: string } = {
     disk: 'no node wrote to its disk',
-    packet: 'no message was hit',
-    partition: 'the cut links carried no traffic before it or',
-    clock: 'no node that was aimed at told its time',
+    packet: 'no message was affected',
+    partition: 'the cut links carried no traffic before or',
+    clock: 'no targeted node reported its clock',
     flip: 'nothing was stored yet',
   };
-  const why = Object.hasOwn(nothing, name) ? ` (${nothing[name]} while it was on)` : '';
-  return `${why}; let it last longer (for), or raise workload.rate`;
+  const why = Object.hasOwn(nothing, name) ? ` (${nothing[name]} during the fault)` : '';
+  return `${why}; raise \`for\` or \`workload.rate\``;
 }
 
 /** Explains why an active fault was not observed to take effect. */
@@ -45,13 +44,12 @@ export function withoutEffectText({ name, evidence }: Fault): string {
   if (typeof error === 'string') return `: ${error}`;
   if (Array.isArray(leaks)) return `: ${leaks.join(', ')} still carried messages; please report it`;
   if (name === 'delay' && (delivered === 0 || delivered === null)) {
-    return ': no message was sent while it was on; let it last longer (for), or raise workload.rate';
+    return ': no message was sent during the fault; raise `for` or `workload.rate`';
   }
-  if (carried === 0) return ': no message was sent before it; let it begin later (after)';
-  if (name === 'pause' && asked === 0)
-    return ': it was over before a node could be asked; let it last longer (for)';
+  if (carried === 0) return ': no message was sent before the fault; raise `after`';
+  if (name === 'pause' && asked === 0) return ': the pause ended before any node was probed; raise `for`';
   if (Array.isArray(answered) && answered.length > 0) return `: ${answered.join(', ')} still answered`;
-  return '; let it last longer (for), and see the logs of its nodes';
+  return '; raise `for`, and check the logs of the targeted nodes';
 }
 
 function membersOf(value: Json): { readonly [name: string]: Json | undefined } {

@@ -40,7 +40,7 @@ export function neverSucceededText({ name, invoked, error }: FailedFunction): st
   const text = `no ${name} succeeded (0 of ${invoked})`;
   if (error === undefined) return `${text}: none was answered`;
   if (error.error === MISMATCH)
-    return `${text}: ${error.count} found another value than expected; check that the workload writes the values it expects, and how the client sends them`;
+    return `${text}: ${error.count} found an unexpected value; check that the workload writes the values it expects, and how the client sends them`;
   return `${text}; most common error (${error.count} of ${invoked}): ${error.error}`;
 }
 

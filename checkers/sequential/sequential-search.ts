@@ -248,8 +248,8 @@ class Search {
 
   #over(steps: number): string | undefined {
     const { deadline, configurations } = this.#limits;
-    if (this.#seen.size > configurations) return `no answer in ${configurations} configurations`;
-    if (steps % STEPS_PER_LOOK === 0 && performance.now() > deadline) return 'no answer in time';
+    if (this.#seen.size > configurations) return `the search stopped after ${configurations} configurations`;
+    if (steps % STEPS_PER_LOOK === 0 && performance.now() > deadline) return 'the search timed out';
     return undefined;
   }
 

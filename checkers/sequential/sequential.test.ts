@@ -40,7 +40,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
      2 0 invoke read x
      3 0 ok     read x null`,
     'invalid',
-    /on key "x": no order of what was changed fits read x → null \(op 2\)/,
+    /on key "x": no order of the updates fits read x → null \(op 2\)/,
   ],
   [
     'invalid: a process sees time go backward',
@@ -88,7 +88,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     `0 0 invoke read x
      1 0 ok     read x 7`,
     'invalid',
-    /nothing makes what read.*7.* \(op 0\) needs/,
+    /no operation produces the state that read.*7.* \(op 0\) requires/,
   ],
   [
     'invalid: its write failed',
@@ -97,7 +97,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
      2 0 invoke read x
      3 0 ok     read x 7`,
     'invalid',
-    /nothing makes/,
+    /no operation produces/,
   ],
   [
     'valid: a write of unknown outcome, seen by one before another did not',
@@ -143,7 +143,8 @@ describe('sequential', () => {
     const { verdict, summary } = judge(new Sequential(kv(), { configurations: 0 }), ops(APPENDS));
     expect({ verdict, summary }).toEqual({
       verdict: 'unknown',
-      summary: 'no verdict: no answer in 0 configurations; the longest order found has 0 operations',
+      summary:
+        'no verdict: the search stopped after 0 configurations; the longest order found has 0 operations',
     });
   });
 

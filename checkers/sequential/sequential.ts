@@ -213,10 +213,10 @@ class Judgement {
     };
     const on = key === undefined || key === '' ? '' : ` on key ${JSON.stringify(key)}`;
     const reason = found.impossible
-      ? `nothing makes what ${named(details.conflict ?? [])} needs`
+      ? `no operation produces the state that ${named(details.conflict ?? [])} requires`
       : details.conflict === null || details.conflict.length === 0
-        ? `next would be ${named(details.blocked)}, and no order goes on from there`
-        : `no order of what was changed fits ${named(details.conflict)}`;
+        ? `${named(details.blocked)} would be next, but no order can continue from there`
+        : `no order of the updates fits ${named(details.conflict)}`;
     return result('invalid', `not sequentially consistent${on}: ${reason}`, details);
   }
 

@@ -112,7 +112,7 @@ test('the words of a proof speak of the transactions that it lists', () => {
   expect(sentences).toEqual([
     'T1 read x without 1, which T2 appended, so T1 came before T2.',
     'T2 read y without 1, which T1 appended, so T2 came before T1.',
-    'No order of these transactions fits all of that.',
+    'No order of these transactions satisfies all of these constraints.',
   ]);
   expect(transactions.map((one) => one.steps)).toEqual([
     'read x → [], append 1 to y',
@@ -177,7 +177,7 @@ test('a circle is told in as few steps as its keys and sessions allow', () => {
   expect(sentences).toEqual([
     "T3 read x with T1's 1 before T2's 22, so T1 appended to x before T2.",
     'T2 read y without 1, which T1 appended, so T2 came before T1.',
-    'No order of these transactions fits all of that.',
+    'No order of these transactions satisfies all of these constraints.',
   ]);
   const session = Array.from({ length: 20 }, (_, at) => [`+1 a z${at} 1`, '-1 ok']).flat();
   const stale = judged(history('+1 a x 1', '-1 ok', ...session, '+1 r x')).details!.broken[0]!;

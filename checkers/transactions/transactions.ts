@@ -81,7 +81,7 @@ export class Transactions implements Checker {
       this.#recording.miss(one, -1, UNKNOWN);
     if (problem !== undefined) return this.#result('unknown', problem, null);
     if (this.#recording.length === 0)
-      return this.#result('unknown', 'there is no transaction to judge', null);
+      return this.#result('unknown', 'there is no transaction to check', null);
     const { onDecided } = this.#options;
     const early = onDecided && ((checked: Checked): void => onDecided(this.#resultOf(checked)));
     const checked = withinBudget(() => checkLevels(this.#recording, this.#level, this.#options, early));

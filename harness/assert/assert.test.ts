@@ -47,7 +47,7 @@ describe('a history in a test', () => {
     const options = { keepIn: join(folder, 'results') };
     const { verdict, message } = await judgeHistory(wroteThenRead(null), 'register', options);
     expect(verdict).toBe('invalid');
-    const [, file] = /see it again: {2}faultline check (\S+) --model register/.exec(message) ?? [];
+    const [, file] = /to reproduce: {2}faultline check (\S+) --model register/.exec(message) ?? [];
     expect(readFileSync(file!, 'utf8').split('\n')).toHaveLength(5);
     expect(message.replace(file!, 'FILE')).toMatchInlineSnapshot(`
       "not linearizable: 2 operations, register from null, one object
@@ -65,9 +65,9 @@ describe('a history in a test', () => {
       After only these operations, when op 2 completed, the register could only have been:
         1 (after op 0)
 
-      with --nil-reads unknown it is valid: if a read of nil says nothing; here it saw that the object holds nil
+      with --nil-reads unknown it is valid: if reads of nil are ignored; by default they mean that the object held nil
 
-      see it again:  faultline check FILE --model register --checker linearizable"
+      to reproduce:  faultline check FILE --model register --checker linearizable"
     `);
     await expect(assertLinearizable(wroteThenRead(null), 'register', options)).rejects.toMatchObject({
       name: 'Failed',

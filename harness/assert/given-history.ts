@@ -25,11 +25,11 @@ const opSchema = z.object({
   process: z.union([z.int(), z.string()], { error: 'expected a number, or a name for a nemesis' }),
   type: z.enum(['invoke', 'ok', 'fail', 'info'], { error: 'expected invoke, ok, fail or info' }),
   f: z.string({ error: 'expected the name of a function' }),
-  key: z.string({ error: 'expected a text' }).optional(),
+  key: z.string({ error: 'expected a string' }).optional(),
   value: z.unknown().optional(),
-  node: z.string({ error: 'expected a text' }).optional(),
-  error: z.string({ error: 'expected a text' }).optional(),
-  index: z.int({ error: 'expected a whole number' }).min(0).optional(),
+  node: z.string({ error: 'expected a string' }).optional(),
+  error: z.string({ error: 'expected a string' }).optional(),
+  index: z.int({ error: 'expected an integer' }).min(0).optional(),
   time: z.number({ error: 'expected nanoseconds' }).optional(),
 });
 
@@ -48,7 +48,7 @@ export function opsOf(given: readonly GivenOp[], keepBigints = false): readonly 
     const { index = at, time = at, process, type, f, ...rest } = read.data;
     if (typeof process === 'string' && type === 'invoke' && !HARNESS.test(process))
       throw new HistoryMistake(
-        `op ${at}: process: ${process} invokes ${f}: a client has a number, not a name`,
+        `op ${at}: process: ${process} invokes ${f}: a client process must be a number, not a name`,
       );
     if (index <= last.index) throw new HistoryMistake(`op ${at}: index: expected more than ${last.index}`);
     if (time < last.time) throw new HistoryMistake(`op ${at}: time: expected ${last.time} or later`);

@@ -216,7 +216,7 @@ function messageOf(found: Found, command: string | undefined): string {
     ...warningLines(checks),
     ...checkLines(verdict, told, explanation),
     ...(other === undefined ? [] : ['', `with ${other.option} it is ${other.verdict}: ${other.why}`]),
-    ...(command === undefined ? [] : ['', `see it again:  ${command}`]),
+    ...(command === undefined ? [] : ['', `to reproduce:  ${command}`]),
   ];
   return stripVTControlCharacters(lines.join('\n'));
 }

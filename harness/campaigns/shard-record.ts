@@ -105,7 +105,10 @@ function readRecord(file: string, out: string): Found {
     const read = recordSchema.safeParse(JSON.parse(readFileSync(file, 'utf8')));
     if (read.success) return { file, out, record: read.data };
     const [issue] = read.error.issues;
-    return { file, problem: `no record of this version: ${issue!.path.join('.')}: ${issue!.message}` };
+    return {
+      file,
+      problem: `not a shard record that this version can read: ${issue!.path.join('.')}: ${issue!.message}`,
+    };
   } catch (error) {
     return { file, problem: error instanceof Error ? error.message : String(error) };
   }
@@ -134,7 +137,9 @@ export function differenceOf(campaign: Campaign, other: Campaign): string {
     const theirs = other.plans[at]!;
     const seeds = instead('seed', plan.seed, theirs.seed);
     // The text includes the seed, so report a changed text only if the seeds match.
-    return seeds.length > 0 || plan.text === theirs.text ? seeds : [`another text of the plan ${plan.name}`];
+    return seeds.length > 0 || plan.text === theirs.text
+      ? seeds
+      : [`a different version of the plan ${plan.name}`];
   });
   return [...differences, ...new Set(ofPlans)].join(', ');
 }

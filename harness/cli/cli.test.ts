@@ -106,7 +106,7 @@ describe('run', () => {
     expect(unexpected.exitCode, unexpected.stdout).toBe(1);
     expect(unexpected.stdout).toMatch(/INVALID, expected valid/);
     expect(unexpected.stdout).toMatch(/operations of key "k\d" are enough to show it/);
-    expect(unexpected.stdout).toMatch(/see it again: {2}(node \S+main\.js|faultline) replay b\/small\//);
+    expect(unexpected.stdout).toMatch(/to reproduce: {2}(node \S+main\.js|faultline) replay b\/small\//);
   });
 
   test(
@@ -234,7 +234,7 @@ describe('run', () => {
     writeFileSync(join(folder, 'taken'), '');
     const run = await start('run', plan(), '--out', 'taken/results');
     expect(run.exitCode).toBe(255);
-    expect(run.stderr).toMatch(/^faultline: a file or folder can't be used: .* with --out$/);
+    expect(run.stderr).toMatch(/^faultline: cannot use a file or folder: .*--out for run folders\)$/);
   });
 
   test('Ctrl-C in the middle: cleaned up, judged as far as it got, exit 130', async () => {
@@ -280,7 +280,7 @@ describe('check', () => {
     );
     const alone = await faultline('check', 'history.jsonl', '--checker', 'invariants');
     expect(alone.exitCode).toBe(254);
-    expect(alone.stderr).toMatch(/only a plan beside a history says which system's invariants/);
+    expect(alone.stderr).toMatch(/checking invariants requires the run’s plan/);
 
     plan(`${PLAN}checks: [linearizable, invariants]\n`, 'plan.yaml');
     const run = await faultline('check', '.');

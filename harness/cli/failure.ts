@@ -41,7 +41,8 @@ export function rememberingFolder(onEvent: (event: RunEvent) => void): (event: R
 export function failureOf(error: unknown): Failure {
   const usersError = userErrorText(error);
   if (usersError !== undefined) return { line: `faultline: ${inOneLine(usersError)}`, exit: EXIT.usage };
-  const kept = folder === undefined ? '' : `; what was recorded stays: faultline check ${shellWord(folder)}`;
+  const kept =
+    folder === undefined ? '' : `; to check what was recorded: faultline check ${shellWord(folder)}`;
   return { line: `faultline: ${explained(error)}${kept}`, exit: EXIT.harness };
 }
 
@@ -58,7 +59,7 @@ function explained(error: unknown): string {
     return `too many files are open: ${said}; allow more with "ulimit -n 4096" and try again`;
   }
   if (code === 'ERR_WORKER_OUT_OF_MEMORY') {
-    return `out of memory: ${said}; give Node more with NODE_OPTIONS=--max-old-space-size=${moreMemory()}, or ask for less`;
+    return `out of memory: ${said}; raise the limit with NODE_OPTIONS=--max-old-space-size=${moreMemory()}, or use a smaller input`;
   }
   if (code === 'ERR_WORKER_INIT_FAILED' || (syscall?.startsWith('spawn') && NO_PROCESS.includes(code))) {
     return `cannot start another process or thread: ${said}; stop other programs, or raise the limit with "ulimit -u"`;
@@ -70,7 +71,7 @@ function explained(error: unknown): string {
     return 'the working directory no longer exists; change to another one and try again';
   if (syscall === undefined || path === undefined) return describeUnexpected(error);
   if (NO_PLACE.includes(code)) {
-    return `a file or folder can't be used: ${said}; choose another place, for run folders with --out`;
+    return `cannot use a file or folder: ${said}; choose another path (--out for run folders)`;
   }
   return describeUnexpected(error);
 }
@@ -97,7 +98,7 @@ function describeUnexpected(error: Error): string {
   }
   const frames = placesOf(error.stack ?? '');
   const at = frames.length === 0 ? '' : ` (${frames.join(' < ')})`;
-  return `internal error (a fault of its own), please report this line: ${error.name}: ${said}${at}`;
+  return `internal error, please report this line: ${error.name}: ${said}${at}`;
 }
 
 /** Joins a message into one line. An embedded stack trace is reduced to its top frame. */

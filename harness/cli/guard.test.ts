@@ -60,18 +60,18 @@ describe('an error in a stage of a run', () => {
     expect(run.exitCode, run.stdout).toBe(255);
     expect(run.stderr.split('\n')).toHaveLength(1);
     expect(run.stderr).toContain('please report this line: TypeError: thrown here');
-    if (stage === 'records to') return;
-    const [, kept] = /what was recorded stays: (?:node \S+|faultline) check (\S+)$/.exec(run.stderr) ?? [];
+    if (stage === 'recording to') return;
+    const [, kept] = /to check what was recorded: (?:node \S+|faultline) check (\S+)$/.exec(run.stderr) ?? [];
     const check = await faultline('', 'check', kept!, '--checker', 'linearizable');
     expect(check.stdout, check.stderr).toMatch(/[✓?] linearizable/);
   };
-  test.each([['records to', 'in its listener']] as const)('%s, %s', ends);
+  test.each([['recording to', 'in its listener']] as const)('%s, %s', ends);
   test.each([
     ['all nodes up', 'in an event'],
     ['▼ partition', 'in its listener'],
     ['final reads', 'in an event'],
     ['checking the history', 'in its listener'],
-    ['see it again', 'in an event'],
+    ['to reproduce', 'in an event'],
   ] as const)('%s, %s', { tags: ['deep'] }, ends);
 
   test('no memory left', { tags: ['deep'] }, async () => {
@@ -83,7 +83,9 @@ describe('an error in a stage of a run', () => {
     const args = ['--max-old-space-size=100', '--import', preload, program, 'run', 'small.yaml', '--verbose'];
     const run = await node(args);
     expect(run.exitCode, run.stdout).toBe(255);
-    expect(run.stderr).toMatch(/^faultline: out of memory: .*NODE_OPTIONS=.*; what was recorded stays: .*$/);
+    expect(run.stderr).toMatch(
+      /^faultline: out of memory: .*NODE_OPTIONS=.*; to check what was recorded: .*$/,
+    );
   });
 
   test.each([
@@ -172,14 +174,14 @@ test('a command that waits for what never comes', async () => {
     'list',
   );
   expect(list.exitCode).toBe(255);
-  expect(list.stderr).toMatch(/^faultline: .*the command ended before it was done.*$/);
+  expect(list.stderr).toMatch(/^faultline: .*the command exited before it finished.*$/);
 });
 
 test.runIf(process.platform === 'linux')('a full stdout', async () => {
   const full = ['-c', 'exec "$@" >/dev/full', 'sh', process.execPath, program, 'list', 'bugs'];
   const list = await execa('sh', full, { reject: false });
   expect(list.exitCode).toBe(255);
-  expect(list.stderr).toMatch(/^faultline: the output can't be written: ENOSPC.*try again$/);
+  expect(list.stderr).toMatch(/^faultline: cannot write the output: ENOSPC.*try again$/);
 });
 
 test.runIf(process.platform === 'linux').each([25, 40])('no file handles left of %i', async (handles) => {

@@ -29,12 +29,10 @@ export function guarded(command: () => Promise<void>): void {
   // If stdout fails, let the run finish and write verdict.json, but exit with an error.
   onUnwritten(({ message }) => {
     unwritten = true;
-    complain(
-      `the output can't be written: ${message}; free some space there, or send it elsewhere, and try again`,
-    );
+    complain(`cannot write the output: ${message}; free some space or redirect it, and try again`);
   });
   process.on('beforeExit', () => {
-    if (!isOver) fail(new Error('the command ended before it was done: nothing was left to wait for'));
+    if (!isOver) fail(new Error('the command exited before it finished: the event loop is empty'));
   });
   process.on('exit', (code) => {
     if (unwritten && code !== EXIT.interrupted) process.exitCode = EXIT.harness;

@@ -26,8 +26,8 @@ export async function looked(name: string, look: Look, needed: boolean): Promise
     return await look();
   } catch (error) {
     const why = error instanceof Error ? error.message.split('\n')[0]! : String(error);
-    const found = `could not be looked at: ${why}`;
-    const hint = 'please report it, with what "node --version" and "uname -a" say';
+    const found = `could not be checked: ${why}`;
+    const hint = 'please report it, with the output of "node --version" and "uname -a"';
     return [{ name, state: needed ? 'missing' : 'poor', found, hint, needed }];
   }
 }

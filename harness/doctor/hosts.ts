@@ -75,12 +75,12 @@ async function examine(name: HostName): Promise<Omit<Finding, 'name'>> {
 
 async function tried(host: HostName, faults: readonly string[]): Promise<Omit<Finding, 'name'>> {
   const out = mkdtempSync(join(tmpdir(), 'faultline-doctor-'));
-  const hint = `faultline run a plan --host ${host} to see it fail, and look into its folder`;
+  const hint = `run a plan with --host ${host} to see the failure, and check its run folder`;
   const isForPrograms = runsPrograms(host);
   const trial = PLANS[definitions[host].runs];
   const ran = isForPrograms
-    ? 'a run of one program, cut off and paused,'
-    : 'a run of three nodes, paused and crashed,';
+    ? 'a test run of one program, with partitions and pauses,'
+    : 'a test run of three nodes, with pauses and crashes,';
   // This host is optional for programs, which can also use the better `netns` host.
   const needed = !isForPrograms;
   try {

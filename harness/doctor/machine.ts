@@ -33,8 +33,8 @@ function node(): Finding {
     };
   }
   const types = since(STRIPS)
-    ? 'systems may be TypeScript'
-    : 'systems are JavaScript; TypeScript needs 22.18';
+    ? 'can load systems written in TypeScript'
+    : 'systems must be JavaScript; TypeScript requires 22.18';
   return { name: 'Node', state: 'ok', found: `${process.versions.node}; ${types}` };
 }
 
@@ -46,10 +46,15 @@ function processors(): Finding {
   const found = `${cpus().length} ${cpus()[0]?.model.trim() ?? ''}${limited}; load ${minute.toFixed(1)} over the last minute`;
   const name = 'processors';
   if (usable < 2) {
-    return { name, state: 'poor', found, hint: 'nodes and harness share one: choose low rates, or host sim' };
+    return {
+      name,
+      state: 'poor',
+      found,
+      hint: 'nodes and harness share one processor: use low rates, or --host sim',
+    };
   }
   if (minute > usable) {
-    return { name, state: 'poor', found, hint: 'busy: real processes miss their times, and runs prove less' };
+    return { name, state: 'poor', found, hint: 'the machine is busy: runs in real time may be inconclusive' };
   }
   return { name, state: 'ok', found };
 }
@@ -85,7 +90,7 @@ function clock(): Finding {
   const steps = times.slice(1).map((time, at) => Number(time - times[at]!));
   const step = Math.min(...steps.filter((one) => one > 0), Infinity);
   const source = read('/sys/devices/system/clocksource/clocksource0/current_clocksource')?.trim();
-  const found = `${source ?? process.platform}, steps of ${Number.isFinite(step) ? `${step} ns` : 'less than can be seen'}`;
+  const found = `${source ?? process.platform}, steps of ${Number.isFinite(step) ? `${step} ns` : 'less than the measurable resolution'}`;
   if (steps.some((one) => one < 0)) {
     return {
       name: 'clock',
@@ -99,7 +104,7 @@ function clock(): Finding {
       name: 'clock',
       state: 'poor',
       found,
-      hint: 'a slow clock source; rates of many thousands a second suffer',
+      hint: 'the clock source is slow, which limits rates above a few thousand operations per second',
     };
   }
   return { name: 'clock', state: 'ok', found };
@@ -113,8 +118,8 @@ async function openFiles(): Promise<Finding> {
   return {
     name,
     state: few ? 'poor' : 'ok',
-    found: `at most ${limit} a process`,
-    ...(few && { hint: 'ulimit -n 4096, in the shell before a run' }),
+    found: `at most ${limit} per process`,
+    ...(few && { hint: 'run "ulimit -n 4096" in the shell first' }),
   };
 }
 
@@ -126,9 +131,9 @@ async function shellLimit(): Promise<string | undefined> {
 function proc(): Finding {
   const name = '/proc';
   if (existsSync('/proc/self/stat'))
-    return { name, state: 'ok', found: 'tells of every process whether it is stopped' };
-  const hint = 'whether a pause took effect is asked of ps instead, which takes longer';
-  return { name, state: 'poor', found: 'not on this system', hint };
+    return { name, state: 'ok', found: 'available, used to confirm that a paused process is stopped' };
+  const hint = 'pauses are confirmed with ps instead, which is slower';
+  return { name, state: 'poor', found: 'not available', hint };
 }
 
 /** Returns a file's contents, or undefined if the file is missing or unreadable. */

@@ -18,14 +18,13 @@ async function loopback(): Promise<Finding> {
   const name = 'loopback addresses';
   const refused = await listen('127.0.0.1');
   if (refused !== undefined) {
-    const hint =
-      'something forbids to listen at 127.0.0.1: a sandbox, or a firewall; host sim needs no network';
+    const hint = 'a sandbox or firewall prevents listening on 127.0.0.1; --host sim needs no network';
     return { name, state: 'missing', found: `none: ${refused}`, hint, needed: true };
   }
   const other = await listen('127.77.0.2');
   if (other === undefined)
-    return { name, state: 'ok', found: 'all of 127.0.0.0/8, so each node has its own' };
-  const hint = 'nodes share 127.0.0.1 and differ in their ports, which is enough';
+    return { name, state: 'ok', found: 'all of 127.0.0.0/8 is usable, so each node gets its own address' };
+  const hint = 'nodes share 127.0.0.1 and use different ports, which is sufficient';
   return { name, state: 'poor', found: `127.0.0.1 only (${other})`, hint };
 }
 
@@ -49,11 +48,11 @@ function ports(): Finding {
     return {
       name,
       state: few ? 'poor' : 'ok',
-      found: `${low} to ${high} for connections`,
+      found: `${low} to ${high} for outgoing connections`,
       ...(few && { hint }),
     };
   } catch {
-    return { name, state: 'note', found: 'which ones connections get is up to this system' };
+    return { name, state: 'note', found: 'the ephemeral port range is unknown' };
   }
 }
 
@@ -67,7 +66,7 @@ async function namespaces(): Promise<Finding> {
   const can = made.exitCode === 0;
   const by = isRoot ? 'as root' : 'as a user';
   const tools = TOOLS.map((tool) => `${tool} ${isInPath(tool) ? 'is here' : 'is not'}`).join(', ');
-  const found = `${can ? `can be made ${by}` : `can't be made ${by}`}; ${tools}`;
+  const found = `${can ? `can be created ${by}` : `cannot be created ${by}`}; ${tools}`;
   return { name, state: 'note', found };
 }
 

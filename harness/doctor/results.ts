@@ -28,7 +28,9 @@ export async function results(out: string): Promise<readonly Finding[]> {
     scratch = mkdtempSync(join(folder, '.faultline-doctor-'));
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error);
-    return [{ name, state: 'missing', found: why, hint: 'choose another place: --out DIR', needed: true }];
+    return [
+      { name, state: 'missing', found: why, hint: 'choose another directory with --out DIR', needed: true },
+    ];
   }
   try {
     return [space(folder), synced(scratch)];
@@ -44,13 +46,13 @@ function existing(folder: string): string {
 function space(folder: string): Finding {
   const { bavail, bsize } = statfsSync(folder);
   const free = bavail * bsize;
-  const found = `can be written; ${(free / 2 ** 30).toFixed(1)} GiB free`;
+  const found = `writable; ${(free / 2 ** 30).toFixed(1)} GiB free`;
   if (free >= LITTLE_SPACE) return { name: 'results', state: 'ok', found };
   return {
     name: 'results',
     state: 'poor',
     found,
-    hint: 'a run keeps its history and all that nodes stored: make room, or --out DIR',
+    hint: 'a run stores its history and all node data: free some space, or use --out DIR',
   };
 }
 
@@ -76,7 +78,7 @@ function synced(scratch: string): Finding {
       name,
       state: 'poor',
       found: `${found}; in memory`,
-      hint: 'no disk is tested here: --out a folder on one',
+      hint: 'syncs do not reach a disk here; use --out with a directory on a real disk',
     };
   }
   if (median <= SLOW_MS) return { name, state: 'ok', found };
@@ -84,6 +86,6 @@ function synced(scratch: string): Finding {
     name,
     state: 'poor',
     found,
-    hint: 'every write of a system waits for it: choose lower rates, or --out a faster disk',
+    hint: 'slow syncs delay every write: use lower rates, or --out on a faster disk',
   };
 }

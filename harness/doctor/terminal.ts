@@ -7,18 +7,18 @@ const LEAST = { columns: 80, rows: 24 };
 export async function terminal(): Promise<readonly Finding[]> {
   const { stdout, env } = process;
   const name = 'terminal';
-  if (!stdout.isTTY) return [{ name, state: 'note', found: 'none: plain lines are written' }, unicode()];
+  if (!stdout.isTTY) return [{ name, state: 'note', found: 'none; output is plain text' }, unicode()];
   const depth = stdout.getColorDepth();
   const colours = env['NO_COLOR']
-    ? 'none, by NO_COLOR'
+    ? 'disabled by NO_COLOR'
     : depth === 1
       ? 'none'
       : depth >= 24
         ? 'all'
         : String(2 ** depth);
-  const found = `${stdout.columns} × ${stdout.rows}; colours: ${colours}${env['CI'] ? '; CI is set: plain lines' : ''}`;
+  const found = `${stdout.columns} × ${stdout.rows}; colours: ${colours}${env['CI'] ? '; CI is set, so output is plain text' : ''}`;
   const small = stdout.columns < LEAST.columns || stdout.rows < LEAST.rows;
-  const hint = `small: ${LEAST.columns} × ${LEAST.rows} or more shows everything`;
+  const hint = `the terminal is small; ${LEAST.columns} × ${LEAST.rows} or larger shows everything`;
   return [{ name, state: small ? 'poor' : 'ok', found, ...(small && { hint }) }, unicode()];
 }
 
@@ -27,6 +27,6 @@ function unicode(): Finding {
   if (process.platform === 'win32' || process.platform === 'darwin' || /utf-?8/i.test(locale)) {
     return { name: 'characters', state: 'ok', found: locale === '' ? 'Unicode' : locale };
   }
-  const hint = 'set LANG=C.UTF-8 if marks such as ✓ and ▼ look odd';
+  const hint = 'set LANG=C.UTF-8 if symbols such as ✓ and ▼ are garbled';
   return { name: 'characters', state: 'note', found: `the locale is ${locale || 'not set'}`, hint };
 }

@@ -73,9 +73,9 @@ function causeOf(outcome: SeedOutcome): Pick<Problem, 'checker' | 'summary'> {
       if (outcome.isUsers) return { checker: USER_CODE, summary: outcome.error.split('\n', 1)[0]! };
       return { checker: 'harness', summary: `the simulation failed: ${outcome.error.split('\n', 1)[0]}` };
     case 'hung':
-      return { checker: 'harness', summary: `not over after ${outcome.limit} ms of wall time` };
+      return { checker: 'harness', summary: `timed out after ${outcome.limit} ms of real time` };
     case 'aborted':
-      return { checker: 'harness', summary: 'ended from outside' };
+      return { checker: 'harness', summary: 'interrupted' };
   }
 }
 

@@ -45,7 +45,7 @@ export function outcomeOf(run: Simulated): SeedOutcome {
   const judged = { kind: 'judged', ops, marks, virtual, events, faults: faultsIn(run.schedule) } as const;
   if (seen === undefined || verdict === 'invalid') return { ...judged, verdict, problems };
   // As in a recorded run: the online and full checks disagree, so nothing is proven.
-  const summary = `op ${seen.index} was taken for a violation while the run went on, and the whole history does not confirm it: a fault of Faultline's, please report it`;
+  const summary = `op ${seen.index} was reported as a violation during the run, but the full check does not confirm it; this is a bug in Faultline, please report it`;
   return {
     ...judged,
     verdict: 'unknown',

@@ -33,14 +33,14 @@ describe('read', () => {
   ])('%s with %j', (text, env, shard) => expect(readShard(text, env)).toEqual(shard));
 
   test.each([
-    ['3', {}, /expected 3\/8/],
+    ['3', {}, /expected a shard such as 3\/8/],
     ['0/8', {}, /the first is 1\/8/],
     ['9/8', {}, /no shard 9 of 8/],
     ['1/0', {}, /1 to/],
-    ['auto', {}, /this job has no number/],
+    ['auto', {}, /cannot detect the job index/],
     ['auto', { JOB_COMPLETION_INDEX: '0' }, /auto\/8/],
     ['auto', { CI_NODE_INDEX: '0', CI_NODE_TOTAL: '8' }, /GitLab counts from 1/],
-    ['auto/4', { CI_NODE_INDEX: '1', CI_NODE_TOTAL: '8' }, /one of 8 by CI_NODE_INDEX, not of 4/],
+    ['auto/4', { CI_NODE_INDEX: '1', CI_NODE_TOTAL: '8' }, /one of 8 according to CI_NODE_INDEX, not of 4/],
     [
       'auto/8',
       { CI_NODE_INDEX: '1', CI_NODE_TOTAL: '8', JOB_COMPLETION_INDEX: '0' },
@@ -55,12 +55,12 @@ describe('read', () => {
         SLURM_ARRAY_TASK_MIN: '3',
         SLURM_ARRAY_TASK_MAX: '3',
       },
-      /one of 1 by SLURM_ARRAY_TASK_ID, not of 8/,
+      /one of 1 according to SLURM_ARRAY_TASK_ID, not of 8/,
     ],
     [
       'auto',
       { ...SLURM, SLURM_ARRAY_TASK_ID: '5', SLURM_ARRAY_TASK_COUNT: '4' },
-      /this Slurm array have gaps; say which shard task 5 is/,
+      /this Slurm array have gaps; specify the shard of task 5/,
     ],
   ])('refused: %s with %j', (text, env, said) =>
     expect(readShard(text, env)).toEqual({ problem: expect.stringMatching(said) as string }),

@@ -31,7 +31,7 @@ type Environment = { readonly [name: string]: string | undefined };
 export function readShard(text: string, env: Environment): Read {
   const [, index, of] = /^(auto|\d{1,6})(?:\/(\d{1,6}))?$/.exec(text) ?? [];
   if (index === undefined || (index !== 'auto' && of === undefined))
-    return { problem: 'expected 3/8, the third of eight; or auto, from the job that this runs in' };
+    return { problem: 'expected a shard such as 3/8, or auto to read it from the CI job' };
   const total = of === undefined ? undefined : Number(of);
   return index === 'auto' ? ofJob(env, total) : checked(Number(index), total!);
 }
@@ -60,17 +60,17 @@ function ofJob(env: Environment, total: number | undefined): Read {
   if (job === undefined)
     return {
       problem:
-        'this job has no number: neither CI_NODE_INDEX (GitLab), SLURM_ARRAY_TASK_ID nor JOB_COMPLETION_INDEX (Kubernetes) is set; say which shard it is, as in 3/8',
+        'cannot detect the job index: none of CI_NODE_INDEX (GitLab), SLURM_ARRAY_TASK_ID and JOB_COMPLETION_INDEX (Kubernetes) is set; specify the shard, such as 3/8',
     };
   if (other !== undefined)
-    return { problem: `both ${job.name} and ${other.name} are set; say which shard this is, as in 3/8` };
+    return { problem: `both ${job.name} and ${other.name} are set; specify the shard, such as 3/8` };
   if (job.of === undefined && total === undefined)
     return {
-      problem: `${job.name} does not say how many jobs there are; add it, as in auto/8 (the Job's spec.completions)`,
+      problem: `${job.name} does not give the number of jobs; add it, such as auto/8 (the Job's spec.completions)`,
     };
   if (job.of !== undefined && total !== undefined && job.of !== total)
     return {
-      problem: `the job is one of ${job.of} by ${job.name}, not of ${total}; say which shard it is, as in 3/${total}`,
+      problem: `the job is one of ${job.of} according to ${job.name}, not of ${total}; specify the shard, such as 3/${total}`,
     };
   return checked(job.index, job.of ?? total!);
 }
@@ -82,7 +82,7 @@ function gitlab(env: Environment): Job | { readonly problem: string } | undefine
   if (index === undefined) return of === 1 ? { name: 'CI_NODE_TOTAL', index: 1, of } : undefined;
   // Some CI servers use the same variables but count from 0, which would silently shift their other jobs by one.
   if (index === 0)
-    return { problem: 'CI_NODE_INDEX is 0, and GitLab counts from 1; say which shard this is, as in 1/8' };
+    return { problem: 'CI_NODE_INDEX is 0, but GitLab counts from 1; specify the shard, such as 1/8' };
   return { name: 'CI_NODE_INDEX', index, of };
 }
 
@@ -97,12 +97,12 @@ function slurm(env: Environment): Job | { readonly problem: string } | undefined
   const step = numberIn(env, 'SLURM_ARRAY_TASK_STEP') ?? 1;
   if (count === undefined || min === undefined || max === undefined)
     return {
-      problem: `${name} is set, and how many tasks there are is not; say which shard it is, as in 3/8`,
+      problem: `${name} is set, but the number of tasks is not; specify the shard, such as 3/8`,
     };
   const isEven = step > 0 && (max - min) / step === count - 1 && (id - min) % step === 0;
   if (!isEven)
     return {
-      problem: `the ids of this Slurm array have gaps; say which shard task ${id} is, as in 3/${count}`,
+      problem: `the IDs of this Slurm array have gaps; specify the shard of task ${id}, such as 3/${count}`,
     };
   return { name, index: (id - min) / step + 1, of: count };
 }

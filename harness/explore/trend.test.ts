@@ -65,8 +65,8 @@ test.each<[string, (text: string) => string]>([
 });
 
 test.each([
-  [Buffer.from('name: x\n'), /:1 is no line of a trend/],
-  [Buffer.from('\n{"date":"20'), /:2 is no line of a trend/],
+  [Buffer.from('name: x\n'), /:1 is not a trend record/],
+  [Buffer.from('\n{"date":"20'), /:2 is not a trend record/],
   [Buffer.from('<<<<<<< HEAD\n'), /:1 has a merge conflict/],
   [Buffer.from('\ufeff{}\n', 'utf16le'), /is not UTF-8/],
 ])('any other file is refused with the cause, and left as it was (%#)', (bytes, cause) => {

@@ -96,7 +96,7 @@ function linesIn(text: string, file: string): readonly TrendLine[] {
       return [lineSchema.parse(JSON.parse(line))];
     } catch {
       throw new NoTrend(
-        `${file}:${at + 1} is no line of a trend; name a file that --trend made, or a new one`,
+        `${file}:${at + 1} is not a trend record; name a file that --trend wrote, or a new file`,
       );
     }
   });

@@ -36,7 +36,7 @@ export function forTargets(
   ];
 }
 
-const LINKS = { nodes: 'links between nodes', clients: 'links of clients', all: 'all links' } as const;
+const LINKS = { nodes: 'links between nodes', clients: 'client links', all: 'all links' } as const;
 
 export function forLinks(entryOf: (links: LinkSet) => NemesisEntry): readonly HandChoice[] {
   return (['nodes', 'clients', 'all'] as const).map((links) => ({

@@ -103,7 +103,7 @@ export const clock: FaultFace<'clock', z.output<typeof written>, z.output<typeof
   scheduledMistakes: checkSkews,
   toEffect({ fault, skews, period }) {
     const wrong = Object.entries(skews).map(([node, skew]) => `${node} ${skewText(skew)}`);
-    const about = `${period > 0 ? 'to and fro ' : ''}${wrong.join(' ')}`;
+    const about = `${period > 0 ? 'back and forth ' : ''}${wrong.join(' ')}`;
     return { fault, about, nodes: Object.keys(skews), skews, period };
   },
   toScheduled: ({ fault, nodes, skews, period }) => ({

@@ -48,8 +48,8 @@ export function describeFault(op: Op): string | undefined {
       value['observed'] === true
         ? ''
         : value['idle'] === true
-          ? '; there was nothing for it to take effect on'
-          : ', but it was not seen to take effect';
+          ? '; it had nothing to affect'
+          : ', but no effect was observed';
     return `▲ ${fault} over${seen}${lookup(faces, name)?.evidence(recordOf(value['evidence'])) ?? ''}`;
   }
   return undefined;

@@ -60,12 +60,12 @@ export const partition: FaultFace<'partition', z.output<typeof written>, z.outpu
   toScheduled: ({ fault, links, mode }) => ({ fault, links, mode }),
 
   describe({ shape, direction, mode }) {
-    const way = direction === 'both' ? '' : `, only what goes ${direction}`;
+    const way = direction === 'both' ? '' : `, direction ${direction}`;
     return `partition (${shape}${way}${mode === 'stall' ? '' : `, by ${mode}`})`;
   },
   evidence({ offered, delivered }) {
     if (typeof offered !== 'number' || typeof delivered !== 'number') return '';
-    return ` (${count(offered)} bytes offered, ${count(delivered)} delivered while it was on)`;
+    return ` (${count(offered)} bytes offered, ${count(delivered)} delivered during the fault)`;
   },
 
   exploration: {

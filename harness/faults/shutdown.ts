@@ -23,7 +23,7 @@ export const shutdown: FaultFace<'shutdown', z.output<typeof written>, z.output<
 
   describe: ({ target }) => `shut down ${targetWords(target)}`,
   evidence: ({ killed }) =>
-    Array.isArray(killed) ? ` (${killed.join(' ')} did not end when asked, and had to be killed)` : '',
+    Array.isArray(killed) ? ` (${killed.join(' ')} ignored the signal and had to be killed)` : '',
 
   exploration: { isAtOnce: true, mayBeInstant: true, draw: drawStruck },
   byHand: () => [],

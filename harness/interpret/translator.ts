@@ -109,9 +109,9 @@ export class Translator {
   /** Validates an invocation whose argument was never supplied by a completion. */
   #unknownArgument({ f, value }: Op): string | undefined {
     if (!needsArgument(f)) return undefined;
-    if (value === undefined) return `expected a value for ${f} to work with, but found none`;
+    if (value === undefined) return `expected a value for ${f}, but found none`;
     return this.#wording.hasLateArguments
-      ? `expected the value of this ${f}, which others have when they complete: without it nothing is known of what came after`
+      ? `expected the value of this ${f}, as on the other completions; without it, later operations cannot be checked`
       : undefined;
   }
 
@@ -126,7 +126,7 @@ export class Translator {
     }
     if (f === 'acquire' || f === 'release') return this.#check(failed(op, 'refused'));
     if (hasWrittenFalse || !needsArgument(f) || f === 'contains') return this.#check(op);
-    return `expected ${f} to be ok, but it answered false: say fail where it took no effect, info where that is not known`;
+    return `expected ${f} to be ok, but it returned false: use fail if it had no effect, or info if that is unknown`;
   }
 
   #check(op: Op): string | undefined {

@@ -175,9 +175,7 @@ async function withoutModules<T extends Question>(asked: T, history: string, wor
 async function invariantsOf(history: string, plan: Plan | undefined): Promise<SystemInvariants> {
   const folder = findRunFolder(history);
   if (plan === undefined || folder === undefined) {
-    throw new Unclear(
-      `${history}: only a plan beside a history says which system's invariants to check; expected a run folder`,
-    );
+    throw new Unclear(`${history}: checking invariants requires the run’s plan; pass a run folder`);
   }
   const { invariantsBeside } = await recordedPlan();
   return invariantsBeside(plan, folder.verdict);
@@ -191,6 +189,6 @@ async function planBeside(history: string, { checker, model, workload }: Wishes)
   if ('plan' in loaded) return loaded.plan;
   if (checker !== undefined && (model ?? workload) !== undefined) return undefined;
   throw new Unclear(
-    `the plan beside ${history} says what to check, and can't be read; mend it, or say both --checker and --model\n${loaded.problems}`,
+    `cannot read the plan next to ${history}; fix it, or pass both --checker and --model\n${loaded.problems}`,
   );
 }

@@ -42,7 +42,7 @@ test.each([
 
 test('a pattern of the plan takes the place of panics', async () => {
   expect(await judged('panic: no\nstopped', '^stopped$')).toMatch(/^invalid: n2 logged, on line 2/);
-  expect(await judged(`${'x'.repeat(200_000)}\nlast`, 'corrupt')).toMatch(/^valid: .* of 2 in 1 log$/);
+  expect(await judged(`${'x'.repeat(200_000)}\nlast`, 'corrupt')).toMatch(/^valid: .* \(2 lines in 1 log\)$/);
 });
 
 test('without a log nothing is known', async () => {

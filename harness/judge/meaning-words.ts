@@ -15,16 +15,16 @@ export function aboutOf(meaning: Meaning): string {
   return [
     held,
     keysOf(meaning),
-    ...(nilReads.value === 'unknown' ? ['nil reads say nothing'] : []),
+    ...(nilReads.value === 'unknown' ? ['nil reads ignored'] : []),
     ...(failedCas.from === 'option' ? [`failed cas ${failedCas.value}`] : []),
     ...[...functions.value].map(([theirs, ours]) => `${theirs} is ${ours}`),
   ].join(', ');
 }
 
 const SOURCES: { readonly [source in Source]: string } = {
-  history: 'the history leaves no doubt',
-  option: 'as you say',
-  plan: 'the plan beside it',
+  history: 'detected',
+  option: 'from the command line',
+  plan: 'from the plan',
   default: 'default',
 };
 
@@ -32,12 +32,12 @@ const SOURCES: { readonly [source in Source]: string } = {
 export function sourcesOf(meaning: Meaning): string {
   const { model, keys, initial, nilReads, functions, level } = meaning;
   const of = (what: string, { from }: Decided<unknown>, option = ''): string =>
-    `${what}: ${SOURCES[from]}${from === 'default' ? ` (${option} says another)` : ''}`;
+    `${what}: ${SOURCES[from]}${from === 'default' ? ` (set with ${option})` : ''}`;
   if (level !== undefined) return of('level', level, '--level');
   return [
     ...(model === undefined ? [] : [of('model', model)]),
     of('keys', keys),
-    ...(model === undefined || startsEmpty(meaning) ? [] : [of('first value', initial, '--init')]),
+    ...(model === undefined || startsEmpty(meaning) ? [] : [of('initial value', initial, '--init')]),
     ...(nilReads.from === 'option' ? [of('nil reads', nilReads)] : []),
     ...(functions.value.size === 0 ? [] : [of('functions', functions)]),
   ].join(' · ');
@@ -72,7 +72,7 @@ function keysOf({
   readonly hasKeys: boolean;
 }): string {
   if (keys.from === 'value') return 'keys from values';
-  if (keys.from === 'steps') return 'keys from transactions of one step';
+  if (keys.from === 'steps') return 'keys from single-step transactions';
   if (keys.from === 'nowhere' || !hasKeys) return 'one object';
   return `keys from ${JSON.stringify(keys.name)}`;
 }

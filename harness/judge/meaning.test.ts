@@ -160,7 +160,7 @@ describe('transactions', () => {
     ],
     ['appends', done(0, 'txn', '[[:append :x 1]]'), {}, /^valid.*transactions on lists/],
     ['several reads', done(0, 'txn', '[[:r :x nil] [:r :y nil]]'), {}, /^valid.*transactions on registers/],
-    ['of counters', done(0, 'txn', '[[:inc :x 1] [:r :y nil]]'), {}, /refused.*all they do is r with append/],
+    ['of counters', done(0, 'txn', '[[:inc :x 1] [:r :y nil]]'), {}, /refused.*their steps are r and append/],
     [
       'of one step, as a level asks for',
       done(0, 'txn', '[[:w :x 1]]'),
@@ -342,7 +342,7 @@ describe('first values, nil and answers', () => {
       { model: 'mutex' },
       /^valid/,
     ],
-    ['a write that answers false', 'json', done(0, 'write', '1', 'false'), {}, /refused.*answered false/],
+    ['a write that answers false', 'json', done(0, 'write', '1', 'false'), {}, /refused.*returned false/],
     [
       'a write of false',
       'json',

@@ -166,7 +166,7 @@ function refuseUnknown(
   const subject = model === undefined ? `check ${checker}` : `model ${model}`;
   const free = known.find((name) => ![...names.values()].includes(name)) ?? known[0];
   throw new Unclear(
-    `the ${subject} knows ${known.join(', ')}, and this history has ${unknown.join(', ')}; ${advice ?? `say which is which with --map ${free}=${unknown[0]}`}`,
+    `the ${subject} has the functions ${known.join(', ')}, but this history has ${unknown.join(', ')}; ${advice ?? `map them with --map ${free}=${unknown[0]}`}`,
   );
 }
 
@@ -200,7 +200,7 @@ function modelOf(survey: Survey, plan: Plan | undefined, said: Said): Decided<st
 }
 
 const TRANSACTIONS =
-  'these are transactions, and their isolation can be judged where all they do is r with append, or r with w; where they only read and write, --model multi-register asks for one order of them all that real time allows, and takes --init';
+  'these are transactions, but isolation can be checked only if their steps are r and append, or r and w; if they only read and write, --model multi-register checks strict serializability and accepts --init';
 
 /** Infers the model. Throws `Unclear` if the history is ambiguous. */
 function guessed(survey: Survey, { map = new Map(), init }: Said): string {
@@ -223,19 +223,19 @@ function guessed(survey: Survey, { map = new Map(), init }: Said): string {
     names.some((f) => wordFor(f, ['write']) === 'write')
   ) {
     throw new Unclear(
-      `${UNSURE} (${listed}, with maps as values); say so with --model register|multi-register`,
+      `${UNSURE} (${listed}, with maps as values); choose one with --model register|multi-register`,
     );
   }
   if (isRegister && isOtherThanWritten(functions, map)) {
     throw new Unclear(
-      `${UNSURE} (${listed}): what is read is nothing like what is written; say so with --model, as --model set --map add=${[...functions.keys()].find(asksForArgument) ?? 'write'} for rows that are read together, or --model register`,
+      `${UNSURE} (${listed}): the values read do not resemble the values written; choose a model, such as --model set --map add=${[...functions.keys()].find(asksForArgument) ?? 'write'} for rows that are read together, or --model register`,
     );
   }
   if (fits.length === 1) return fits[0]!;
   const options =
     fittingOptions(survey, map) ??
-    `--model ${Object.keys(MODELS).join('|')}, and with --map which function is which`;
-  throw new Unclear(codesAdvice(survey, map) ?? `${UNSURE} (${listed}); say so with ${options}`);
+    `--model ${Object.keys(MODELS).join('|')}, and map the function names with --map`;
+  throw new Unclear(codesAdvice(survey, map) ?? `${UNSURE} (${listed}); choose one with ${options}`);
 }
 
 /** Whether reads and writes have different shapes, as with rows inserted singly and read together. */
@@ -271,13 +271,13 @@ function keysOf(survey: Survey, model: string | undefined, names: FunctionNames,
   if (survey.keysInValues === 'yes') return { value: { from: 'value' }, from: 'history' };
   if (survey.keysInValues === 'perhaps') {
     throw new Unclear(
-      'all values are pairs: if each is [key value], say --key value; if pairs are what one object holds, --key none',
+      'all values are pairs: pass --key value if each is [key value], or --key none if one object holds pairs',
     );
   }
   const bare = survey.hasKeys || model === 'semaphore' ? undefined : bareKeyIn(survey, names);
   if (bare !== undefined) {
     throw new Unclear(
-      `${bare} needs no value, and has one here: if it is the key, say --key value; if it says nothing, --key none`,
+      `${bare} takes no value, but has one here: pass --key value if that is the key, or --key none to ignore it`,
     );
   }
   return { value: { from: 'member', name: 'key' }, from: 'history' };

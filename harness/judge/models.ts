@@ -77,12 +77,12 @@ export function unfit(name: string): (op: Op) => string | undefined {
     const argument = known.get(op.f);
     if (argument === undefined) {
       const names = [...known.keys()];
-      return `expected a function of the model ${name} (${names.join(', ')}), but found ${op.f}; if it is one of them, say which: --map ${names[0]}=${op.f}`;
+      return `expected a function of the model ${name} (${names.join(', ')}), but found ${op.f}; to map it to one of them, use --map ${names[0]}=${op.f}`;
     }
     if (argument === 'any') return probe?.(op);
     if (op.type !== 'invoke' || argument === 'none') return undefined;
-    if (op.value === undefined) return `expected a value for ${op.f} to work with, but found none`;
-    if (argument === 'text' && typeof op.value !== 'string') return `expected a text for ${op.f}`;
+    if (op.value === undefined) return `expected a value for ${op.f}, but found none`;
+    if (argument === 'text' && typeof op.value !== 'string') return `expected a string for ${op.f}`;
     if (argument === 'pair' && !(Array.isArray(op.value) && op.value.length === 2))
       return `expected [expected, new] for ${op.f}, but found ${excerpt(op.value)}`;
     return undefined;

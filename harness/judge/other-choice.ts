@@ -54,7 +54,7 @@ function ofValid({ nilReads }: Meaning): readonly Choice[] {
     {
       wishes: { nilReads: 'initial' },
       option: '--nil-reads initial',
-      why: 'some reads of nil can only be explained if they say nothing',
+      why: 'some reads of nil fit only if their results are ignored',
     },
   ];
 }
@@ -85,14 +85,14 @@ function ofInvalid(
     choices.push({
       wishes: { nilReads: 'unknown' },
       option: '--nil-reads unknown',
-      why: 'if a read of nil says nothing; here it saw that the object holds nil',
+      why: 'if reads of nil are ignored; by default they mean that the object held nil',
     });
   }
   if (failedCas.value === 'observed' && known.some(({ f, result }) => f === 'cas' && result === false)) {
     choices.push({
       wishes: { failedCas: 'dropped' },
       option: '--failed-cas dropped',
-      why: 'if a failed cas says nothing; here it saw another value',
+      why: 'if a failed cas is ignored; by default it means that the object held another value',
     });
   }
   return choices;

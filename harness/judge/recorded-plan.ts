@@ -39,5 +39,5 @@ export function notCheckedAgain(check: string, name: string, verdictFile: string
   const what = check === 'invariants' ? 'them' : 'it';
   const told =
     found === undefined ? `has no verdict on ${what}` : `found ${what} ${found.verdict}: ${found.summary}`;
-  return `not checked again, as a plan names ${shownSystem(name)}, which is not loaded; the run ${told}`;
+  return `not checked again, because the plan’s module ${shownSystem(name)} was not loaded; the run ${told}`;
 }

@@ -19,6 +19,6 @@ test('a history that memory does not hold is refused, garbage is not counted', (
   expect(collected).toBe(1);
   live = 55;
   expect(() => room.check('some.jsonl', 2 ** 30)).toThrow(
-    /some.jsonl: too large for the 100 MB .* after 1,024 MB .*--max-old-space-size=200/,
+    /some.jsonl: exceeded Node’s heap limit of 100 MB after reading 1,024 MB.*--max-old-space-size=200/,
   );
 });

@@ -36,7 +36,7 @@ export class Room {
     if (share >= MOST) {
       const [megabytes, wanted] = [limit / 2 ** 20, (2 * limit) / 2 ** 20].map(Math.round);
       throw new Unclear(
-        `${history}: too large for the ${count(megabytes!)} MB that Node may use here, after ${count(Math.round(bytes / 2 ** 20))} MB of it; give it more (NODE_OPTIONS=--max-old-space-size=${wanted}), or judge some of its keys at a time`,
+        `${history}: exceeded Node’s heap limit of ${count(megabytes!)} MB after reading ${count(Math.round(bytes / 2 ** 20))} MB; raise the limit (NODE_OPTIONS=--max-old-space-size=${wanted}), or check fewer keys at a time`,
       );
     }
     this.#next = Math.max(MOST, share + STEP);

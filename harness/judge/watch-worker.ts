@@ -12,13 +12,13 @@ import type { SeenViolation, WatchNews, WatchOptions } from './watch-protocol.ts
 /** The interval between progress messages, in ms. */
 const TELL_EVERY = 200;
 
-if (parentPort === null) throw new Error('the watch runs in a worker thread');
+if (parentPort === null) throw new Error('the online checker must run in a worker thread');
 const port = parentPort;
 const { file, workload, system, checks, isolation, tells = false, leaderRole } = workerData as WatchOptions;
 const { model } = await workloadNamed(workload);
 const invariants = checks.includes('invariants') ? (await systemNamed(system)).invariants : undefined;
 const checker = onlineChecks({ checks, model, invariants, isolation });
-if (checker === undefined) throw new Error('there is nothing to look for while the run goes on');
+if (checker === undefined) throw new Error('this plan has no check that can run online');
 const history = new AppendedLines(file);
 let found = false;
 let told = -Infinity;

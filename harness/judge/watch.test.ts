@@ -74,7 +74,7 @@ test('a violation shows while the history is still being written', async () => {
 
 test('a watch that breaks says so', async () => {
   expect(await watched('kv', [put('ok', 'never invoked')])).toEqual({
-    failure: expect.stringContaining('completes what it did not invoke') as string,
+    failure: expect.stringContaining('completes an operation that it did not invoke') as string,
   });
 });
 

@@ -39,7 +39,7 @@ export function drawnWay(way: Way, width: number): readonly DrawnLine[] {
     ...(missing.length > 0 ? [`It never reached ${missing.join(', ')}.`] : []),
     ...(isSure || hops.every(isOfClient)
       ? []
-      : ['The answer can depend on these messages; some may be about something else.']),
+      : ['The response may depend on these messages; some may be unrelated.']),
   ];
   return [
     { text: `${' '.repeat(TIME)}  ${lanes.head}`.trimEnd(), kind: 'head' },
@@ -115,8 +115,8 @@ function sayingOf(hop: Hop, words: ReadonlySet<number | string>, room: number): 
 
 function endOf({ sent, at, fate, again, message }: Hop): string {
   const took = (at - sent) / 1e6;
-  if (fate === 'ok') return took < NOTICED ? '' : ` (${milliseconds(took)} on its way)`;
-  const how = { cut: 'partition', lost: 'lost on its way', down: `${message.dest} was down` }[fate];
+  if (fate === 'ok') return took < NOTICED ? '' : ` (${milliseconds(took)} in transit)`;
+  const how = { cut: 'partition', lost: 'lost in transit', down: `${message.dest} was down` }[fate];
   const more = again === undefined ? '' : `, and ${again.times} more until ${moment(again.last / 1e6)}`;
   return ` ✗ ${how}${more}`;
 }

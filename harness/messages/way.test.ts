@@ -83,7 +83,7 @@ test('shows what a node asked of a service, and has no lanes where there is no r
     '   4.00 ms  n0 ─▶ seq-kv      cas key sum, from 5, to 8',
     '   6.00 ms  seq-kv ─▶ n0      cas_ok',
     '   8.00 ms  n0 ─▶ client      add_ok',
-    '            The answer can depend on these messages; some may be about something else.',
+    '            The response may depend on these messages; some may be unrelated.',
   ]);
   expect(await wayOf(file, { invocation: op(30, 'invoke', {}), completion: undefined })).toBeUndefined();
 });

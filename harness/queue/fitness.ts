@@ -18,10 +18,10 @@ const ENDINGS = ['', '.js', '.mjs', '.ts'];
 /** Returns why the worker cannot serve the campaign, or undefined if it can. */
 export function whyUnfit({ faultline, module }: CampaignNotice, able: Able): string | undefined {
   if (faultline !== able.faultline)
-    return `the campaign is of Faultline ${faultline}, and the worker runs ${able.faultline}; install the same on both`;
+    return `the campaign uses Faultline ${faultline}, but the worker runs ${able.faultline}; install the same version on both`;
   if (module === undefined) return undefined;
   if (able.modules === undefined)
-    return `its plan runs a module of yours, ${module.path}; start the worker with --allow-modules DIR, a copy of the project`;
+    return `its plan loads the module ${module.path}; start the worker with --allow-modules DIR, where DIR is a copy of the project`;
   const path = placeOf(module.path, able.modules);
   if (path === undefined) return `there is no ${module.path} in ${able.modules}, which --allow-modules names`;
   const digest = digestOf(path);
@@ -51,7 +51,7 @@ export function fittedPlan(plan: Plan, { module, host }: CampaignNotice, { modul
     args !== undefined ||
     isSystemPath(plan.workload.name);
   if (!isPlanName(plan.name) || isOdd || plan.host !== host || (!isOurs && module === undefined))
-    throw new Error('a plan came that no campaign of this program makes');
+    throw new Error('received an invalid plan');
   if (module === undefined) return plan;
   const place = placeOf(module.path, modules!);
   if (place === undefined) throw new Error(`${module.path} is gone from ${modules}`);

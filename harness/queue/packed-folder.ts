@@ -57,7 +57,7 @@ export function unpackFolder({ files }: PackedFolder, folder: string): void {
   for (const [name, packed] of Object.entries(files)) {
     const path = resolve(folder, name);
     if (!path.startsWith(resolve(folder) + sep))
-      throw new Error(`a file of a run is to be written to ${name}`);
+      throw new Error(`refusing to write a file of a run to ${name}`);
     makeFolder(dirname(path));
     writeFileSync(path, gunzipSync(Buffer.from(packed, 'base64'), { maxOutputLength: MAX_FILE }));
   }

@@ -64,7 +64,7 @@ describe('a run’s folder', () => {
   test('writes nowhere else', () => {
     const { files } = packFolder((write('a', 'x'), join(folder, 'run')));
     expect(() => unpackFolder({ files: { '../b': files['a']! }, left: {} }, join(folder, 'back'))).toThrow(
-      /written to/,
+      /refusing to write/,
     );
   });
 });
@@ -117,16 +117,16 @@ describe('who takes part', () => {
       { ...plan, system: { ...plan.system, program: '/bin/true' } },
     ];
     expect(fittedPlan(plan, campaign, able)).toBe(plan);
-    for (const one of odd) expect(() => fittedPlan(one, campaign, able)).toThrow(/no campaign/);
+    for (const one of odd) expect(() => fittedPlan(one, campaign, able)).toThrow(/invalid plan/);
   });
 });
 
 test.each([
-  [Object.assign(new Error('connect ECONNREFUSED'), { code: 'ECONNREFUSED' }), /nothing answers there/],
-  [Object.assign(new Error('getaddrinfo'), { code: 'ENOTFOUND' }), /no host of that name/],
-  [new Error('NOAUTH Authentication required.'), /wants a password/],
-  [new Error('WRONGPASS invalid username-password pair'), /refuses this user or password/],
+  [Object.assign(new Error('connect ECONNREFUSED'), { code: 'ECONNREFUSED' }), /connection refused/],
+  [Object.assign(new Error('getaddrinfo'), { code: 'ENOTFOUND' }), /unknown host name/],
+  [new Error('NOAUTH Authentication required.'), /a password is required/],
+  [new Error('WRONGPASS invalid username-password pair'), /wrong user name or password/],
   [Object.assign(new Error('self-signed certificate'), { code: 'X' }), /NODE_EXTRA_CA_CERTS/],
-  [new Error("OOM command not allowed when used memory > 'maxmemory'."), /it is full/],
+  [new Error("OOM command not allowed when used memory > 'maxmemory'."), /out of memory/],
   [new Error('something new'), /^Redis at h:1: something new$/],
 ])('%s is told with what to do', (error, said) => expect(reasonOf(error, 'h:1')).toMatch(said));

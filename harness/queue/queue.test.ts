@@ -75,7 +75,7 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
     await start('run', saved.plan!, '--out', 'again');
     const history = (run: string): string => readFileSync(join(folder, run, 'history.jsonl'), 'utf8');
     expect(history('again/latest') === history(recorded)).toBe(true);
-    expect(asked.stderr).toMatch(/see it again: +.*results\/small-shrunk/);
+    expect(asked.stderr).toMatch(/to reproduce: +.*results\/small-shrunk/);
     expect(existsSync(join(folder, 'results/small-shrunk'))).toBe(true);
   });
 
@@ -154,12 +154,12 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
 
   test('a database that the server lacks is refused', async () => {
     const run = await start('worker', '--idle', '1s', '--queue', `${server.url}/99`);
-    expect([run.exitCode, run.stderr]).toEqual([255, expect.stringMatching(/no database of that number/)]);
+    expect([run.exitCode, run.stderr]).toEqual([255, expect.stringMatching(/no database with that number/)]);
   });
 
   test('TLS to a server without it: the message names the scheme', async () => {
     const run = await start('worker', '--queue', server.url.replace('redis:', 'rediss:'));
-    expect([run.exitCode, run.stderr]).toEqual([255, expect.stringContaining('say redis:// instead')]);
+    expect([run.exitCode, run.stderr]).toEqual([255, expect.stringContaining('use redis:// instead')]);
   });
 
   test.each(['/', '?', '#', '%'])('a password with a bare %s is refused and not shown', async (sign) => {
@@ -172,9 +172,6 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
     const full = await startRedis(folder, '--maxmemory', '1mb');
     const run = await start('explore', 'small.yaml', '--seeds', '1', '--queue', full.url);
     await full.end();
-    expect([run.exitCode, run.stderr]).toEqual([
-      255,
-      expect.stringMatching(/it is full: give it more memory/),
-    ]);
+    expect([run.exitCode, run.stderr]).toEqual([255, expect.stringMatching(/the server is out of memory/)]);
   });
 });

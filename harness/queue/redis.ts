@@ -74,7 +74,7 @@ export async function openServer(url: string, options: ServerOptions = {}): Prom
     // A server without TLS treats the handshake as the start of a command, and waits for the rest.
     if (client.options.tls && String(lastError).includes('ETIMEDOUT'))
       throw new QueueUnusable(
-        `Redis at ${shown}: no TLS handshake in ${CONNECT_MS / 1000} s; if it speaks no TLS there, say redis:// instead of rediss://; else a firewall may be between`,
+        `Redis at ${shown}: no TLS handshake within ${CONNECT_MS / 1000} s; use redis:// instead of rediss:// if the server has no TLS, or check for a firewall`,
       );
     throw new QueueUnusable(reasonOf(lastError ?? error, shown));
   } finally {
@@ -100,7 +100,7 @@ export async function openServer(url: string, options: ServerOptions = {}): Prom
       const how =
         lastError === undefined
           ? `did not respond for ${seconds} s`
-          : `was away for ${seconds} s: ${reasonOf(lastError, shown)}`;
+          : `was unreachable for ${seconds} s: ${reasonOf(lastError, shown)}`;
       lost.abort(new QueueUnusable(`Redis at ${shown} ${how}`));
       close();
     },
@@ -156,25 +156,31 @@ function shownUrl(url: string): string {
 }
 
 const REASONS: readonly (readonly [pattern: RegExp, said: string])[] = [
-  [/ECONNREFUSED/, 'nothing answers there; is the server started, and the port right?'],
-  [/ENOTFOUND|EAI_AGAIN/, 'there is no host of that name'],
-  [/ETIMEDOUT|EHOSTUNREACH|ENETUNREACH/, 'it can’t be reached; a firewall may be between'],
+  [/ECONNREFUSED/, 'connection refused; check that the server is running and the port is correct'],
+  [/ENOTFOUND|EAI_AGAIN/, 'unknown host name'],
+  [/ETIMEDOUT|EHOSTUNREACH|ENETUNREACH/, 'unreachable; a firewall may be blocking the connection'],
   [
     /NOAUTH/,
-    'it wants a password: redis://:PASSWORD@HOST:PORT, in FAULTLINE_QUEUE so that no list of processes shows it',
+    'a password is required: set FAULTLINE_QUEUE to redis://:PASSWORD@HOST:PORT, which keeps it out of the process list',
   ],
-  [/WRONGPASS|invalid password|without any password/i, 'it refuses this user or password'],
-  [/DB index/, 'it has no database of that number'],
-  [/NOPERM/, 'this user may not do what BullMQ needs: all commands on keys bull:* and faultline:*'],
-  [/wrong version number|EPROTO|packet length/i, 'it speaks no TLS there; say redis:// instead of rediss://'],
+  [/WRONGPASS|invalid password|without any password/i, 'wrong user name or password'],
+  [/DB index/, 'no database with that number'],
+  [
+    /NOPERM/,
+    'this user lacks the permissions that BullMQ needs: all commands on the keys bull:* and faultline:*',
+  ],
+  [
+    /wrong version number|EPROTO|packet length/i,
+    'the server does not use TLS; use redis:// instead of rediss://',
+  ],
   [
     /self.signed|unable to (get|verify)|altname/i,
-    'its certificate is not trusted; name the authority’s file in NODE_EXTRA_CA_CERTS',
+    'the certificate is not trusted; set NODE_EXTRA_CA_CERTS to the CA file',
   ],
-  [/ECONNRESET|Connection is closed/, 'it closes the connection; if it speaks TLS, say rediss://'],
-  [/OOM/, 'it is full: give it more memory (maxmemory), or take away what others left there'],
-  [/MISCONF/, 'it can’t write to its disk, and takes nothing more until it can'],
-  [/READONLY/, 'it is a replica, which takes no writes; name the primary'],
+  [/ECONNRESET|Connection is closed/, 'the server closed the connection; if it uses TLS, use rediss://'],
+  [/OOM/, 'the server is out of memory; raise maxmemory or delete unused keys'],
+  [/MISCONF/, 'the server cannot write to its disk and rejects writes'],
+  [/READONLY/, 'the server is a read-only replica; connect to the primary'],
 ];
 
 /** Returns one line that says why the server cannot be used and what to do. */
@@ -190,6 +196,6 @@ function remarkOn(info: string): string | undefined {
   const field = (name: string): string | undefined => new RegExp(`^${name}:(.*?)\\r?$`, 'm').exec(info)?.[1];
   const policy = field('maxmemory_policy') ?? 'noeviction';
   if (Number(field('maxmemory') ?? 0) > 0 && policy !== 'noeviction')
-    return `Redis drops keys when it is full (maxmemory-policy ${policy}); what it drops of this campaign is run again. Better: noeviction`;
+    return `Redis evicts keys when it is full (maxmemory-policy ${policy}), so parts of this campaign may run twice; use noeviction`;
   return undefined;
 }

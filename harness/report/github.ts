@@ -83,7 +83,7 @@ function storyText(run: ReportedRun): string {
     '',
     ...reasons.map((line) => `- ${cell(line)}`),
     ...(proof.length === 0 ? [] : ['', ...fenced(proof), '']),
-    ...commands.map((command) => `- see it again: ${code(command)}`),
+    ...commands.map((command) => `- to reproduce: ${code(command)}`),
     ...(folder === undefined ? [] : [`- everything: ${code(folder)}`]),
   ].join('\n');
 }

@@ -43,7 +43,7 @@ export function isRed(standing: Standing): boolean {
 export function headlineOf(run: ReportedRun): string {
   const { verdict, failure } = run;
   if (verdict === undefined) return failure ?? 'no verdict';
-  const allowed = standingOf(run) === 'allowed' ? ', which the plan lets pass' : '';
+  const allowed = standingOf(run) === 'allowed' ? ', which the plan allows' : '';
   const said = `${verdict.verdict}, expected ${verdict.expect}${allowed}`;
   const pattern = (verdict.explanation as Explanation | null)?.pattern;
   return pattern === undefined ? said : `${said}: ${pattern}`;
@@ -81,7 +81,7 @@ export function storyLines(run: ReportedRun): readonly string[] {
   return [
     ...reasons,
     ...(proof.length > 0 ? ['', ...proof, ''] : []),
-    ...commands.map((command) => `see it again: ${command}`),
+    ...commands.map((command) => `to reproduce: ${command}`),
     ...(folder === undefined ? [] : [`everything: ${folder}`]),
   ];
 }

@@ -84,7 +84,7 @@ async function reportData(folder: RunFolder): Promise<ReportData> {
 }
 
 function aboutOf({ expect, met, verdict, ops, seed, host, started }: RunVerdict): string {
-  const end = met ? (verdict === 'unknown' ? ', unknown passes' : ', as found') : '';
+  const end = met ? (verdict === 'unknown' ? ', unknown allowed' : ', as found') : '';
   return `expected ${expect}${end} · ${plural(ops, 'operation')} · seed ${seed} · host ${host} · ${started} · Faultline ${version()}`;
 }
 

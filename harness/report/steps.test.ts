@@ -46,13 +46,13 @@ test('an order from the beginning: each state, and for each remaining operation 
   expect(first!.remaining.find(({ operation }) => operation === 8)).toEqual({
     operation: 8,
     possible: false,
-    why: 'op 0 had ended before it began, and is still to come',
+    why: 'op 0 completed before this operation began and must come first',
   });
   expect(first!.remaining.find(({ operation }) => operation === 0)).toMatchObject({ possible: true });
   expect(order!.steps.at(-1)!.remaining).toContainEqual({
     operation: 8,
     possible: false,
-    why: 'its answer does not fit what the object is now',
+    why: 'its result does not fit the current state',
   });
 });
 

@@ -60,14 +60,14 @@ function stepOf(
         return {
           operation: one.invoke,
           possible: false,
-          why: `op ${first.invoke} had ended before it began, and is still to come`,
+          why: `op ${first.invoke} completed before this operation began and must come first`,
         };
       }
       if (apply(model, state, one) === ILLEGAL) {
         return {
           operation: one.invoke,
           possible: false,
-          why: 'its answer does not fit what the object is now',
+          why: 'its result does not fit the current state',
         };
       }
       return { operation: one.invoke, possible: true, why: 'it could come next' };

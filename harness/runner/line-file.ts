@@ -25,7 +25,7 @@ export class LineFile {
   write(line: string): void {
     if (this.#size > this.#limit) return;
     this.#size += line.length + 1;
-    this.#pending += `${this.#size > this.#limit ? '(more is not kept)' : escapeControls(line)}\n`;
+    this.#pending += `${this.#size > this.#limit ? '(further lines were dropped)' : escapeControls(line)}\n`;
     if (this.#pending.length > PIECE) this.#flush();
   }
 

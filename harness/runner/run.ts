@@ -134,7 +134,7 @@ function confirming(seen: SeenViolation | undefined, judged: Judged): Judged {
   const doubt = {
     checker: 'online',
     verdict: 'unknown' as const,
-    summary: `op ${seen.index}, ${seen.description}, was taken for a violation while the run went on, and the whole history does not confirm it: a fault of Faultline's, please report it`,
+    summary: `op ${seen.index}, ${seen.description}, was reported as a violation during the run, but the full check does not confirm it; this is a bug in Faultline, please report it`,
     details: null,
   };
   const checks = [...judged.checks, doubt];

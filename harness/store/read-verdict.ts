@@ -42,7 +42,7 @@ export function readVerdict(file: string): ReadVerdict {
   }
   const [issue] = read.error.issues;
   return {
-    problem: `${file} is no verdict of this version: ${issue?.path.join('.')} ${issue?.message}`,
+    problem: `${file} is not a verdict that this version can read: ${issue?.path.join('.')} ${issue?.message}`,
     missing: false,
   };
 }

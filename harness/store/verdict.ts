@@ -6,46 +6,48 @@ const verdictWord = z.enum(['valid', 'invalid', 'unknown']);
 export const runVerdictSchema = z.strictObject({
   format: z.literal(1).describe('Version of this format.'),
   plan: z.string().describe("The plan's name."),
-  seed: z.number().int().describe('Fixes the decisions of the run: operations, faults, targets, times.'),
+  seed: z.number().int().describe('Determines the operations, faults, targets and times of the run.'),
   host: z.string(),
   started: z.iso.datetime().describe('When the run started.'),
-  verdict: verdictWord.describe('The worst of the checks: invalid beats unknown beats valid.'),
-  expect: z.enum(['valid', 'invalid']).describe('What the plan said it should be.'),
-  met: z.boolean().describe('Whether it was; also of an unknown that the plan lets pass.'),
+  verdict: verdictWord.describe('The worst result of all checks: invalid, then unknown, then valid.'),
+  expect: z.enum(['valid', 'invalid']).describe('The verdict that the plan expects.'),
+  met: z.boolean().describe('Whether the verdict is the expected one, or an unknown that the plan allows.'),
   interrupted: z.boolean().describe('Whether the run was ended early.'),
   seen: z
     .strictObject({
       checker: z.enum(['linearizable', 'invariants', 'transactions']).prefault('linearizable'),
       key: z.string(),
-      index: z.number().int().describe("Index of the operation's invocation, or of the look at a node."),
+      index: z.number().int().describe("Index of the operation's invocation, or of the status sample."),
       description: z.string(),
     })
     .nullable()
-    .describe('The first violation that was seen while the run went on; it ends a run.'),
+    .describe('The first violation found during the run, which ends the run.'),
   ops: z.number().int().describe('Client operations invoked.'),
   rate: z
     .number()
     .nullish()
-    .describe('Operations a second that the plan asked for; null where it set no pace.'),
+    .describe('The planned rate in operations per second, or null if it is unlimited.'),
   checks: z.array(
     z.strictObject({
       checker: z.string(),
       verdict: verdictWord,
-      summary: z.string().describe('One line for people.'),
+      summary: z.string().describe('A one-line summary.'),
       warnings: z.array(z.string()).optional().describe('Limits of what the verdict covers.'),
-      details: z.json().describe("The checker's own findings."),
+      details: z.json().describe('Details that are specific to the checker.'),
     }),
   ),
   explanation: z
     .strictObject({
-      pattern: z.string().describe('The known way of failing that it is: stale read, lost write, …'),
+      pattern: z.string().describe('The kind of violation, such as stale read or lost write.'),
       sentences: z.array(z.string()),
     })
     .nullable()
     .default(null)
-    .describe('The violation in words; null where there is none, or nothing to say of it.'),
-  environment: z.record(z.string(), z.string()).describe('Versions and machine, to repeat it.'),
-  reproduce: z.array(z.string()).describe('Commands that show it again, the closest first.'),
+    .describe('An explanation of the violation, or null if none is available.'),
+  environment: z
+    .record(z.string(), z.string())
+    .describe('The versions and the machine that produced the run.'),
+  reproduce: z.array(z.string()).describe('Commands that reproduce the run, the most exact first.'),
 });
 
 export type RunVerdict = z.infer<typeof runVerdictSchema>;

@@ -28,8 +28,8 @@ test('commands begin with what a shell finds here', () => {
 });
 
 test('a line made of others has each command named once', () => {
-  const line = typeable('see it again: faultline replay results/p');
+  const line = typeable('to reproduce: faultline replay results/p');
   // The name depends on whether `faultline` is on PATH.
-  expect(line).toMatch(/^see it again: (faultline|npx faultline|node \S+) replay results\/p$/);
+  expect(line).toMatch(/^to reproduce: (faultline|npx faultline|node \S+) replay results\/p$/);
   expect(typeable(line)).toBe(line);
 });

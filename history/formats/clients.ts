@@ -39,10 +39,8 @@ export class Clients {
     const listed = named.slice(0, LISTED).map(([process, number]) => `${process} is process ${number}`);
     const more = named.length > LISTED ? `, and ${named.length - LISTED} more` : '';
     return [
-      ...(named.length > 0 ? [`clients got numbers: ${listed.join(', ')}${more}`] : []),
-      ...(this.#hasGoneOn
-        ? ['a client that went on after an unknown outcome did so under a new number']
-        : []),
+      ...(named.length > 0 ? [`clients were numbered: ${listed.join(', ')}${more}`] : []),
+      ...(this.#hasGoneOn ? ['a client that continued after an unknown outcome got a new number'] : []),
     ];
   }
 

@@ -69,7 +69,7 @@ export class CsvParser implements Parser {
 function recordOf(cells: readonly string[], { names, separator }: Header): { readonly [name: string]: Json } {
   if (cells.length > names.length && cells.slice(names.length).some((cell) => cell !== ''))
     throw new FieldError(
-      `expected ${names.length} cells, as the header has, but found ${cells.length}: a value with ${JSON.stringify(separator)} in it goes in double quotes`,
+      `expected ${names.length} cells, as in the header, but found ${cells.length}: put a value that contains ${JSON.stringify(separator)} in double quotes`,
     );
   return Object.fromEntries(
     cells.slice(0, names.length).flatMap((cell, at) => (cell === '' ? [] : [[names[at]!, valueOf(cell)]])),
@@ -81,7 +81,7 @@ function valueOf(cell: string): Json {
   // `1.5E+01` still has all its digits.
   if (first !== undefined && first !== '0' && Number(exponent) > digits.length)
     throw new FieldError(
-      `expected a number with all its digits, but found ${cell}: a spreadsheet shortened it; make the column a number without decimals, or a text, before you save`,
+      `expected a number with all its digits, but found ${cell}: a spreadsheet shortened it; format the column as an integer or as text before saving`,
     );
   const word = cell.toLowerCase();
   if (Object.hasOwn(WORDS, word)) return WORDS[word]!;

@@ -53,7 +53,7 @@ export function detectFormat(head: Buffer, file: string): FormatName {
     file,
     1,
     1,
-    'expected a history: JSON, EDN, a table with a header (CSV) or a Jepsen log, perhaps packed with gzip or zstd',
+    'expected a history: JSON, EDN, a table with a header (CSV) or a Jepsen log, optionally compressed with gzip or zstd',
   );
 }
 

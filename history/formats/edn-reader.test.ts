@@ -58,8 +58,8 @@ describe('what is no EDN is refused', () => {
     ['[1 2', ']'],
     ['(1]', 'found ]'],
     ['{:a}', 'a value for each key'],
-    ['{:a 1 :a 2}', ':a is twice'],
-    ['{1 1 1N 2}', '1 is twice'],
+    ['{:a 1 :a 2}', ':a is repeated'],
+    ['{1 1 1N 2}', '1 is repeated'],
     ['#{1 1}', 'once'],
     ['007', 'a number'],
     ['1x', 'a number'],
@@ -72,7 +72,7 @@ describe('what is no EDN is refused', () => {
     ['#<Object>', 'a tag'],
     ['##Foo', '##NaN'],
     ['@x', 'a value'],
-    ['['.repeat(5000), 'inside each other'],
+    ['['.repeat(5000), 'levels of nesting'],
   ])('%s', (text, message) => {
     expect(() => read(text)).toThrow(FormError);
     expect(() => read(text)).toThrow(message);

@@ -100,8 +100,7 @@ export class EdnReader implements FormReader<Edn> {
     const start = this.at;
     const char = this.#text[start];
     if (char === undefined) return this.#ended(start, 'a value');
-    if (depth > MAX_DEPTH)
-      throw new FormError(start, `expected at most ${MAX_DEPTH} forms inside each other`);
+    if (depth > MAX_DEPTH) throw new FormError(start, `expected at most ${MAX_DEPTH} levels of nesting`);
     switch (char) {
       case '[':
       case '(':
@@ -195,7 +194,7 @@ export class EdnReader implements FormReader<Edn> {
       for (let i = 0; i < items.length; i += 2) items[i] = within(namespace, items[i]!);
     const twice = keyTwice(items);
     if (twice !== undefined)
-      throw new FormError(start, `expected each key of this map once, but ${twice} is twice`);
+      throw new FormError(start, `expected each key of this map once, but ${twice} is repeated`);
     return { kind: 'map', items };
   }
 
@@ -236,7 +235,7 @@ export class EdnReader implements FormReader<Edn> {
     let from = this.at;
     for (;;) {
       const char = this.#text[this.at];
-      if (char === undefined) return this.#ended(start, '" at the end of this text');
+      if (char === undefined) return this.#ended(start, '" at the end of this string');
       if (char === '"') {
         value += this.#text.slice(from, this.at++);
         return value;

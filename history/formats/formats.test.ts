@@ -138,8 +138,8 @@ describe('each format, found by looking', () => {
     await read(lines.join('\n'), { onChange: (change) => changes.push(change) });
     expect(changes).toEqual([
       'lines were sorted by their time',
-      'clients got numbers: reader is process 2',
-      'a client that went on after an unknown outcome did so under a new number',
+      'clients were numbered: reader is process 2',
+      'a client that continued after an unknown outcome got a new number',
     ]);
     await read(EDN, { onChange: (change) => changes.push(change) });
     expect(changes).toHaveLength(3);
@@ -257,7 +257,7 @@ describe('what is no history is refused, with its place', () => {
     [
       'an index that is there twice',
       '[{:process 1 :type :invoke :f :r :index 1}\n{:process 2 :type :invoke :f :r :index 1}]',
-      /:2:1: expected each index once, but 1 is twice/,
+      /:2:1: expected each index once, but 1 is repeated/,
     ],
     [
       'a log whose op lacks its function',
@@ -274,7 +274,7 @@ describe('what is no history is refused, with its place', () => {
       Buffer.from('[{:process 1 :type :invoke :f :read :value "\xff"}]', 'latin1'),
       /expected UTF-8/,
     ],
-    ['gzip that is cut off', gzipSync(EDN).subarray(0, 40), /all of a packed file, but its end is missing/],
+    ['gzip that is cut off', gzipSync(EDN).subarray(0, 40), /the compressed file is truncated/],
     [
       'a number that JSON would change',
       JSONL.replace('"1"', '0.12345678901234567891'),

@@ -23,11 +23,11 @@ const WORD = /[\w$+.-]+/y;
 const WORDS: { readonly [word: string]: Json } = { true: true, false: false, null: null };
 /** Hints for literals from other languages that are invalid in JSON. */
 const FOREIGN_WORDS: { readonly [word: string]: string } = {
-  True: 'this is how Python prints it: write the history with json.dumps',
-  False: 'this is how Python prints it: write the history with json.dumps',
-  None: 'this is how Python prints it: write the history with json.dumps',
-  NaN: 'JSON has no such number: write null or a text',
-  Infinity: 'JSON has no such number: write null or a text',
+  True: 'this is Python syntax: write the history with json.dumps',
+  False: 'this is Python syntax: write the history with json.dumps',
+  None: 'this is Python syntax: write the history with json.dumps',
+  NaN: 'JSON has no such number: write null or a string',
+  Infinity: 'JSON has no such number: write null or a string',
   undefined: 'JSON has no such value: write null',
 };
 
@@ -51,8 +51,7 @@ export class JsonReader implements FormReader<Json> {
   form(depth = 0): Json {
     const char = this.next();
     if (char === undefined) return this.#ended(this.at, 'a value');
-    if (depth > MAX_DEPTH)
-      throw new FormError(this.at, `expected at most ${MAX_DEPTH} lists and objects inside each other`);
+    if (depth > MAX_DEPTH) throw new FormError(this.at, `expected at most ${MAX_DEPTH} levels of nesting`);
     if (char === '{') return this.#object(depth);
     if (char === '[') return this.#list(depth);
     if (char === '"') return this.#string();
@@ -67,7 +66,10 @@ export class JsonReader implements FormReader<Json> {
       if (this.next() !== '"') throw this.#unexpected('a name in quotes');
       const name = this.#string();
       if (Object.hasOwn(object, name))
-        throw new FormError(at, `expected each name of an object once, but ${JSON.stringify(name)} is twice`);
+        throw new FormError(
+          at,
+          `expected each name of an object once, but ${JSON.stringify(name)} is repeated`,
+        );
       if (this.next() !== ':') throw this.#unexpected('a colon after this name');
       this.at++;
       const value = this.form(depth + 1);
@@ -115,13 +117,13 @@ export class JsonReader implements FormReader<Json> {
       isPlain = false;
       if (code === BACKSLASH) at++;
     }
-    if (at >= text.length) return this.#ended(start, '" at the end of this text');
+    if (at >= text.length) return this.#ended(start, '" at the end of this string');
     this.at = at + 1;
     if (isPlain) return text.slice(start + 1, at);
     try {
       return JSON.parse(text.slice(start, at + 1)) as string; // quoted JSON is always a string
     } catch {
-      throw new FormError(start, 'expected a text as JSON writes it, with escapes such as \\n and \\u0041');
+      throw new FormError(start, 'expected a JSON string, with escapes such as \\n and \\u0041');
     }
   }
 
@@ -140,7 +142,7 @@ export class JsonReader implements FormReader<Json> {
     if (isExact(token, value)) return value;
     throw new FormError(
       start,
-      `expected a number that a double holds exactly, but found ${token}: write it as a text`,
+      `expected a number that a double holds exactly, but found ${token}: write it as a string`,
     );
   }
 

@@ -159,8 +159,5 @@ function valueIn(text: string): Json {
   if (reader.next() === ',') reader.at++;
   const rest = reader.next();
   if (rest === undefined) return value;
-  throw new FormError(
-    reader.at,
-    `expected one JSON object, an op, on this line, but found ${rest} behind it`,
-  );
+  throw new FormError(reader.at, `expected one JSON object, an op, on this line, but found ${rest} after it`);
 }

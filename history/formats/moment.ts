@@ -24,7 +24,7 @@ export function momentOf(time: Json | undefined): Moment | undefined {
   const found = `but found ${excerpt(time)}`;
   if (/^[\d.,]+E\+?\d+$/i.test(text))
     throw new FieldError(
-      `expected a time with all its digits, ${found}: a spreadsheet shortened it; make the column a number without decimals before you save`,
+      `expected a time with all its digits, ${found}: a spreadsheet shortened it; format the column as an integer before saving`,
     );
   throw new FieldError(
     `expected a time in nanoseconds, or a date such as 2026-03-01T09:00:00.123Z, ${found}`,

@@ -20,7 +20,7 @@ export function opProblem(value: unknown, index: number, lastTime: number): stri
   if (typeof op['f'] !== 'string') return `expected "f": the name of a function, but found ${show(op['f'])}`;
   for (const member of ['key', 'node', 'error']) {
     if (op[member] !== undefined && typeof op[member] !== 'string')
-      return `expected "${member}": a text, but found ${show(op[member])}`;
+      return `expected "${member}": a string, but found ${show(op[member])}`;
   }
   return undefined;
 }

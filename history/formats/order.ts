@@ -100,7 +100,7 @@ export class Order {
       if (index >= this.#next && (at === 0 || index !== sorted[at - 1]!.index)) continue;
       throw this.#error(
         line,
-        `expected each index once, but ${index} is twice; if these are histories of several clients, leave the indices out and they are ordered by time`,
+        `expected each index once, but ${index} is repeated; if this file joins the histories of several clients, remove the indices to order them by time`,
       );
     }
     return sorted;

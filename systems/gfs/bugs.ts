@@ -5,23 +5,20 @@
 import { chosenBugs } from '../kit/chosen-bugs.ts';
 
 export const bugs = {
-  'ack-before-secondaries': 'the primary answers a mutation as soon as its own disk has it',
-  'stale-replica-served':
-    'neither master nor chunkservers compare versions: a replica that missed mutations serves',
-  'overlapping-leases':
-    'the master grants a lease without waiting for the end of one that it could not take back',
-  'primary-ignores-expiry': 'a primary goes on when its lease has expired',
-  'secondaries-unordered':
-    'secondaries apply mutations as they arrive, not in the order of their serial numbers',
-  'append-visible-before-commit': 'the primary shows mutations before it knows that all replicas have them',
-  'no-append-dedup': 'a record append that is asked for again takes effect again',
-  'master-acks-before-log': 'the master answers before its operation log is synced',
+  'ack-before-secondaries': 'the primary acknowledges a mutation as soon as it is on its own disk',
+  'stale-replica-served': 'versions are never compared, so a replica that missed mutations still serves',
+  'overlapping-leases': 'the master grants a lease without waiting for an unrevoked one to expire',
+  'primary-ignores-expiry': 'a primary keeps serving after its lease has expired',
+  'secondaries-unordered': 'secondaries apply mutations in arrival order instead of serial order',
+  'append-visible-before-commit': 'the primary exposes mutations before all replicas have acknowledged them',
+  'no-append-dedup': 'a retried record append is applied again',
+  'master-acks-before-log': 'the master responds before its operation log is synced',
   'version-not-persisted':
-    'the master does not log version numbers; after a restart any replica passes for up to date',
+    'the master does not log version numbers, so after a restart every replica looks current',
   'checkpoint-drops-log-tail':
-    'a checkpoint empties the operation log, with what was logged while it was written',
-  'no-checksum': 'a chunkserver does not verify what it reads from its disk',
-  'split-read-wrong-offset': 'the client reads each further chunk of a split read at the offset of the first',
+    'a checkpoint clears the operation log, including records added while the checkpoint was written',
+  'no-checksum': 'a chunkserver does not verify checksums when it reads from disk',
+  'split-read-wrong-offset': 'the client reuses the first chunk’s offset for every chunk of a split read',
 } as const;
 
 export type Bug = keyof typeof bugs;

@@ -9,7 +9,8 @@ import { options, settingsFrom } from './settings.ts';
 
 export const system: System = {
   name: 'gfs',
-  about: 'A file system after GFS: a master with an operation log, chunkservers with leases, record append.',
+  about:
+    'A file system modeled on GFS: a master with an operation log, chunkservers with leases, and record append.',
   roles: ['master', 'chunkserver'],
   leaderRole: 'master',
   nodes: { default: 5, min: 4, max: 9 },

@@ -13,7 +13,7 @@ const LATE = 1e9;
 
 class OnePrimaryAVersion implements Invariant {
   readonly name = 'one-primary-a-version';
-  readonly about = 'no two nodes act as the primary of one version of a chunk';
+  readonly about = 'each version of a chunk has at most one primary';
   readonly #primaries = new Map<string, string>();
 
   observe({ node, status }: NodeSample): Broken | undefined {
@@ -73,7 +73,7 @@ interface Content {
 
 class ReplicasEqual implements Invariant {
   readonly name = 'replicas-equal';
-  readonly about = 'two replicas of a version, up to the same mutation, have the same content';
+  readonly about = 'replicas with the same version and last mutation have the same content';
   readonly #contents = new Map<string, Content>();
   #compared = 0;
 

@@ -3,14 +3,14 @@ import type { OptionSpec } from '../contract.ts';
 
 export const sessionOptions = {
   maxSessions: {
-    about: 'Client sessions remembered; the one unused for longest makes room.',
+    about: 'Maximum number of client sessions; the least recently used is evicted.',
     kind: 'count',
     default: 10_000,
     min: 1,
     max: 1_000_000,
   },
   attemptTimeout: {
-    about: 'How long a client waits for one node before it asks another.',
+    about: 'Time that a client waits for one node before it tries another.',
     kind: 'duration',
     default: 500,
     min: 10,

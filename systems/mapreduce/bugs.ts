@@ -6,15 +6,13 @@ import { chosenBugs } from '../kit/chosen-bugs.ts';
 
 export const bugs = {
   'late-commit-accepted':
-    'a straggler that commits after another attempt of its reduce task is published a second time',
-  'non-atomic-output':
-    'reduce tasks write straight into the output file, which every attempt of the task shares',
-  'lost-map-output-not-rerun':
-    'a map output that its worker no longer has passes for one without pairs; the map is not run again',
+    'a straggler’s reduce output is published although another attempt has already committed',
+  'non-atomic-output': 'reduce tasks write directly to the output file, which all attempts of the task share',
+  'lost-map-output-not-rerun': 'a lost map output is treated as empty, and the map is not rerun',
   'duplicate-completion-counted':
-    'a map that is reported as completed twice is counted twice, and reduces begin too early',
-  'unstable-partitioner': 'the hash that partitions keys is salted anew by every worker process',
-  'partial-file-read': 'a reduce task takes what it could read of an intermediate file for all of it',
+    'a duplicate completion report is counted twice, so reduce tasks start too early',
+  'unstable-partitioner': 'each worker process salts the partitioning hash differently',
+  'partial-file-read': 'a reduce task treats a partially read intermediate file as complete',
 } as const;
 
 export type Bug = keyof typeof bugs;

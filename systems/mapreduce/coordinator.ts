@@ -95,7 +95,7 @@ export class Coordinator implements Node {
   onTimer(_timer: TimerId): void {
     this.#env.setTimer(this.#settings.heartbeat);
     for (const worker of this.#scheduler.tick()) {
-      this.#env.log('hears nothing of a worker', { worker });
+      this.#env.log('worker timed out', { worker });
       this.#env.reached('worker-dead');
       for (const job of this.#registry.open) {
         for (const map of job.mapsAt(worker)) this.#lose(job, map);
@@ -332,7 +332,7 @@ export class Coordinator implements Node {
   #lose(job: JobState, map: number): void {
     if (this.#bugs.has('lost-map-output-not-rerun')) return;
     this.#env.reached('map-lost');
-    this.#env.log('runs a map again', { job: job.id, map });
+    this.#env.log('rerunning a map', { job: job.id, map });
     this.#ledger.append({ type: 'lost', job: job.number, map });
   }
 

@@ -127,7 +127,7 @@ export class Worker implements Node {
     }
     const spec = parseSpec(json, this.#settings.module);
     if (typeof spec === 'string') {
-      this.#env.log('is given a task that it can’t do', { why: spec });
+      this.#env.log('received an invalid task', { why: spec });
       return;
     }
     this.#lastAttempt = attempt;

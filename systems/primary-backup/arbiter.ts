@@ -44,7 +44,7 @@ export class Arbiter implements Node {
       this.#waiting.set(from, message);
       this.#next();
     } else {
-      this.#env.log('ignores a message that is none for an arbiter', { from });
+      this.#env.log('ignored a message that is not for an arbiter', { from });
     }
   }
 

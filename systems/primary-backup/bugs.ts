@@ -5,20 +5,21 @@
 import { chosenBugs } from '../kit/chosen-bugs.ts';
 
 export const bugs = {
-  'no-output-rule': 'the primary answers clients without waiting for the backup to acknowledge',
-  'no-test-and-set': 'a backup goes live on a timeout alone, without asking the arbiter',
-  'loser-keeps-serving': 'a primary that lost the test-and-set goes on serving, alone',
+  'no-output-rule': 'the primary responds to clients without waiting for the backup’s acknowledgement',
+  'no-test-and-set': 'a backup takes over after a timeout, without asking the arbiter',
+  'loser-keeps-serving': 'a primary that lost the test-and-set keeps serving',
   'non-atomic-test-and-set':
-    'the arbiter tests the record while an earlier answer’s write is still under way: both sides win',
-  'arbiter-forgets': 'who went live is kept in the arbiter’s memory only, and gone with a restart',
+    'the arbiter tests its record while an earlier write is still in flight, so both sides win',
+  'arbiter-forgets': 'the arbiter keeps the winner only in memory and forgets it on restart',
   'nondeterminism-not-logged':
-    'what the primary drew, or read from its clock, is not in the log; each replica draws and reads its own',
-  'replay-out-of-order': 'a backup executes what arrives early at once, before what it is to follow',
+    'random numbers and clock readings are not logged, so each replica uses its own',
+  'replay-out-of-order': 'a backup executes entries in arrival order instead of log order',
   'state-transfer-loses-tail':
-    'a state is labelled with the end of the log when it has been sent, not when it was taken',
-  'rearm-too-early': 'a new backup may take over as soon as the state is there, the log since then not yet',
-  'old-primary-resumes': 'a primary that was restarted goes on serving where it left off, without asking',
-  'no-dedup-after-failover': 'who takes over knows the sessions, but not what they have already done',
+    'a transferred state is labelled with the log position at the end of the transfer instead of its start',
+  'rearm-too-early': 'a new backup may take over once it has the state, before it has the rest of the log',
+  'old-primary-resumes': 'a restarted primary resumes serving without asking the arbiter',
+  'no-dedup-after-failover':
+    'a replica that takes over knows the sessions, but not which requests they have executed',
 } as const;
 
 export type Bug = keyof typeof bugs;

@@ -86,7 +86,7 @@ export class Follower {
     if (!store.canInstall) return;
     const state = parseJson(incoming.text);
     if (!isState(state)) {
-      this.#env.log('a state that is none', { from: incoming.from });
+      this.#env.log('received an invalid state', { from: incoming.from });
       this.#incoming = undefined;
       return;
     }

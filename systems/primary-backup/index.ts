@@ -11,7 +11,8 @@ import { options, settingsFrom } from './settings.ts';
 
 export const system: System = {
   name: 'primary-backup',
-  about: 'A primary, its backup, spares, and an arbiter with a test-and-set; after VM-FT.',
+  about:
+    'Primary-backup replication modeled on VM-FT: a primary, a backup, spares and a test-and-set arbiter.',
   roles: ['primary', 'backup', 'spare', 'waiting', 'arbiter'],
   leaderRole: 'primary',
   nodes: { default: 4, min: 3, max: 9 },

@@ -89,7 +89,7 @@ export class Primary {
 
   onWilling(from: NodeId, epoch: number): void {
     if (epoch !== this.#epoch || this.#feed !== undefined) return;
-    this.#parts.env.log('sends its state', { to: from, at: this.#parts.store.log.lastIndex });
+    this.#parts.env.log('sending state', { to: from, at: this.#parts.store.log.lastIndex });
     this.#feed = new Feed(from, epoch, ++this.#transfers, this.#parts.env, this.#parts);
   }
 
@@ -110,7 +110,7 @@ export class Primary {
     if (this.#feed?.stage !== 'asked') return;
     if (granted) {
       this.#feed.stage = 'armed';
-      this.#parts.env.log('has a backup', record);
+      this.#parts.env.log('backup registered', record);
       this.#parts.env.reached('armed-backup');
     } else this.#drop();
   }

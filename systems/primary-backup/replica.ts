@@ -111,7 +111,7 @@ export class Replica implements Node {
     }
     const done = this.store.completed(token);
     if (done === 'installed') {
-      this.#env.log('has the state', { epoch: this.store.epoch, at: this.store.applied });
+      this.#env.log('installed the state', { epoch: this.store.epoch, at: this.store.applied });
       this.#latest = Math.max(this.#latest, this.store.epoch);
       this.#follower.installed();
     } else if (done === 'log') {
@@ -162,7 +162,7 @@ export class Replica implements Node {
         return;
       case 'go-live':
       case 'arm':
-        this.#env.log('is asked what is for the arbiter', { from });
+        this.#env.log('ignored a request for the arbiter', { from });
     }
   }
 
@@ -182,7 +182,7 @@ export class Replica implements Node {
     if (this.#role === 'primary') this.#env.reached('superseded');
     this.#latest = epoch;
     if (this.#role !== 'spare' && isLater) this.#stepAside();
-    if (this.#leader !== from) this.#env.log('hears of a primary', { primary: from, epoch });
+    if (this.#leader !== from) this.#env.log('found a primary', { primary: from, epoch });
     this.#leader = from;
     this.#silence.heard();
     return true;
@@ -207,7 +207,7 @@ export class Replica implements Node {
       this.#goLive(epoch + 1, true);
       return;
     }
-    env.log('asks to go on alone', { epoch });
+    env.log('asking the arbiter to serve alone', { epoch });
     env.reached('asked-arbiter');
     parts.question.ask({ type: 'go-live', epoch });
   }
@@ -227,7 +227,7 @@ export class Replica implements Node {
 
   /** Handles a lost test-and-set. A primary that loses steps down, because its copy is now obsolete. */
   #lose(winner: NodeId | null, epoch: number): void {
-    this.#env.log('may not go on alone', { epoch, primary: winner });
+    this.#env.log('lost the test-and-set', { epoch, primary: winner });
     if (this.#suspended && this.#parts.bugs.has('loser-keeps-serving')) {
       this.#serve(this.store.epoch);
       return;

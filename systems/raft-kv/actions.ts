@@ -9,8 +9,8 @@ const PATIENCE = 2000;
 const PAUSE = 20;
 
 export const actions: { readonly [name: string]: NodeAction } = {
-  'add-member': { about: 'make the node a member (option `members`)', run: changing(true) },
-  'remove-member': { about: 'make the node no member any more', run: changing(false) },
+  'add-member': { about: 'add the node to the cluster (requires the option `members`)', run: changing(true) },
+  'remove-member': { about: 'remove the node from the cluster', run: changing(false) },
 };
 
 function changing(isMember: boolean): NodeAction['run'] {

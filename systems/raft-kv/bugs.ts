@@ -5,31 +5,29 @@
 import { chosenBugs } from '../kit/chosen-bugs.ts';
 
 export const bugs = {
-  'stale-read': 'the leader answers reads without confirming that it still leads',
+  'stale-read': 'the leader serves reads without confirming that it is still the leader',
   'lease-without-clock-bound':
-    'the leader’s lease has no end of its own but lasts until checkQuorum deposes it, longer than followers wait',
-  'follower-read': 'any node answers reads from its own state',
-  'ack-before-commit': 'the leader answers writes as soon as they are in its own log',
+    'the leader’s lease lasts until checkQuorum deposes it, which is longer than followers wait',
+  'follower-read': 'any node serves reads from its local state',
+  'ack-before-commit': 'the leader acknowledges writes as soon as they are in its own log',
   'commit-by-count': "entries of earlier terms are committed by counting copies (the Raft paper's Figure 8)",
   'vote-not-persisted': 'term and vote are not written; a restarted node takes its term from its log',
   'log-not-fsynced': 'log entries are acknowledged without a sync',
   'vote-ignores-log': 'a vote is granted without comparing logs',
-  'minority-quorum': 'half the nodes, rounded down, pass for a majority',
-  'no-prev-check': 'a follower takes entries without checking the one before them; gaps read as no-ops',
-  'keep-conflicting-suffix':
-    'a follower keeps its own entries where they conflict, and acknowledges the leader’s',
-  'no-dedup': 'a retried request takes effect again',
-  'snapshot-loses-dedup': 'a snapshot keeps the sessions but not what they have already done',
-  'snapshot-loses-tail':
-    'a snapshot is labelled with the commit index, though its state was applied less far',
+  'minority-quorum': 'half of the nodes, rounded down, count as a majority',
+  'no-prev-check': 'a follower appends entries without checking the preceding one; gaps become no-ops',
+  'keep-conflicting-suffix': 'a follower keeps conflicting entries but acknowledges the leader’s',
+  'no-dedup': 'a retried request is applied again',
+  'snapshot-loses-dedup': 'a snapshot stores the sessions, but not which requests they have executed',
+  'snapshot-loses-tail': 'a snapshot is labelled with the commit index instead of the last applied index',
   'apply-twice-on-restart':
     'a restarted node replays its whole log on a snapshot that already holds part of it',
-  'two-leaders-one-term': 'a voter forgets whom it voted for and grants several votes in one term',
-  'outsiders-count': 'servers that are no members count towards a majority all the same',
+  'two-leaders-one-term': 'a node forgets its vote and grants several votes in one term',
+  'outsiders-count': 'servers that are not members count towards a majority',
   'changes-overlap':
-    'members are changed again before the last change is committed, or anything of the leader’s term',
+    'a membership change starts before the previous one, or any entry of the leader’s term, is committed',
   'snapshot-loses-members':
-    'a snapshot does not say who is a member; who starts from it goes by the first ones',
+    'a snapshot omits the membership, so a node that restores it uses the initial members',
 } as const;
 
 export type Bug = keyof typeof bugs;

@@ -159,7 +159,7 @@ export class Election {
     hard.set(term, env.id);
     this.#campaign = 'real';
     this.#votes.clear();
-    env.log('stands for election', { term });
+    env.log('starting an election', { term });
     hard.whenSaved(() => {
       if (this.#campaign === 'real' && hard.term === term) this.#ask('real', term);
     });

@@ -19,7 +19,7 @@ import { factsIn } from './facts.ts';
 
 class OneLeaderATerm implements Invariant {
   readonly name = 'one-leader-a-term';
-  readonly about = 'no two nodes lead in one term';
+  readonly about = 'each term has at most one leader';
   readonly #leaders = new Map<number, string>();
 
   observe({ node, status }: NodeSample): Broken | undefined {
@@ -39,7 +39,7 @@ class OneLeaderATerm implements Invariant {
 
 class LogsMatch implements Invariant {
   readonly name = 'logs-match';
-  readonly about = 'two logs with an entry of the same index and term are the same up to there';
+  readonly about = 'two logs that share an entry’s index and term are identical up to that entry';
   readonly #hashes = new FirstSaid<string, number>();
 
   get compared(): number {
@@ -62,7 +62,7 @@ class LogsMatch implements Invariant {
 
 class CommittedStays implements Invariant {
   readonly name = 'committed-entries-survive';
-  readonly about = 'what one node has committed at a position is never another entry on any node';
+  readonly about = 'no two nodes commit different entries at the same index';
   readonly #claims = new FirstSaid<number, Claim>();
 
   get compared(): number {

@@ -282,7 +282,7 @@ export class Replication {
     progress.sending = { snapshot, offset: 0 };
     progress.busy = true;
     this.#member.env.reached('snapshot-sent');
-    this.#member.env.log('sends a snapshot', { to: progress.peer, index: snapshot.position.index });
+    this.#member.env.log('sending a snapshot', { to: progress.peer, index: snapshot.position.index });
     this.#sendChunk(progress, this.#member.settings.snapshotChunk);
   }
 

@@ -4,26 +4,27 @@ import { sessionOptions } from '../kit/session-options.ts';
 
 export const options = {
   electionTimeout: {
-    about: 'A follower that hears of no leader for between one and two of these stands for election.',
+    about:
+      'Election timeout. A follower starts an election after one to two times this long without a leader.',
     kind: 'duration',
     default: 300,
     min: 20,
     max: 60_000,
   },
   heartbeat: {
-    about: 'How often the leader is heard of when there is nothing to replicate.',
+    about: 'Heartbeat interval when there is nothing to replicate.',
     kind: 'duration',
     default: 50,
     min: 5,
     max: 10_000,
   },
   preVote: {
-    about: 'Ask whether an election could be won before starting one (thesis §9.6).',
+    about: 'Run a pre-vote before each election (thesis §9.6).',
     kind: 'flag',
     default: true,
   },
   checkQuorum: {
-    about: 'A leader that hears of no majority for an election timeout steps down (thesis §6.2).',
+    about: 'A leader steps down if it hears from no majority for an election timeout (thesis §6.2).',
     kind: 'flag',
     default: true,
   },
@@ -35,42 +36,43 @@ export const options = {
   },
   clockBound: {
     about:
-      'With `leaseReads`: how much a clock may lose against true time in any two election timeouts, running slow or set back. Leases are so much shorter than the election timeout.',
+      'With `leaseReads`: the most time that a clock may lose within two election timeouts, by drift or by a jump. Leases are this much shorter than the election timeout.',
     kind: 'duration',
     default: 50,
     min: 0,
     max: 60_000,
   },
   snapshotEvery: {
-    about: 'Entries applied between two snapshots; half of them are kept in the log for slow followers.',
+    about: 'Number of applied entries between snapshots; half as many stay in the log for slow followers.',
     kind: 'count',
     default: 10_000,
     min: 10,
     max: 10_000_000,
   },
   snapshotChunk: {
-    about: 'Characters of a snapshot sent at once.',
+    about: 'Characters per message of a snapshot transfer.',
     kind: 'count',
     default: 65_536,
     min: 16,
     max: 1_048_576,
   },
   maxBatch: {
-    about: 'Entries in one append message.',
+    about: 'Maximum entries per append message.',
     kind: 'count',
     default: 1024,
     min: 1,
     max: 65_536,
   },
   maxInFlight: {
-    about: 'Append messages sent to one follower and not yet acknowledged.',
+    about: 'Maximum unacknowledged append messages per follower.',
     kind: 'count',
     default: 32,
     min: 1,
     max: 1024,
   },
   maxPending: {
-    about: 'Requests a leader holds before it refuses more as overloaded; reads and writes each.',
+    about:
+      'Maximum number of pending reads, and of pending writes, on the leader; more are rejected as overloaded.',
     kind: 'count',
     default: 10_000,
     min: 1,
@@ -78,7 +80,7 @@ export const options = {
   },
   members: {
     about:
-      'So many nodes are members at first; the fault `do` adds others, and removes members. 0: all are, for good.',
+      'Initial number of members; the `do` fault adds and removes members. With 0, all nodes are permanent members.',
     kind: 'count',
     default: 0,
     min: 0,

@@ -5,21 +5,20 @@
 import { chosenBugs } from '../kit/chosen-bugs.ts';
 
 export const bugs = {
-  'reads-unchecked': 'a serializable transaction is checked only for what it wrote, not for what it read',
-  'new-keys-unchecked':
-    'a key that did not exist when a transaction looked has no version, and is not checked',
-  'retry-keeps-reads': 'a transaction that conflicted is tried again with what it had read the first time',
-  'retry-commits-twice': 'a transaction whose answer was lost is done again when the client repeats it',
-  'abort-leaves-writes': 'a transaction that conflicts on one key has already written those before it',
-  'dirty-reads': 'reads return what other transactions have written and not yet committed',
-  'snapshot-moves': 'each statement reads the newest state, not that of the beginning',
+  'reads-unchecked': 'a serializable transaction validates only its writes, not its reads',
+  'new-keys-unchecked': 'a read of a missing key is not validated, because the key has no version',
+  'retry-keeps-reads':
+    'a transaction is retried after a conflict with the values that it read the first time',
+  'retry-commits-twice': 'a transaction whose response was lost is applied again when the client retries',
+  'abort-leaves-writes': 'a transaction that conflicts on one key keeps its writes to earlier keys',
+  'dirty-reads': 'reads return uncommitted writes of other transactions',
+  'snapshot-moves': 'each statement reads the latest state instead of the transaction’s snapshot',
   'snapshot-renewed-at-failover':
-    'a transaction that outlives a change of leader goes on with a new snapshot, and keeps what it had read',
-  'follower-snapshots': 'any node answers transactions that only read, from its own state',
-  'begin-before-caught-up':
-    'a leader begins transactions without confirming that it leads and knows all that is committed',
-  'answer-before-commit': 'a transaction is answered when its commit is in the leader’s own log',
-  'checkpoint-splits-commit': 'a checkpoint holds only the first write of the transaction before it',
+    'after a leader change, a transaction continues on a new snapshot but keeps its earlier reads',
+  'follower-snapshots': 'any node serves read-only transactions from its local state',
+  'begin-before-caught-up': 'a leader starts transactions without confirming its leadership and commit index',
+  'answer-before-commit': 'a transaction is acknowledged as soon as its commit is in the leader’s own log',
+  'checkpoint-splits-commit': 'a checkpoint contains only the first write of the preceding transaction',
 } as const;
 
 export type Bug = keyof typeof bugs;

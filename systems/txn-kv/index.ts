@@ -11,7 +11,7 @@ import { areSteps, readsOnly } from './steps.ts';
 
 export const system: System = {
   name: 'txn-kv',
-  about: 'Transactions of several keys on a Raft log: serializable, snapshot isolation or read committed.',
+  about: 'Multi-key transactions on a Raft log: serializable, snapshot isolation or read committed.',
   roles: ['leader', 'candidate', 'follower'],
   leaderRole: 'leader',
   nodes: { default: 3, min: 1, max: 9 },

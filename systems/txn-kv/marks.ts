@@ -4,10 +4,10 @@ import { marks as raftMarks } from '../raft-kv/marks.ts';
 
 export const marks = {
   ...raftMarks,
-  conflict: 'a transaction could not commit, since another one had changed what it relies on',
-  'tried-again': 'such a transaction was begun anew',
-  'own-write-read': 'a transaction read what it had written itself',
-  'ended-by-failover': 'a transaction under way ended as its node no longer led',
+  conflict: 'a transaction failed to commit because of a conflict',
+  'tried-again': 'a transaction was retried after a conflict',
+  'own-write-read': 'a transaction read its own write',
+  'ended-by-failover': 'a running transaction was aborted because its node lost leadership',
 } as const;
 
 export type Mark = keyof typeof marks;

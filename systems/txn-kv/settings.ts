@@ -10,20 +10,20 @@ const { members: _, ...ofRaft } = raftOptions;
 
 export const options = {
   isolation: {
-    about: 'What transactions are promised.',
+    about: 'Isolation level.',
     kind: 'choice',
     default: 'serializable',
     values: ISOLATIONS,
   },
   statementTime: {
-    about: 'Between two steps of a transaction, as if its client sent one after the other.',
+    about: 'Delay between two steps of a transaction, which simulates an interactive client.',
     kind: 'duration',
     default: 2,
     min: 0,
     max: 10_000,
   },
   tries: {
-    about: 'How often a transaction that conflicts with others is begun, before its client is told.',
+    about: 'Number of attempts of a conflicting transaction before the client gets an error.',
     kind: 'count',
     default: 3,
     min: 1,

@@ -31,7 +31,7 @@ type Margins = { readonly before: number; readonly after: number };
 
 export const gfsFile: Workload = {
   name: 'gfs-file',
-  about: 'read and write regions of files, each a register; reads across borders of chunks',
+  about: 'read and write regions of files as registers, including reads across chunk boundaries',
   functions: { read: 3, write: 2 },
   defaultKeys: 16,
   needs: ['read', 'write'],

@@ -14,7 +14,7 @@ const FUNCTIONS = { create: 4, delete: 3, rename: 2, snapshot: 2, stat: 4, list:
 
 export const gfsNamespace: Workload = {
   name: 'gfs-namespace',
-  about: 'create, delete, rename, snapshot, stat and list a few paths, which are one object together',
+  about: 'create, delete, rename, snapshot, stat and list a few paths, checked as one object',
   functions: FUNCTIONS,
   defaultKeys: 5,
   needs: Object.keys(FUNCTIONS),

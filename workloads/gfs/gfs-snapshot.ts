@@ -17,7 +17,7 @@ const FUNCTIONS = { write: 4, read: 3, snapshot: 1, 'read-snapshot': 2 };
 
 export const gfsSnapshot: Workload = {
   name: 'gfs-snapshot',
-  about: 'write files while snapshots are taken of them, and read both',
+  about: 'write files while taking snapshots of them, and read both',
   functions: FUNCTIONS,
   defaultKeys: 3,
   needs: ['write', 'read', 'snapshot'],

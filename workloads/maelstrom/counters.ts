@@ -10,9 +10,12 @@ import { wording } from './wording.ts';
 
 const FUNCTIONS = { add: 1, read: 1 };
 
-export const gCounter = counter('g-counter', "Maelstrom's: a counter that only grows", { from: 0, to: 4 });
+export const gCounter = counter('g-counter', 'Maelstrom: a grow-only counter', { from: 0, to: 4 });
 
-export const pnCounter = counter('pn-counter', "Maelstrom's: a counter that also falls", { from: -5, to: 4 });
+export const pnCounter = counter('pn-counter', 'Maelstrom: a counter with increments and decrements', {
+  from: -5,
+  to: 4,
+});
 
 interface Span {
   readonly from: number;
@@ -21,7 +24,7 @@ interface Span {
 
 function counter(name: string, about: string, deltas: Span): Workload {
   return {
-    ...{ name, about: `${about}; in the end every node has the whole sum`, functions: FUNCTIONS },
+    ...{ name, about: `${about}; every node must converge on the total`, functions: FUNCTIONS },
     defaultKeys: 1,
     checks: ['final-sum', 'answers'],
     ...wording({ add: 'add-delta', read: 'read-sum' }),

@@ -7,7 +7,7 @@ const TEXTS = 128;
 
 export const echo: Workload = {
   name: 'echo',
-  about: "Maelstrom's: a node answers with what it was sent",
+  about: 'Maelstrom: a node echoes each request',
   functions: { echo: 1 },
   defaultKeys: 1,
   checks: ['echo', 'answers'],

@@ -16,7 +16,7 @@ const WRITES_PER_KEY = 16;
 
 export const kafka: Workload = {
   name: 'kafka',
-  about: "Maelstrom's: logs that clients send to and poll; nothing is lost, moved or skipped",
+  about: 'Maelstrom: send to logs and poll them; no message may be lost, moved or skipped',
   functions: FUNCTIONS,
   defaultKeys: 4,
   checks: ['logs', 'answers'],

@@ -12,7 +12,7 @@ const vocabulary: Vocabulary = {
 
 export const linKv: Workload = {
   name: 'lin-kv',
-  about: "Maelstrom's: read, write and cas integers by key; linearizable",
+  about: 'Maelstrom: read, write and cas integers by key; must be linearizable',
   functions: { read: 2, write: 1, cas: 1 },
   defaultKeys: 5,
   checks: ['linearizable', 'answers'],

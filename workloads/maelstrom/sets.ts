@@ -13,13 +13,13 @@ const FUNCTIONS = { add: 1, read: 1 };
 
 export const broadcast: Workload = spread(
   'broadcast',
-  "Maelstrom's: nodes pass messages on; each that was acknowledged gets to all of them",
+  'Maelstrom: broadcast; every acknowledged message must reach all nodes',
   { add: 'broadcast', read: 'read-messages' },
 );
 
 export const gSet: Workload = spread(
   'g-set',
-  "Maelstrom's: a set that only grows; what was added gets to all nodes",
+  'Maelstrom: a grow-only set; every added element must reach all nodes',
   { add: 'add-element', read: 'read-elements' },
 );
 

@@ -17,14 +17,14 @@ const SHARED = {
 export const txnListAppend: Workload = {
   ...SHARED,
   name: 'txn-list-append',
-  about: "Maelstrom's: transactions that append to lists and read them; as isolated as `isolation` says",
+  about: 'Maelstrom: transactions that append to and read lists, checked at the level in `isolation`',
   generator: (options, random) => new TransactionGenerator('append', options, random),
 };
 
 export const txnRwRegister: Workload = {
   ...SHARED,
   name: 'txn-rw-register',
-  about: "Maelstrom's: transactions that write to registers and read them; as isolated as `isolation` says",
+  about: 'Maelstrom: transactions that write and read registers, checked at the level in `isolation`',
   generator: (options, random) => new TransactionGenerator('w', options, random),
 };
 

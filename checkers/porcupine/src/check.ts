@@ -283,7 +283,7 @@ function internal<S, I, O>(
 }
 
 function none(wrong: string): string {
-  return `the linearization that was found is none: ${wrong}`;
+  return `the linearization that was found is invalid: ${wrong}`;
 }
 
 /** Adds details to an `invalid` verdict. The verdict holds even if there is no time to compute the details. */

@@ -15,13 +15,13 @@ const stale = timeline<RegisterInput, RegisterOutput>(`write 1   |--|
 describe('the algorithm', () => {
   test('is chosen, and named with the reason', () => {
     const { partitions } = checkOperations(register(), stale);
-    expect(partitions[0]!.algorithm).toEqual({ name: 'zones', why: 'every written value is another one' });
+    expect(partitions[0]!.algorithm).toEqual({ name: 'zones', why: 'all written values are distinct' });
   });
 
   test.each(['general', 'jit', 'zones'] as const)('is %s when that is asked for', (name) => {
     const { verdict, partitions } = checkOperations(register(), stale, { algorithm: name });
     expect(verdict).toBe('invalid');
-    expect(partitions[0]).toMatchObject({ algorithm: { name, why: 'it was asked for' }, blocked: 3 });
+    expect(partitions[0]).toMatchObject({ algorithm: { name, why: 'requested explicitly' }, blocked: 3 });
   });
 
   test('that does not apply leaves the verdict unknown', () => {
@@ -31,7 +31,7 @@ describe('the algorithm', () => {
   });
 
   test('that can not decide says why', () => {
-    const choices = [{ name: 'zones', make: never('values repeat'), why: 'it was asked for' } as const];
+    const choices = [{ name: 'zones', make: never('values repeat'), why: 'requested explicitly' } as const];
     const decision = new FirstToDecide(choices, register(), { operations: stale }, new Budget({}));
     expect(decision.run()).toEqual({ kind: 'undecided', why: 'zones: values repeat' });
   });
@@ -45,7 +45,7 @@ describe('the algorithm', () => {
     expect(decision.run().kind).toBe('invalid');
     expect(decision.chosen).toMatchObject({
       name: 'jit',
-      why: 'zones: values repeat; it was asked for',
+      why: 'zones: values repeat; requested explicitly',
     });
   });
 

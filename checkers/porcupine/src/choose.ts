@@ -22,16 +22,16 @@ interface Row extends Choice {
 
 /** Specialized algorithms, which report when they cannot decide a history, come before `jit`. */
 const ALGORITHMS: readonly Row[] = [
-  { name: 'zones', make: zones, auto: true, reads: true, why: 'every written value is another one' },
-  { name: 'distinct', make: distinct, auto: true, why: 'every element is another one' },
-  { name: 'jit', make: jit, auto: true, why: 'it decides every history' },
-  { name: 'general', make: general, auto: false, why: 'it decides every history' },
+  { name: 'zones', make: zones, auto: true, reads: true, why: 'all written values are distinct' },
+  { name: 'distinct', make: distinct, auto: true, why: 'all elements are distinct' },
+  { name: 'jit', make: jit, auto: true, why: 'applies to every history' },
+  { name: 'general', make: general, auto: false, why: 'applies to every history' },
 ];
 
 /** Returns the algorithms to try, in order. */
 export function choose(asked: AlgorithmName | 'auto' = 'auto'): readonly Choice[] {
   if (asked === 'auto') return ALGORITHMS.filter(({ auto }) => auto);
-  const why = 'it was asked for';
+  const why = 'requested explicitly';
   const found = ALGORITHMS.filter(({ name }) => name === asked).map((row) => ({ ...row, why }));
   return found.length > 0 ? found : [{ name: asked, make: missing(asked), why }];
 }

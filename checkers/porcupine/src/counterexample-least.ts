@@ -102,7 +102,7 @@ class LeastSearch<S, I, O> {
     const budget = this.#budget.part(TICKS + TICKS_PER_OPERATION * operations.length);
     try {
       this.#left -= operations.length;
-      if (this.#left < 0) throw new OutOfBudget('timeout', 'too many questions');
+      if (this.#left < 0) throw new OutOfBudget('timeout', 'too many checks');
       const { collection } = this.#model;
       const helpful = collection && helpfulTo(collection, operations, kept);
       if (helpful) return explainedWith(this.#model, helpful.operations, kept, budget, helpful.given);

@@ -39,7 +39,7 @@ export function toModel<S, I, O>(model: NondeterministicModel<S, I, O>): Model<S
     name: model.name,
     init() {
       const states = union([model.init()]);
-      if (states.length === 0) throw new TypeError(`the model ${model.name} has no state to start in`);
+      if (states.length === 0) throw new TypeError(`the model ${model.name} has no initial state`);
       return states;
     },
     step(states, input, output): States<S> | Illegal {

@@ -144,7 +144,9 @@ describe('the partition of an operation', () => {
 
   test('has to be said where the model splits in a way of its own', () => {
     const recording = new Recording({ ...kv(), keyOf: undefined } as unknown as Model);
-    expect(() => recording.add(operation)).toThrow('the model kv has no keyOf: say which partition it is of');
+    expect(() => recording.add(operation)).toThrow(
+      'the model kv has no keyOf: pass the partition explicitly',
+    );
     recording.add(operation, 'x');
     expect(checkRecording(recording).partitions).toMatchObject([{ label: 'x', operations: 1 }]);
   });
@@ -188,7 +190,7 @@ describe('a model that does not do what it says', () => {
       expect(verdict).toBe('unknown');
       expect(reason).toMatchObject({
         kind: 'internal',
-        message: 'the model says of operation 1 what it does not do',
+        message: 'the model’s description of operation 1 disagrees with its step function',
       });
     }
   });

@@ -98,7 +98,7 @@ export class Recording<S = unknown, I = unknown, O = unknown> {
   #labelOf({ input }: Operation<I, O>): string {
     const { keyOf, partition, name } = this.model;
     if (keyOf) return keyOf.call(this.model, input);
-    if (partition) throw new TypeError(`the model ${name} has no keyOf: say which partition it is of`);
+    if (partition) throw new TypeError(`the model ${name} has no keyOf: pass the partition explicitly`);
     return '';
   }
 

@@ -42,7 +42,7 @@ test('write skew is told as what each of the two read', () => {
     sentences: [
       'T1 read null from x, to which T2 wrote, so T1 came before T2.',
       'T2 read null from y, to which T1 wrote, so T2 came before T1.',
-      'No order of these transactions fits all of that.',
+      'No order of these transactions satisfies all of these constraints.',
     ],
   });
 });

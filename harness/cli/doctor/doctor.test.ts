@@ -72,13 +72,13 @@ test('results that can’t be written: said, with what to do, exit 255', { tags:
   writeFileSync(join(folder, 'file'), '');
   const run = await doctor('--out', join(folder, 'file', 'results'));
   expect(run.exitCode).toBe(255);
-  expect(run.stdout).toContain('→ choose another place: --out DIR');
-  expect(run.stdout.trimEnd().split('\n').at(-1)).toBe('not everything works here: results');
+  expect(run.stdout).toContain('→ choose another directory with --out DIR');
+  expect(run.stdout.trimEnd().split('\n').at(-1)).toBe('some features do not work on this machine: results');
 });
 
 test('a look that fails is a finding like another', async () => {
   const failing = () => Promise.reject(new Error('no such thing\n    at somewhere'));
-  const said = { name: 'disk', found: 'could not be looked at: no such thing' };
+  const said = { name: 'disk', found: 'could not be checked: no such thing' };
   expect(await looked('disk', failing, true)).toMatchObject([{ ...said, state: 'missing', needed: true }]);
   expect(await looked('disk', failing, false)).toMatchObject([{ ...said, state: 'poor' }]);
 });

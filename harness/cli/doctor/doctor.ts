@@ -47,7 +47,7 @@ export async function doctor({
     const better = poor === 0 ? '' : `, ${poor === 1 ? 'one thing' : `${poor} things`} could be better`;
     const said = works
       ? chalk.green(`process and sim work here${better}`)
-      : chalk.red('not everything works here');
+      : chalk.red('some features do not work on this machine');
     stdout.lines(['', `${said}${works ? '' : `: ${broken.map(({ name }) => name).join(', ')}`}`]);
   }
   return works ? EXIT.met : EXIT.harness;

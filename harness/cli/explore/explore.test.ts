@@ -72,7 +72,7 @@ describe('a correct system', () => {
     expect(run.exitCode).toBe(0);
     expect(run.stdout).toMatch(/^2 seeds, 0 violations, 2 valid$/m);
     expect(run.stdout).toMatch(/^ {2}leader +2 +\d+ +a node won an election$/m);
-    expect(run.stdout).toMatch(/^ {2}torn-tail +never +a torn end of the log/m);
+    expect(run.stdout).toMatch(/^ {2}torn-tail +never +a partially written log record/m);
   });
 });
 
@@ -138,7 +138,7 @@ test('only unknown: exit 2, and why', async () => {
   const run = await faultline('explore', plan(text), '--seeds', '3');
   expect(run.exitCode, run.stdout).toBe(2);
   expect(run.stdout).toMatch(
-    /\? 3 seeds unknown: the run proves too little: no node reached torn-tail, which is required/,
+    /\? 3 seeds unknown: inconclusive run: no node reached the required mark torn-tail/,
   );
 });
 

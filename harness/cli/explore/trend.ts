@@ -43,7 +43,7 @@ function trendLines({ line, before, gained, lost }: Trend, file: string): readon
     `${names.slice(0, MAX_LISTED).map(printableLine).join(', ')}${names.length > MAX_LISTED ? ', …' : ''}`;
   return [
     `since ${printableLine(before.date)}, with ${plural(before.seeds, 'seed')}: ${line.marks} marks, before ${before.marks}`,
-    ...(gained.length > 0 ? [chalk.green(`  met now:      ${listed(gained)}`)] : []),
-    ...(lost.length > 0 ? [chalk.yellow(`  missed now:   ${listed(lost)}`)] : []),
+    ...(gained.length > 0 ? [chalk.green(`  new marks:    ${listed(gained)}`)] : []),
+    ...(lost.length > 0 ? [chalk.yellow(`  lost marks:   ${listed(lost)}`)] : []),
   ];
 }

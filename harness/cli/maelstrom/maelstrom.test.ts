@@ -79,7 +79,7 @@ describe('a node that speaks the protocol', () => {
     const echo = await start('maelstrom', 'test', '-w', 'echo', '--bin', 'node.mjs', ...options, '--', 'x');
     expect(echo.stdout, echo.stderr).toContain('VALID, as expected');
     expect(echo.exitCode).toBe(0);
-    expect(echo.stdout).toContain('each what was said');
+    expect(echo.stdout).toContain('each equal to its request');
     expect(echo.stdout).toMatch(/n0 started with "x"/);
     expect(readFileSync(join(folder, 'results/latest/nodes/n0/node.log'), 'utf8')).toBe('started with "x"\n');
   });

@@ -141,8 +141,8 @@ test('an unknown passes only where the plan lets it', async () => {
   expect((await faultlineIn(folder, 'run', strict)).exitCode).toBe(2);
   const run = await faultlineIn(folder, 'run', lenient, '--reporter', 'junit=junit.xml');
   expect(run.exitCode, run.stderr).toBe(0);
-  expect(run.stdout).toContain('UNKNOWN, which the plan lets pass');
+  expect(run.stdout).toContain('UNKNOWN, which the plan allows');
   expect(readFileSync(join(folder, 'junit.xml'), 'utf8')).toContain(
-    '<skipped message="unknown, expected valid, which the plan lets pass"/>',
+    '<skipped message="unknown, expected valid, which the plan allows"/>',
   );
 });

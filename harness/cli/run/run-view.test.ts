@@ -108,7 +108,7 @@ test(
     terminal.type('e');
     await terminal.until('end the run now');
     terminal.type('y');
-    await terminal.until('see it again');
+    await terminal.until('to reproduce');
     expect(await terminal.exited, terminal.text()).toBe(0);
 
     const ops = history();
@@ -144,7 +144,7 @@ test('a violation is shown with its explanation, and the run goes on or is stopp
   expect(found).toContain('✗ VIOLATION');
   expect(found).toMatch(/violation on key "k\d": nothing explains get k\d → /);
   terminal.type('c');
-  await terminal.until('the run goes on; e ends it');
+  await terminal.until('the run continues; e ends it');
   // However it is told, the explanation begins with who read what.
   await terminal.until(/key "k\d": process \d+ read /);
   const before = history().length;
@@ -152,7 +152,7 @@ test('a violation is shown with its explanation, and the run goes on or is stopp
   terminal.type('e');
   await terminal.until('end the run now');
   terminal.type('y');
-  await terminal.until('see it again');
+  await terminal.until('to reproduce');
   expect(await terminal.exited, terminal.text()).toBe(0);
   expect(verdictOf()).toMatchObject({ verdict: 'invalid', met: true, seen: { checker: 'linearizable' } });
 });
@@ -196,7 +196,7 @@ describe.runIf(process.platform === 'linux')('ctrl-c', () => {
     );
     await terminal.until(/‖ n3 +paused/);
     terminal.type('\x03');
-    await terminal.until('see it again');
+    await terminal.until('to reproduce');
     expect(await terminal.exited).toBe(130);
     expect(withArgument(folder)).toEqual([]);
     expect(terminal.raw()).toMatch(/\x1b\[\?25h[^]*UNKNOWN/);

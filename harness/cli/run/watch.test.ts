@@ -34,13 +34,13 @@ test(
     });
     const steps: readonly (readonly [awaited: string, then: () => void])[] = [
       ['VALID, as expected', () => undefined],
-      ['waiting for a change', () => writeFileSync(join(at, 'system', 'index.js'), '\n', { flag: 'a' })],
+      ['waiting for changes', () => writeFileSync(join(at, 'system', 'index.js'), '\n', { flag: 'a' })],
       ['system/index.js has changed', () => undefined],
-      ['waiting for a change', () => writeFileSync(plan, text.replace('workload:', 'workloda:'))],
+      ['waiting for changes', () => writeFileSync(plan, text.replace('workload:', 'workloda:'))],
       ['did you mean `workload`?', () => undefined],
-      ['waiting for a change', () => writeFileSync(plan, text)],
+      ['waiting for changes', () => writeFileSync(plan, text)],
       ['plan.yaml has changed', () => undefined],
-      ['waiting for a change', () => watching.kill('SIGINT')],
+      ['waiting for changes', () => watching.kill('SIGINT')],
     ];
     const left = [...steps];
     for await (const line of watching.iterable({ from: 'all' })) {

@@ -36,7 +36,7 @@ export async function run(asked: readonly string[], options: RunCliOptions): Pro
       await current.ended;
     } else if (!signal.aborted) {
       stdout.line('');
-      stdout.line('waiting for a change of the plan or its system; ctrl-c ends');
+      stdout.line('waiting for changes to the plan or its system; press Ctrl-C to exit');
     }
     const changed = await change;
     if (changed !== undefined) stdout.lines(['', `${changed} has changed: running again`, '']);

@@ -25,7 +25,7 @@ test('a fault is told when it is on, when it is over, and when something is wron
     '▲ pause over',
   );
   expect(describeFault(op({ f: 'pause.stop', value: { observed: false, evidence: {} } }))).toBe(
-    '▲ pause over, but it was not seen to take effect',
+    '▲ pause over, but no effect was observed',
   );
   expect(describeFault(op({ type: 'info', error: 'no such process' }))).toBe(
     '✗ pause.start: no such process',
@@ -112,7 +112,7 @@ test('what the end of a fault shows', () => {
     }),
   ).toBe('▲ disk over (of 7 syncs 0 slowed, 4 failed)');
   expect(told('disk.stop', { observed: false, idle: true, evidence: {} })).toBe(
-    '▲ disk over; there was nothing for it to take effect on',
+    '▲ disk over; the fault had nothing to affect',
   );
   expect(
     told('flip.stop', {
@@ -160,7 +160,7 @@ test('escape sequences from the system under test never reach the terminal', () 
     key: ESCAPE,
     verdict: 'invalid',
     operations: 1,
-    algorithm: { name: 'jit', why: 'it decides every history' },
+    algorithm: { name: 'jit', why: 'applies to every history' },
     elapsed: 1,
     counterexample: {
       operations: [

@@ -138,7 +138,7 @@ function header(event: Started): readonly string[] {
     ...shortHeader(event),
     `${printableLine(shownSystem(workload.name))}: ${plural(workload.clients, 'client')}, ${rate}, ${plural(workload.keys, 'key')}, for ${milliseconds(plan.time)}`,
     ...plan.nemesis.map((entry, lane) => `fault ${lane}: ${describeNemesis(entry)}`),
-    chalk.dim(`records to ${printableLine(relative(process.cwd(), folder) || basename(folder))}`),
+    chalk.dim(`recording to ${printableLine(relative(process.cwd(), folder) || basename(folder))}`),
     chalk.dim(
       isVirtual(plan.host)
         ? 'simulated in virtual time: the same plan and seed give an identical history'

@@ -43,7 +43,7 @@ export function fileOfPlan(asked: string | undefined, usual = USUAL): string | u
   if (files === undefined || files.length === 1) return files?.[0];
   const some = files.slice(0, 3).join(', ');
   complain(
-    `this takes one plan, and there are ${files.length}: name one of ${some}${files.length > 3 ? ', …' : ''}`,
+    `this command takes one plan, but there are ${files.length}: name one of ${some}${files.length > 3 ? ', …' : ''}`,
   );
   return undefined;
 }

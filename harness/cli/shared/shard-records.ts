@@ -86,5 +86,5 @@ function textOf({ file, plan }: { readonly file: string; readonly plan: Plan }) 
 }
 
 function said(shard: Shard, out: string, file: string): string {
-  return `shard ${shardName(shard)}: ${file}; with ${shellWord(out)} of every shard: faultline merge FOLDER...`;
+  return `shard ${shardName(shard)}: ${file}; collect ${shellWord(out)} from every shard, then run: faultline merge FOLDER...`;
 }

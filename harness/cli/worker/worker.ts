@@ -58,6 +58,6 @@ export async function worker({ queue, jobs, allowModules, idle }: WorkerCliOptio
 function lineOf(event: Exclude<WorkerEvent, { kind: 'done' }>): string {
   const { plan, seed, id } = event.campaign;
   const campaign = `campaign ${id} (${plan}, from seed ${seed})`;
-  if (event.kind === 'refused') return `${campaign}: not taken: ${event.why}`;
-  return event.kind === 'joined' ? `${campaign}: takes part` : `${campaign}: over`;
+  if (event.kind === 'refused') return `${campaign}: skipped: ${event.why}`;
+  return event.kind === 'joined' ? `${campaign}: joined` : `${campaign}: over`;
 }

@@ -137,7 +137,7 @@ describe('crash and restart', () => {
     expect(host.state('n1')).toBe('up');
     expect(await ask('n1', ['counts'])).toEqual(reply({ now: 5, recovered: 5 }));
     expect(await ask('n1', ['increment'])).toEqual(reply(6));
-    expect(events).toEqual([]); // all of it was asked for
+    expect(events).toEqual([]); // all of requested explicitly
   });
 
   test('a torn tail is what the node finds', async () => {

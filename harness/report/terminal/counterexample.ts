@@ -55,7 +55,7 @@ export function counterexampleLines(
   const alike = sorted.length - distinct.length;
   const enough = needed === 1 ? 'is enough to show it' : 'are enough to show it';
   const size = !counterexample.minimal
-    ? ', perhaps not the fewest'
+    ? ', possibly not minimal'
     : needed === 1
       ? ''
       : ', none of which can be left out';

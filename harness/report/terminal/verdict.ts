@@ -84,7 +84,7 @@ export function answerLines(run: RunVerdict, folder: string, room = roomOf()): r
 
 function commandLines(commands: readonly string[]): readonly string[] {
   return commands.map(
-    (command, i) => `${i === 0 ? 'see it again:' : '          or:'}  ${printable(command)}`,
+    (command, i) => `${i === 0 ? 'to reproduce:' : '          or:'}  ${printable(command)}`,
   );
 }
 
@@ -93,7 +93,7 @@ function findingLines(run: RunVerdict, folder: string, room: Room): readonly str
   const said = COLOUR[run.verdict](chalk.bold(run.verdict.toUpperCase()));
   const isAllowed = run.met && run.verdict === 'unknown';
   const expected = isAllowed
-    ? chalk.yellow('which the plan lets pass')
+    ? chalk.yellow('which the plan allows')
     : run.met
       ? chalk.green('as expected')
       : chalk.red(`expected ${run.expect}`);
@@ -132,7 +132,7 @@ function tooSlow({ ops, rate, checks }: RunVerdict): string {
   if (!rate || !seconds) return '';
   const reached = operations / seconds;
   if (reached >= NEARLY * rate) return '';
-  return chalk.yellow(`, ${count(Math.round(reached))}/s where ${count(rate)}/s were asked for`);
+  return chalk.yellow(`, ${count(Math.round(reached))}/s instead of the planned ${count(rate)}/s`);
 }
 
 /** Returns one line per check, followed by the explanation and counterexample if the verdict is invalid. */

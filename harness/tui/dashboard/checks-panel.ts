@@ -24,7 +24,7 @@ function summary({ plan, watched, watchLost, violation }: Picture): Line {
 
 function keysText({ keys, explained, undecided }: NonNullable<Picture['watched']>): string {
   if (keys === 0) return '';
-  const gaveUp = undecided > 0 ? `, ${undecided} given up` : '';
+  const gaveUp = undecided > 0 ? `, ${undecided} undecided` : '';
   return `${explained} of ${plural(keys, 'key')} proven${gaveUp}`;
 }
 

@@ -51,7 +51,7 @@ test('p pauses and resumes; not before or after there is a workload', () => {
   expect(pressed({ ...calm, paused: true }, ['p']).actions).toEqual([{ kind: 'resume' }]);
   const over = pressed(pictureOf('judging'), ['p', 'f', 'e']);
   expect(over.actions).toEqual([]);
-  expect(over.ui).toMatchObject({ hint: 'the run is ending already', overlay: { kind: 'none' } });
+  expect(over.ui).toMatchObject({ hint: 'the run is already ending', overlay: { kind: 'none' } });
 });
 
 test('a fault by hand: its kind, its target, and h heals it; a second one only after that', () => {
@@ -66,7 +66,7 @@ test('a fault by hand: its kind, its target, and h heals it; a second one only a
   const on = pictureOf('partition');
   expect(pressed(on, ['f']).ui.hint).toContain('h heals it');
   expect(pressed(on, ['h']).actions).toEqual([{ kind: 'heal' }]);
-  expect(pressed(calm, ['h'])).toMatchObject({ actions: [], ui: { hint: 'no fault by hand is on' } });
+  expect(pressed(calm, ['h'])).toMatchObject({ actions: [], ui: { hint: 'no manual fault is active' } });
 });
 
 test('the run is ended only by who means it', () => {

@@ -107,15 +107,16 @@ function atLarge(ui: Ui, key: KeyName, seen: Seen): Pressed {
       return { ui, action: { kind: picture.paused ? 'resume' : 'pause' } };
     case 'f':
       if (picture.phase !== 'running') return { ui: { ...ui, hint: 'no fault can be started now' } };
-      if (faultByHand(picture)) return { ui: { ...ui, hint: 'a fault by hand is on already: h heals it' } };
+      if (faultByHand(picture))
+        return { ui: { ...ui, hint: 'a manual fault is already active: h heals it' } };
       return { ui: { ...ui, overlay: { kind: 'menu', of: undefined, cursor: 0 } } };
     case 'h':
       if (faultByHand(picture)) return { ui, action: { kind: 'heal' } };
-      return { ui: { ...ui, hint: 'no fault by hand is on' } };
+      return { ui: { ...ui, hint: 'no manual fault is active' } };
     case 'e':
     case 'q':
       if (picture.phase === 'starting') return { ui: { ...ui, hint: 'the run has not begun yet' } };
-      if (picture.phase !== 'running') return { ui: { ...ui, hint: 'the run is ending already' } };
+      if (picture.phase !== 'running') return { ui: { ...ui, hint: 'the run is already ending' } };
       return { ui: { ...ui, overlay: { kind: 'confirm-end' } } };
     case 's':
     case 'c':

@@ -33,9 +33,9 @@ function choices(picture: Picture, decision: Decision, endsIn: number | undefine
   if (decision === 'inspect') return [line('stopping, then the run can be inspected', 'bold')];
   if (decision === 'stop' || (!isOn(picture) && decision === 'asked'))
     return [line('the run is ending', 'bold')];
-  if (decision === 'continue') return [line('the run goes on; e ends it', 'bold')];
+  if (decision === 'continue') return [line('the run continues; e ends it', 'bold')];
   const ends =
-    endsIn === undefined ? 'the run goes on' : `the run ends in ${Math.max(0, Math.ceil(endsIn / 1000))} s`;
+    endsIn === undefined ? 'the run continues' : `the run ends in ${Math.max(0, Math.ceil(endsIn / 1000))} s`;
   return [
     [
       span('s', 'bold'),

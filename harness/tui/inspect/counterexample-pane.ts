@@ -208,7 +208,7 @@ function headLines(
   const size =
     others.length > 0
       ? `; the proof needs ${operations.length - others.length}`
-      : `, ${minimal ? 'none can be left out' : 'perhaps not the fewest'}`;
+      : `, ${minimal ? 'none can be left out' : 'possibly not minimal'}`;
   const before =
     others.length === 0 || width < ROOMY
       ? ''
@@ -259,7 +259,7 @@ function stepLines(shown: Counterexample, step: Step, place: string, width: numb
 function noOrder(shown: Counterexample, width: number): readonly Line[] {
   const operation = shown.operations.find(({ id }) => id === shown.blocked);
   return wrapped(
-    `Nothing explains op ${shown.blocked}, process ${operation?.process}: ${operation?.text}. There is no order of operations here to step through: they are too many, or the plan's model is not known.`,
+    `Nothing explains op ${shown.blocked}, process ${operation?.process}: ${operation?.text}. Stepping is not available, because there are too many operations or the plan's model is unknown.`,
     width,
   );
 }

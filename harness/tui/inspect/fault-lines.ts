@@ -100,9 +100,9 @@ export function windowLine(window: Window, isChosen: boolean): Line {
   const effect = !wasOn
     ? span(`never on${problem === undefined ? '' : `: ${problem}`}`, 'unsure')
     : observed === true
-      ? span('seen to work', 'good')
+      ? span('observed', 'good')
       : observed === false
-        ? span('not seen to work', 'unsure')
+        ? span('not observed', 'unsure')
         : span('', 'dim');
   return [
     span(isChosen ? '▶ ' : '  ', 'bold'),

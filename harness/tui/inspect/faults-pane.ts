@@ -58,7 +58,7 @@ export class FaultsPane implements Pane {
       ? []
       : [
           { key: '↑↓', does: 'choose' },
-          { key: 'Enter', does: 'ops while it was on' },
+          { key: 'Enter', does: 'ops during the fault' },
         ];
   }
 }

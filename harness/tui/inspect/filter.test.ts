@@ -69,7 +69,7 @@ test.each([
   ['type=okay', 5, 4, 'expected invoke, ok, fail, info'],
   ['time=12parsecs', 5, 9, 'expected a time such as 12.5s or 300ms'],
   ['time=13s..12s', 5, 8, 'expected the end after the beginning: 12s..13s'],
-  ['f=', 0, 2, 'expected a function, as f=read'],
+  ['f=', 0, 2, 'expected a function, such as f=read'],
   ['text="open', 5, 5, 'expected a closing quote'],
 ])('%s is no filter, and it says where', (text, at, length, problem) => {
   expect(parseFilter(text)).toEqual({ problem: { at, length, problem } });

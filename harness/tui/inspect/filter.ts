@@ -74,15 +74,15 @@ export function parseFilter(text: string): { readonly filter: Filter } | { reado
 }
 
 const examples: { readonly [field in Field]: string } = {
-  process: 'a process, as process=3',
-  key: 'a key, as key=x',
-  f: 'a function, as f=read',
-  type: 'a type, as type=info',
-  node: 'a node, as node=n1',
-  error: 'a text, as error=timeout',
-  text: 'a text, as text=timeout',
-  time: 'a time, as time=12s..13s',
-  fault: 'a fault, as fault=partition, fault=#2, fault=any or fault=none',
+  process: 'a process, such as process=3',
+  key: 'a key, such as key=x',
+  f: 'a function, such as f=read',
+  type: 'a type, such as type=info',
+  node: 'a node, such as node=n1',
+  error: 'text, such as error=timeout',
+  text: 'text, such as text=timeout',
+  time: 'a time, such as time=12s..13s',
+  fault: 'a fault, such as fault=partition, fault=#2, fault=any or fault=none',
 };
 
 /** Splits a value at the commas outside quotes. */

@@ -99,7 +99,7 @@ test('on the screen, in every view', async () => {
     await see('2 runs in results');
     await see('[1 summary]', '\r');
     await see('no order of the operations', 'v');
-    await see('A fault was on', '\r');
+    await see('A fault was active', '\r');
     await see(/\[2 ops\]/, '\x1b');
     await see('[3 faults]', '3');
     await see('step 2 of 2', '4');
@@ -131,7 +131,7 @@ test('a history with such a name and such lines', async () => {
   });
   try {
     const screen = await terminal.frame('[2 ops]');
-    expect(screen).toContain('cut off while it was written');
+    expect(screen).toContain('the line is truncated');
     expect(screen.split(SHOWN).length).toBeGreaterThan(2);
     harmless(terminal.raw());
   } finally {

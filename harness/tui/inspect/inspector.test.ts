@@ -99,7 +99,7 @@ test('ops: the violation, filters with their mistakes in place, faults', async (
   terminal.type('v');
   await sees(await terminal.frame('no order of the operations explains it'), 'violation');
   terminal.type('\r');
-  await sees(await terminal.frame('A fault was on'), 'op');
+  await sees(await terminal.frame('A fault was active'), 'op');
   terminal.type('\x1b');
   await terminal.frame('[2 ops]');
   terminal.type('/key=x tpe=ok');
@@ -118,7 +118,7 @@ test('ops: the violation, filters with their mistakes in place, faults', async (
   terminal.type('xg1.4s\r');
   await terminal.frame(/▶✗ +93 /);
   terminal.type('g9s\r');
-  await terminal.frame('the history ends before, at 2.000 s');
+  await terminal.frame('the history ends earlier, at 2.000 s');
   terminal.type('\x03');
   expect(await terminal.exited).toBe(0);
 });
@@ -151,7 +151,7 @@ test('a history of others, compressed, is judged here and stepped through', asyn
   const terminal = inspect(['history.edn.gz']);
   expect(await terminal.frame('1 of 8 ops')).toContain('not judged');
   terminal.type('J');
-  await terminal.frame('judged: see the summary');
+  await terminal.frame('checked: see the summary');
   terminal.type('c');
   await sees(await terminal.frame('step 2 of 2'), 'judged-here');
   terminal.type('v');
@@ -159,7 +159,7 @@ test('a history of others, compressed, is judged here and stepped through', asyn
 });
 
 test(
-  'the command to see it again goes to the clipboard, and onto the screen',
+  'the command to to reproduce goes to the clipboard, and onto the screen',
   { tags: ['deep'] },
   async () => {
     const terminal = inspect([EARLIER]);
@@ -179,7 +179,7 @@ test('the screen follows the size of the terminal, small and large', { tags: ['d
   terminal.resize(50, 14);
   await sees(await terminal.frame('step 2 of 2'), 'small');
   terminal.resize(120, 40);
-  await sees(await terminal.frame('its answer does not fit what the object is now'), 'large');
+  await sees(await terminal.frame('its result does not fit the current state'), 'large');
 });
 
 test('a signal gives the terminal back', async () => {
@@ -204,7 +204,7 @@ test('nothing is said by colour alone: NO_COLOR takes no word away', { tags: ['d
 });
 
 test('a list without runs says what to do', async () => {
-  expect(await inspect(['none']).frame('0 runs in none')).toContain('faultline run PLAN makes one');
+  expect(await inspect(['none']).frame('0 runs in none')).toContain('faultline run PLAN starts one');
 });
 
 test('what is not there is said before the terminal is touched', async () => {

@@ -53,12 +53,13 @@ export async function judgeHistory(
   try {
     json = JSON.parse(stdout);
   } catch {
-    const problem = stderr.trim().replace(/^faultline: /, '') || 'check gave no answer';
+    const problem = stderr.trim().replace(/^faultline: /, '') || 'the check returned no result';
     // In `inspect`, the `--key` option of `check` is called `--keys`.
     return { problem: problem.replaceAll('--key ', '--keys ') };
   }
   const read = answerSchema.safeParse(json);
-  if (!read.success) return { problem: `check gave an answer of another version: ${read.error.message}` };
+  if (!read.success)
+    return { problem: `the check returned a result in an unknown format: ${read.error.message}` };
   const { model, meaning, verdict, ops, checks, explanation } = read.data;
   return {
     // The cast is safe because the output comes from this same program.

@@ -97,7 +97,7 @@ test('a torn last line and lines that are no ops are shown as what they are', as
   const history = await loaded(
     `${first}\nnot an op\n${third}\n{"index":3,"time":9,"process":1,"type":"ok","f":"pu`,
   );
-  expect(indices(history.rows(0, 9))).toEqual([0, 'not JSON', 2, 'cut off while it was written']);
+  expect(indices(history.rows(0, 9))).toEqual([0, 'not JSON', 2, 'the line is truncated']);
   expect(history.counts).toEqual({ invoke: 2, ok: 0, fail: 0, info: 0 });
 });
 

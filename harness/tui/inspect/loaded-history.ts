@@ -46,7 +46,7 @@ export class LoadedHistory implements HistorySource {
       this.format = await readOps(this.file, (op) => this.#push(op), {
         ...this.#reading,
         onTorn: ({ text }) => {
-          this.#torn = { kind: 'broken', text, problem: 'cut off while it was written' };
+          this.#torn = { kind: 'broken', text, problem: 'the line is truncated' };
         },
         onProgress: (bytes) => {
           // Decompressed bytes can exceed the file size, so progress is capped until reading ends.

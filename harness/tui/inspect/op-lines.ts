@@ -50,7 +50,7 @@ export class OpTable {
         pointer,
         mark(true, '!'),
         numberCell(String(at), indexWidth),
-        span(`  no op: ${row.problem}: `, 'bad'),
+        span(`  invalid op: ${row.problem}: `, 'bad'),
         span(row.text.slice(0, MAX_VALUE)),
       ];
     }

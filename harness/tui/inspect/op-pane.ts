@@ -29,7 +29,7 @@ export function opPane(run: Run, at: number, changed: () => void): TextPane {
   if (row === undefined) return new TextPane(() => [line('there is nothing here')]);
   if (row.kind === 'broken') {
     return new TextPane((width) => [
-      line(`Line ${at} is no op: ${row.problem}`, 'bad'),
+      line(`Line ${at} is not a valid op: ${row.problem}`, 'bad'),
       [],
       ...wrapped(row.text, width),
     ]);
@@ -78,9 +78,9 @@ function otherLines(op: Op, other: Op | undefined, width: number): readonly Line
 
 function faultLines(run: Run, op: Op, width: number): readonly Line[] {
   const on = windowsAt(run.windows, op.time);
-  if (on.length === 0) return [line('No fault was on.', 'dim'), []];
+  if (on.length === 0) return [line('No fault was active.', 'dim'), []];
   return [
-    line(`${on.length === 1 ? 'A fault was' : `${on.length} faults were`} on:`, 'bold'),
+    line(`${on.length === 1 ? 'A fault was' : `${on.length} faults were`} active:`, 'bold'),
     ...on.flatMap(({ number, name, about, from, until }) =>
       wrapped(
         `#${number} ${name} ${about}, ${momentText(from)} to ${until === Infinity ? 'the end' : momentText(until)}`,
@@ -110,8 +110,8 @@ function wayLines(
       changed();
     });
   return (width) => {
-    if (way === 'reading') return [line('Its messages: reading …', 'dim'), []];
-    if (way === undefined) return [line('No message of it was kept.', 'dim'), []];
+    if (way === 'reading') return [line('Loading messages …', 'dim'), []];
+    if (way === undefined) return [line('No messages of this op were stored.', 'dim'), []];
     return [
       line('Its messages:', 'bold'),
       ...drawnWay(way, width).map(({ text, kind }) => line(text, WAY_STYLES[kind])),

@@ -175,7 +175,7 @@ export class OpsPane implements Pane {
     if (!history.isComplete || (this.#terms.length > 0 && this.#search?.isComplete !== true)) return [];
     const text =
       this.#terms.length > 0
-        ? 'No op matches. / changes the filter, x drops it.'
+        ? 'No op matches. / changes the filter, x clears it.'
         : (history.problem ?? 'There is no op in this history.');
     return [[], [span(`   ${text}`.slice(0, columns * 2))]];
   }
@@ -201,7 +201,7 @@ export class OpsPane implements Pane {
     this.#host.ask({
       label: 'go to',
       text: '',
-      help: 'a time, as 12.5s or 300ms; or an op, as #2630',
+      help: 'a time such as 12.5s or 300ms, or an op such as #2630',
       problemOf: (text) => {
         const goal = goalOf(text);
         return goal !== undefined && 'problem' in goal
@@ -258,7 +258,7 @@ export class OpsPane implements Pane {
       this.#host.say(
         goal.kind === 'op'
           ? `there is no op ${goal.index} in this history`
-          : `the history ends before, at ${((end ?? 0) / 1e9).toFixed(3)} s`,
+          : `the history ends earlier, at ${((end ?? 0) / 1e9).toFixed(3)} s`,
       );
       this.#cursor.go(this.#length - 1, this.#length);
       return;

@@ -28,7 +28,7 @@ export class RowReader {
     try {
       value = JSON.parse(text);
     } catch {
-      return broken(ended ? 'not JSON' : 'cut off while it was written');
+      return broken(ended ? 'not JSON' : 'the line is truncated');
     }
     const problem = opProblem(value, index, -Infinity);
     return problem === undefined ? { kind: 'op', op: value as Op } : broken(problem); // `opProblem` has validated the shape

@@ -109,8 +109,8 @@ export class RunPane implements Pane {
     const problem = await run.judge().catch((error: unknown) => String(error));
     this.#isJudging = false;
     this.#counterexample = undefined;
-    if (problem !== undefined) this.#host.say(`not judged: ${problem}`, 'bad');
-    else this.#host.say('judged: see the summary');
+    if (problem !== undefined) this.#host.say(`not checked: ${problem}`, 'bad');
+    else this.#host.say('checked: see the summary');
     this.#host.changed();
   }
 

@@ -85,7 +85,7 @@ export class Run {
       this.#closed.signal,
     );
     if ('problem' in judgement) {
-      this.#problem = `not judged: ${judgement.problem}`;
+      this.#problem = `not checked: ${judgement.problem}`;
       return judgement.problem;
     }
     this.#judged = judgement.findings;
@@ -185,7 +185,7 @@ export function openRun(path: string, said: readonly string[] = []): Run {
   } catch (error) {
     if (!(error instanceof NoHistoryError)) throw error;
     throw new NothingThereError(
-      `${path} is no run: expected a folder with history.jsonl, or a history in a file`,
+      `${path} is not a run: expected a folder with history.jsonl, or a history file`,
     );
   }
 }

@@ -56,7 +56,7 @@ export class RunsPane implements Pane {
     ];
     if (length === 0) {
       const hint = typeable(
-        'None yet. faultline run PLAN makes one; faultline inspect FILE opens a history.',
+        'No runs yet. faultline run PLAN starts one; faultline inspect FILE opens a history.',
       );
       return [title, [], ...wrapped(hint, columns)];
     }
@@ -99,7 +99,7 @@ export class RunsPane implements Pane {
     return [
       { key: 'Enter', does: 'open' },
       { key: '↑↓', does: 'choose' },
-      { key: 'd', does: this.#marked === undefined ? 'mark to compare' : 'compare with the marked' },
+      { key: 'd', does: this.#marked === undefined ? 'mark to compare' : 'compare with marked run' },
     ];
   }
 
@@ -111,7 +111,7 @@ export class RunsPane implements Pane {
     const marked = this.#marked;
     if (marked === undefined) {
       this.#marked = place;
-      this.#host.say('marked; d on another run shows what is different');
+      this.#host.say('marked; press d on another run to compare');
       return;
     }
     this.#marked = undefined;

@@ -81,7 +81,7 @@ export function stateOf({ path }: RunPlace): RunState {
     const { explanation, ...head } = headSchema.parse(JSON.parse(text));
     return { headline: { ...head, pattern: explanation?.pattern ?? null } };
   } catch {
-    return { problem: 'verdict.json is damaged, or of another version' };
+    return { problem: 'verdict.json is damaged or from another version' };
   }
 }
 

@@ -28,5 +28,5 @@ test('a history that lost operations since it was judged is no whole one', async
   const file = join(path, 'history.jsonl');
   const lines = readFileSync(file, 'utf8').split('\n');
   writeFileSync(file, `${lines.slice(0, 20).join('\n')}\n`);
-  expect(await shown()).toContain('the history is shorter than its verdict: 35 operations of it are missing');
+  expect(await shown()).toContain('the history is shorter than its verdict records: 35 operations missing');
 });

@@ -127,7 +127,7 @@ function statsLines({ checks }: Findings): readonly Line[] {
 /** Commands are not wrapped, so that they can be copied. */
 function commandLines({ reproduce }: Run, width: number): readonly Line[] {
   return [
-    line('see it again (y copies the first):', 'dim'),
+    line('to reproduce (y copies the first):', 'dim'),
     ...reproduce.map((command): Line => [span(width > 4 ? '  ' : ''), span(typeable(command), 'bold')]),
   ];
 }

@@ -385,7 +385,7 @@ export class Leases {
     state.lease = { primary, version, members: whole, learners, expires: this.#env.now() + duration };
     this.#env.reached('lease-granted');
     if (before !== undefined && before !== primary) this.#env.reached('lease-taken-over');
-    this.#env.log('grants a lease', { handle, version, primary, members: whole, learners });
+    this.#env.log('granted a lease', { handle, version, primary, members: whole, learners });
     const grants: readonly Grant[] = [[handle, version, whole, learners]];
     const since = confirmed.get(primary)!.sentAt;
     this.#env.send(primary, { type: 'lease', since, duration, grants, garbage: [] });

@@ -148,7 +148,7 @@ export class Master implements Node {
         this.leases.onDrop(from, message);
         return;
       default:
-        this.#env.log('ignores a message that is not for a master', { from, type: message.type });
+        this.#env.log('ignored a message that is not for a master', { from, type: message.type });
     }
   }
 

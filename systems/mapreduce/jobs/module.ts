@@ -14,7 +14,7 @@ export function addModule(path: string, module: unknown): void {
   if (!isMap(map)) throw new Error(`${path} exports no function \`map(line, split, number, emit)\``);
   if (!isReduce(reduce)) throw new Error(`${path} exports no function \`reduce(key, values, emit)\``);
   if (combine !== undefined && !isCombine(combine))
-    throw new Error(`${path} exports \`combine\`, which is no function \`combine(one, other)\``);
+    throw new Error(`${path} exports \`combine\`, but it is not a function \`combine(one, other)\``);
   loaded.set(path, { name: 'module', map, reduce, combine });
 }
 

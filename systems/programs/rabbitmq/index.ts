@@ -21,7 +21,7 @@ const FIRST_QUEUE = '%2F_k1';
 
 export const system: ProgramSystem = {
   name: 'rabbitmq',
-  about: 'RabbitMQ: queues with a copy on each node; what was confirmed comes out, at least once',
+  about: 'RabbitMQ: queues replicated to every node; confirmed messages are delivered at least once',
   roles: ['leader', 'follower'],
   leaderRole: 'leader',
   nodes: { default: 3, min: 1, max: 7 },
@@ -29,13 +29,13 @@ export const system: ProgramSystem = {
   bugs: {},
   options: {
     queues: {
-      about: 'quorum: copies that agree by Raft; mirrored: the older kind',
+      about: 'quorum: replicated with Raft; mirrored: classic mirrored queues',
       kind: 'choice',
       default: 'quorum',
       values: ['quorum', 'mirrored'],
     },
     partitions: {
-      about: 'cluster_partition_handling: what nodes do when they have lost others',
+      about: 'cluster_partition_handling: how nodes react to a partition',
       kind: 'choice',
       default: 'ignore',
       values: ['ignore', 'pause_minority', 'autoheal'],

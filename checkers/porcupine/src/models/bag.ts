@@ -44,7 +44,7 @@ export function bag(): Model<BagState, QueueInput, Answer> {
           if (output === undefined) return lose(state);
           return take(state, taken(output));
         default:
-          throw new TypeError(`an unordered queue has no ${JSON.stringify(input)}`);
+          throw new TypeError(`an unordered queue has no operation ${JSON.stringify(input)}`);
       }
     },
     equal: sameBag,

@@ -40,5 +40,5 @@ export function amount(input: Exclude<CounterInput, { f: 'read' }>): number {
     case 'add':
       if (Number.isSafeInteger(input.value)) return input.value;
   }
-  throw new TypeError(`a counter of integers has no ${JSON.stringify(input)}`);
+  throw new TypeError(`an integer counter has no operation ${JSON.stringify(input)}`);
 }

@@ -41,7 +41,7 @@ export function fencedMutex(options: FencedMutexOptions = {}): Model<FencedState
         case 'release':
           return change(state, { ...state, holder: null }, state.holder === holder, output);
         default:
-          throw new TypeError(`a fenced mutex has no ${JSON.stringify(input)}`);
+          throw new TypeError(`a fenced mutex has no operation ${JSON.stringify(input)}`);
       }
     },
     equal: (a, b) => a.holder === b.holder && a.last === b.last,

@@ -17,6 +17,6 @@ export type Holder = string | number;
 
 export function holderOf({ f, client, process }: LockInput): Holder {
   const holder = client ?? process;
-  if (holder === undefined) throw new TypeError(`${f}: the lock must know by which client or process`);
+  if (holder === undefined) throw new TypeError(`${f}: a lock operation requires a client or process`);
   return holder;
 }

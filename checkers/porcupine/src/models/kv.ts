@@ -56,7 +56,7 @@ export function kv(): Model<KvState, KvInput, KvOutput> {
           return matches ? input.value[1] : state;
         }
         default:
-          throw new TypeError(`a key-value store has no ${JSON.stringify(input)}`);
+          throw new TypeError(`a key-value store has no operation ${JSON.stringify(input)}`);
       }
     },
     equal: sameState,

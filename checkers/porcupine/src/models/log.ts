@@ -31,7 +31,7 @@ export function log(): Model<LogState, LogInput, Answer> {
         case 'read':
           return output === undefined || isEnd(state, input.value ?? 0, output.value ?? []) ? state : ILLEGAL;
         default:
-          throw new TypeError(`a log has no ${JSON.stringify(input)}`);
+          throw new TypeError(`a log has no operation ${JSON.stringify(input)}`);
       }
     },
     equal: sameList,

@@ -64,19 +64,19 @@ const ENTRIES: readonly ModelEntry[] = [
     name: 'register',
     summary: 'a register with read, write and compare-and-set',
     functions: REGISTER_FUNCTIONS,
-    refusal: 'a cas found another value than it expected',
+    refusal: 'a cas found an unexpected value',
     make: ({ initial = null } = {}) => register(initial),
   },
   {
     name: 'cas-register',
-    summary: "the same, under Knossos's name",
+    summary: 'alias of register, as named in Knossos',
     functions: REGISTER_FUNCTIONS,
-    refusal: 'a cas found another value than it expected',
+    refusal: 'a cas found an unexpected value',
     make: ({ initial = null } = {}) => register(initial),
   },
   {
     name: 'multi-register',
-    summary: 'registers that are read and written several at a time',
+    summary: 'several registers that are read and written atomically',
     functions: {
       txn: "[['read', key, null] or ['write', key, value], …] → the same, filled in",
       read: '{ key: null, … } → { key: value, … }',
@@ -89,12 +89,12 @@ const ENTRIES: readonly ModelEntry[] = [
     name: 'kv',
     summary: 'a key-value store',
     functions: { get: '→ value', put: 'value', append: 'text', cas: '[expected, new]', delete: '' },
-    refusal: 'a cas found another value than it expected',
+    refusal: 'a cas found an unexpected value',
     make: () => kv(),
   },
   {
     name: 'string-append',
-    summary: 'a text that is appended to',
+    summary: 'a string with append and read',
     functions: { append: 'text', read: '→ text' },
     make: () => stringAppend(),
   },
@@ -108,35 +108,35 @@ const ENTRIES: readonly ModelEntry[] = [
     name: 'fifo-queue',
     summary: 'a first-in-first-out queue',
     functions: QUEUE_FUNCTIONS,
-    refusal: 'it was empty',
+    refusal: 'the collection was empty',
     make: () => fifoQueue(),
   },
   {
     name: 'unordered-queue',
-    summary: 'a queue whose elements come out in any order',
+    summary: 'a queue that may dequeue in any order',
     functions: QUEUE_FUNCTIONS,
-    refusal: 'it was empty',
+    refusal: 'the collection was empty',
     make: () => bag(),
   },
   {
     name: 'priority-queue',
-    summary: 'a queue of numbers of which the smallest comes out first',
+    summary: 'a queue that dequeues the smallest number first',
     functions: { enqueue: 'number', dequeue: '→ number, or empty' },
-    refusal: 'it was empty',
+    refusal: 'the collection was empty',
     make: () => priorityQueue(),
   },
   {
     name: 'stack',
     summary: 'a stack',
     functions: { push: 'value', pop: '→ value, or empty' },
-    refusal: 'it was empty',
+    refusal: 'the collection was empty',
     make: () => stack(),
   },
   {
     name: 'set',
     summary: 'a set',
     functions: { add: 'value', remove: 'value', contains: 'value → true or false', read: '→ [value, …]' },
-    refusal: 'it does not contain the value',
+    refusal: 'the set does not contain the value',
     make: () => set(),
   },
   {
@@ -153,7 +153,7 @@ const ENTRIES: readonly ModelEntry[] = [
   },
   {
     name: 'unique-ids',
-    summary: 'a generator that never gives an id twice',
+    summary: 'a generator of unique IDs',
     functions: { generate: '→ id' },
     make: () => uniqueIds(),
   },
@@ -161,14 +161,14 @@ const ENTRIES: readonly ModelEntry[] = [
     name: 'mutex',
     summary: 'a lock that any process may release',
     functions: LOCK_FUNCTIONS,
-    refusal: 'it was held already, or was not held',
+    refusal: 'the lock was already held (acquire) or not held (release)',
     make: () => mutex(),
   },
   {
     name: 'owned-mutex',
     summary: 'a lock that only its holder may release',
     functions: LOCK_FUNCTIONS,
-    refusal: 'it was held already, or was not held by the one who released it',
+    refusal: 'the lock was already held (acquire) or not held by the caller (release)',
     needsProcess: true,
     make: () => ownedMutex(),
   },
@@ -176,23 +176,24 @@ const ENTRIES: readonly ModelEntry[] = [
     name: 'reentrant-mutex',
     summary: 'a lock that its holder may acquire again',
     functions: LOCK_FUNCTIONS,
-    refusal: 'it was held by another or too often, or was not held by the one who released it',
+    refusal:
+      'the lock was held by another process or too many times (acquire), or not held by the caller (release)',
     needsProcess: true,
     make: ({ mostHolds } = {}) => reentrantMutex(mostHolds),
   },
   {
     name: 'fenced-mutex',
-    summary: 'a lock that answers fencing tokens, each above all before',
+    summary: 'a lock that returns increasing fencing tokens',
     functions: { acquire: '→ token', release: '' },
-    refusal: 'it was held already, or was not held by the one who released it',
+    refusal: 'the lock was already held (acquire) or not held by the caller (release)',
     needsProcess: true,
     make: ({ noToken } = {}) => fencedMutex(noToken === undefined ? {} : { noToken }),
   },
   {
     name: 'semaphore',
-    summary: 'a number of permits',
-    functions: { acquire: 'how many, or 1', release: 'how many, or 1' },
-    refusal: 'there were too few, or fewer were out than were given back',
+    summary: 'a semaphore with a fixed number of permits',
+    functions: { acquire: 'count, 1 by default', release: 'count, 1 by default' },
+    refusal: 'too few permits were free (acquire) or taken (release)',
     make: ({ initial = 1, permits } = {}) => semaphore(permits ?? permitsOf(initial)),
   },
 ];
@@ -204,15 +205,15 @@ export const models: Readonly<Record<string, ModelEntry>> = Object.fromEntries(
 function recordOf(initial: Value | undefined): Readonly<Record<string, Value>> {
   if (initial === undefined || initial === null) return {};
   if (typeof initial === 'object' && !isList(initial)) return initial;
-  throw new TypeError('several registers start with a value for each key');
+  throw new TypeError('the initial value of a multi-register must map keys to values');
 }
 
 function permitsOf(initial: Value): number {
   if (typeof initial === 'number' && Number.isSafeInteger(initial) && initial >= 0) return initial;
-  throw new TypeError('a semaphore starts with a number of permits');
+  throw new TypeError('the initial value of a semaphore must be a number of permits');
 }
 
 function integerOf(initial: Value): number {
   if (typeof initial === 'number' && Number.isSafeInteger(initial)) return initial;
-  throw new TypeError('a counter starts with an integer');
+  throw new TypeError('the initial value of a counter must be an integer');
 }

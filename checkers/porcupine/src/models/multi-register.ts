@@ -162,5 +162,5 @@ function textOf(key: Value): string {
 
 function unfit(input: MultiRegisterInput, answer?: Value): TypeError {
   const answered = answer === undefined ? '' : ` answered ${JSON.stringify(answer)}`;
-  return new TypeError(`several registers have no ${JSON.stringify(input)}${answered}`);
+  return new TypeError(`a multi-register has no operation ${JSON.stringify(input)}${answered}`);
 }

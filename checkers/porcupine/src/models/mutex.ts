@@ -31,7 +31,7 @@ function lockOf(
   const ends = (input: LockInput): readonly [from: MutexState, to: MutexState] => {
     if (input.f === 'acquire') return [FREE, owner(input)];
     if (input.f === 'release') return [owner(input), FREE];
-    throw new TypeError(`a mutex has no ${JSON.stringify(input)}`);
+    throw new TypeError(`a mutex has no operation ${JSON.stringify(input)}`);
   };
   return {
     name,

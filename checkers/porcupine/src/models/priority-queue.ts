@@ -24,7 +24,7 @@ export function priorityQueue(): Model<List, PriorityQueueInput, Answer> {
         case 'dequeue':
           return removeHead(state, output);
         default:
-          throw new TypeError(`a priority queue has no ${JSON.stringify(input)}`);
+          throw new TypeError(`a priority queue has no operation ${JSON.stringify(input)}`);
       }
     },
     equal: sameList,

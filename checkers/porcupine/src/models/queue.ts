@@ -38,7 +38,7 @@ export function fifoQueue(): Model<QueueState, QueueInput, Answer> {
         case 'dequeue':
           return dequeue(state, output);
         default:
-          throw new TypeError(`a queue has no ${JSON.stringify(input)}`);
+          throw new TypeError(`a queue has no operation ${JSON.stringify(input)}`);
       }
     },
     equal: sameQueue,

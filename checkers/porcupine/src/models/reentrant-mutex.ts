@@ -32,7 +32,7 @@ export function reentrantMutex(most = Infinity): Model<ReentrantState, LockInput
           return change(state, left, isHolder, output);
         }
         default:
-          throw new TypeError(`a reentrant mutex has no ${JSON.stringify(input)}`);
+          throw new TypeError(`a reentrant mutex has no operation ${JSON.stringify(input)}`);
       }
     },
     equal: (a, b) => a.holder === b.holder && a.holds === b.holds,

@@ -29,7 +29,7 @@ export function register(initial: Value = null): Model<Value, RegisterInput, Reg
           return matches ? input.value[1] : state;
         }
         default:
-          throw new TypeError(`a register has no ${JSON.stringify(input)}`);
+          throw new TypeError(`a register has no operation ${JSON.stringify(input)}`);
       }
     },
     equal: sameValue,

@@ -14,20 +14,20 @@ export interface SemaphoreInput {
 
 /** The state is the number of available permits. */
 export function semaphore(permits: number): Model<number, SemaphoreInput, Answer> {
-  if (!isCount(permits)) throw new TypeError(`a semaphore has a number of permits, not ${permits}`);
+  if (!isCount(permits)) throw new TypeError(`a semaphore requires a number of permits, not ${permits}`);
   return {
     name: 'semaphore',
     init: () => permits,
     step(state, input, output) {
       const count = input.value ?? 1;
-      if (!isCount(count)) throw new TypeError(`a semaphore has no ${JSON.stringify(input)}`);
+      if (!isCount(count)) throw new TypeError(`a semaphore has no operation ${JSON.stringify(input)}`);
       switch (input.f) {
         case 'acquire':
           return change(state, state - count, state >= count, output);
         case 'release':
           return change(state, state + count, state + count <= permits, output);
         default:
-          throw new TypeError(`a semaphore has no ${JSON.stringify(input)}`);
+          throw new TypeError(`a semaphore has no operation ${JSON.stringify(input)}`);
       }
     },
     equal: (a, b) => a === b,

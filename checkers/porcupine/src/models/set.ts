@@ -44,7 +44,7 @@ export function set(): Model<SetState, SetInput, Answer> {
           return holdsExactly(state, output.value ?? []) ? state : ILLEGAL;
         }
         default:
-          throw new TypeError(`a set has no ${JSON.stringify(input)}`);
+          throw new TypeError(`a set has no operation ${JSON.stringify(input)}`);
       }
     },
     equal: sameMap,
@@ -91,7 +91,8 @@ function elementOf(value: Value): ElementKey {
 
 function saysYes({ value, ok }: Answer): boolean {
   const answer = value ?? ok;
-  if (typeof answer !== 'boolean') throw new TypeError(`a set contains it or not: ${JSON.stringify(answer)}`);
+  if (typeof answer !== 'boolean')
+    throw new TypeError(`contains must return true or false, not ${JSON.stringify(answer)}`);
   return answer;
 }
 

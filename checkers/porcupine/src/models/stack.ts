@@ -24,7 +24,7 @@ export function stack(): Model<List, StackInput, Answer> {
         case 'pop':
           return removeHead(state, output);
         default:
-          throw new TypeError(`a stack has no ${JSON.stringify(input)}`);
+          throw new TypeError(`a stack has no operation ${JSON.stringify(input)}`);
       }
     },
     equal: sameList,

@@ -35,7 +35,7 @@ function inStore(input: StringAppendInput): KvInput {
     case 'append':
       if (typeof input.value === 'string') return input;
   }
-  throw new TypeError(`a text has no ${JSON.stringify(input)}`);
+  throw new TypeError(`a string has no operation ${JSON.stringify(input)}`);
 }
 
 function seen({ f }: StringAppendInput, output: Answer | undefined): Answer | undefined {

@@ -20,7 +20,8 @@ export function uniqueIds(): Model<UniqueIdsState, UniqueIdsInput, Answer> {
     name: 'unique-ids',
     init: () => null,
     step(state, input, output) {
-      if (input.f !== 'generate') throw new TypeError(`a generator has no ${JSON.stringify(input)}`);
+      if (input.f !== 'generate')
+        throw new TypeError(`an ID generator has no operation ${JSON.stringify(input)}`);
       const id = idOf(output);
       if (id === undefined) return state;
       return get(state, id) === undefined ? put(state, id, true) : ILLEGAL;

@@ -313,8 +313,8 @@ export class KeyChecker<S, I, O> {
     const most =
       kind === 'memory'
         ? `needs more than ${Math.round(this.#memory / 2 ** 20)} MiB`
-        : `may be in too many configurations (at most ${this.#exact.width} are followed)`;
-    const which = blame.length === 0 ? '' : `; most depends on the unknown outcome of ${blame.join(', ')}`;
+        : `has too many possible configurations (the limit is ${this.#exact.width})`;
+    const which = blame.length === 0 ? '' : `; the main cause is the unknown outcome of ${blame.join(', ')}`;
     this.#end({ verdict: 'unknown', reason: { kind, message: `the key ${most}${which}`, costly: blame } });
   }
 

@@ -38,7 +38,9 @@ interface Pending<S, I, O> {
 /** Creates an online checker. Throws `TypeError` if the model has `partition` but no `keyOf`. */
 export function online<S, I, O>(model: Model<S, I, O>, options: OnlineOptions = {}): OnlineChecker<I, O> {
   if (model.partition && !model.keyOf)
-    throw new TypeError(`an online check of ${model.name} needs keyOf, as it has partition`);
+    throw new TypeError(
+      `an online check of ${model.name} requires keyOf, because the model defines partition`,
+    );
   const checkers = new Map<string, KeyChecker<S, I, O>>();
   const pending = new Map<number, Pending<S, I, O>>();
   const keys = new Keys();
@@ -60,7 +62,7 @@ export function online<S, I, O>(model: Model<S, I, O>, options: OnlineOptions = 
   const resolve = (event: Exclude<OnlineEvent<I, O>, { kind: 'call' }>): OnlineViolation | undefined => {
     const { id, kind } = event;
     const open = pending.get(id);
-    if (!open) throw new MalformedHistory(id, `operation ${id} ends and is not open`);
+    if (!open) throw new MalformedHistory(id, `operation ${id} completes but is not pending`);
     pending.delete(id);
     const { checker, operation } = open;
     if (checker.isOver) return undefined;

@@ -32,7 +32,7 @@ export interface Evidence {
   readonly doubt: string | undefined;
 }
 
-const REPEATED = 'a value that was observed may have been made by more than one operation';
+const REPEATED = 'an observed value may have been written by more than one operation';
 const ATTEMPTED = 'whether some cas took effect is unknown';
 
 /** Collects the evidence from the calls and returns up to the time `until`. */

@@ -57,11 +57,11 @@ export function numberedIn<S, I, O>(
       // Repeat the model calls, so that the error propagates.
       model.init();
       if (culprit) model.effect?.(culprit.input, culprit.output);
-      return undecided('the model throws now and then');
+      return undecided('the model throws for some operations');
     case FLAWED:
       return undecided(lying(culprit!));
     default:
-      return undecided('only the model knows what some operations do');
+      return undecided('some operations are not plain reads, writes or appends');
   }
   // Operations are usually in call or return order already. Otherwise sort by call.
   if (!rows.inOrder)
@@ -95,7 +95,7 @@ export function knownBy<S, I, O>(history: History<S, I, O>, until: number): Hist
 }
 
 export function lying({ id }: Operation): string {
-  return `the model says of operation ${id} what it does not do`;
+  return `the model’s description of operation ${id} disagrees with its step function`;
 }
 
 export function undecided(why: string): Undecided {

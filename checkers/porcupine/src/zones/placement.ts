@@ -37,7 +37,7 @@ export function place<S, I, O>(known: Known<S, I, O>, budget: Budget): Decision 
   const sweep = new Sweep(known, budget);
   if (sweep.run(lookers.subarray(0, looking))) return courseOf(known, sweep.slots);
   const wrong = sweep.stuck === NONE ? undefined : nothingElse(known, sweep.stuck);
-  return wrong ?? undecided('some failed cas finds no place in this order');
+  return wrong ?? undecided('a failed cas fits nowhere in this order');
 }
 
 class Sweep<S, I, O> {

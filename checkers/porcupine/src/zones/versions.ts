@@ -14,7 +14,7 @@ export const INITIAL = 0;
 
 /** Maximum average producers per state. Up to this, some states may have only one producer and reveal a violation. */
 const MOST_MAKERS = 4;
-const REPEATED = 'a few values are written again and again';
+const REPEATED = 'a few values are written repeatedly';
 
 export interface Versions {
   /** The operation that produces each version, or `NONE` for the initial version. */
@@ -111,8 +111,8 @@ function basesOf<S, I, O>(
   const bases = new Map<string, Made>();
   for (let state = 0; state < states.size; state++) {
     const text = model.text?.(states.get(state));
-    if (text === undefined) return undecided('there are states that nothing can be appended to');
-    if (text === '' && state !== initial) return undecided('there are two states with no text');
+    if (text === undefined) return undecided('some states do not support append');
+    if (text === '' && state !== initial) return undecided('two states are the empty string');
     if (made[state] !== UNMADE) bases.set(text, made[state]!);
   }
   return bases;

@@ -205,7 +205,7 @@ const REGISTER: readonly Row[] = [
   [
     // The second cas can only go along with the write of 1; the third, called after it returned, would not.
     'the same, where of two one after the other the first would come last',
-    'some failed cas finds no place in this order',
+    'a failed cas fits nowhere in this order',
     `write 1              |-----------|
      write 2                |--------------|
      cas nil 9 → mismatch     |-|
@@ -215,7 +215,7 @@ const REGISTER: readonly Row[] = [
   ],
   [
     'the same, where another cas failed before the later write was called',
-    'some failed cas finds no place in this order',
+    'a failed cas fits nowhere in this order',
     `write 9              |-|
      write 2                  |---------------|
      cas 9 4 → mismatch         |---|
@@ -224,7 +224,7 @@ const REGISTER: readonly Row[] = [
   ],
   [
     'two failed cas that each need the other order',
-    'some failed cas finds no place in this order',
+    'a failed cas fits nowhere in this order',
     `write 1              |---------|
      write 2                |----|
      cas 2 4 → mismatch                |--|
@@ -240,7 +240,7 @@ const REGISTER: readonly Row[] = [
   ],
   [
     'a value that was written twice and seen',
-    'a value that was observed may have been made by more than one operation',
+    'an observed value may have been written by more than one operation',
     `write 1  |--|
      write 1      |--|
      read → 1         |--|`,
@@ -294,7 +294,7 @@ const KV: readonly Row[] = [
   ],
   [
     'a cas that failed on what two appends certainly made',
-    'some failed cas finds no place in this order',
+    'a failed cas fits nowhere in this order',
     `append a                |-----|
      append a                  |----|
      cas nil b → mismatch    |----------|
@@ -302,7 +302,7 @@ const KV: readonly Row[] = [
   ],
   [
     'a text with two ways to make it',
-    'a value that was observed may have been made by more than one operation',
+    'an observed value may have been written by more than one operation',
     `append a   |--|
      append b   |--|
      append ab  |--|
