@@ -1,0 +1,132 @@
+/** What a probe must see of faults that restart nodes or affect their disks. */
+import { expect } from 'vitest';
+import { LOSSES, TROUBLES } from '../../../../nemesis/entry.ts';
+import type { Losses } from '../../../../nemesis/host.ts';
+import type { HostDefinition } from '../../definition.ts';
+import type { Observation } from './probe-run.ts';
+import { durations, expectAtLeast, results, values, type Entry, type Row } from './row.ts';
+import type { Seen } from './seen.ts';
+
+const SLOW = 200;
+const ARM: Entry = { fault: 'do', target: 'n1', run: 'arm' };
+
+/** Each pattern is for `PAGES EARLY-NAMES LATE-NAMES`, as `program.py` shows them. */
+const SCENES: Record<Losses | 'nothing', { readonly always: RegExp; readonly once?: RegExp }> = {
+  nothing: { always: /^n+ \++ \++$/ },
+  unsynced: { always: /^o+ \++ \++$/ },
+  torn: { always: /^n*o* \++ \++$/, once: /no/ },
+  names: { always: /^n*o* \++ \+*-*$/, once: /-/ },
+  pages: { always: /^[no]+ \++ \++$/, once: /on/ },
+  folders: { always: /^n*o* (\++ \+*-*|\+*-+ -+)$/, once: /- -/ },
+};
+
+export function diskRows({ runs }: HostDefinition): readonly Row[] {
+  const crash = { fault: 'crash', target: 'n1' } as const;
+  return [
+    ...TROUBLES.map((trouble) => TROUBLE_ROWS[trouble]),
+    { modules: moduleCrash, programs: armed, maelstrom: restart }[runs]('crash', crash),
+    armed('shutdown', { fault: 'shutdown', target: 'n1' }),
+    ...LOSSES.map((loses) =>
+      armed(`power-loss, ${loses}`, { fault: 'power-loss', target: 'n1', loses }, loses),
+    ),
+    flip,
+  ];
+}
+
+/** Checks that `node` started again, once, with all that it had synced. */
+function startOf({ host, before, since }: Seen, node: string, isGraceful = false): Observation {
+  const starts = since(node, 'start');
+  expect(starts).toHaveLength(1);
+  expect(since(node, 'sigterm')).toHaveLength(isGraceful ? 1 : 0);
+  if (host.runs !== 'maelstrom') {
+    const previous = before(node, 'start').at(-1)!;
+    const syncs = before(node, 'sync').filter(
+      ({ began, result }) => result === 'ok' && began >= previous.ended,
+    );
+    expectAtLeast([starts[0]!.sizes!.synced], previous.sizes!.synced + syncs.length);
+  }
+  return starts[0]!;
+}
+
+function restart(name: string, entry: Entry): Row {
+  const node = String(entry['target']);
+  return {
+    name,
+    entry,
+    stops: node,
+    during({ during }) {
+      expect(during(node, 'beat')).toEqual([]);
+      expect(results(during('n2', 'dial', node))).not.toContain('ok');
+    },
+    after: (seen) => void startOf(seen, node),
+  };
+}
+
+/** A module's crash may keep a prefix of the unsynced writes. */
+function moduleCrash(name: string, entry: Entry): Row {
+  return {
+    ...restart(name, entry),
+    once(seen) {
+      const previous = seen.before('n1', 'start').at(-1)!;
+      const writes = seen.before('n1', 'unsynced-write').filter(({ began }) => began >= previous.ended);
+      expect(startOf(seen, 'n1').sizes!.unsynced).toBeLessThan(previous.sizes!.unsynced! + writes.length);
+    },
+  };
+}
+
+function armed(name: string, entry: Entry, loses: Losses | 'nothing' = 'nothing'): Row {
+  const { always, once } = SCENES[loses];
+  const sceneOf = (seen: Seen): string => {
+    const { pages, early, late } = startOf(seen, 'n1', entry.fault === 'shutdown').scene!;
+    return `${pages} ${early} ${late}`;
+  };
+  return {
+    ...restart(name, entry),
+    prepare: ARM,
+    after: (seen) => expect(sceneOf(seen)).toMatch(always),
+    ...(once && { once: (seen: Seen) => expect(sceneOf(seen)).toMatch(once) }),
+  };
+}
+
+const syncsAgain = ({ after }: Seen): void => expect(results(after('n1', 'sync'))).toContain('ok');
+
+const TROUBLE_ROWS: Record<(typeof TROUBLES)[number], Row> = {
+  slow: {
+    name: 'disk, slow',
+    entry: { fault: 'disk', target: 'n1', trouble: 'slow', delay: `${SLOW}ms` },
+    during({ during }) {
+      expectAtLeast(durations(during('n1', 'sync')), SLOW - 1);
+      expect(results(during('n1', 'sync'))).toEqual(['ok']);
+    },
+    after: ({ after }) => expect(Math.min(...durations(after('n1', 'sync')))).toBeLessThan(SLOW - 1),
+  },
+  fail: {
+    name: 'disk, fail',
+    entry: { fault: 'disk', target: 'n1', trouble: 'fail' },
+    during({ during }) {
+      expect(results(during('n1', 'sync'))).toEqual(['EIO']);
+      expect(results(during('n2', 'sync'))).toEqual(['ok']);
+    },
+    after: syncsAgain,
+  },
+  full: {
+    name: 'disk, full',
+    entry: { fault: 'disk', target: 'n1', trouble: 'full' },
+    during({ host, during }) {
+      // A module's appends cannot fail, so the error comes with the sync.
+      expect(results(during('n1', host.runs === 'programs' ? 'write' : 'sync'))).toEqual(['ENOSPC']);
+      expect(during('n1', 'read')).not.toEqual([]);
+    },
+    after: syncsAgain,
+  },
+};
+
+const flip: Row = {
+  ...restart('flip', { fault: 'flip', target: 'n3' }),
+  after(seen) {
+    startOf(seen, 'n3');
+    // A read reports how many stored bits differ from what was written.
+    expect(new Set(values(seen.before('n3', 'read')))).toEqual(new Set([0]));
+    expect(new Set(values(seen.after('n3', 'read')))).toEqual(new Set([1]));
+  },
+};

@@ -1,0 +1,143 @@
+/** What a probe must see of faults of the network. */
+import { expect } from 'vitest';
+import { DIRECTIONS, type Direction } from '../../../../nemesis/entry.ts';
+import type { CutMode } from '../../../../nemesis/host.ts';
+import type { HostDefinition } from '../../definition.ts';
+import { arrivals, durations, expectAtLeast, results, type Row } from './row.ts';
+import type { Seen } from './seen.ts';
+
+const DELAY = 80;
+
+export function networkRows({ cutModes }: HostDefinition): readonly Row[] {
+  return [
+    ...cutModes.flatMap((mode) => DIRECTIONS.map((direction) => partition(mode, direction))),
+    ...cutModes.flatMap((mode) => DIRECTIONS.map((direction) => clientPartition(mode, direction))),
+    delay,
+    ...packets,
+  ];
+}
+
+function partition(mode: CutMode, direction: Direction): Row {
+  const links = [
+    { from: 'n1', to: 'n2', isCut: direction !== 'in' },
+    { from: 'n2', to: 'n1', isCut: direction !== 'out' },
+  ];
+  return {
+    name: `partition, ${mode}, ${direction}`,
+    entry: { fault: 'partition', shape: 'one', target: 'n1', mode, direction },
+    during(seen) {
+      expect(arrivals(seen, 'during', 'n2', 'n3')).not.toEqual([]);
+      for (const { from, to, isCut } of links) {
+        if (isCut) expect(arrivals(seen, 'during', from, to), `${from} to ${to}`).toEqual([]);
+        if (seen.host.runs === 'programs') checkConnections(seen, mode, from, to, isCut);
+        else if (!isCut) expect(arrivals(seen, 'during', from, to), `${from} to ${to}`).not.toEqual([]);
+      }
+    },
+    after(seen) {
+      if (seen.host.runs === 'programs' || mode === 'reset') return;
+      for (const { from, to } of links.filter(({ isCut }) => isCut)) {
+        // A node sends on every beat. A stall delivers the messages of the first beats late; a discard never does.
+        const [first, , third] = seen.during(from, 'beat').map(({ began }) => began);
+        const early = arrivals(seen, 'since', from, to).filter(
+          ({ began }) => began >= first! && began < third!,
+        );
+        expect(early.length > 0, `messages that ${from} sent during the cut arrive`).toBe(mode === 'stall');
+      }
+    },
+  };
+}
+
+function checkConnections(
+  { host, during, since }: Seen,
+  mode: CutMode,
+  from: string,
+  to: string,
+  isCut: boolean,
+): void {
+  // A round trip needs both directions. On a busy machine any dial may time out.
+  const dials = results(during(from, 'dial', to));
+  if (mode === 'stall') {
+    expect(dials, `${from} dials ${to}`).toEqual(['timeout']);
+    expect(during(from, 'stream', to), 'streams that broke').toEqual([]);
+  } else {
+    expect(
+      dials.filter((result) => result !== 'timeout'),
+      `${from} dials ${to}`,
+    ).toEqual(['reset']);
+    if (isCut) expect(results(since(from, 'stream', to))).toContain('reset');
+  }
+  // Datagrams need no acknowledgements, so they show the open direction. Hosts without packets carry only TCP.
+  if (host.faults.includes('packet')) expect(during(to, 'message', from).length === 0).toBe(isCut);
+  else if (mode === 'stall') expect(during(to, 'line', from).length === 0).toBe(isCut);
+}
+
+function clientPartition(mode: CutMode, direction: Direction): Row {
+  return {
+    name: `partition of clients, ${mode}, ${direction}`,
+    entry: { fault: 'partition', shape: 'clients', target: 'n1', mode, direction },
+    during(seen) {
+      const { completions } = seen;
+      expect(completions).not.toEqual([]);
+      expect(completions.filter(({ type }) => type === 'ok')).toEqual([]);
+      // A request that arrived before the cut may be handled after it.
+      const texts = completions.map(({ key, value }) => `${key}=${String(value)}`);
+      const arrived = seen.during('n1', 'put').filter(({ text }) => texts.includes(text!));
+      if (direction !== 'out') expect(arrived).toEqual([]);
+      const resets = completions.filter(({ error }) =>
+        /ECONNRESET|ECONNREFUSED|EPIPE|closed/.test(error ?? ''),
+      );
+      const refusals = completions.filter(({ error }) => error === 'not-sent');
+      if (mode === 'reset') expect([...resets, ...refusals], JSON.stringify(completions)).not.toEqual([]);
+      else expect(resets).toEqual([]);
+      expect(arrivals(seen, 'during', 'n1', 'n2')).not.toEqual([]);
+    },
+  };
+}
+
+const delay: Row = {
+  name: 'delay',
+  entry: { fault: 'delay', delay: `${DELAY}ms` },
+  during(seen) {
+    expectAtLeast(durations(arrivals(seen, 'during', 'n1', 'n2')), DELAY - 1);
+    if (seen.host.runs === 'programs')
+      expectAtLeast(durations(seen.during('n1', 'dial', 'n2')), 2 * DELAY - 2);
+  },
+  after: (seen) =>
+    expect(Math.min(...durations(arrivals(seen, 'after', 'n1', 'n2')))).toBeLessThan(DELAY - 1),
+};
+
+/** Returns the send times of the messages or datagrams that n2 received from n1, in order of arrival. */
+const sendTimes = (select: Seen['during']): number[] =>
+  select('n2', 'message', 'n1').map(({ began }) => began);
+const ascending = (times: readonly number[]): number[] => times.toSorted((a, b) => a - b);
+
+function expectUndisturbed({ after }: Seen): void {
+  const times = sendTimes(after);
+  expect(times.length).toBeGreaterThan(5);
+  expect(new Set(times).size).toBe(times.length);
+}
+
+const packets: readonly Row[] = [
+  {
+    name: 'packet, loss',
+    entry: { fault: 'packet', loss: '100%' },
+    during: ({ during }) => expect(sendTimes(during)).toEqual([]),
+    after: expectUndisturbed,
+  },
+  {
+    name: 'packet, duplicate',
+    entry: { fault: 'packet', duplicate: '50%' },
+    during({ during }) {
+      expect(new Set(sendTimes(during)).size).toBeLessThan(sendTimes(during).length);
+      const lines = during('n2', 'line', 'n1').map(({ began }) => began);
+      expect(new Set(lines).size, 'TCP hides duplicates').toBe(lines.length);
+    },
+    after: expectUndisturbed,
+  },
+  {
+    name: 'packet, reorder',
+    entry: { fault: 'packet', reorder: '50%' },
+    during: ({ during }) => expect(sendTimes(during)).not.toEqual(ascending(sendTimes(during))),
+    after: expectUndisturbed,
+  },
+];

@@ -1,0 +1,57 @@
+/** What a probe must see of faults of a node's processes and clock. */
+import { expect } from 'vitest';
+import { values, type Row } from './row.ts';
+import type { Seen } from './seen.ts';
+
+const OFFSET = -600_000;
+
+/** Returns how far the clock of `node` is from that of n2, in multiples of the offset. */
+const offsets = (select: Seen['during'], node: string): number[] =>
+  values(select('n2', 'clock', node)).map((error) => Math.abs(Math.round(error / OFFSET)));
+const hasTrueTime = ({ after }: Seen): void =>
+  expect(Math.abs(values(after('n2', 'clock', 'n1')).at(-1)!)).toBeLessThan(100);
+
+export const nodeRows: readonly Row[] = [
+  {
+    name: 'pause',
+    entry: { fault: 'pause', target: 'n1' },
+    stops: 'n1',
+    during: ({ during }) => expect(during('n1', 'beat')).toEqual([]),
+    after: ({ since }) => expect(since('n1', 'start')).toEqual([]),
+  },
+  {
+    name: 'do',
+    entry: { fault: 'do', target: 'n1', run: 'wave' },
+    during: ({ since }) => expect(since('n1', 'action')).toMatchObject([{ text: 'wave' }]),
+    after: ({ since }) => expect([...since('n1', 'action'), ...since('n2', 'action')]).toHaveLength(1),
+  },
+  // A module's own observations have the wrong time under these faults, so n2 reports on the clock of n1.
+  {
+    name: 'clock, bump',
+    entry: { fault: 'clock', target: 'n1', mode: 'bump', offset: `${OFFSET / 1000}s` },
+    stops: 'n1',
+    during({ during }) {
+      expect(values(during('n2', 'clock', 'n1')).at(-1)).toBeCloseTo(OFFSET, -3);
+      expect(new Set(offsets(during, 'n3'))).toEqual(new Set([0]));
+    },
+    after: hasTrueTime,
+  },
+  {
+    name: 'clock, drift',
+    entry: { fault: 'clock', target: 'n1', mode: 'drift', drift: '-50%' },
+    stops: 'n1',
+    during({ during }) {
+      const readings = during('n2', 'clock', 'n1');
+      const [first, last] = [readings[0]!, readings.at(-1)!];
+      expect((last.value! - first.value!) / (last.ended - first.ended)).toBeCloseTo(-0.5, 1);
+    },
+    after: hasTrueTime,
+  },
+  {
+    name: 'clock, strobe',
+    entry: { fault: 'clock', target: 'n1', mode: 'strobe', offset: `${OFFSET / 1000}s`, period: '200ms' },
+    stops: 'n1',
+    during: ({ during }) => expect(offsets(during, 'n1').join('')).toMatch(/^[01]*10+1[01]*$/),
+    after: hasTrueTime,
+  },
+];

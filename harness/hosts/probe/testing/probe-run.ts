@@ -1,0 +1,138 @@
+/** Runs a plan on the probe for a host's kind of system, and reads what the probe's nodes report. */
+import { execFileSync } from 'node:child_process';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Op } from '../../../../history/op.ts';
+import { loadCatalogue, loadPlan, type Plan } from '../../../plan/index.ts';
+import { runPlan, type RunOutcome } from '../../../runner/run.ts';
+import type { RunOptions } from '../../../runner/running.ts';
+import type { SystemKind } from '../../definition.ts';
+import { HOSTS, hosts, type HostName } from '../../registry.ts';
+
+export const NODES = ['n1', 'n2', 'n3'];
+const fixture = (name: string): string => join(import.meta.dirname, '..', 'fixtures', name);
+
+/** One line of a node's report. Times are in ms on a clock that all nodes share. */
+export interface Observation {
+  readonly node: string;
+  readonly kind: string;
+  readonly began: number;
+  readonly ended: number;
+  readonly peer?: string;
+  readonly result?: string;
+  readonly value?: number;
+  readonly text?: string;
+  /** The sizes of the node's files at its start. */
+  readonly sizes?: { readonly synced: number; readonly unsynced?: number };
+  /** What is left of the pages and names of the last action `arm`; see `program.py`. */
+  readonly scene?: { readonly pages: string; readonly early: string; readonly late: string };
+}
+
+/** Returns the registered hosts that work on this machine. */
+export async function availableHosts(): Promise<readonly HostName[]> {
+  const availabilities = await Promise.all(HOSTS.map((name) => hosts[name].available?.()));
+  return HOSTS.filter((_, index) => availabilities[index]?.available !== false);
+}
+
+export class ProbeRun {
+  readonly folder = mkdtempSync(join(tmpdir(), 'faultline-probe-'));
+  readonly host: HostName;
+  readonly #parsed = new Map<string, { offset: number; items: unknown[] }>();
+  #runFolder = '';
+
+  constructor(host: HostName) {
+    this.host = host;
+  }
+
+  /** `exits` names a node that exits by itself. */
+  async plan(fields: object, exits = 'none'): Promise<Plan> {
+    const { host, folder } = this;
+    const file = join(folder, 'plan.yaml');
+    const writes =
+      hosts[host].runs === 'maelstrom'
+        ? { name: 'lin-kv', ops: { write: 1 } }
+        : { name: 'kv', ops: { put: 1 } };
+    const workload = { ...writes, clients: 3, rate: '20/s', opTimeout: '500ms' };
+    const system = systemOf(hosts[host].runs, folder, exits);
+    // The probe stores nothing, so the plan has only a check that costs no time.
+    const plan = { name: 'probe', host, seed: 1, system, workload, checks: ['log-pattern'], ...fields };
+    writeFileSync(file, JSON.stringify(plan));
+    const loaded = loadPlan(file, {}, await loadCatalogue([file]));
+    if ('problems' in loaded)
+      throw new Error(loaded.problems.map(({ path, message }) => `${path}: ${message}`).join('\n'));
+    return loaded.plan;
+  }
+
+  run(plan: Plan, options: Pick<RunOptions, 'signal' | 'onEvent' | 'live'>): Promise<RunOutcome> {
+    return runPlan(plan, {
+      ...options,
+      out: join(this.folder, 'out'),
+      reproduce: () => [],
+      onEvent: (event) => {
+        if (event.kind === 'started') this.#runFolder = event.folder;
+        options.onEvent(event);
+      },
+    });
+  }
+
+  /** Calls Maelstrom's `write` a `put`. */
+  history(): readonly Op[] {
+    return this.#read(join(this.#runFolder, 'history.jsonl'), (op: Op) => [
+      op.f === 'write' ? { ...op, f: 'put' } : op,
+    ]);
+  }
+
+  observations(): readonly Observation[] {
+    type Line = Omit<Observation, 'node'>;
+    return NODES.flatMap((node) =>
+      hosts[this.host].runs === 'modules'
+        ? this.#read(
+            join(this.#runFolder, 'nodes', node, 'node.log'),
+            (line: { event: string; data: Line }) => (line.event === 'probe' ? [{ ...line.data, node }] : []),
+          )
+        : this.#read(join(this.folder, `${node}.jsonl`), (line: Line) => [{ ...line, node }]),
+    );
+  }
+
+  remove(): void {
+    rmSync(this.folder, { recursive: true, force: true });
+  }
+
+  /** Returns the items of all complete lines of a growing file. Parses each line once. */
+  #read<Line, Item>(file: string, itemsOf: (line: Line) => readonly Item[]): readonly Item[] {
+    const { offset, items } = this.#parsed.get(file) ?? { offset: 0, items: [] };
+    const bytes = existsSync(file) ? readFileSync(file) : Buffer.alloc(0);
+    const end = bytes.lastIndexOf('\n') + 1;
+    for (const line of bytes.toString('utf8', offset, end).split('\n'))
+      if (line !== '') items.push(...itemsOf(JSON.parse(line) as Line));
+    this.#parsed.set(file, { offset: end, items });
+    return items as Item[];
+  }
+}
+
+function systemOf(kind: SystemKind, reports: string, exits: string): object {
+  const nodes = NODES.length;
+  if (kind === 'modules') return { name: fixture('system.mjs'), nodes, options: { exits } };
+  // A version manager's `python3` is a script that would slow down every restart.
+  const python = execFileSync('python3', ['-c', 'import sys; print(sys.executable)'], {
+    encoding: 'utf8',
+  }).trim();
+  if (kind === 'maelstrom')
+    return {
+      protocol: 'maelstrom',
+      nodes,
+      names: NODES,
+      command: [python, '-S', fixture('maelstrom.py'), reports, exits],
+    };
+  return {
+    nodes,
+    command: [python, '-S', fixture('program.py'), '{node}', '{ip}', '{data}', reports, exits, '{peers}'],
+    lists: { peers: { of: 'others', each: '{node}={host}' } },
+    ports: [8080, 8081],
+    ready: { http: 'GET :8080/ready' },
+    marks: { put: 'received put' },
+    actions: { wave: { http: 'POST :8080/action/wave' }, arm: { http: 'POST :8080/action/arm' } },
+    client: { module: fixture('client.mjs'), operations: ['get', 'put', 'cas'] },
+  };
+}

@@ -1,0 +1,62 @@
+/** One row of the table of faults: a plan entry, and what a probe must see of it. */
+import { expect } from 'vitest';
+import type { FaultName } from '../../../../nemesis/faults.ts';
+import { NODES, type Observation } from './probe-run.ts';
+import type { Seen } from './seen.ts';
+
+export type Entry = { readonly fault: FaultName; readonly [field: string]: unknown };
+type Check = (seen: Seen) => void;
+
+export interface Row {
+  readonly name: string;
+  readonly entry: Entry;
+  /** A fault that runs before each round of `entry`. */
+  readonly prepare?: Entry;
+  /** The node that the fault keeps from reporting. All others must keep running. */
+  readonly stops?: string;
+  /** Must hold before the fault is undone, and must not hold without the fault. */
+  readonly during: Check;
+  readonly after?: Check;
+  /** For faults with a random effect: the fault is repeated until this holds after a round. */
+  readonly once?: Check;
+}
+
+/** A check that nothing happened proves little until every node has run for this many beats. */
+const MIN_BEATS = 8;
+
+export function checkDuring({ stops, during }: Pick<Row, 'stops' | 'during'>, seen: Seen): void {
+  for (const node of NODES.filter((node) => node !== stops))
+    expect(seen.during(node, 'beat').length, `beats of ${node}`).toBeGreaterThanOrEqual(MIN_BEATS);
+  during(seen);
+}
+
+/** Also checks that every link works again, so that the next row starts on a healthy system. */
+export function checkAfter({ after }: Row, seen: Seen): void {
+  for (const to of NODES)
+    for (const from of NODES.filter((node) => node !== to))
+      expect(arrivals(seen, 'after', from, to), `${from} reaches ${to} again`).not.toEqual([]);
+  expect(seen.after('n1', 'put'), 'clients reach n1 again').not.toEqual([]);
+  after?.(seen);
+}
+
+/** Returns what `to` received from `from`: lines on a TCP stream for programs, and messages for other systems. */
+export function arrivals(
+  seen: Seen,
+  when: 'during' | 'since' | 'after',
+  from: string,
+  to: string,
+): readonly Observation[] {
+  return seen[when](to, seen.host.runs === 'programs' ? 'line' : 'message', from);
+}
+
+export const results = (seen: readonly Observation[]): unknown[] => [
+  ...new Set(seen.map(({ result }) => result)),
+];
+export const values = (seen: readonly Observation[]): number[] => seen.map(({ value }) => value!);
+export const durations = (seen: readonly Observation[]): number[] =>
+  seen.map(({ began, ended }) => ended - began);
+
+export function expectAtLeast(numbers: readonly number[], least: number): void {
+  expect(numbers).not.toEqual([]);
+  expect(Math.min(...numbers)).toBeGreaterThanOrEqual(least);
+}

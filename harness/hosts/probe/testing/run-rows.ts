@@ -1,0 +1,205 @@
+/**
+ * Runs the rows of the table one after another, in one run. In real time, each fault lasts until the probe has seen
+ * what it must see, so a busy machine only makes the run longer. In virtual time, each fault has a fixed window.
+ */
+import { expect, vi } from 'vitest';
+import type { Op } from '../../../../history/op.ts';
+import type { NemesisEntry } from '../../../../nemesis/faults.ts';
+import type { RunHandle } from '../../../runner/live.ts';
+import { hosts, type HostName } from '../../registry.ts';
+import { ProbeRun, type Observation } from './probe-run.ts';
+import { arrivals, checkAfter, checkDuring, durations, type Entry, type Row } from './row.ts';
+import { seenIn, type Seen, type Window } from './seen.ts';
+
+const MAX_ROUNDS = 10;
+const WAIT = { timeout: 60_000, interval: 200 };
+/** Virtual time in ms: the duration of each fault, and of the pause after it. */
+const SLOT = 2000;
+const NOT_YET = { stopping: Infinity, stopped: Infinity, next: Infinity };
+
+export interface TableRun {
+  /** The error of each row that failed. */
+  readonly errors: ReadonlyMap<Row, unknown>;
+  /** What the probe saw before the first fault, presented as if a fault had been active. */
+  readonly control: Seen;
+}
+
+export async function runRows(host: HostName, rows: readonly Row[]): Promise<TableRun> {
+  const probe = new ProbeRun(host);
+  try {
+    return await (hosts[host].isVirtual ? inVirtualTime : inRealTime)(probe, rows);
+  } finally {
+    probe.remove();
+  }
+}
+
+/** Calls `round` until the row's `once` check holds. Returns the error if the row fails. */
+async function attempt(row: Row, round: (index: number) => Promise<Seen>): Promise<unknown> {
+  try {
+    for (let index = 0; ; index++) {
+      const seen = await round(index);
+      try {
+        row.once?.(seen);
+        return undefined;
+      } catch (error) {
+        if (index + 1 === MAX_ROUNDS) throw error;
+      }
+    }
+  } catch (error) {
+    return error;
+  }
+}
+
+/** The probes read the same clock. */
+const now = (): number => Number(process.hrtime.bigint()) / 1e6;
+
+async function inRealTime(probe: ProbeRun, rows: readonly Row[]): Promise<TableRun> {
+  // The plan lists the entries so that the host prepares for them. Their time never comes.
+  const entries = [...new Set(rows.flatMap(({ prepare, entry }) => (prepare ? [prepare, entry] : [entry])))];
+  const nemesis = entries.map((entry) => ({ ...entry, after: '20m', every: '10m', for: '1s' }));
+  const plan = await probe.plan({ nemesis, time: '60m' });
+  const resolved = (entry: Entry): NemesisEntry => plan.nemesis[entries.indexOf(entry)]!;
+  const stop = new AbortController();
+  const steps: { readonly op: Op; readonly at: number }[] = [];
+  let onHandle: (handle: RunHandle) => void;
+  const handed = new Promise<RunHandle>((resolve) => (onHandle = resolve));
+  const running = probe.run(plan, {
+    signal: stop.signal,
+    onEvent: (event) =>
+      event.kind === 'fault' && event.op.type !== 'invoke' && steps.push({ op: event.op, at: now() }),
+    live: { onHandle: (handle) => onHandle(handle) },
+  });
+  const until = (window: Window, check: (seen: Seen) => void): Promise<Seen> =>
+    vi.waitFor(() => {
+      const seen = seenIn(window, hosts[probe.host], probe.observations(), probe.history());
+      check(seen);
+      return seen;
+    }, WAIT);
+  const nextStep = () => vi.waitUntil(() => steps.shift(), { ...WAIT, interval: 10 });
+
+  async function apply(handle: RunHandle, entry: Entry, check?: (seen: Seen) => void): Promise<Window> {
+    const requested = now();
+    await vi.waitUntil(() => handle.startFault(resolved(entry)), WAIT);
+    const { op: start, at: started } = await nextStep();
+    expect(start).toMatchObject({ type: 'ok' });
+    const active: Window = { ...NOT_YET, requested, started, ops: [start.index, Infinity] };
+    const failure =
+      check &&
+      (await until(active, check).then(
+        () => undefined,
+        (error: unknown) => error,
+      ));
+    const stopping = now();
+    handle.healFault();
+    const { op: end, at: stopped } = await nextStep();
+    if (failure !== undefined) throw failure;
+    expect(end).toMatchObject({ value: { observed: true } });
+    return { ...active, stopping, stopped };
+  }
+
+  try {
+    const handle = await Promise.race([
+      handed,
+      running.then(() => Promise.reject(new Error('the run ended'))),
+    ]);
+    const started = now();
+    const control = await until(
+      { ...NOT_YET, requested: started, started, ops: [0, Infinity] },
+      checkControl,
+    );
+    const errors = new Map<Row, unknown>();
+    for (const row of rows) {
+      const error = await attempt(row, async () => {
+        if (row.prepare !== undefined) await apply(handle, row.prepare);
+        const window = await apply(handle, row.entry, (seen) => checkDuring(row, seen));
+        return until(window, (seen) => checkAfter(row, seen));
+      });
+      if (error !== undefined) errors.set(row, error);
+    }
+    return { errors, control };
+  } finally {
+    stop.abort();
+    await running;
+  }
+}
+
+/** The control must show a healthy system for as long as the shortest fault lasts. */
+function checkControl(seen: Seen): void {
+  checkDuring({ during: () => expect(seen.completions.some(({ type }) => type === 'ok')).toBe(true) }, seen);
+  expect(arrivals(seen, 'during', 'n1', 'n2')).not.toEqual([]);
+  // On a busy machine, everything may be slow for a while.
+  const syncs = seen.during('n1', 'sync');
+  for (const timed of [arrivals(seen, 'during', 'n1', 'n2'), ...(syncs.length > 0 ? [syncs] : [])])
+    expect(Math.min(...durations(timed))).toBeLessThan(70);
+}
+
+async function inVirtualTime(probe: ProbeRun, rows: readonly Row[]): Promise<TableRun> {
+  const lanes: Entry[] = [];
+  const rounds = rows.map(({ prepare, entry, once }) =>
+    Array.from({ length: once ? MAX_ROUNDS : 1 }, () => lanes.push(...(prepare ? [prepare] : []), entry) - 1),
+  );
+  const nemesis = lanes.map((entry, lane) => ({
+    ...entry,
+    after: `${(2 * lane + 1) * SLOT}ms`,
+    for: `${SLOT}ms`,
+    every: '60m',
+  }));
+  const plan = await probe.plan({ nemesis, time: `${(2 * lanes.length + 1) * SLOT}ms` });
+  await probe.run(plan, { signal: new AbortController().signal, onEvent: () => {} });
+  const [history, observations] = [probe.history(), probe.observations()];
+  const origin = originOf(history, observations);
+  const earliest = (op: Op | undefined): number => (op ? origin.min + op.time / 1e6 : Infinity);
+  const latest = (op: Op): number => origin.max + op.time / 1e6;
+  const stepsOf = (lane: number): Op[] => history.filter((op) => op.process === `nemesis-${lane}`);
+  const see = (window: Window): Seen => seenIn(window, hosts[probe.host], observations, history);
+
+  const errors = new Map<Row, unknown>();
+  for (const [index, row] of rows.entries()) {
+    const error = await attempt(row, async (round) => {
+      const lane = rounds[index]![round]!;
+      const [request, start, stop, end] = stepsOf(lane) as [Op, Op, Op, Op];
+      expect(end).toMatchObject({ value: { observed: true } });
+      const seen = see({
+        requested: earliest(request),
+        started: latest(start),
+        stopping: earliest(stop),
+        stopped: latest(end),
+        next: earliest(stepsOf(lane + 1)[0]),
+        ops: [start.index, stop.index],
+      });
+      checkDuring(row, seen);
+      checkAfter(row, seen);
+      return seen;
+    });
+    if (error !== undefined) errors.set(row, error);
+  }
+  const first = stepsOf(0)[0]!;
+  const [start, end] = [latest(history[0]!), earliest(first)];
+  const control = see({
+    requested: start,
+    started: start,
+    stopping: end,
+    stopped: end,
+    next: end,
+    ops: [0, first.index],
+  });
+  checkControl(control);
+  return { errors, control };
+}
+
+/** Bounds the probe's time at the history's zero: a probe sees each put between its invocation and completion. */
+function originOf(
+  history: readonly Op[],
+  observations: readonly Observation[],
+): { min: number; max: number } {
+  const firstFault = history.findIndex(({ process }) => String(process).startsWith('nemesis'));
+  const puts = new Map(
+    observations.filter(({ kind }) => kind === 'put').map(({ text, ended }) => [text, ended]),
+  );
+  const offsets = (type: string): number[] =>
+    history.slice(0, firstFault).flatMap((op) => {
+      const seen = op.f === 'put' && op.type === type ? puts.get(`${op.key}=${String(op.value)}`) : undefined;
+      return seen === undefined ? [] : [seen - op.time / 1e6];
+    });
+  return { min: Math.max(...offsets('ok')), max: Math.min(...offsets('invoke')) };
+}

@@ -1,0 +1,62 @@
+/** Sorts a probe's observations by when they happened relative to one fault. */
+import type { Op } from '../../../../history/op.ts';
+import type { HostDefinition } from '../../definition.ts';
+import type { Observation } from './probe-run.ts';
+
+/** The times of one fault on the probe's clock, in ms. A time that has not come yet is `Infinity`. */
+export interface Window {
+  readonly requested: number;
+  /** The fault is certainly active from `started` to `stopping`. */
+  readonly started: number;
+  readonly stopping: number;
+  readonly stopped: number;
+  /** When the next fault is requested. */
+  readonly next: number;
+  /** `started` and `stopping` as indexes in the history. */
+  readonly ops: readonly [number, number];
+}
+
+type Select = (node: string, kind: string, peer?: string) => readonly Observation[];
+
+export interface Seen {
+  readonly host: HostDefinition;
+  /** Observations that ended before the fault was requested. */
+  readonly before: Select;
+  /** Observations that began and ended while the fault was certainly active. */
+  readonly during: Select;
+  /** Observations that ended after the fault was requested. */
+  readonly since: Select;
+  /** Observations that began after the fault was undone. */
+  readonly after: Select;
+  /** Completions of the puts to n1 that began and ended while the fault was active. */
+  readonly completions: readonly Op[];
+}
+
+export function seenIn(
+  { requested, started, stopping, stopped, next, ops: [first, last] }: Window,
+  host: HostDefinition,
+  observations: readonly Observation[],
+  history: readonly Op[],
+): Seen {
+  const select =
+    (isInTime: (seen: Observation) => boolean): Select =>
+    (node, kind, peer) =>
+      observations.filter(
+        (seen) => isInTime(seen) && seen.node === node && seen.kind === kind && seen.peer === peer,
+      );
+  // A message to a node whose clock is set back seems to end before it began.
+  const between = (from: number, to: number): Select =>
+    select(({ began, ended }) => Math.min(began, ended) > from && Math.max(began, ended) < to);
+  const puts = history.filter(({ f, index }) => f === 'put' && index > first && index < last);
+  const completions = puts
+    .filter(({ type }) => type === 'invoke')
+    .flatMap((op) => puts.find(({ process, index }) => process === op.process && index > op.index) ?? []);
+  return {
+    host,
+    before: select(({ ended }) => ended < requested),
+    during: between(started, stopping),
+    since: select(({ ended }) => ended >= requested && ended < next),
+    after: between(stopped, next),
+    completions: completions.filter(({ node = 'n1' }) => node === 'n1'),
+  };
+}
