@@ -24,7 +24,7 @@ import { set, SET_FUNCTIONS } from './objects/set.ts';
 import { TICKS_FUNCTIONS, ticks } from './objects/ticks.ts';
 import { QUEUE_FUNCTIONS, totalQueue, type TotalQueueOptions } from './objects/total-queue.ts';
 import { Durability } from './transactions/durability.ts';
-import type { Level } from './transactions/levels.ts';
+import type { RequestedLevel } from './transactions/levels.ts';
 import { Transactions } from './transactions/transactions.ts';
 import type { Checker, CheckResult } from './types.ts';
 import { audited } from './user-model/audit.ts';
@@ -44,7 +44,7 @@ export interface MakeOptions
   /** Undefined if the system is unknown. */
   readonly invariants?: SystemInvariants | undefined;
   /** The isolation level of transactions. Defaults to strict serializable. */
-  readonly level?: Level;
+  readonly level?: RequestedLevel;
   /** The search timeout in ms. */
   readonly timeout: number;
   /** See `TransactionOptions`. */

@@ -6,7 +6,7 @@ import type { Model } from 'porcupine-ts';
 import type { Op } from '../history/op.ts';
 import type { CheckerName } from './catalogue.ts';
 import { Breaches, type MakeInvariant } from './invariants/breaches.ts';
-import type { Level } from './transactions/levels.ts';
+import type { RequestedLevel } from './transactions/levels.ts';
 import { OnlineTransactions } from './transactions/online.ts';
 import { OnlineLinearizable, type FoundViolation, type OnlineProgress } from './linearizable/online.ts';
 
@@ -16,7 +16,7 @@ export interface Asked {
   /** The system's invariants. */
   readonly invariants: readonly MakeInvariant[] | undefined;
   /** The expected isolation level. */
-  readonly isolation?: Level | undefined;
+  readonly isolation?: RequestedLevel | undefined;
 }
 
 export interface OnlineChecks {

@@ -5,7 +5,7 @@ import type { Json } from './op.ts';
 /** One access of a transaction. */
 export interface Step {
   /** `other` is any other step, such as a cas. */
-  readonly f: 'read' | 'write' | 'append' | 'other';
+  readonly f: 'read' | 'write' | 'append' | 'select' | 'other';
   readonly key: Json;
   readonly value: Json;
 }
@@ -14,6 +14,7 @@ const STEPS: ReadonlyMap<Json | undefined, Step['f']> = new Map([
   ...['r', 'read', 'get'].map((word) => [word, 'read'] as const),
   ...['w', 'write', 'put', 'set'].map((word) => [word, 'write'] as const),
   ['append', 'append'] as const,
+  ['select', 'select'] as const,
   ...['add', 'insert', 'delete', 'cas', 'inc', 'r-range', 'predicate'].map(
     (word) => [word, 'other'] as const,
   ),

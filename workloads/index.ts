@@ -23,6 +23,7 @@ import { listAppend, longFork, rwRegister } from './transactions.ts';
 import { uniqueIds } from './unique-ids.ts';
 import { ownWorkload, type OwnWorkload } from './own.ts';
 import type { Workload } from './types.ts';
+import { predicate } from './predicate.ts';
 
 export const workloads: Record<string, Workload> = {
   'gfs-file': gfsFile,
@@ -46,6 +47,7 @@ export const workloads: Record<string, Workload> = {
   lock,
   'long-fork': longFork,
   'mapreduce-job': mapreduceJob,
+  predicate,
   queue,
   register,
   'rw-register': rwRegister,

@@ -1,13 +1,15 @@
 /** Chooses which proofs a verdict shows, and in which order. */
 import { type Anomaly, anomalyOf, titleOf } from './explain.ts';
-import { type Judged, type Proof, RULED_OUT } from './judge.ts';
-import { implies, type Level, weakest } from './levels.ts';
+import { type Proof, RULED_OUT } from './judge.ts';
+import { implies, type Level, type RequestedLevel, weakest } from './levels.ts';
 import type { Misread } from './misread.ts';
 import { Cast, type Evidence } from './proofs/cast.ts';
 import { ownAccount } from './proofs/own.ts';
+import { cycleCensus } from './census.ts';
+import type { Checked } from './limits.ts';
 
 /** An anomaly with the weakest level that it violates. */
-export type LevelAnomaly = Anomaly & { readonly level: Level };
+export type LevelAnomaly = Anomaly & { readonly level: RequestedLevel };
 
 /** If the reads of a key disagree on its contents, anomalies that are derived from its order would be artifacts. */
 const DISORDERS: readonly Misread['name'][] = ['duplicate element', 'incompatible order', 'aborted read'];
@@ -15,7 +17,7 @@ const NEED_ORDER: readonly Misread['name'][] = ['future read', 'intermediate rea
 
 export function anomaliesOf(
   evidence: Evidence,
-  { broken, misreads = [] }: Judged,
+  { judged: { broken, misreads = [] }, dependencies }: Checked,
   requested: Level,
 ): { readonly broken: readonly LevelAnomaly[]; readonly others: readonly LevelAnomaly[] } {
   const violates = (level: Level): boolean => implies(requested, level);
@@ -45,6 +47,14 @@ export function anomaliesOf(
         ([other, proof]) => other !== level && proof === broken.get(level) && implies(level, other),
       ),
   );
+  const isCounted = dependencies !== undefined && broken.has(requested) && disordered.size === 0;
+  const cycles = (isCounted ? cycleCensus(evidence.recording, dependencies) : [])
+    .filter(({ level }) => violates(level))
+    .map(({ level, proof }) => ({ level, ...anomalyOf(evidence, proof) }));
+  const counted = (anomaly: LevelAnomaly): LevelAnomaly => {
+    const { more = 0 } = cycles.find((cycle) => titleOf(cycle) === titleOf(anomaly)) ?? {};
+    return more > (anomaly.more ?? 0) ? { ...anomaly, more } : anomaly;
+  };
   const candidates = [
     ...[...kinds.values()]
       .filter(([misread]) => violates(RULED_OUT[misread!.name]))
@@ -53,6 +63,7 @@ export function anomaliesOf(
         ...anomalyOf(evidence, firstOf(alike)),
       })),
     ...further.map(described),
+    ...cycles,
   ];
   const shown = new Set(first.map(titleOf));
   // A fractured read is also a cycle: the same transactions are not shown again under a second name.
@@ -61,7 +72,7 @@ export function anomaliesOf(
   const others = candidates.filter(
     (anomaly) => !isRepeated(anomaly) && !shown.has(titleOf(anomaly)) && shown.add(titleOf(anomaly)),
   );
-  return { broken: first, others };
+  return { broken: first.map(counted), others: others.map(counted) };
 }
 
 function membersOf({ transactions }: Anomaly): string {

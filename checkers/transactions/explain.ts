@@ -7,6 +7,7 @@ import { Cast, type Evidence, type ProofTransaction } from './proofs/cast.ts';
 import { cycleAccount } from './proofs/cycles.ts';
 import { misreadAccount } from './proofs/misreads.ts';
 import { toldOfRegisters } from './registers/telling.ts';
+import { predicateAccount } from './proofs/phantoms.ts';
 
 export type Anomaly = { readonly [member in keyof Account]: Account[member] } & {
   /** The transactions that the sentences call T1, T2, … */
@@ -48,6 +49,7 @@ export function explanationOf(anomaly: Anomaly): { pattern: string; sentences: r
 }
 
 function accountOf(cast: Cast, proof: Proof): Account {
+  if (cast.evidence.predicates !== undefined) return predicateAccount(cast, proof);
   switch (proof.kind) {
     case 'misread':
       return misreadAccount(cast, proof.misread);

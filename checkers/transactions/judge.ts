@@ -73,6 +73,8 @@ export interface Judged {
   readonly undecided: ReadonlySet<Level>;
   /** All anomalies that need no cycle, including those that a proof in `broken` makes redundant. */
   readonly misreads?: readonly Misread[];
+  /** For lists, unless the history is strictly serializable. */
+  readonly dependencies?: Dependencies;
   /** The resource that ran out, if that is why the requested level is undecided. */
   readonly exhausted?: Resource | undefined;
 }
@@ -91,6 +93,7 @@ export const RULED_OUT: { readonly [name in Misread['name']]: Level } = {
   'future read': 'read-committed',
   internal: 'read-atomic',
   'fractured read': 'read-atomic',
+  'non-monotonic view': 'read-atomic',
   'lost update': 'parallel-snapshot-isolation',
 };
 
@@ -183,7 +186,7 @@ function judge(recording: Recording, dependencies: Dependencies, likely: Level):
     if (broken.has(level) || LEVELS.some((other) => holds(other) && implies(other, level)))
       undecided.delete(level);
   }
-  return { broken, undecided, misreads };
+  return { broken, undecided, misreads, dependencies };
 }
 
 function withSessions(recording: Recording, dependencies: Dependencies): Dependencies {

@@ -48,3 +48,21 @@ export function strongest(levels: readonly Level[]): readonly Level[] {
 export function weakest(levels: readonly Level[]): readonly Level[] {
   return levels.filter((level) => !levels.some((other) => other !== level && implies(level, other)));
 }
+
+/**
+ * Levels that vendors and reports speak of, and that are decided only if requested. Adya's repeatable read is
+ * serializability except for phantoms. Monotonic atomic view lies between read committed and read atomic.
+ */
+export const REQUESTABLE_LEVELS = [
+  ...LEVELS.slice(0, 2),
+  'monotonic-atomic-view',
+  ...LEVELS.slice(2, 6),
+  'repeatable-read',
+  ...LEVELS.slice(6),
+] as const;
+export type RequestedLevel = (typeof REQUESTABLE_LEVELS)[number];
+
+/** Whether the level requires every transaction to see all that committed before it began. */
+export function isRealTime(level: RequestedLevel): boolean {
+  return level === 'strong-snapshot-isolation' || level === 'strict-serializable';
+}

@@ -26,6 +26,8 @@ export interface Checked {
   readonly judged: Judged;
   /** The recording that the proofs refer to. */
   readonly recording: Recording;
+  /** The exact dependencies between the transactions, if reads determine them. */
+  readonly dependencies?: Judged['dependencies'];
   /** Sentences to add to the proofs. */
   readonly notes: readonly string[];
 }
@@ -76,7 +78,7 @@ export function checkLevels(
   budget.hold(60 * recording.stepKeys.length);
   if (recording.repeats.size === 0) {
     const judged = judgeLists(recording);
-    return { judged, recording, notes: [...notes, ...hints(judged)] };
+    return { judged, recording, dependencies: judged.dependencies, notes: [...notes, ...hints(judged)] };
   }
   const lists = judgeRepeatedElements(
     recording,

@@ -10,10 +10,13 @@ export interface Misread {
     | 'future read'
     | 'internal'
     | 'fractured read'
+    | 'non-monotonic view'
     | 'lost update';
   /** The reading transaction, the key, the offending element (or -1), and another involved transaction (or -1). */
   readonly reader: number;
   readonly key: number;
   readonly element: number;
   readonly other: number;
+  /** For a non-monotonic view: the element of `other` that the reader had seen before. */
+  readonly seen?: number | undefined;
 }

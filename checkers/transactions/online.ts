@@ -5,7 +5,7 @@
 import type { Op } from '../../history/op.ts';
 import type { FoundViolation } from '../linearizable/online.ts';
 import { explanationOf, titleOf } from './explain.ts';
-import type { Level } from './levels.ts';
+import type { RequestedLevel } from './levels.ts';
 import { DEFAULT_LEVEL, Transactions, type TransactionsDetails } from './transactions.ts';
 
 /** The number of committed transactions before the first check. */
@@ -19,7 +19,7 @@ export class OnlineTransactions {
   #committed = 0;
   #next = FIRST;
 
-  constructor(level: Level = DEFAULT_LEVEL) {
+  constructor(level: RequestedLevel = DEFAULT_LEVEL) {
     this.#checker = new Transactions(level, { timeout: TIMEOUT });
   }
 

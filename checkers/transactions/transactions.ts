@@ -13,17 +13,19 @@ import { counted } from '../listed.ts';
 import { MalformedHistoryError, type Paired, Pairing } from '../pairing.ts';
 import { FaultLog } from '../run/faults.ts';
 import type { Checker, CheckResult } from '../types.ts';
-import { anomaliesOf, type LevelAnomaly } from './anomalies.ts';
+import type { LevelAnomaly } from './anomalies.ts';
 import { titleOf } from './explain.ts';
-import { type Level, LEVELS, strongest } from './levels.ts';
+import { type Level, LEVELS, type RequestedLevel, strongest } from './levels.ts';
 import { type Checked, checkLevels, EXCEEDED, type TransactionOptions } from './limits.ts';
 import { FAILED, Recording, UNKNOWN } from './recording.ts';
 import { UnfitTransactions } from './steps.ts';
 import { Timings } from './timings.ts';
+import { hasPredicates, PredicateHistory } from './predicates.ts';
+import { decide, levelToJudge, type Decision } from './requested.ts';
 
 export type TransactionsDetails = {
   /** The requested level. */
-  readonly level: Level;
+  readonly level: RequestedLevel;
   /** All transactions that were invoked, and those of them that were acknowledged. */
   readonly transactions: number;
   readonly committed: number;
@@ -42,11 +44,13 @@ export type TransactionsDetails = {
 export const DEFAULT_LEVEL: Level = 'strict-serializable';
 
 export class Transactions implements Checker {
-  readonly #level: Level;
+  readonly #level: RequestedLevel;
   readonly #options: TransactionOptions;
-  readonly #recording: Recording;
+  #recording: Recording;
+  /** If the first transaction has predicates, the history is kept here and recorded anew for each check. */
+  #predicates: PredicateHistory | undefined;
   readonly #pairing = new Pairing();
-  readonly #timings = new Timings();
+  #timings = new Timings();
   readonly #faults = new FaultLog();
   #finalReads: number | undefined;
   /** By process: the pending transaction. */
@@ -55,7 +59,7 @@ export class Transactions implements Checker {
   #malformed: string | undefined;
   #unfit: string | undefined;
 
-  constructor(level: Level = DEFAULT_LEVEL, options: TransactionOptions = {}) {
+  constructor(level: RequestedLevel = DEFAULT_LEVEL, options: TransactionOptions = {}) {
     this.#level = level;
     this.#options = options;
     this.#recording = new Recording(options.initial);
@@ -66,7 +70,7 @@ export class Transactions implements Checker {
     try {
       const paired = this.#pairing.push(op);
       if (paired === undefined) this.#note(op);
-      else if (this.#unfit === undefined) this.#record(paired);
+      else if (this.#unfit === undefined) this.#accept(paired);
     } catch (error) {
       if (error instanceof MalformedHistoryError) this.#malformed = `malformed history: ${error.message}`;
       else if (error instanceof UnfitTransactions) this.#unfit = error.message;
@@ -76,6 +80,7 @@ export class Transactions implements Checker {
 
   /** Checks the history so far. More ops may be pushed afterwards. */
   finish(): CheckResult {
+    if (this.#predicates !== undefined) this.#expand(this.#predicates);
     const problem = this.#malformed ?? this.#unfit;
     for (const one of problem === undefined ? this.#open.values() : [])
       this.#recording.miss(one, -1, UNKNOWN);
@@ -84,25 +89,34 @@ export class Transactions implements Checker {
       return this.#result('unknown', 'there is no transaction to check', null);
     const { onDecided } = this.#options;
     const early = onDecided && ((checked: Checked): void => onDecided(this.#resultOf(checked)));
-    const checked = withinBudget(() => checkLevels(this.#recording, this.#level, this.#options, early));
+    const level = levelToJudge(this.#level, this.#predicates !== undefined);
+    const checked = withinBudget(() => checkLevels(this.#recording, level, this.#options, early));
     if (checked instanceof OutOfBudget) return this.#result('unknown', EXCEEDED[checked.resource], null);
     return this.#resultOf(checked);
   }
 
   #resultOf(checked: Checked): CheckResult {
     const { judged } = checked;
-    const details = this.#details(checked);
+    const evidence = {
+      recording: checked.recording,
+      timings: this.#timings,
+      faults: this.#faults.faults,
+      finalReads: this.#finalReads,
+      predicates: this.#predicates,
+    };
+    const decision = decide(evidence, checked, this.#level, this.#recording.repeats.size > 0);
+    const details = this.#details(checked, decision);
     const { committed, transactions } = details;
-    const held = `${counted(committed, 'transaction')} on ${counted(details.keys, 'key')}`;
+    const held = `${counted(committed, 'transaction')} on ${counted(details.keys, this.#predicates ? 'row' : 'key')}`;
     const others =
       details.holds.length === 0
         ? 'no level holds'
         : `${details.holds.join(' and ')} ${details.holds.length === 1 ? 'holds' : 'hold'} for the ${counted(committed, 'committed transaction')}`;
-    if (judged.broken.has(this.#level)) {
+    if (decision.outcome === 'broken') {
       const name = titleOf(details.broken[0]!);
       return this.#result('invalid', `not ${this.#level}: ${name}; ${others}`, details);
     }
-    if (judged.undecided.has(this.#level)) {
+    if (decision.outcome === 'undecided') {
       const why = judged.exhausted
         ? EXCEEDED[judged.exhausted]
         : this.#recording.repeats.size > 0
@@ -113,7 +127,8 @@ export class Transactions implements Checker {
     if (committed === 0) return this.#result('unknown', 'no transaction committed', details);
     const rest =
       transactions > committed ? `; ${transactions - committed} more failed or have an unknown outcome` : '';
-    const more = details.holds.includes(this.#level) ? '' : `, even ${details.holds.join(' and ')}`;
+    const isStrongest = details.holds.some((level) => level === this.#level || level === 'read-committed');
+    const more = isStrongest ? '' : `, even ${details.holds.join(' and ')}`;
     return this.#result(
       'valid',
       `${held} ${committed === 1 ? 'is' : 'are'} ${this.#level}${more}${rest}`,
@@ -124,6 +139,25 @@ export class Transactions implements Checker {
   #note(op: Op): void {
     if (op.process === 'runner' && op.f === 'final-reads') this.#finalReads = op.index;
     else this.#faults.push(op);
+  }
+
+  #accept(paired: Paired): void {
+    if (this.#recording.length === 0 && hasPredicates(paired.invocation.value))
+      this.#predicates ??= new PredicateHistory();
+    if (this.#predicates === undefined) this.#record(paired);
+    else this.#predicates.push(paired);
+  }
+
+  #expand(predicates: PredicateHistory): void {
+    this.#recording = new Recording();
+    this.#timings = new Timings();
+    this.#open.clear();
+    try {
+      if (this.#unfit === undefined) for (const paired of predicates.expanded()) this.#record(paired);
+    } catch (error) {
+      if (!(error instanceof UnfitTransactions)) throw error;
+      this.#unfit = error.message;
+    }
   }
 
   #record(paired: Paired): void {
@@ -142,26 +176,19 @@ export class Transactions implements Checker {
     else this.#recording.miss(transaction, completion.index, completion.type === 'fail' ? FAILED : UNKNOWN);
   }
 
-  #details({ judged, recording, notes }: Checked): TransactionsDetails {
+  #details({ judged, notes }: Checked, anomalies: Decision): TransactionsDetails {
     const { broken, undecided } = judged;
     const holds = LEVELS.filter((level) => !broken.has(level) && !undecided.has(level));
-    const evidence = {
-      recording,
-      timings: this.#timings,
-      faults: this.#faults.faults,
-      finalReads: this.#finalReads,
-    };
-    const anomalies = anomaliesOf(evidence, judged, this.#level);
     return {
       level: this.#level,
       transactions: this.#recording.length,
       committed: this.#recording.finished.length,
       keys: this.#recording.keys.length,
       holds: strongest(holds),
-      ...anomalies,
       broken: anomalies.broken.map((anomaly, at) =>
         at === 0 ? { ...anomaly, sentences: [...anomaly.sentences, ...notes] } : anomaly,
       ),
+      others: anomalies.others,
       undecided: [...undecided],
       finalReads: this.#finalReads ?? null,
     };

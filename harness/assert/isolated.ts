@@ -3,7 +3,7 @@
  */
 import { stripVTControlCharacters } from 'node:util';
 import type { Value } from 'porcupine-ts';
-import type { Level } from '../../checkers/transactions/levels.ts';
+import type { RequestedLevel } from '../../checkers/transactions/levels.ts';
 import type { CheckResult } from '../../checkers/types.ts';
 import { HistoryFormatError } from '../../history/reader.ts';
 import { limitsOf, prepare, type Wishes } from '../judge/history-question.ts';
@@ -21,7 +21,7 @@ export type IsolationOptions = Pick<LinearizableOptions, 'timeout' | 'memory'> &
 /** Checks `txn` ops on lists or registers. Rejects with `HistoryMistake` if the input is not a valid history. */
 export async function judgeTransactions(
   history: GivenHistory,
-  level: Level,
+  level: RequestedLevel,
   { init, timeout, memory }: IsolationOptions = {},
 ): Promise<Judged> {
   const wishes: Wishes = {
@@ -44,7 +44,7 @@ export async function judgeTransactions(
 
 async function ofOps(
   history: Exclude<GivenHistory, string>,
-  level: Level,
+  level: RequestedLevel,
   wishes: Wishes,
 ): Promise<readonly CheckResult[]> {
   const judgement = new Judgement({

@@ -7,7 +7,7 @@
  * tarball that has it as one.
  */
 import { expect } from 'vitest';
-import type { Level } from '../../checkers/transactions/levels.ts';
+import type { RequestedLevel } from '../../checkers/transactions/levels.ts';
 import { type IsolationOptions, judgeTransactions } from './isolated.ts';
 import {
   judgeHistory,
@@ -24,7 +24,7 @@ interface Linearizability<R> {
   toBeLinearizable(model?: GivenModel, options?: LinearizableOptions): Promise<R>;
   /** The same of transactions (`f: 'txn'`), whatever real time says; `toSatisfyLevel` names any level. */
   toBeSerializable(options?: IsolationOptions): Promise<R>;
-  toSatisfyLevel(level: Level, options?: IsolationOptions): Promise<R>;
+  toSatisfyLevel(level: RequestedLevel, options?: IsolationOptions): Promise<R>;
 }
 
 declare module 'vitest' {
@@ -41,7 +41,7 @@ expect.extend({
   async toBeSerializable(history: GivenHistory, options?: IsolationOptions) {
     return matched(await judgeTransactions(history, 'serializable', options), this.isNot);
   },
-  async toSatisfyLevel(history: GivenHistory, level: Level, options?: IsolationOptions) {
+  async toSatisfyLevel(history: GivenHistory, level: RequestedLevel, options?: IsolationOptions) {
     return matched(await judgeTransactions(history, level, options), this.isNot);
   },
 });

@@ -1,7 +1,7 @@
 /** The options for reading a history, and the interpretation that `meaning.ts` derives from them. */
 import type { Model } from 'porcupine-ts';
 import type { CheckerName } from '../../checkers/catalogue.ts';
-import type { Level } from '../../checkers/transactions/levels.ts';
+import type { RequestedLevel } from '../../checkers/transactions/levels.ts';
 import type { Json } from '../../history/op.ts';
 import type { KeySource } from '../../history/reader.ts';
 import type { FunctionNames } from '../interpret/function-names.ts';
@@ -25,7 +25,7 @@ export interface Said {
   readonly nilReads?: NilReads;
   readonly failedCas?: FailedCas;
   /** The isolation level to check. */
-  readonly level?: Level;
+  readonly level?: RequestedLevel;
   /** Maps the history's function names to the model's. */
   readonly map?: FunctionNames;
   /** A user-supplied model, used instead of `model`. */
@@ -58,7 +58,7 @@ export interface Meaning {
   /** For registers: the invocation of a read already holds its result. */
   readonly readsHaveValues: boolean;
   /** Undefined if no transactions are checked. */
-  readonly level: Decided<Level> | undefined;
+  readonly level: Decided<RequestedLevel> | undefined;
   /** The kind of object that transactions access. */
   readonly transactionsOn: 'lists' | 'registers';
 }

@@ -2,7 +2,7 @@
  * Checks a recorded history: streams each op to every checker and combines their verdicts. Uses only the recorded data
  * and the given options.
  */
-import type { Level } from '../../checkers/transactions/levels.ts';
+import type { RequestedLevel } from '../../checkers/transactions/levels.ts';
 import { Availability } from '../../checkers/run/availability.ts';
 import { checkersByName, type CheckerName } from '../../checkers/catalogue.ts';
 import { CheckerSet } from '../../checkers/compose.ts';
@@ -52,7 +52,7 @@ export interface Question {
   /** Undefined if no logs are kept, as in an in-memory simulation. Logs are then not checked. */
   readonly logs?: () => Iterable<LogLines>;
   /** The isolation level that transactions should have. */
-  readonly level?: Level;
+  readonly level?: RequestedLevel;
   /** The check timeout in ms. */
   readonly timeout: number;
   /** Set if the user chose no timeout. A history that is checked in segments then gets time in proportion to its size. */

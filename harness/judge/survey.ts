@@ -26,7 +26,7 @@ export interface Survey {
   readonly transactions: 'none' | 'single' | 'many';
   /** Whether any transaction appends to a list. */
   readonly hasAppends: boolean;
-  /** Whether any transaction has a step other than read, write or append. */
+  /** Whether any transaction has a step other than read, write or append, unless the history has selects. */
   readonly hasOtherSteps: boolean;
 }
 
@@ -46,6 +46,7 @@ export class Surveyor {
   #transactions: Survey['transactions'] = 'none';
   #hasAppends = false;
   #hasOtherSteps = false;
+  #hasSelects = false;
   #hasNilAnswers = false;
   /** The number of client ops so far. */
   ops = 0;
@@ -58,6 +59,7 @@ export class Surveyor {
     const steps = stepsOf(value);
     this.#hasAppends ||= steps?.some((step) => step.f === 'append') ?? false;
     this.#hasOtherSteps ||= steps?.some((step) => step.f === 'other') ?? false;
+    this.#hasSelects ||= steps?.some((step) => step.f === 'select') ?? false;
     if (steps !== undefined && this.#transactions !== 'many')
       this.#transactions = steps.length === 1 && ['read', 'write'].includes(steps[0]!.f) ? 'single' : 'many';
     const use = this.#use(op.f);
@@ -85,7 +87,7 @@ export class Surveyor {
       keysInValues: this.#keysInValues(),
       transactions: this.#transactions,
       hasAppends: this.#hasAppends,
-      hasOtherSteps: this.#hasOtherSteps,
+      hasOtherSteps: this.#hasOtherSteps && !this.#hasSelects,
       hasNilAnswers: this.#hasNilAnswers,
     };
   }

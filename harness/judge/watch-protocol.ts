@@ -1,6 +1,6 @@
 /** The messages between a run and its online checker thread. */
 import type { CheckerName } from '../../checkers/catalogue.ts';
-import type { Level } from '../../checkers/transactions/levels.ts';
+import type { RequestedLevel } from '../../checkers/transactions/levels.ts';
 import type { FoundViolation, OnlineProgress } from '../../checkers/linearizable/online.ts';
 import type { OwnWorkload } from '../../workloads/own.ts';
 import type { Explanation } from '../explain/index.ts';
@@ -14,7 +14,7 @@ export interface WatchOptions {
   readonly system: string;
   readonly checks: readonly CheckerName[];
   /** The expected isolation level. */
-  readonly isolation?: Level | undefined;
+  readonly isolation?: RequestedLevel | undefined;
   /** Whether to also send progress and explanations, for a live observer. */
   readonly tells?: boolean;
   /** Set if the plan defines the leader role. Otherwise the role is looked up in the system. */

@@ -5,7 +5,7 @@
 import type { FaultName, NemesisEntry } from '../../nemesis/faults.ts';
 import { CHECKER_NAMES, type CheckerName } from '../../checkers/catalogue.ts';
 import type { Goals } from '../../checkers/run/goals.ts';
-import type { Level } from '../../checkers/transactions/levels.ts';
+import type { RequestedLevel } from '../../checkers/transactions/levels.ts';
 import type { Span } from '../../nemesis/entry.ts';
 import type { ScheduledFault } from '../../nemesis/index.ts';
 import type { OptionValue, OptionValues } from '../../systems/contract.ts';
@@ -50,7 +50,7 @@ export interface Plan {
   readonly seeds: { readonly [name in SeedName]?: number | undefined };
   readonly checks: readonly CheckName[];
   /** The isolation level that the `transactions` check requires. */
-  readonly isolation?: Level | undefined;
+  readonly isolation?: RequestedLevel | undefined;
   /** Records file operations even if no fault needs the disk. */
   readonly traceFiles?: boolean | undefined;
   /** The `log-pattern` check fails if a line of a node's log matches this regular expression. */

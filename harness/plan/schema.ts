@@ -3,7 +3,7 @@
  * are in the second validation pass.
  */
 import { z } from 'zod';
-import { LEVELS } from '../../checkers/transactions/levels.ts';
+import { REQUESTABLE_LEVELS } from '../../checkers/transactions/levels.ts';
 import { commandLine } from '../programs/command-line.ts';
 import { scheduledSchema, writtenSchema } from '../faults/index.ts';
 import { programFields } from '../programs/fields.ts';
@@ -48,7 +48,7 @@ export function isPlanName(name: string): boolean {
 /** A check name, or `{ transactions: LEVEL }`, which also sets the isolation level. */
 const checkSchema = z.union([
   z.enum(CHECKS),
-  fields({ transactions: z.enum(LEVELS).describe('The required isolation level.') }),
+  fields({ transactions: z.enum(REQUESTABLE_LEVELS).describe('The required isolation level.') }),
 ]);
 
 const ownSeed = (what: string) => count(0, MAX_SEED).optional().describe(`Seed for ${what}.`);
@@ -177,7 +177,7 @@ export const planSchema = fields({
       'Time limit for checking the history, after which the verdict is unknown. Defaults to 2m, or 2m per 256 MB of a history that is checked in segments.',
     ),
   isolation: z
-    .enum(LEVELS)
+    .enum(REQUESTABLE_LEVELS)
     .optional()
     .describe(
       'Required isolation level. Adds the `transactions` check, which defaults to `strict-serializable`.',

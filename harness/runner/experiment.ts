@@ -17,7 +17,7 @@ import {
 import { Replies } from '../../nemesis/moments/replies.ts';
 import type { Invocation, SystemTraits } from '../../systems/contract.ts';
 import { isRead } from '../../systems/programs/kit/outcome.ts';
-import { implies } from '../../checkers/transactions/levels.ts';
+import { isRealTime } from '../../checkers/transactions/levels.ts';
 import { awaitingAppends } from '../../workloads/awaited-appends.ts';
 import type { Workload } from '../../workloads/types.ts';
 import type { Entry, Recorder } from '../../history/recorder.ts';
@@ -253,8 +253,7 @@ function scatterOf(plan: Plan): Random | undefined {
  * a missing append is already a violation, so the read is not retried.
  */
 function awaitsAppends({ checks, isolation = 'strict-serializable' }: Plan): boolean {
-  const isRealTime = checks.includes('transactions') && implies(isolation, 'strong-snapshot-isolation');
-  return checks.includes('durability') && !isRealTime;
+  return checks.includes('durability') && !(checks.includes('transactions') && isRealTime(isolation));
 }
 
 function makeLoad(

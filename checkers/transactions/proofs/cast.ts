@@ -6,6 +6,7 @@ import type { Fault } from '../../run/faults.ts';
 import { OK, type Recording } from '../recording.ts';
 import type { Timing, Timings } from '../timings.ts';
 import { shown } from '../words.ts';
+import type { PredicateHistory } from '../predicates.ts';
 
 /** Everything that a proof may refer to. */
 export interface Evidence {
@@ -14,6 +15,8 @@ export interface Evidence {
   readonly faults: readonly Fault[];
   /** Op index of the runner's `final-reads` mark. */
   readonly finalReads: number | undefined;
+  /** The original transactions, if the recording was expanded from inserts and selects. */
+  readonly predicates?: PredicateHistory | undefined;
 }
 
 /** One row of a proof's table. Verdicts of older releases have no timing. */
@@ -127,7 +130,7 @@ export class Cast {
         begin: begins.at(transaction),
         end,
         process: processes.at(transaction),
-        steps: `${steps.join(', ')}${outcome}`,
+        steps: `${this.evidence.predicates?.stepsText(begins.at(transaction)) ?? steps.join(', ')}${outcome}`,
         ...this.timing(transaction),
       };
     });

@@ -10,7 +10,10 @@ import { cycleName } from './cycle-names.ts';
 import { isMiss, merged, stepsOf, type Step } from './cycle-steps.ts';
 import { lossIn, lossSentences, type Loss } from './lost.ts';
 
-export function cycleAccount(cast: Cast, proof: Extract<Proof, { kind: 'cycle' | 'lack' }>): Account {
+type CycleProof = Extract<Proof, { kind: 'cycle' | 'lack' }>;
+
+/** Returns the steps of the cycle, and labels its transactions. */
+export function cycleSteps(cast: Cast, proof: CycleProof): readonly Step[] {
   const { recording } = cast;
   const { dependencies } = proof;
   const path = stepsOf(recording, dependencies, proof.kind === 'cycle' ? proof.edges : proof.lack.path);
@@ -23,7 +26,12 @@ export function cycleAccount(cast: Cast, proof: Extract<Proof, { kind: 'cycle' |
   );
   // Label the cycle first, so that the reads which show the order of appends come last in the table.
   for (const { from } of steps) cast.label(from);
-  const described = steps.map((step) => describe(cast, dependencies, step));
+  return steps;
+}
+
+export function cycleAccount(cast: Cast, proof: CycleProof): Account {
+  const steps = cycleSteps(cast, proof);
+  const described = steps.map((step) => describe(cast, proof.dependencies, step));
   const lost = lossBehind(cast, steps);
   return {
     ...cycleName(steps),
@@ -50,13 +58,13 @@ function withMissedElement(cast: Cast, { lines, outside }: Dependencies, step: S
   return { ...step, key, element: element ?? candidates[0]! };
 }
 
-interface Described {
+export interface Described {
   readonly sentence: string;
   /** The label of the step's arrow in the drawing. */
   readonly caption: string;
 }
 
-function describe(cast: Cast, dependencies: Dependencies, step: Step): Described {
+export function describe(cast: Cast, dependencies: Dependencies, step: Step): Described {
   const { from, to, kind, element, key } = step;
   const { begins, ends } = cast.recording;
   const [one, other] = [cast.label(from), cast.label(to)];

@@ -89,6 +89,21 @@ const DESCRIBERS: { readonly [name in Misread['name']]: (cast: Cast, misread: Mi
     };
   },
 
+  'non-monotonic view'(cast, { reader, key, element, other, seen = element }) {
+    const { elementKeys, isOfRegisters } = cast.recording;
+    const [who, writer, at] = [cast.label(reader), cast.label(other), cast.key(key)];
+    const source = `${writer} ${wrote(cast)}${seen === element ? '' : ' too'}`;
+    return {
+      adya: 'OTV',
+      sentences: [
+        `${who} read ${cast.value(seen)} from ${cast.key(elementKeys.at(seen))}, which ${writer} ${wrote(cast)}.`,
+        isOfRegisters
+          ? `Later, ${who} read a value of ${at} from before ${cast.value(element)}, which ${source}.`
+          : `Later, ${who} read ${at} without ${cast.value(element)}, which ${source}.`,
+      ],
+    };
+  },
+
   'lost update'(cast, { reader, key, element, other }) {
     const [both, at] = [`${cast.label(other)} and ${cast.label(reader)} both read`, cast.key(key)];
     const sentence = cast.recording.isOfRegisters

@@ -34,7 +34,7 @@ export function compared(
     holds,
     found: details.undecided.includes(level)
       ? 'undecided'
-      : details.broken.some((one) => implies(level, one.level))
+      : details.broken.some((one) => implies(level, one.level as Level))
         ? 'broken'
         : 'holds',
   }));

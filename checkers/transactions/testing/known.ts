@@ -27,7 +27,7 @@ export function misjudged(seed: number): string | undefined {
       const { summary, details } = checker.finish();
       // The checker documents this shape for its details.
       const { broken, undecided } = details as unknown as TransactionsDetails;
-      const isBroken = (level: Level): boolean => broken.some((one) => implies(level, one.level));
+      const isBroken = (level: Level): boolean => broken.some((one) => implies(level, one.level as Level));
       const what = `a store of ${on} that is ${isolation}, seed ${seed}: ${summary}`;
       if (isBroken(isolation)) return what;
       // Every level must be decided on lists. On registers some may stay undecided.

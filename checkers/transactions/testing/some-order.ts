@@ -43,7 +43,7 @@ export function holdsInSomeOrder(ops: readonly Op[], limit: number): ReadonlyMap
     const { broken, undecided } = (checker.finish().details as TransactionsDetails | null)!;
     for (const level of LEVELS) {
       if (undecided.includes(level)) open.add(level);
-      else if (!broken.some((one) => implies(level, one.level))) holds.add(level);
+      else if (!broken.some((one) => implies(level, one.level as Level))) holds.add(level);
     }
   }
   const known = LEVELS.filter((level) => holds.has(level) || !open.has(level));

@@ -1,6 +1,6 @@
 /** The valid values of `--model`, `--workload`, `--checker` and `--level`. */
 import { CHECKER_NAMES } from '../../../checkers/catalogue.ts';
-import { LEVELS } from '../../../checkers/transactions/levels.ts';
+import { REQUESTABLE_LEVELS } from '../../../checkers/transactions/levels.ts';
 import { workloads } from '../../../workloads/index.ts';
 import { MODELS } from '../../judge/models.ts';
 import type { MeaningNames } from './meaning-options.ts';
@@ -9,5 +9,5 @@ export const meaningNames: MeaningNames = {
   models: Object.keys(MODELS),
   workloads: Object.keys(workloads),
   checkers: CHECKER_NAMES,
-  levels: LEVELS,
+  levels: REQUESTABLE_LEVELS,
 };

@@ -1,7 +1,7 @@
 /** Verifies every sentence and table row of transaction proofs against random broken histories. */
 import { expect, test } from 'vitest';
 import { titleOf } from '../../../checkers/transactions/explain.ts';
-import { implies, LEVELS } from '../../../checkers/transactions/levels.ts';
+import { implies, type Level, LEVELS } from '../../../checkers/transactions/levels.ts';
 import { randomTransactions } from '../../../checkers/transactions/testing/random-transactions.ts';
 import { Transactions, type TransactionsDetails } from '../../../checkers/transactions/transactions.ts';
 import type { Op } from '../../../history/op.ts';
@@ -276,7 +276,7 @@ test.for(['lists', 'registers'] as const)(
       expect(summary).toMatch(
         new RegExp(`no level holds|the ${records.filter(({ type }) => type === 'ok').length} committed`),
       );
-      expect(implies(level, broken[0]!.level)).toBe(true);
+      expect(implies(level, broken[0]!.level as Level)).toBe(true);
       for (const anomaly of [...broken, ...others]) {
         titles.add(titleOf(anomaly));
         const { sentences, transactions } = anomaly;

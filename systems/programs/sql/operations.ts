@@ -43,7 +43,9 @@ export interface StoreStatements {
 }
 
 export const OPERATIONS =
-  'get put cas append delete add read enqueue dequeue acquire release generate transfer txn'.split(' ');
+  'get put cas append delete add read enqueue dequeue acquire release generate transfer txn select'.split(
+    ' ',
+  );
 
 interface Statement {
   readonly text: string;

@@ -1,0 +1,88 @@
+/**
+ * Finds and counts the kinds of cycles in a history on lists. The judge stops at one proof for each level, so a lost update
+ * would hide behind a fractured read. Here each anti-dependency gets the shortest cycle through it.
+ */
+import type { Dependencies } from './dependencies.ts';
+import { components, READ_WRITE, WRITE_READ, WRITE_WRITE } from './graph.ts';
+import type { Proof } from './judge.ts';
+import type { Level } from './levels.ts';
+import { cycleName } from './proofs/cycle-names.ts';
+import { merged, stepsOf, type Step } from './proofs/cycle-steps.ts';
+import type { Recording } from './recording.ts';
+
+/** The most edges that all searches together, and one search, may examine. Counts are lower bounds beyond that. */
+const TOTAL_WORK = 2_000_000;
+const SEARCH_WORK = 2000;
+
+const DEPENDENCIES = WRITE_WRITE | WRITE_READ;
+
+/** A level that each kind of cycle violates. */
+const LEVEL_OF: { readonly [name: string]: Level } = {
+  'fractured read': 'read-atomic',
+  'lost update': 'parallel-snapshot-isolation',
+  'read skew': 'parallel-snapshot-isolation',
+  'long fork': 'snapshot-isolation',
+  'write skew': 'serializable',
+};
+
+export function cycleCensus(
+  recording: Recording,
+  dependencies: Dependencies,
+): readonly { readonly level: Level; readonly proof: Proof }[] {
+  const kinds = new Map<string, { proof: Proof; length: number; readonly members: Set<string> }>();
+  for (const edges of shortCycles(dependencies)) {
+    const steps = merged(recording, dependencies, stepsOf(recording, dependencies, edges));
+    const [miss, back] = steps as [Step, Step];
+    const isFractured = steps.length === 2 && back.kind === WRITE_READ;
+    // Two different reads of one key are reported as a non-repeatable read.
+    if (isFractured && miss.key === back.key) continue;
+    const name = isFractured ? 'fractured read' : cycleName(steps).name;
+    const { from: reader, to: other, key, element } = miss;
+    if (isFractured && element < 0) continue;
+    const proof: Proof = isFractured
+      ? { kind: 'misread', misread: { name: 'fractured read', reader, key, element, other } }
+      : { kind: 'cycle', dependencies, edges };
+    const kind = kinds.get(name) ?? { proof, length: steps.length, members: new Set<string>() };
+    if (steps.length < kind.length) Object.assign(kind, { proof, length: steps.length });
+    const members = steps.map(({ from }) => from).sort((a, b) => a - b);
+    kinds.set(name, kind).get(name)!.members.add(members.join());
+  }
+  return Object.entries(LEVEL_OF).flatMap(([name, level]) => {
+    const kind = kinds.get(name);
+    return kind === undefined ? [] : [{ level, proof: { ...kind.proof, more: kind.members.size - 1 } }];
+  });
+}
+
+/** Yields cycles that start with an anti-dependency. Prefers a cycle without a second one, which is more severe. */
+function* shortCycles({ graph }: Dependencies): Generator<readonly number[]> {
+  const { of, cyclic } = components(graph, { kinds: DEPENDENCIES | READ_WRITE });
+  const rows = graph.rows();
+  let work = 0;
+  const pathBetween = (start: number, goal: number, kinds: number): readonly number[] | undefined => {
+    const reached = new Map<number, readonly [from: number, edge: number] | undefined>([[start, undefined]]);
+    const limit = work + SEARCH_WORK;
+    for (const node of reached.keys()) {
+      if (node === goal) {
+        const path: number[] = [];
+        for (let by = reached.get(goal); by !== undefined; by = reached.get(by[0])) path.push(by[1]);
+        return path.reverse();
+      }
+      for (let edge = rows[node]!; edge < rows[node + 1]! && ++work < limit; edge++) {
+        const target = graph.to(edge);
+        if ((graph.kind(edge) & kinds) !== 0 && of[target] === of[goal] && !reached.has(target))
+          reached.set(target, [node, edge]);
+      }
+    }
+    return undefined;
+  };
+  for (const reader of cyclic.flat()) {
+    for (let edge = rows[reader]!; edge < rows[reader + 1]!; edge++) {
+      if (work > TOTAL_WORK) return;
+      const writer = graph.to(edge);
+      if (graph.kind(edge) !== READ_WRITE || of[writer] !== of[reader]) continue;
+      const back =
+        pathBetween(writer, reader, DEPENDENCIES) ?? pathBetween(writer, reader, DEPENDENCIES | READ_WRITE);
+      if (back !== undefined) yield [edge, ...back];
+    }
+  }
+}

@@ -1,0 +1,109 @@
+/** Describes anomalies of transactions with predicates in terms of inserts and selects. */
+import { SESSION, TIME, WRITE_READ } from '../graph.ts';
+import type { Proof } from '../judge.ts';
+import type { Misread } from '../misread.ts';
+import { rowNamed } from '../predicates.ts';
+import { CIRCLE } from '../words.ts';
+import type { Account } from './account.ts';
+import type { Cast } from './cast.ts';
+import { cycleName } from './cycle-names.ts';
+import { cycleSteps, describe } from './cycles.ts';
+import { times } from '../../wording.ts';
+
+export function predicateAccount(cast: Cast, proof: Proof): Account {
+  if (proof.kind === 'misread') return { name: proof.misread.name, ...misreadWords(cast, proof.misread) };
+  if (proof.kind !== 'cycle' && proof.kind !== 'lack')
+    throw new Error(`predicates have no proof of kind ${proof.kind}`);
+  const steps = cycleSteps(cast, proof);
+  const described = steps.map((step) => {
+    if (step.kind === SESSION || step.kind === TIME) return describe(cast, proof.dependencies, step);
+    const [one, other] = [cast.label(step.from), cast.label(step.to)];
+    const [group, row] = rowNamed(cast.key(step.key));
+    return step.kind === WRITE_READ
+      ? {
+          sentence: `${selected(cast, step.to, step.key, 'with')}, which ${one} inserted, so ${other} came after ${one}.`,
+          caption: `its row ${row} of ${group} was selected by`,
+        }
+      : {
+          sentence: `${selected(cast, step.from, step.key, 'without')}, which ${other} inserted (phantom), so ${one} came before ${other}.`,
+          caption: `selected ${group} without row ${row} of`,
+        };
+  });
+  const { name, adya } = cycleName(steps);
+  return {
+    name,
+    adya: adya!.replace('G2-item', 'G2'),
+    sentences: [...described.map(({ sentence }) => sentence), CIRCLE],
+    circle: steps.map(({ from }, at) => ({ transaction: cast.row(from), before: described[at]!.caption })),
+  };
+}
+
+/** `T1 selected k3 without row 2` */
+function selected(cast: Cast, reader: number, key: number, how: 'with' | 'without'): string {
+  const [group, row] = rowNamed(cast.key(key));
+  return `${cast.label(reader)} selected ${group} ${how} row ${row}`;
+}
+
+function misreadWords(cast: Cast, { name, key, element, other, ...misread }: Misread): Omit<Account, 'name'> {
+  const { writers, elementKeys } = cast.recording;
+  const enough = name === 'duplicate element' ? 2 : 1;
+  const reader =
+    misread.reader >= 0
+      ? misread.reader
+      : cast.findRead(key, ({ elements }) => elements.length >= enough)!.reader;
+  const withRow = selected(cast, reader, key, 'with');
+  const withoutRow = selected(cast, reader, key, 'without');
+  switch (name) {
+    case 'aborted read':
+      return {
+        adya: 'G1a',
+        sentences: [`${withRow}, which ${cast.label(other)} inserted, and ${cast.label(other)} failed.`],
+      };
+    case 'future read':
+      return { sentences: [`${withRow} before it inserted that row itself.`] };
+    case 'fractured read':
+    case 'non-monotonic view': {
+      const elements = cast.accesses(reader).flatMap((access) => (access.isRead ? access.elements : []));
+      const seen = misread.seen ?? elements.find((one) => one !== element && writers.at(one) === other)!;
+      const isLater = name === 'non-monotonic view';
+      return {
+        adya: isLater ? 'OTV' : 'G-single',
+        sentences: [
+          `${selected(cast, reader, elementKeys.at(seen), 'with')}, which ${cast.label(other)} inserted.`,
+          `${isLater ? 'Later, ' : ''}${withoutRow}, which ${cast.label(other)} inserted${seen === element ? '' : ' too'}.`,
+        ],
+      };
+    }
+    case 'internal': {
+      const accesses = cast.accesses(reader, key);
+      const sizes = accesses.map((access) => (access.isRead ? access.elements.length : 1));
+      const change = sizes.findIndex((size, at) => at > 0 && accesses[at]!.isRead && size !== sizes[at - 1]);
+      if (change < 0 || sizes.some((size) => size > 1))
+        return { title: 'duplicate row', sentences: [duplicate(cast, key)] };
+      if (!accesses[change - 1]!.isRead)
+        return {
+          title: 'own write not seen',
+          sentences: [`${withoutRow} after it had inserted that row itself.`],
+        };
+      return sizes[change] === 1
+        ? { title: 'phantom', adya: 'PMP', sentences: [`${withoutRow}, and later with that row.`] }
+        : { title: 'vanished row', sentences: [`${withRow}, and later without that row.`] };
+    }
+    case 'duplicate element':
+      return { title: 'duplicate row', sentences: [duplicate(cast, key)] };
+    default: {
+      const [, , isOutside] = rowNamed(cast.key(key));
+      return {
+        sentences: [
+          `${withRow}, which ${isOutside ? 'is outside the selected range' : 'no transaction inserted'}.`,
+        ],
+      };
+    }
+  }
+}
+
+function duplicate(cast: Cast, key: number): string {
+  const { reader, elements } =
+    cast.findRead(key, (read) => read.elements.length > 1) ?? cast.findRead(key, () => true)!;
+  return `${selected(cast, reader, key, 'with')} ${times(elements.length)}.`;
+}

@@ -1,0 +1,53 @@
+/** Decides the requested level from the judged ones, including the levels that are only decided on request. */
+import { anomaliesOf, type LevelAnomaly } from './anomalies.ts';
+import { atomicViewViolation } from './atomic-view.ts';
+import { anomalyOf } from './explain.ts';
+import type { Level, RequestedLevel } from './levels.ts';
+import type { Checked } from './limits.ts';
+import { Cast, type Evidence } from './proofs/cast.ts';
+
+export interface Decision {
+  readonly outcome: 'holds' | 'broken' | 'undecided';
+  readonly broken: readonly LevelAnomaly[];
+  readonly others: readonly LevelAnomaly[];
+}
+
+/**
+ * Without predicates, repeatable read is serializability. With them, every anti-dependency is a phantom, which repeatable
+ * read allows; it still forbids that a row vanishes after it was selected.
+ */
+function meaningOf(level: RequestedLevel, hasPredicates: boolean): Level | 'monotonic-atomic-view' {
+  if (level !== 'repeatable-read') return level;
+  return hasPredicates ? 'monotonic-atomic-view' : 'serializable';
+}
+
+/** Returns the level that the judge must decide first. */
+export function levelToJudge(level: RequestedLevel, hasPredicates: boolean): Level {
+  const meaning = meaningOf(level, hasPredicates);
+  return meaning === 'monotonic-atomic-view' ? 'read-committed' : meaning;
+}
+
+export function decide(
+  evidence: Evidence,
+  checked: Checked,
+  level: RequestedLevel,
+  hasRepeats: boolean,
+): Decision {
+  const { broken, undecided } = checked.judged;
+  const outcomeOf = (one: Level): Decision['outcome'] =>
+    broken.has(one) ? 'broken' : undecided.has(one) ? 'undecided' : 'holds';
+  const hasPredicates = evidence.predicates !== undefined;
+  const judged = levelToJudge(level, hasPredicates);
+  const decision = { outcome: outcomeOf(judged), ...anomaliesOf(evidence, checked, judged) };
+  if (meaningOf(level, hasPredicates) !== 'monotonic-atomic-view') {
+    const relabeled = (anomaly: LevelAnomaly): LevelAnomaly =>
+      anomaly.level === judged ? { ...anomaly, level } : anomaly;
+    return { ...decision, broken: decision.broken.map(relabeled), others: decision.others.map(relabeled) };
+  }
+  if (outcomeOf('read-atomic') === 'holds' || decision.outcome !== 'holds') return decision;
+  if (hasRepeats) return { ...decision, outcome: 'undecided' };
+  const proof = atomicViewViolation(new Cast(evidence));
+  if (proof === undefined) return decision;
+  const anomaly = { level, ...anomalyOf(evidence, proof) };
+  return { outcome: 'broken', broken: [anomaly], others: [] };
+}
