@@ -33,13 +33,7 @@ export default tseslint.config(
     },
   },
   {
-    files: [
-      '**/*.test.{ts,tsx}',
-      '.ci/**',
-      'harness/{explore,shrink,queue}/**',
-      'harness/cli/{explore,shrink,replay,shared}/**',
-      'harness/runner/run-in-memory.ts',
-    ],
+    files: ['**/*.test.{ts,tsx}', '.ci/**'],
     rules: { 'no-restricted-syntax': ['error', ...SYNTAX] },
   },
   { files: ['**/*.cts'], rules: { '@typescript-eslint/no-require-imports': 'off' } },

@@ -33,6 +33,8 @@ simulated_plans() {
 explored() {
   local plan status=0
   for plan in $(rotate plans/explore/*.yaml); do
+    # A seed of a real program takes seconds.
+    if grep -qE '^host: (netns|proxies)$' <<<"$(faultline validate --resolved "$plan")"; then continue; fi
     faultline explore "$plan" --seeds 60 --keep-going --out "$scratch/explored" || status=1
   done
   return "$status"

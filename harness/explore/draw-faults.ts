@@ -42,15 +42,25 @@ export function drawLane(
     on ?? (space.triggers.length > 0 && chance(40, random) ? pick(space.triggers, random) : undefined);
   const { mayBeAlways, mayBeInstant, isAtOnce, draw } = faces[fault].exploration;
   const always = mayBeAlways === true && trigger === undefined && chance(25, random);
-  const triggered = trigger !== undefined;
+  // A node that ends right after a reply shows whether the reply came before the data was safe.
+  const isAfterReply =
+    space.program !== undefined && trigger === undefined && mayBeInstant === true && chance(20, random);
+  const triggered = trigger !== undefined || isAfterReply;
   // A fault that only affects traffic must last long enough to affect a message.
   const least = isAtOnce ? 1 : longestDelay(scene) * 4;
   const timing = always
     ? { always }
-    : triggered
+    : trigger !== undefined
       ? onMark(trigger, least, scene, random)
-      : byClock(least, scene, random);
-  const parameters = draw({ space, scene, triggered, always, random });
+      : space.program === undefined
+        ? byClock(least, scene, random)
+        : seldom(scene, random, isAfterReply);
+  const drawParameters = (): DrawnFields => draw({ space, scene, triggered, always, random });
+  let parameters = drawParameters();
+  while (space.program?.hasRoles === false && needsRoles(parameters)) parameters = drawParameters();
+  // A node recovers differently when no other node is left to help it.
+  if (space.program !== undefined && mayBeInstant === true && !triggered && chance(15, random))
+    parameters = { ...parameters, target: 'all' };
   // An instant restart loses unsynced data before the other nodes notice.
   const isInstant = mayBeInstant === true && chance(25, random);
   return [nemesisEntry({ fault, ...parameters, ...timing, ...(isInstant && { for: '0s' }) })];
@@ -89,6 +99,26 @@ function byClock(least: number, { time }: Scene, random: Random): DrawnFields {
     for: duration(wholeMagnitude(Math.max(least, shortest / 50), shortest * 0.8, random)),
     ...(chance(50, random) && { after: duration(Math.floor(magnitude(0, time / 2, random))) }),
   };
+}
+
+/**
+ * Generates timing for a program, which needs seconds to notice a fault and to recover: one to three faults in a run,
+ * each short, medium or long.
+ */
+function seldom({ time }: Scene, random: Random, isAfterReply: boolean): DrawnFields {
+  const length = Math.ceil(time * pick([0.02, 0.15, 0.4], random) * magnitude(0.7, 1.3, random));
+  const pause = chance(60, random) ? time : wholeMagnitude(time / 4, time / 2, random);
+  return {
+    ...(isAfterReply
+      ? { on: { after: 'reply', nth: wholeMagnitude(1, 10, random) } }
+      : { after: duration((time * (5 + random.int(65))) / 100) }),
+    for: duration(length),
+    every: duration(length + pause),
+  };
+}
+
+function needsRoles({ target, shape }: DrawnFields): boolean {
+  return target === 'leader' || target === 'followers' || shape === 'isolate-leader';
 }
 
 function onMark(mark: string, least: number, { time }: Scene, random: Random): DrawnFields {

@@ -118,7 +118,7 @@ describe('what failed', () => {
     ).toEqual([
       ['linearizable', 'not linearizable on key …: nothing explains get k# → … (op #)', [104, 120]],
       ['nodes', 'n# halted by itself at # s: disk is full', [101]],
-      ['harness', 'the simulation failed: Error: an invariant', [110]],
+      ['harness', 'the run failed: Error: an invariant', [110]],
       ['harness', 'timed out after # ms of real time', [121]],
     ]);
   });

@@ -3,7 +3,7 @@
  * seed fails or the user interrupts.
  *
  * Results do not depend on thread timing. Steering learns in seed order: seed n is generated from the outcomes of
- * exactly the seeds up to n - `AHEAD`, a lag that keeps the threads busy. After a failure, earlier seeds still run to
+ * exactly the seeds up to n - `lag`, a distance that keeps the threads busy. After a failure, earlier seeds still run to
  * completion, and only the earliest failing seed is reported.
  */
 import { AHEAD } from './ahead.ts';
@@ -12,11 +12,13 @@ import type { Plan } from '../plan/index.ts';
 import { Coverage } from './coverage.ts';
 import { Failures } from './failures.ts';
 import { Meetings } from './met.ts';
-import type { SeedOutcome } from './outcome.ts';
+import { withoutKnown, type Known } from './known.ts';
+import { folderOf, type Judged, type SeedOutcome } from './outcome.ts';
+import { ProgramSteering } from './program-steering.ts';
 import type { Space } from './space.ts';
 import { Steering } from './steering.ts';
-import { counted, NOTHING, type Tally } from './tally.ts';
-import { drawVariation, planOf, type Variation } from './variation.ts';
+import { freshCandidate, type Candidate, type Strategy } from './strategy.ts';
+import { counted, countedAsKnown, NOTHING, type Tally } from './tally.ts';
 
 const SEEDS = 2 ** 32;
 /** The exploration stops after this many failures, since more add no information. */
@@ -43,6 +45,12 @@ export interface ExploreOptions {
   /** Number of seeds that run concurrently. */
   readonly jobs: number;
   readonly steer: boolean;
+  /** Number of seeds that may start before steering has learned from the first of them. Defaults to `AHEAD`. */
+  readonly lag?: number;
+  /** Signatures of the violations that do not fail the exploration. */
+  readonly known?: Known;
+  /** Removes a run folder that the results do not refer to. */
+  readonly discard?: (folder: string) => void;
   /** Continue after a failure. */
   readonly keepGoing: boolean;
   readonly signal: AbortSignal;
@@ -50,6 +58,8 @@ export interface ExploreOptions {
   readonly marks: { readonly [mark: string]: string };
   /** Called after each finished seed. */
   readonly onSeed?: (progress: Explored) => void;
+  /** Called for each seed that ran on another host than its plan's. */
+  readonly onFallback?: (fallback: NonNullable<Judged['fallback']>) => void;
   /** Saves the plan of a failing seed and returns the file's path. */
   readonly save: (plan: Plan) => string;
   /** Returns the current time in ms. */
@@ -64,6 +74,8 @@ export interface Explored {
   readonly failures: Failures;
   /** Seeds with an `unknown` verdict, grouped by reason. */
   readonly unknowns: Failures;
+  /** Seeds whose violations are all known, or are expected by the seed's variant. */
+  readonly known: Failures;
 }
 
 type Over = Exclude<SeedOutcome, { kind: 'aborted' }>;
@@ -71,16 +83,17 @@ type Over = Exclude<SeedOutcome, { kind: 'aborted' }>;
 /** A failing seed that ends the exploration. */
 interface Ending {
   readonly place: number;
-  readonly plan: Plan;
+  readonly candidate: Candidate;
   readonly outcome: Over;
 }
 
 interface Begun {
-  readonly variation: Variation;
+  readonly candidate: Candidate;
   /** Undefined while the seed is running. */
   outcome: SeedOutcome | undefined;
 }
 
+/** Rejects with `Unexplorable` if a seed has no valid plan. */
 export async function explore(space: Space, options: ExploreOptions): Promise<Explored> {
   const { runner, first, seeds, duration, jobs, steer, keepGoing, now = () => performance.now() } = options;
   const { index, of } = options.shard ?? WHOLE;
@@ -88,7 +101,9 @@ export async function explore(space: Space, options: ExploreOptions): Promise<Ex
   const meetings = new Meetings(space);
   const failures = new Failures();
   const unknowns = new Failures(MAX_UNKNOWN);
-  const steering = new Steering(space);
+  const known = new Failures(MAX_UNKNOWN);
+  const strategy: Strategy = space.isProgram ? new ProgramSteering(space) : new Steering(space);
+  const { lag = AHEAD } = options;
   const stop = new AbortController();
   const signal = AbortSignal.any([options.signal, stop.signal]);
   /** Running seeds, keyed by their index among all seeds. */
@@ -113,49 +128,59 @@ export async function explore(space: Space, options: ExploreOptions): Promise<Ex
 
   const lane = async (): Promise<void> => {
     for (;;) {
-      while (begun.length === AHEAD && begun[0]!.outcome === undefined && !signal.aborted)
+      while (begun.length === lag && begun[0]!.outcome === undefined && !signal.aborted)
         await new Promise<void>((go) => waiting.push(go));
       if (signal.aborted || next >= seeds || now() >= deadline) return;
-      if (begun.length === AHEAD) learn(begun.shift()!);
+      if (begun.length === lag) learn(begun.shift()!);
       const place = next;
       const seed = (first + place) % SEEDS;
       next += of;
-      const variation = steer ? steering.variationFor(seed) : drawVariation(space, seed);
-      const entry: Begun = { variation, outcome: undefined };
+      const candidate = steer ? strategy.candidateFor(seed) : freshCandidate(space, seed);
+      const entry: Begun = { candidate, outcome: undefined };
       if (steer) begun.push(entry);
-      const plan = planOf(space, variation, seed);
       const own = new AbortController();
       running.set(place, own);
-      const outcome = await runner.run(plan, own.signal);
+      const outcome = await runner.run(candidate.plan, own.signal);
       running.delete(place);
       entry.outcome = outcome;
-      if (outcome.kind !== 'aborted') take(place, plan, outcome);
+      if (outcome.kind !== 'aborted') take(place, candidate, outcome);
       wake();
     }
   };
-  await Promise.all(Array.from({ length: Math.min(AHEAD, Math.max(1, jobs)) }, lane));
+  await Promise.all(Array.from({ length: Math.min(lag, Math.max(1, jobs)) }, lane));
   signal.removeEventListener('abort', wake);
   options.signal.removeEventListener('abort', abortRunning);
-  const [ending] = endings.sort((a, b) => a.place - b.place);
+  const [ending, ...later] = endings.sort((a, b) => a.place - b.place);
+  for (const { outcome } of later) discard(outcome);
   if (ending !== undefined) {
-    count(ending.plan, ending.outcome);
-    fail(ending.plan, ending.outcome);
-    options.onSeed?.(known());
+    count(ending.candidate, ending.outcome);
+    fail(ending.candidate, ending.outcome);
+    options.onSeed?.(results());
   }
-  return known();
+  return results();
 
-  function take(place: number, plan: Plan, outcome: Over): void {
-    const failed = hasFailed(outcome);
-    // A timeout proves nothing, so continue: another seed may reveal the cause.
-    if (failed && !keepGoing && outcome.kind !== 'hung') {
-      endings.push({ place, plan, outcome });
-      end(place);
-      return;
+  function take(place: number, candidate: Candidate, outcome: Over): void {
+    const isViolation = outcome.kind === 'judged' && outcome.verdict === 'invalid';
+    const fresh = isViolation ? unexpected(candidate, outcome) : outcome;
+    if (fresh === undefined) {
+      count(candidate, outcome, true);
+      group(known, candidate, outcome);
+    } else if (hasFailed(fresh) && !keepGoing && fresh.kind !== 'hung') {
+      // A timeout proves nothing, so only other failures end the exploration: another seed may reveal the cause.
+      endings.push({ place, candidate, outcome: fresh });
+      return end(place);
+    } else {
+      count(candidate, fresh);
+      if (hasFailed(fresh)) fail(candidate, fresh);
     }
-    count(plan, outcome);
-    if (failed) fail(plan, outcome);
     if (failures.count >= MAX_FAILURES) end(place);
-    options.onSeed?.(known());
+    options.onSeed?.(results());
+  }
+
+  /** Returns the outcome without the violations that are known or that the seed's variant expects. */
+  function unexpected({ plan }: Candidate, outcome: Judged): Judged | undefined {
+    if (plan.expect === 'invalid' && space.base.expect === 'valid') return undefined;
+    return options.known === undefined ? outcome : withoutKnown(outcome, options.known);
   }
 
   /** Stops starting seeds and aborts the running seeds after `place`. */
@@ -164,24 +189,43 @@ export async function explore(space: Space, options: ExploreOptions): Promise<Ex
     for (const [other, own] of running) if (other > place) own.abort();
   }
 
-  function count(plan: Plan, outcome: Over): void {
-    tally = counted(tally, outcome);
+  function count(candidate: Candidate, outcome: Over, isKnown = false): void {
+    tally = isKnown && outcome.kind === 'judged' ? countedAsKnown(tally, outcome) : counted(tally, outcome);
     if (outcome.kind !== 'judged') return;
+    if (outcome.fallback !== undefined) options.onFallback?.(outcome.fallback);
     coverage.add(outcome.marks);
-    meetings.add(plan, outcome.faults ?? []);
-    if (outcome.verdict === 'unknown') unknowns.add(outcome, { seed: plan.seed, plan: undefined });
+    meetings.add(candidate.plan, outcome.faults ?? [], candidate.space.variants);
+    if (outcome.verdict === 'unknown') group(unknowns, candidate, outcome);
   }
 
-  function fail(plan: Plan, outcome: SeedOutcome): void {
-    failures.add(outcome, { seed: plan.seed, plan: options.save(plan) });
+  function fail(candidate: Candidate, outcome: SeedOutcome): void {
+    const { plan } = candidate;
+    const host = outcome.kind === 'judged' ? outcome.fallback?.host : undefined;
+    group(failures, candidate, outcome, options.save(host === undefined ? plan : { ...plan, host }));
   }
 
-  function learn({ variation, outcome }: Begun): void {
-    if (outcome?.kind === 'judged') steering.learn(variation, outcome.marks);
+  function group(groups: Failures, candidate: Candidate, outcome: SeedOutcome, plan?: string): void {
+    const { variants } = candidate.space;
+    const failure = {
+      seed: candidate.plan.seed,
+      plan,
+      folder: folderOf(outcome),
+      ...(variants && { variants }),
+    };
+    if (!groups.add(outcome, failure)) discard(outcome);
   }
 
-  function known(): Explored {
-    return { tally, coverage, meetings, failures, unknowns };
+  function discard(outcome: SeedOutcome): void {
+    const folder = folderOf(outcome);
+    if (folder !== undefined) options.discard?.(folder);
+  }
+
+  function learn({ candidate, outcome }: Begun): void {
+    if (outcome?.kind === 'judged') strategy.learn(candidate, outcome);
+  }
+
+  function results(): Explored {
+    return { tally, coverage, meetings, failures, unknowns, known };
   }
 }
 

@@ -1,10 +1,15 @@
 /** Groups failing or inconclusive seeds by checker and kind of failure. */
-import { kindOf, type Judged, type Problem, type SeedOutcome } from './outcome.ts';
+import type { Judged, Problem, SeedOutcome } from './outcome.ts';
+import { kindOf } from './signature.ts';
 
 export interface Failure {
   readonly seed: number;
   /** Path of the seed's runnable plan. Undefined if the plan was not saved. */
   readonly plan?: string | undefined;
+  /** The run folder. Only the first seed of a group has one, and only if its nodes were processes. */
+  readonly folder?: string | undefined;
+  /** The seed's choices from `explore.variants`, each as `dimension=choice`. */
+  readonly variants?: readonly string[] | undefined;
 }
 
 export interface FailureGroup {
@@ -52,26 +57,31 @@ export class Failures {
     return [...this.#groups.values()].sort((a, b) => b.count - a.count);
   }
 
-  add(outcome: SeedOutcome, failure: Failure): void {
-    const { checker, summary } = causeOf(outcome);
-    const kind = this.#groups.size < MAX_KINDS ? kindOf(summary) : 'of any other kind';
+  /** Returns whether this is the first seed of its group. */
+  add(outcome: SeedOutcome, { folder, ...failure }: Failure): boolean {
+    const cause = causeOf(outcome);
+    const { checker, summary } = cause;
+    const kind = this.#groups.size < MAX_KINDS ? (cause.kind ?? kindOf(summary)) : 'of any other kind';
     const name = JSON.stringify([checker, kind]);
     const group = this.#groups.get(name) ?? { checker, kind, summary, count: 0, failures: [] };
     this.#groups.set(name, group);
     this.#count++;
     group.count++;
-    if (group.failures.length < this.#keep) group.failures.push(failure);
+    const isFirst = group.count === 1;
+    if (group.failures.length < this.#keep)
+      group.failures.push({ ...failure, ...(isFirst && folder && { folder }) });
+    return isFirst;
   }
 }
 
 /** Returns the first check that found a violation or other problem, or the error of a seed without a verdict. */
-function causeOf(outcome: SeedOutcome): Pick<Problem, 'checker' | 'summary'> {
+function causeOf(outcome: SeedOutcome): Omit<Problem, 'verdict'> {
   switch (outcome.kind) {
     case 'judged':
       return worstOf(outcome);
     case 'crashed':
       if (outcome.isUsers) return { checker: USER_CODE, summary: outcome.error.split('\n', 1)[0]! };
-      return { checker: 'harness', summary: `the simulation failed: ${outcome.error.split('\n', 1)[0]}` };
+      return { checker: 'harness', summary: `the run failed: ${outcome.error.split('\n', 1)[0]}` };
     case 'hung':
       return { checker: 'harness', summary: `timed out after ${outcome.limit} ms of real time` };
     case 'aborted':
@@ -79,7 +89,7 @@ function causeOf(outcome: SeedOutcome): Pick<Problem, 'checker' | 'summary'> {
   }
 }
 
-function worstOf({ problems, verdict }: Judged): Pick<Problem, 'checker' | 'summary'> {
+function worstOf({ problems, verdict }: Judged): Omit<Problem, 'verdict'> {
   return (
     problems.find((problem) => problem.verdict === 'invalid') ??
     problems[0] ?? { checker: 'verdict', summary: verdict }

@@ -81,13 +81,3 @@ test('the time that seeds took adds up over all starts', async () => {
     .run(plan(2), signal);
   expect(Journal.unfinished(parent)!.elapsed).toBe(2000);
 });
-
-test('a run on real processes is found again after a new start, as long as its folder is there', () => {
-  const saved = join(parent, '2026-01-01T000001Z-7');
-  mkdirSync(saved);
-  Journal.begin(run, head).keepRun(7, saved);
-  const again = Journal.unfinished(parent)!;
-  expect([again.keptRun(7), again.keptRun(8)]).toEqual([saved, undefined]);
-  rmSync(saved, { recursive: true });
-  expect(again.keptRun(7)).toBeUndefined();
-});

@@ -1,11 +1,10 @@
 /**
  * Journal of seed outcomes: `campaign.jsonl` in the exploration's folder, with one line appended per finished seed. An
  * exploration is deterministic given the same outcomes, so a killed one resumes by replaying its journal. An overnight
- * campaign writes gigabytes, so the journal is read in chunks as seeds are requested. If a seed failed on real
- * processes, the file `SEED.run` next to the journal names its run folder.
+ * campaign writes gigabytes, so the journal is read in chunks as seeds are requested.
  */
 import { appendFileSync, existsSync, readFileSync, readdirSync, statSync, truncateSync } from 'node:fs';
-import { join, relative, resolve } from 'node:path';
+import { join } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
 import { setImmediate } from 'node:timers/promises';
 import { z } from 'zod';
@@ -26,7 +25,9 @@ const headSchema = z.object({
   seed: z.number(),
   shard: z.string().optional(),
   steer: z.boolean(),
-  host: z.enum(['sim', 'process']),
+  /** The choices of `--variant`. */
+  variants: z.string().optional(),
+  host: z.string(),
 });
 
 export type JournalHead = z.infer<typeof headSchema>;
@@ -84,18 +85,6 @@ export class Journal {
         return outcome;
       },
     };
-  }
-
-  /** Records the folder of a seed's run on real processes, which unlike a simulation cannot be reproduced. */
-  keepRun(seed: number, run: string): void {
-    replaceFile(join(this.folder, `${seed}.run`), relative(this.folder, run));
-  }
-
-  /** Returns the folder recorded by `keepRun`, even before a resume, if the folder still exists. */
-  keptRun(seed: number): string | undefined {
-    const note = join(this.folder, `${seed}.run`);
-    const run = isSafeFile(this.folder, note) ? resolve(this.folder, readFileSync(note, 'utf8')) : undefined;
-    return run !== undefined && existsSync(run) ? run : undefined;
   }
 
   #take(seed: number): SeedOutcome | undefined {

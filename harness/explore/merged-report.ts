@@ -11,6 +11,7 @@ export function mergedReport(reports: readonly ExplorationReport[]): Exploration
   const tally = reports.map((report) => report.tally).reduce(sumOf);
   const elapsed = Math.max(...reports.map((report) => report.elapsed));
   const marks = mergedMarks(reports.flatMap((report) => report.marks));
+  const known = mergedGroups(reports.flatMap((report) => report.known ?? []));
   return {
     ...reports[0]!,
     interrupted: reports.some(({ interrupted }) => interrupted),
@@ -24,13 +25,14 @@ export function mergedReport(reports: readonly ExplorationReport[]): Exploration
     met: mergedMet(reports.flatMap(({ met }) => met)),
     unknowns: mergedGroups(reports.flatMap(({ unknowns }) => unknowns)),
     failures: mergedGroups(reports.flatMap(({ failures }) => failures)),
+    known: known.length > 0 ? known : undefined,
     recorded: reports.flatMap(({ recorded }) => recorded),
   };
 }
 
 function sumOf(a: Tally, b: Tally): Tally {
-  const names = Object.keys(a) as (keyof Tally)[];
-  return Object.fromEntries(names.map((name) => [name, a[name] + b[name]])) as unknown as Tally;
+  const names = Object.keys({ ...a, ...b }) as (keyof Tally)[];
+  return Object.fromEntries(names.map((name) => [name, (a[name] ?? 0) + (b[name] ?? 0)])) as unknown as Tally;
 }
 
 function mergedMarks(marks: readonly MarkCoverage[]): readonly MarkCoverage[] {

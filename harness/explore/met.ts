@@ -31,7 +31,7 @@ export function faultsIn(schedule: readonly RecordedFault[]): readonly string[] 
 interface Part {
   readonly name: string;
   readonly reach: string;
-  readonly has: (plan: Plan) => boolean;
+  readonly has: (plan: Plan, variants: readonly string[]) => boolean;
 }
 
 /** Number of buckets per range. Buckets are equal on a log scale, which matches how values are generated. */
@@ -42,7 +42,7 @@ export class Meetings {
   readonly #values: readonly (Part & { seeds: number })[];
 
   constructor(space: Space) {
-    this.#values = partsOf(space).map((part) => ({ ...part, seeds: 0 }));
+    this.#values = [...partsOf(space), ...variantsOf(space)].map((part) => ({ ...part, seeds: 0 }));
     const families = [
       ...(space.faults?.families ?? new Set(space.base.nemesis.map(({ fault }) => fault))),
     ].sort();
@@ -61,8 +61,8 @@ export class Meetings {
         });
   }
 
-  add(plan: Plan, faults: readonly string[]): void {
-    for (const part of this.#values) if (part.has(plan)) part.seeds++;
+  add(plan: Plan, faults: readonly string[], variants: readonly string[] = []): void {
+    for (const part of this.#values) if (part.has(plan, variants)) part.seeds++;
     for (const fault of faults) {
       const met = this.#faults.get(fault);
       if (met !== undefined) met.seeds++;
@@ -74,6 +74,14 @@ export class Meetings {
     const values = this.#values.map(({ name, seeds, reach }): Met => ({ kind: 'value', name, seeds, reach }));
     return [...this.#faults.values(), ...values].sort((a, b) => a.seeds - b.seeds);
   }
+}
+
+function variantsOf({ allVariants = [] }: Space): readonly Part[] {
+  return allVariants.map((variant) => ({
+    name: `variant ${variant}`,
+    reach: `--variant ${variant}`,
+    has: (_, variants) => variants.includes(variant),
+  }));
 }
 
 type Show = (value: OptionValue) => string;

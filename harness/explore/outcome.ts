@@ -1,16 +1,17 @@
 /** Outcome of one seed. Kept small, so that it is cheap to send between threads and to store by the thousand. */
-import type { RecordedFault } from '../../nemesis/index.ts';
 import type { Verdict } from '../../checkers/types.ts';
-import { faultsIn } from './met.ts';
 import { failureIn } from '../judge/failed-check.ts';
-import type { Simulated } from '../runner/run-in-memory.ts';
-import type { RunVerdict } from '../store/verdict.ts';
+import type { Plan } from '../plan/index.ts';
+import type { TrialRun } from '../trial/trial.ts';
+import { faultsIn } from './met.ts';
+import { observedIn, type Observed } from './observed.ts';
+import { kindOfCheck } from './signature.ts';
 
 export type SeedOutcome =
   | Judged
   /** The run threw or its thread died, so there is no verdict. `isUsers`: the user's own code caused the error. */
-  | { readonly kind: 'crashed'; readonly error: string; readonly isUsers?: true }
-  /** The run exceeded `limit` ms of wall time, and its thread was terminated. */
+  | { readonly kind: 'crashed'; readonly error: string; readonly isUsers?: true; readonly folder?: string }
+  /** The run exceeded `limit` ms of wall time, and was ended. */
   | { readonly kind: 'hung'; readonly limit: number }
   /** The run was aborted and is not counted. */
   | { readonly kind: 'aborted' };
@@ -27,52 +28,50 @@ export interface Judged {
   /** Virtual time in ms, and the number of simulated events. */
   readonly virtual: number;
   readonly events: number;
+  /** The folder of a run on processes that was not valid. Such a run is kept, since it is slow or impossible to repeat. */
+  readonly folder?: string;
+  readonly observed?: Observed;
+  /** The host on which the seed ran instead of its plan's host, and the reason. */
+  readonly fallback?: { readonly host: Plan['host']; readonly why: string };
 }
 
 export interface Problem {
   readonly checker: string;
   readonly verdict: Verdict;
   readonly summary: string;
+  /** What the problem is grouped by. Defaults to the normalized summary. */
+  readonly kind?: string;
 }
 
-export function outcomeOf(run: Simulated): SeedOutcome {
-  const { verdict, checks, ops, marks, virtual, events, seen } = run;
+export function outcomeOf(run: TrialRun): SeedOutcome {
+  const { verdict, checks, ops, marks, virtual, events, recording } = run;
   const failure = verdict === 'unknown' ? failureIn(checks) : undefined;
   if (failure !== undefined) return { kind: 'crashed', error: failure.message };
+  // The explanation describes the first violation.
+  const explained = checks.find((check) => check.verdict === 'invalid');
+  const pattern = recording?.verdict.explanation?.pattern;
   const problems = checks
     .filter((check) => check.verdict !== 'valid')
-    .map(({ checker, verdict, summary }) => ({ checker, verdict, summary }));
-  const judged = { kind: 'judged', ops, marks, virtual, events, faults: faultsIn(run.schedule) } as const;
-  if (seen === undefined || verdict === 'invalid') return { ...judged, verdict, problems };
-  // As in a recorded run: the online and full checks disagree, so nothing is proven.
-  const summary = `op ${seen.index} was reported as a violation during the run, but the full check does not confirm it; this is a bug in Faultline, please report it`;
+    .map((check) => ({
+      checker: check.checker,
+      verdict: check.verdict,
+      summary: check.summary,
+      ...(recording && { kind: kindOfCheck(check, check === explained ? pattern : undefined) }),
+    }));
   return {
-    ...judged,
-    verdict: 'unknown',
-    problems: [{ checker: 'online', verdict: 'unknown', summary }, ...problems],
+    kind: 'judged',
+    verdict,
+    problems,
+    ops,
+    marks,
+    virtual,
+    events,
+    faults: faultsIn(run.schedule),
+    ...(recording && { observed: observedIn(recording.folder, run) }),
   };
 }
 
-/** Returns the outcome of a run on real processes that took `elapsed` ms. Only simulated nodes report marks. */
-export function outcomeOfRun(
-  { verdict, checks, ops }: RunVerdict,
-  schedule: readonly RecordedFault[],
-  elapsed: number,
-): SeedOutcome {
-  const failure = verdict === 'unknown' ? failureIn(checks) : undefined;
-  if (failure !== undefined) return { kind: 'crashed', error: failure.message };
-  const problems = checks
-    .filter((check) => check.verdict !== 'valid')
-    .map(({ checker, verdict, summary }) => ({ checker, verdict, summary }));
-  const faults = faultsIn(schedule);
-  return { kind: 'judged', verdict, problems, ops, marks: {}, faults, virtual: elapsed, events: 0 };
-}
-
-/** Normalizes a failure summary by removing what varies between seeds: values, ids, counts and times. */
-export function kindOf(summary: string): string {
-  return summary
-    .replaceAll(/"(?:[^"\\]|\\.)*"/g, '…')
-    .replaceAll(/, and \d+ more.*$/gs, '')
-    .replaceAll(/\d+(?:[.,]\d+)*/g, '#')
-    .slice(0, 160);
+/** Returns the run folder that was kept for a seed, if any. */
+export function folderOf(outcome: SeedOutcome): string | undefined {
+  return 'folder' in outcome ? outcome.folder : undefined;
 }

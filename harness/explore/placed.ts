@@ -6,14 +6,17 @@ import type { ExplorationReport } from './report.ts';
 export function placed(report: ExplorationReport, place: (path: string) => string): ExplorationReport {
   const moved = (group: FailureGroup): FailureGroup => ({
     ...group,
-    failures: group.failures.map((failure) =>
-      failure.plan === undefined ? failure : { ...failure, plan: place(failure.plan) },
-    ),
+    failures: group.failures.map((failure) => ({
+      ...failure,
+      ...(failure.plan !== undefined && { plan: place(failure.plan) }),
+      ...(failure.folder !== undefined && { folder: place(failure.folder) }),
+    })),
   });
   return {
     ...report,
     unknowns: report.unknowns.map(moved),
     failures: report.failures.map(moved),
+    known: report.known?.map(moved),
     recorded: report.recorded.map((run) => ({ ...run, folder: place(run.folder) })),
   };
 }

@@ -5,8 +5,8 @@
 import type { OptionSpec, OptionValue } from '../../systems/contract.ts';
 import { formatDuration, type Catalogue, type Plan } from '../plan/index.ts';
 import type { SeedRunner } from './explore.ts';
-import { spaceOf } from './space.ts';
-import { drawVariation, planOf } from './variation.ts';
+import { spaceOf, systemEntryOf } from './space.ts';
+import { freshCandidate } from './strategy.ts';
 
 export interface Reach {
   readonly mark: string;
@@ -52,10 +52,10 @@ export async function whatReaches(
 
   async function attempt({ words, plan }: Change): Promise<void> {
     if (signal.aborted || found.size === marks.length) return;
-    const space = spaceOf(plan, catalogue);
+    const space = spaceOf(plan, catalogue, plan.host);
     const seeds = Array.from({ length: SEEDS }, (_, at) => plan.seed + at);
     const outcomes = await Promise.all(
-      seeds.map((seed) => runner.run(planOf(space, drawVariation(space, seed), seed), signal)),
+      seeds.map((seed) => runner.run(freshCandidate(space, seed).plan, signal)),
     );
     for (const mark of marks) {
       const reached = outcomes.filter((one) => one.kind === 'judged' && (one.marks[mark] ?? 0) > 0).length;
@@ -66,7 +66,7 @@ export async function whatReaches(
 }
 
 function changesOf(plan: Plan, catalogue: Catalogue): readonly Change[] {
-  const system = catalogue.systems[plan.system.name]!;
+  const system = systemEntryOf(plan, catalogue);
   const { explore = {} } = plan;
   return Object.entries(system.options)
     .filter(([name]) => explore.options?.[name] === undefined)

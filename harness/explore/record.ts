@@ -1,7 +1,11 @@
 /**
- * Reruns the first seed of each kind of violation and records it in a normal run folder. Simulation is deterministic,
- * so a seed that does not fail again indicates a bug in Faultline.
+ * Provides a run folder for the first seed of each kind of violation. A run on processes already has one. A simulated
+ * seed is run again; simulation is deterministic, so a seed that does not fail again indicates a bug in Faultline.
  */
+import { existsSync, readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { pointLatest, RunFolder } from '../store/run-folder.ts';
+import { runVerdictSchema } from '../store/verdict.ts';
 import type { RunEvent } from '../runner/events.ts';
 import type { RunOutcome } from '../runner/run.ts';
 import type { RunOptions } from '../runner/running.ts';
@@ -29,10 +33,17 @@ export async function recordFailures(
 ): Promise<readonly Recorded[]> {
   const recorded: Recorded[] = [];
   const found = groups.filter(({ checker }) => hasVerdict(checker));
-  for (const { failures } of found.slice(0, MAX_RECORDED)) {
-    if (signal.aborted) break;
-    const { seed, plan } = failures[0]!;
-    if (plan === undefined) continue;
+  for (const [index, { failures }] of found.entries()) {
+    const { seed, plan, folder: kept } = failures[0]!;
+    if (kept !== undefined && existsSync(kept)) {
+      const folder = new RunFolder(kept);
+      const verdict = runVerdictSchema.parse(JSON.parse(readFileSync(folder.verdict, 'utf8')));
+      pointLatest(resolve(out), folder.path);
+      onEvent({ kind: 'judged', folder: folder.path, verdict });
+      recorded.push({ seed, folder: folder.path, verdict: verdict.verdict, confirmed: true });
+      continue;
+    }
+    if (signal.aborted || plan === undefined || index >= MAX_RECORDED) continue;
     const { folder, verdict } = await run(planOf(plan), {
       out,
       signal,

@@ -8,7 +8,16 @@ const groupSchema = z.object({
   kind: z.string(),
   summary: z.string(),
   count: whole,
-  failures: z.array(z.object({ seed: whole, plan: z.string().optional() })).readonly(),
+  failures: z
+    .array(
+      z.object({
+        seed: whole,
+        plan: z.string().optional(),
+        folder: z.string().optional(),
+        variants: z.array(z.string()).readonly().optional(),
+      }),
+    )
+    .readonly(),
 });
 
 export const explorationReportSchema = z.object({
@@ -16,7 +25,7 @@ export const explorationReportSchema = z.object({
   plan: z.string().regex(/^[A-Za-z0-9][\w.-]*$/),
   file: z.string(),
   expect: z.enum(['valid', 'invalid']),
-  host: z.enum(['sim', 'process']),
+  host: z.string(),
   first: whole,
   steered: z.boolean(),
   interrupted: z.boolean(),
@@ -28,6 +37,7 @@ export const explorationReportSchema = z.object({
     unknown: whole,
     crashed: whole,
     hung: whole,
+    known: whole.optional(),
     ops: whole,
     virtual: z.number(),
     events: whole,
@@ -55,6 +65,7 @@ export const explorationReportSchema = z.object({
     .optional(),
   unknowns: z.array(groupSchema).readonly(),
   failures: z.array(groupSchema).readonly(),
+  known: z.array(groupSchema).readonly().optional(),
   recorded: z
     .array(
       z.object({

@@ -12,7 +12,7 @@ const MAX_TOLD = 10;
 export function explorationVerdict(report: ExplorationReport, started: string): ReportedRun {
   const { plan, file, first, expect, tally, elapsed, failures, unknowns, interrupted } = report;
   const of = { file, plan, seed: first, round: 0, wasRun: true, seconds: elapsed / 1000, folder: undefined };
-  const judged = tally.valid + tally.invalid;
+  const judged = tally.valid + tally.invalid + (tally.known ?? 0);
   const verdict: RunVerdict['verdict'] =
     tally.invalid > 0 ? 'invalid' : judged === 0 || tally.hung > 0 ? 'unknown' : 'valid';
   if (tally.crashed > 0 && tally.invalid === 0)

@@ -5,10 +5,9 @@ import type { Explored } from './explore.ts';
 import type { FailureGroup } from './failures.ts';
 import type { Met } from './met.ts';
 import type { Reach } from './reach.ts';
-import type { ExploredHost } from './space.ts';
 import type { Tally } from './tally.ts';
 
-/** A failing seed that was run again and recorded. */
+/** A failing seed with a run folder. A simulated seed is run again to get one. */
 export interface Recorded {
   readonly seed: number;
   readonly folder: string;
@@ -21,7 +20,7 @@ export interface ExplorationReport {
   readonly plan: string;
   readonly file: string;
   readonly expect: Plan['expect'];
-  readonly host: ExploredHost;
+  readonly host: string;
   /** The first of the consecutive seeds. */
   readonly first: number;
   readonly steered: boolean;
@@ -44,6 +43,8 @@ export interface ExplorationReport {
   /** Seeds with an `unknown` verdict, grouped by reason. */
   readonly unknowns: readonly FailureGroup[];
   readonly failures: readonly FailureGroup[];
+  /** Violations that `--known` lists or a variant expects. Absent if there are none. */
+  readonly known?: readonly FailureGroup[] | undefined;
   readonly recorded: readonly Recorded[];
 }
 
@@ -64,7 +65,7 @@ export interface Circumstances extends Pick<
 }
 
 export function reportOf(
-  { tally, coverage, meetings, failures, unknowns }: Explored,
+  { tally, coverage, meetings, failures, unknowns, known }: Explored,
   { plan, elapsed, ...rest }: Circumstances,
 ): ExplorationReport {
   return {
@@ -79,6 +80,7 @@ export function reportOf(
     met: meetings.all,
     unknowns: unknowns.groups,
     failures: failures.groups,
+    ...(known.count > 0 && { known: known.groups }),
   };
 }
 

@@ -3,21 +3,26 @@
  * correct system fail, so system options vary only if the plan names them. For example, a heartbeat longer than the
  * election timeout, or leases with faulty clocks, are not bugs in the system.
  */
-import type { FaultName } from '../../nemesis/faults.ts';
+import type { FaultName, NemesisEntry } from '../../nemesis/faults.ts';
 import { misfits } from '../../checkers/catalogue.ts';
 import type { Span } from '../../nemesis/entry.ts';
 import type { OptionValue } from '../../systems/contract.ts';
-import type { SystemEntry, WorkloadEntry } from '../fields/catalogue.ts';
+import type { HostEntry, SystemEntry, WorkloadEntry } from '../fields/catalogue.ts';
 import { usualWeights } from '../plan/offered.ts';
+import { entryOfProgram } from '../plan/program.ts';
 import { entryOfPlan } from '../plan/workload-entry.ts';
 import { formatDuration, type Catalogue, type Choice, type Exploration, type Plan } from '../plan/index.ts';
 import { clamp, isRange, threeDigits } from '../faults/draw.ts';
 import type { FaultSpace } from '../faults/drawing.ts';
 import { faces } from '../faults/index.ts';
 import { fits } from './draw-faults.ts';
+import { programDefaults } from './program-defaults.ts';
+import { revalidated } from './revalidate.ts';
 
 export interface Space {
   readonly base: Plan;
+  /** Whether the nodes are an external program. */
+  readonly isProgram: boolean;
   readonly nodes: Choice<number>;
   readonly clients: Choice<number>;
   readonly rate: Choice<number>;
@@ -32,6 +37,16 @@ export interface Space {
   readonly lanes: Choice<number>;
   /** Undefined if every seed uses the plan's own faults. */
   readonly faults: FaultSpace | undefined;
+  /** Entries of `explore.nemesis` that are added to every variation of this space. */
+  readonly extraFaults?: readonly NemesisEntry[];
+  /** The choices from `explore.variants` that this space stands for, each as `dimension=choice`. */
+  readonly variants?: readonly string[];
+  /** Every choice that `configure` may make. */
+  readonly allVariants?: readonly string[];
+  /** Returns the space of one seed, if the plan has variants, subsets or optional faults. */
+  readonly configure?: (seed: number) => Space;
+  /** Returns the first error in a generated plan. Only programs need this, since they restrict faults in many ways. */
+  readonly whyInvalid?: (plan: Plan) => string | undefined;
 }
 
 /** Cluster sizes with different majorities, including an even size. */
@@ -48,26 +63,31 @@ export class Unexplorable extends Error {
   override readonly name = 'Unexplorable';
 }
 
-/** Seeds are normally simulated. Queue workers can also run them on real processes. */
-export type ExploredHost = 'sim' | 'process';
+export function systemEntryOf({ system }: Plan, { systems }: Catalogue): SystemEntry {
+  return (system.described && entryOfProgram(system.described)) ?? systems[system.name]!;
+}
 
 /** Throws `Unexplorable`. */
-export function spaceOf(plan: Plan, catalogue: Catalogue, host: ExploredHost = 'sim'): Space {
-  const explore = plan.explore ?? {};
-  const { explore: _, ...rest } = plan;
-  const base: Plan = { ...rest, host };
-  const system = catalogue.systems[plan.system.name]!;
+export function spaceOf(given: Plan, catalogue: Catalogue, host: Plan['host'] = 'sim'): Space {
+  const system = systemEntryOf(given, catalogue);
+  const isProgram = system.isProgram === true;
+  const able = catalogue.hosts[host]!;
+  const plan = isProgram ? { ...given, explore: programDefaults(given, system, able) } : given;
+  const { explore = {}, ...rest } = plan;
+  // An empty list of fault types replaces the plan's own faults like any other list.
+  const base: Plan = { ...rest, host, ...(explore.faults?.length === 0 && { nemesis: [] }) };
   const { workload } = plan;
   const time = explore.time ?? [plan.time];
-  const faults = faultSpaceOf(plan, catalogue.hosts[host]!);
+  const faults = faultSpaceOf(plan, system, able);
   const { min, max } = system.nodes;
   const sizes = [...new Set([...NODES.map((n) => clamp(n, min, max)), plan.system.nodes])].sort(
     (a, b) => a - b,
   );
-  if (!faults) checkKept(plan);
+  if (!faults) checkKept({ ...base, explore });
   return {
     base,
-    nodes: explore.nodes ?? (faults ? sizes : sizesFor(plan, sizes)),
+    isProgram,
+    nodes: explore.nodes ?? (faults ? sizes : sizesFor(base, sizes)),
     clients: explore.clients ?? { min: Math.min(2, workload.clients), max: 2 * workload.clients },
     rate:
       explore.rate ??
@@ -88,7 +108,16 @@ export function spaceOf(plan: Plan, catalogue: Catalogue, host: ExploredHost = '
     },
     lanes: explore.lanes ?? LANES,
     faults,
+    ...(isProgram && {
+      sim: unvaried(plan.sim),
+      whyInvalid: (candidate) => revalidated(candidate, catalogue).problem,
+    }),
   };
+}
+
+/** The `sim` section has no effect on programs. */
+function unvaried({ latency, fsync, loss, duplicate, reorder }: Plan['sim']): Space['sim'] {
+  return { latency, fsync, loss: [loss], duplicate: [duplicate], reorder: [reorder] };
 }
 
 /** Widens a span to a quarter of its minimum and four times its maximum. */
@@ -97,9 +126,10 @@ function around({ min, max }: Span): Span {
 }
 
 /** Returns the faults to generate from. A plan with its own faults keeps them unless `explore.faults` is set. */
-function faultSpaceOf(plan: Plan, host: Catalogue['hosts'][ExploredHost]): FaultSpace | undefined {
+function faultSpaceOf(plan: Plan, system: SystemEntry, host: HostEntry): FaultSpace | undefined {
   const asked = plan.explore?.faults;
-  if (asked === undefined && plan.nemesis.length > 0) return undefined;
+  if (asked === undefined ? plan.nemesis.length > 0 || system.isProgram === true : asked.length === 0)
+    return undefined;
   if (!host.available) return undefined;
   const all = host.faults.filter((name) => faces[name].exploration.isNeverDrawn !== true);
   const families: readonly FaultName[] =
@@ -108,7 +138,12 @@ function faultSpaceOf(plan: Plan, host: Catalogue['hosts'][ExploredHost]): Fault
       : asked === 'all'
         ? all
         : asked;
-  return { families, modes: host.modes, triggers: plan.explore?.triggers ?? [] };
+  return {
+    families,
+    modes: host.modes,
+    triggers: plan.explore?.triggers ?? [],
+    ...(system.isProgram === true && { program: { hasRoles: system.roles?.length !== 0 } }),
+  };
 }
 
 /** Throws if the smallest node count or time in the space is too small for the plan's own faults. */

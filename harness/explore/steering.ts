@@ -8,18 +8,20 @@
 import { stream } from '../../nemesis/random.ts';
 import { pick, chance } from '../faults/draw.ts';
 import type { Space } from './space.ts';
-import { drawVariation, mutate, type Variation } from './variation.ts';
+import type { Judged } from './outcome.ts';
+import { freshCandidate, validCandidate, type Candidate, type Strategy } from './strategy.ts';
+import { mutate } from './variation.ts';
 
 /** A mark is rare if at most this fraction of seeds reached it. */
 const RARE = 0.2;
 const MAX_POOL = 48;
 const MAX_A_MARK = 4;
 
-export class Steering {
+export class Steering implements Strategy {
   readonly #space: Space;
   readonly #seeds = new Map<string, number>();
-  /** Variations by the mark that they reached, newest last. */
-  readonly #pool = new Map<string, Variation[]>();
+  /** Candidates by the mark that they reached, newest last. */
+  readonly #pool = new Map<string, Candidate[]>();
   #learned = 0;
 
   constructor(space: Space) {
@@ -31,17 +33,18 @@ export class Steering {
     return [...this.#pool.keys()].filter((mark) => this.#isRare(mark));
   }
 
-  /** Returns the variation for `seed`, based on the outcomes learned so far. */
-  variationFor(seed: number): Variation {
+  /** Returns the candidate for `seed`, based on the outcomes learned so far. */
+  candidateFor(seed: number): Candidate {
     const random = stream(seed, 'explore', 'steer');
     const rare = this.rare;
-    if (rare.length === 0 || chance(50, random)) return drawVariation(this.#space, seed);
+    if (rare.length === 0 || chance(50, random)) return freshCandidate(this.#space, seed);
     const mark = pick(rare, random);
-    return mutate(this.#space, pick(this.#pool.get(mark)!, random), seed, mark);
+    const { space, variation } = pick(this.#pool.get(mark)!, random);
+    return validCandidate(space, seed, (salted) => mutate(space, variation, salted, mark));
   }
 
   /** Records the marks that a seed reached. Must be called in seed order. */
-  learn(variation: Variation, marks: { readonly [mark: string]: number }): void {
+  learn(candidate: Candidate, { marks }: Judged): void {
     this.#learned++;
     const reached = Object.keys(marks)
       .filter((mark) => marks[mark]! > 0)
@@ -49,7 +52,7 @@ export class Steering {
     for (const mark of reached) this.#seeds.set(mark, (this.#seeds.get(mark) ?? 0) + 1);
     for (const mark of reached.filter((mark) => this.#isRare(mark))) {
       const kept = this.#pool.get(mark) ?? [];
-      this.#pool.set(mark, [...kept, variation].slice(-MAX_A_MARK));
+      this.#pool.set(mark, [...kept, candidate].slice(-MAX_A_MARK));
     }
     for (const mark of this.#pool.keys()) if (!this.#isRare(mark)) this.#pool.delete(mark);
     this.#bound();

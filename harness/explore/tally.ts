@@ -1,5 +1,5 @@
 /** Running totals of an exploration. */
-import type { SeedOutcome } from './outcome.ts';
+import type { Judged, SeedOutcome } from './outcome.ts';
 
 export interface Tally {
   /** Number of finished seeds, with any outcome. */
@@ -9,6 +9,8 @@ export interface Tally {
   readonly unknown: number;
   readonly crashed: number;
   readonly hung: number;
+  /** Seeds with only known or expected violations. They are not counted in `invalid`. Absent if there are none. */
+  readonly known?: number | undefined;
   /** Client operations, virtual ms, events. */
   readonly ops: number;
   readonly virtual: number;
@@ -26,6 +28,10 @@ export const NOTHING: Tally = {
   virtual: 0,
   events: 0,
 };
+
+export function countedAsKnown(tally: Tally, outcome: Judged): Tally {
+  return { ...counted(tally, outcome), invalid: tally.invalid, known: (tally.known ?? 0) + 1 };
+}
 
 export function counted(tally: Tally, outcome: Exclude<SeedOutcome, { kind: 'aborted' }>): Tally {
   const { seeds } = tally;

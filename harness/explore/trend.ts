@@ -1,13 +1,14 @@
 /** Tracks coverage across campaigns, with one JSON line per campaign in a file that can be committed. */
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { z } from 'zod';
+import { isSimulator } from '../hosts/registry.ts';
 import { version } from '../runner/environment.ts';
 import type { ExplorationReport } from './report.ts';
 
 const lineSchema = z.object({
   date: z.string(),
   plan: z.string(),
-  /** Only for real processes, whose nodes report no marks. */
+  /** Absent for simulations. */
   host: z.string().optional(),
   /** The shard, such as `3/8`. Absent if the line covers the whole campaign. */
   shard: z.string().optional(),
@@ -36,7 +37,7 @@ class NoTrend extends Error {
 /** Appends a line. Throws `NoTrend`, leaving the file unchanged, if it is not a trend file. */
 export function addToTrend(file: string, report: ExplorationReport, now: Date, shard?: string): Trend {
   const { plan, tally, marks } = report;
-  const host = report.host === 'sim' ? undefined : report.host;
+  const host = isSimulator(report.host) ? undefined : report.host;
   const text = textOf(file);
   const before = linesIn(text, file)
     .filter((line) => line.plan === plan && line.host === host && line.shard === shard)
@@ -71,10 +72,9 @@ export function readTrend(file: string): readonly TrendLine[] {
   return linesIn(textOf(file), file);
 }
 
-function seedsByName({ host, marks, met }: ExplorationReport): ReadonlyMap<string, number> {
+function seedsByName({ marks, met }: ExplorationReport): ReadonlyMap<string, number> {
   return new Map([
-    // Nodes report their marks in simulation only.
-    ...(host === 'sim' ? marks : []).map(({ mark, seeds }) => [`mark ${mark}`, seeds] as const),
+    ...marks.map(({ mark, seeds }) => [`mark ${mark}`, seeds] as const),
     ...met.map(({ name, seeds }) => [name, seeds] as const),
   ]);
 }

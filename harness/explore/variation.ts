@@ -1,6 +1,6 @@
 /**
- * The plan of one seed. A variation is what was drawn, part by part; every part has a random stream of its
- * own, so a variation can be changed in one part and left as it is in all others.
+ * Generates the plan of one seed. Each part of a variation has its own random stream, so one part can change while the
+ * others stay the same.
  */
 import type { NemesisEntry } from '../../nemesis/faults.ts';
 import type { Span } from '../../nemesis/entry.ts';
@@ -27,12 +27,12 @@ export interface Variation {
 }
 type Part = keyof Variation;
 
-/** Mutations of mutations have no more faults than this side by side. */
+/** Limit on the nemesis entries that repeated mutation can accumulate. */
 const MAX_LANES = 10;
 /** Functions that give an empty key a value. */
 const WRITES = ['put', 'write', 'append'];
 
-/** What `seed` draws from `space`, and nothing else decides. */
+/** Returns the variation that `seed` alone determines. */
 export function drawVariation(space: Space, seed: number): Variation {
   const nodes = whole(space.nodes, seed, 'nodes');
   const time = whole(space.time, seed, 'time');
@@ -51,9 +51,8 @@ export function drawVariation(space: Space, seed: number): Variation {
 }
 
 /**
- * `parent` with one to three parts drawn anew by `seed`, and what no longer fits to them. Half of the time
- * also with a fault that waits for `mark`, which the parent reached: what breaks at a rare moment finds more
- * than what breaks at any.
+ * Returns `parent` with one to three parts generated again. Half of the time, also adds a fault triggered by `mark`,
+ * which the parent reached: a fault at a rare moment finds more than a fault at a random time.
  */
 export function mutate(space: Space, parent: Variation, seed: number, mark?: string): Variation {
   const random = stream(seed, 'explore', 'mutate');
@@ -61,7 +60,7 @@ export function mutate(space: Space, parent: Variation, seed: number, mark?: str
   let child = parent;
   for (let changes = 1 + random.int(3); changes > 0; changes--) {
     const part = pick(Object.keys(parent) as Part[], random); // a variation's own keys, in the order above
-    // Of options and faults only some, or little of the parent is left.
+    // Replace only some options and faults, so that the child still resembles the parent.
     if (part === 'options') child = { ...child, options: mixed(child.options, fresh.options, random.int) };
     else if (part === 'nemesis')
       child = { ...child, nemesis: mixedLanes(child.nemesis, fresh.nemesis, random.int) };
@@ -75,27 +74,34 @@ export function mutate(space: Space, parent: Variation, seed: number, mark?: str
   return { ...child, nemesis: [...others.slice(0, MAX_LANES - 1), ...lane] };
 }
 
-/** As a plan to run on the simulated host; it runs the same without an exploration. */
-export function planOf({ base, faults }: Space, variation: Variation, seed: number): Plan {
+/** Returns an ordinary plan, which runs the same way outside the exploration. */
+export function planOf(
+  { base, faults, isProgram, extraFaults = [] }: Space,
+  variation: Variation,
+  seed: number,
+): Plan {
   const { nodes, options, ops, sim, nemesis, time, ...workload } = variation;
   const asked = base.workload.rate * base.time;
   const share = (variation.rate * time) / asked;
-  // In proportion to what is invoked, and never more than the plan asks for.
+  // Scale down with the number of operations, but never up.
   const okOps =
     Number.isFinite(share) && share < 1
       ? Math.max(1, Math.floor(base.require.okOps * share))
       : base.require.okOps;
-  // A mark that a drawn fault waits for need not be reached.
-  const waits = faults !== undefined && nemesis.some(({ timing }) => timing.kind === 'mark');
+  const extra = extraFaults.filter((entry) => fits(entry, variation));
+  // A generated fault may wait for a mark that is never reached, or find its target already down.
+  const mayMiss =
+    extra.length > 0 ||
+    (faults !== undefined && (isProgram || nemesis.some(({ timing }) => timing.kind === 'mark')));
   return {
     ...base,
     system: { ...base.system, nodes, options: { ...base.system.options, ...options } },
-    sim,
+    sim: isProgram ? base.sim : sim,
     workload: { ...base.workload, ...workload, ops },
-    nemesis,
+    nemesis: [...nemesis, ...extra],
     time,
     seed,
-    require: { ...base.require, okOps, ...(waits && { faults: 'some' as const }) },
+    require: { ...base.require, okOps, ...(mayMiss && { faults: 'some' as const }) },
   };
 }
 
@@ -113,7 +119,7 @@ function drawOps({ ops }: Space, seed: number): Variation['ops'] {
     ([f, choice]) => [f, choose(choice, stream(seed, 'explore', 'ops', f), Math.round)] as const,
   );
   const only = drawn.filter(([, weight]) => weight > 0);
-  // What changes nothing shows nothing: with one function left, or none, another comes in.
+  // A single operation cannot show a violation, so add another.
   const missing = drawn.filter(([f, weight]) => weight === 0 && most(ops[f]!) > 0);
   if (only.length > 1 || missing.length === 0) return Object.fromEntries(only);
   const [f] = pick(missing, stream(seed, 'explore', 'ops'));
@@ -150,7 +156,7 @@ function drawNemesis(space: Space, seed: number, scene: Scene): readonly Nemesis
   return faults ? drawFaults(seed, whole(lanes, seed, 'lanes'), faults, scene) : base.nemesis;
 }
 
-/** Lanes that can no longer happen are drawn again. */
+/** Replaces the entries that no longer fit the variation. */
 function refitted(space: Space, { nemesis, nodes, time }: Variation, seed: number): readonly NemesisEntry[] {
   const { faults } = space;
   if (faults === undefined) return nemesis;
@@ -167,7 +173,7 @@ function mixed(parent: OptionValues, fresh: OptionValues, int: (bound: number) =
   );
 }
 
-/** One lane of the fresh ones in the place of one of the parent's, or beside them, or one less. */
+/** Replaces one of the parent's entries with a fresh one, adds a fresh one, or removes one. */
 function mixedLanes(
   parent: readonly NemesisEntry[],
   fresh: readonly NemesisEntry[],

@@ -24,6 +24,8 @@ export interface FaultSpace {
   readonly modes: readonly CutMode[];
   /** Marks that a fault may wait for. */
   readonly triggers: readonly string[];
+  /** Present for an external program. `hasRoles` is false if no fault can find its leader. */
+  readonly program?: { readonly hasRoles: boolean };
 }
 
 export interface Drawing {
@@ -38,7 +40,7 @@ export interface Drawing {
 
 /** Generated fields of an entry, in plan syntax. */
 export type DrawnFields = {
-  readonly [field: string]: string | boolean | { readonly min: string; readonly max: string };
+  readonly [field: string]: string | boolean | { readonly [part: string]: string | number };
 };
 
 export function drawTarget({ scene, triggered, random }: Drawing): NamedTarget {

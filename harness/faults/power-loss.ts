@@ -4,6 +4,8 @@ import { faults } from '../../nemesis/faults.ts';
 import { MAX_SEED } from '../../nemesis/power-loss.ts';
 import { fields } from '../fields/fields.ts';
 import { crashEvidence } from './crash.ts';
+import { pick } from './draw.ts';
+import { drawTarget } from './drawing.ts';
 import type { FaultFace } from './face.ts';
 import { faultField, nodes, target, timing, when, WHO } from './fields.ts';
 import { targetWords } from './words.ts';
@@ -50,6 +52,14 @@ export const powerLoss: FaultFace<'power-loss', z.output<typeof written>, z.outp
   describe: ({ target, loses }) => `cut the power of ${targetWords(target)} (loses: ${loses})`,
   evidence: crashEvidence,
 
-  exploration: { isNeverDrawn: true, draw: () => ({}) },
+  exploration: {
+    isAtOnce: true,
+    mayBeInstant: true,
+    // `pages` and `folders` are left out: common file systems and programs do not agree on them.
+    draw: (drawing) => ({
+      target: drawTarget(drawing),
+      loses: pick(['unsynced', 'unsynced', 'torn', 'names'], drawing.random),
+    }),
+  },
   byHand: () => [],
 };

@@ -5,6 +5,7 @@
  * A bug's own plan is `plans/bugs/<system>/<bug>.yaml`. Its swarm is that plan if it has an `explore` section,
  * otherwise the plan in `plans/explore` whose `explore.finds` names the bug, otherwise `plans/explore/<system>.yaml`.
  */
+import { runsPrograms } from '../hosts/registry.ts';
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { formatProblems, loadPlan, type Catalogue, type HostName, type Plan } from '../plan/index.ts';
@@ -38,7 +39,7 @@ export class BadPlan extends Error {
 
 /** Throws `BadPlan`. */
 export function agendaOf(plans: string, catalogue: Catalogue): Agenda {
-  const explored = swarmsIn(join(plans, 'explore'), catalogue);
+  const explored = swarmsIn(join(plans, 'explore'), catalogue).filter(({ plan }) => !runsPrograms(plan.host));
   const aims = Object.entries(catalogue.systems).flatMap(([system, { bugs }]) =>
     Object.keys(bugs).map((bug): Aim => {
       const own = bugPlan(system, bug, plans);

@@ -6,6 +6,7 @@ import type { OptionSpec } from '../../systems/contract.ts';
 import { optionValue } from './option-value.ts';
 import type { Choice, Exploration } from './plan.ts';
 import type { WellFormedExploration } from './schema.ts';
+import type { SwarmFields } from './swarm-fields.ts';
 import { formatDuration } from '../fields/units.ts';
 
 /** The fields whose choices are plain numbers once parsed. */
@@ -38,6 +39,7 @@ export function exploredFrom(
     ...(faults && { faults }),
     ...(triggers && { triggers }),
     ...(finds && { finds }),
+    ...swarmOf(written),
   };
 }
 
@@ -64,7 +66,12 @@ export function exploredAsWritten(explore: Exploration, durations: readonly stri
     ...(faults && { faults: faults === 'all' ? faults : [...faults] }),
     ...(triggers && { triggers: [...triggers] }),
     ...(finds && { finds: [...finds] }),
+    ...swarmOf(explore),
   };
+}
+
+function swarmOf({ variants, subsets, nemesis }: SwarmFields): Pick<Exploration, keyof SwarmFields> {
+  return { ...(variants && { variants }), ...(subsets && { subsets }), ...(nemesis && { nemesis }) };
 }
 
 /** Picks the named fields that are defined and converts each with `to`. */

@@ -15,11 +15,11 @@ import {
   rate,
   text,
 } from '../fields/fields.ts';
-import { hosts } from '../hosts/registry.ts';
+import { swarmFields } from './swarm-fields.ts';
 import { bounds, usualProbability } from './sim-fields.ts';
 
 const FAULT_NAMES = Object.values(faults).flatMap(({ name }) =>
-  hosts.sim.faults.includes(name) && faces[name].exploration.isNeverDrawn !== true ? [name] : [],
+  faces[name].exploration.isNeverDrawn !== true ? [name] : [],
 ) as [FaultName, ...FaultName[]];
 
 /** Accepts a single value, a list to pick from, or a range that is sampled log-uniformly. */
@@ -74,13 +74,14 @@ export const exploreSchema = fields({
     .optional()
     .describe('Network and disk behavior while no fault is active.'),
   faults: z
-    .union([z.literal('all'), z.array(z.enum(FAULT_NAMES)).min(1, { error: 'at least one fault' })], {
+    .union([z.literal('all'), z.array(z.enum(FAULT_NAMES))], {
       error: 'all, or a list of faults',
     })
     .optional()
     .describe(
-      "Fault types to pick from, replacing `nemesis`. By default the plan's `nemesis` is kept, or all types are used if it is empty.",
+      "Fault types to pick from, replacing `nemesis`. By default the plan's `nemesis` is kept, or all types are used if it is empty. For a program, the default is the types in `nemesis`.",
     ),
+  ...swarmFields,
   lanes: choice(count(0, MAX_LANES), 'number of faults', 'Number of independent fault schedules.').optional(),
   triggers: z
     .array(text('the name of a mark'), { error: 'a list of marks' })

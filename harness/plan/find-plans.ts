@@ -24,6 +24,17 @@ export function findPlans(asked: readonly string[], usual: readonly string[]): r
   return found.length > 0 || kindOf(FOLDER) !== 'folder' ? found : plansIn(FOLDER);
 }
 
+/** Returns the built-in swarm of a built-in program, unless `name` also names a plan of the user's. */
+export function swarmPlanNamed(name: string): string | undefined {
+  const isUsers =
+    kindOf(name) === 'file' || (withEnding(name) ?? withEnding(join(FOLDER, name))) !== undefined;
+  const all = isUsers ? [] : planNames();
+  // A plan at the top level belongs to a simulated system, and its name has always meant that plan.
+  return all.some((plan) => plan.name === name)
+    ? undefined
+    : all.find((plan) => plan.name === `explore/${name}`)?.file;
+}
+
 function filesOf(asked: string): readonly string[] {
   const kind = kindOf(asked);
   if (kind === 'folder') {
@@ -34,12 +45,13 @@ function filesOf(asked: string): readonly string[] {
   return [withEnding(asked) ?? withEnding(join(FOLDER, asked)) ?? shippedPlan(asked) ?? asked];
 }
 
-/** Finds a built-in plan by its full name, or by its last path segment if that is unique. */
+/** Finds a built-in plan by its full name, or by its last path segment if that is unique. Other plans precede swarms. */
 function shippedPlan(name: string): string | undefined {
   const all = planNames();
   const exact = all.find((plan) => plan.name === name);
   const alike = all.filter((plan) => plan.name.endsWith(`/${name}`));
-  return (exact ?? (alike.length === 1 ? alike[0] : undefined))?.file;
+  const besideSwarms = alike.filter((plan) => !plan.name.startsWith('explore/'));
+  return (exact ?? [alike, besideSwarms].find((plans) => plans.length === 1)?.[0])?.file;
 }
 
 /** Returns the plans directly in `folder`, or those in its subdirectories if there are none. */

@@ -1,5 +1,5 @@
 /**
- * Validates the `explore` section and mark names against the system, the workload and the `sim` host. Works on the raw
+ * Validates the `explore` section and mark names against the system, the workload and the host. Works on the raw
  * plan and skips values that schema validation has already rejected.
  */
 import type { Catalogue, SystemEntry, WorkloadEntry } from '../fields/catalogue.ts';
@@ -13,6 +13,7 @@ import {
   type Mistake,
   type Path,
 } from '../fields/mistake.ts';
+import { hostOf } from './host-of.ts';
 import { parseDuration, parseRate } from '../fields/units.ts';
 
 /** Validates one value of a system option. */
@@ -31,7 +32,7 @@ export function checkExplore(
     ...(system ? checkNodes(own(explore, 'nodes'), system) : []),
     ...(system ? checkOptions(own(explore, 'options'), system, checkOption) : []),
     ...(workload ? checkOps(own(explore, 'ops'), workload) : []),
-    ...checkFaults(own(explore, 'faults'), catalogue),
+    ...checkFaults(own(explore, 'faults'), exploredHost(data, system, catalogue), catalogue),
     ...(system ? checkFinds(own(explore, 'finds'), system) : []),
     ...(system ? checkMarks(['explore', 'triggers'], own(explore, 'triggers'), system) : []),
     ...(system ? checkMarks(['require', 'marks'], own(own(data, 'require'), 'marks'), system) : []),
@@ -124,13 +125,18 @@ function checkOps(choices: unknown, { functions }: WorkloadEntry): Mistake[] {
   return [{ path: ['explore', 'ops'], at: 'value', message, expected: `a weight for ${oneOf(known)}` }];
 }
 
-/** Faults must be supported by `sim`, because explorations use that host regardless of the plan's `host`. */
-function checkFaults(named: unknown, { hosts: { sim } }: Catalogue): Mistake[] {
-  if (!Array.isArray(named) || !sim?.available) return [];
+/** A system that can be simulated is explored on `sim`, regardless of the plan's `host`. */
+function exploredHost(data: unknown, system: SystemEntry | undefined, { hosts }: Catalogue): string {
+  return system?.isProgram === true ? String(hostOf(data, system, hosts)) : 'sim';
+}
+
+function checkFaults(named: unknown, name: string, { hosts }: Catalogue): Mistake[] {
+  const host = lookup(hosts, name);
+  if (!Array.isArray(named) || !host?.available) return [];
   return named.flatMap((fault: unknown, index) => {
-    if (typeof fault !== 'string' || sim.faults.some((known) => known === fault)) return [];
-    const message = `host ${quoted('sim')} does not support fault ${quoted(fault)}`;
-    return [{ path: ['explore', 'faults', index], at: 'value', message, expected: oneOf(sim.faults) }];
+    if (typeof fault !== 'string' || host.faults.some((known) => known === fault)) return [];
+    const message = `host ${quoted(name)} does not support fault ${quoted(fault)}`;
+    return [{ path: ['explore', 'faults', index], at: 'value', message, expected: oneOf(host.faults) }];
   });
 }
 

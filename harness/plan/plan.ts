@@ -14,6 +14,7 @@ import type { Described } from '../programs/described.ts';
 import type { SimSettings } from '../hosts/sim/settings.ts';
 import type { NetworkSettings } from '../hosts/stdio/settings.ts';
 import type { HostName } from '../hosts/registry.ts';
+import type { SwarmFields } from './swarm-fields.ts';
 import type { PlanOperation } from './operation-fields.ts';
 import type { Choice } from '../faults/draw.ts';
 
@@ -53,6 +54,8 @@ export interface Plan {
   readonly isolation?: RequestedLevel | undefined;
   /** Records file operations even if no fault needs the disk. */
   readonly traceFiles?: boolean | undefined;
+  /** Whether to record each node's status every second. */
+  readonly traceStatus?: boolean | undefined;
   /** The `log-pattern` check fails if a line of a node's log matches this regular expression. */
   readonly logPattern?: string | undefined;
   /** A missed performance goal makes the verdict `invalid`. Any other unmet requirement makes it `unknown`. */
@@ -116,6 +119,9 @@ export interface PlanWorkload {
 
 export type { Choice };
 
+/** These fields stay in plan syntax, because they are applied to the plan's text. */
+type Unparsed<Field extends keyof SwarmFields> = NonNullable<SwarmFields[Field]>;
+
 /** The values that vary from seed to seed in an exploration. Units are the same as in `Plan`. */
 export interface Exploration {
   readonly nodes?: Choice<number>;
@@ -136,6 +142,12 @@ export interface Exploration {
   };
   /** The fault types to pick from, replacing the plan's `nemesis`. */
   readonly faults?: 'all' | readonly FaultName[];
+  /** Dimension → choice → settings. Each seed applies one choice of each dimension. */
+  readonly variants?: Unparsed<'variants'>;
+  /** Path → items. Each seed sets the path to a non-empty subset of the items. */
+  readonly subsets?: Unparsed<'subsets'>;
+  /** Faults in plan syntax. Each seed adds each of them with probability 1/2. */
+  readonly nemesis?: Unparsed<'nemesis'>;
   /** The number of independent fault generators. */
   readonly lanes?: Choice<number>;
   /** Marks that can trigger a generated fault instead of a timer. */

@@ -182,6 +182,10 @@ export const planSchema = fields({
     .describe(
       'Required isolation level. Adds the `transactions` check, which defaults to `strict-serializable`.',
     ),
+  traceStatus: z
+    .boolean({ error: 'true or false' })
+    .optional()
+    .describe("Records each node's role and status in the history every second."),
   traceFiles: z
     .boolean({ error: 'true or false' })
     .optional()

@@ -55,6 +55,7 @@ export function stringifyPlan(plan: Plan, folder?: string): string {
     checks: [...plan.checks],
     ...(plan.checkTimeout !== undefined && { checkTimeout: plan.checkTimeout }),
     ...(plan.isolation !== undefined && { isolation: plan.isolation }),
+    ...(plan.traceStatus !== undefined && { traceStatus: plan.traceStatus }),
     ...(plan.traceFiles !== undefined && { traceFiles: plan.traceFiles }),
     ...(plan.logPattern !== undefined && { logPattern: plan.logPattern }),
     require: {

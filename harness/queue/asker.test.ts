@@ -31,8 +31,7 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
     await redis.end();
     rmSync(folder, { recursive: true });
   });
-  const asker = (): Asker =>
-    new Asker({ server, campaign, onRefusal: () => undefined, onRun: () => undefined });
+  const asker = (): Asker => new Asker({ server, campaign, onRefusal: () => undefined, onRun: () => '' });
 
   test('an answer that came while the asker was down is kept until its seed is asked for again', async () => {
     const ran: number[] = [];

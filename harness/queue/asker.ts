@@ -11,6 +11,7 @@ import type { SeedRunner } from '../explore/explore.ts';
 import type { SeedOutcome } from '../explore/outcome.ts';
 import { unlessAborted } from '../grace.ts';
 import type { Plan } from '../plan/index.ts';
+import { trialOf } from '../trial/index.ts';
 import { Board, pause } from './board.ts';
 import { QueueUnusable, reasonOf, type Server } from './redis.ts';
 import {
@@ -30,8 +31,8 @@ export interface AskerOptions {
   readonly campaign: CampaignNotice;
   /** Called when a worker refuses the campaign. */
   readonly onRefusal: (worker: string, why: string) => void;
-  /** Called with the packed folder of a failed run on real processes. */
-  readonly onRun: (plan: Plan, run: PackedRun) => void;
+  /** Saves the packed folder of a run on processes that was not valid, and returns its local path. */
+  readonly onRun: (plan: Plan, run: PackedRun) => string;
 }
 
 /** Polling interval for finished jobs, far shorter than a batch takes. */
@@ -144,7 +145,7 @@ export class Asker implements SeedRunner {
   #send(): void {
     const waiting = this.#waiting;
     this.#waiting = [];
-    const size = this.#options.campaign.host === 'sim' ? BATCH : 1;
+    const size = trialOf(this.#options.campaign).cost === 'thread' ? BATCH : 1;
     for (let at = 0; at < waiting.length; at += size) void this.#sendBatch(waiting.slice(at, at + size));
   }
 
@@ -161,8 +162,11 @@ export class Asker implements SeedRunner {
     if (result.kind === 'aborted') return result;
     const one: SeedResult | undefined = result.kind === 'seeds' ? result.results[at] : undefined;
     if (one === undefined) return { kind: 'crashed', error: 'a worker gave no answer for this seed' };
-    if (one.run !== undefined) this.#options.onRun(plan, one.run);
-    return one.outcome;
+    const { outcome, run } = one;
+    if (outcome.kind !== 'judged' && outcome.kind !== 'crashed') return outcome;
+    // A path on the worker means nothing here.
+    const { folder: _, ...rest } = outcome;
+    return run === undefined ? rest : { ...rest, folder: this.#options.onRun(plan, run) };
   }
 
   #ask(id: string, work: Work, first = false): Promise<Answer> {

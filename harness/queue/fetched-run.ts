@@ -17,6 +17,8 @@ export interface FetchedOptions {
   readonly out: string;
   /** The local `system.name` of the plan. The worker's copy of a module has a different path. */
   readonly system: string;
+  /** Whether `<out>/latest` points to the run. Defaults to true. */
+  readonly isLatest?: boolean;
   /** Returns the commands that reproduce the run in `folder`. */
   readonly reproduce: (folder: string) => readonly string[];
 }
@@ -26,10 +28,13 @@ export interface FetchedRun extends RunOutcome {
 }
 
 /** Throws on file system errors, and if the run has no verdict. */
-export function fetchedRun(run: PackedRun, { out, system: name, reproduce }: FetchedOptions): FetchedRun {
+export function fetchedRun(
+  run: PackedRun,
+  { out, system: name, reproduce, isLatest }: FetchedOptions,
+): FetchedRun {
   const made = unpackedPlan(run.plan);
   const plan: Plan = { ...made, system: { ...made.system, name } };
-  const folder = createRunFolder(out, plan.name, plan.seed, new Date());
+  const folder = createRunFolder(out, plan.name, plan.seed, new Date(), isLatest);
   unpackFolder(run.folder, folder.path);
   const module = isSystemPath(name)
     ? { fromFolder: writtenSystem(name, folder.path), fromProject: shownSystem(name) }
@@ -41,7 +46,7 @@ export function fetchedRun(run: PackedRun, { out, system: name, reproduce }: Fet
   return { folder: folder.path, verdict, plan };
 }
 
-export function verdictIn(folder: RunFolder): RunOutcome['verdict'] {
+function verdictIn(folder: RunFolder): RunOutcome['verdict'] {
   return runVerdictSchema.parse(JSON.parse(readFileSync(folder.verdict, 'utf8')));
 }
 

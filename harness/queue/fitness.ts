@@ -2,23 +2,30 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { resolve, sep } from 'node:path';
 import { systems } from '../../systems/index.ts';
+import { hostNamed } from '../hosts/registry.ts';
 import { isSystemPath } from '../hosts/system.ts';
 import { isPlanName, type Plan } from '../plan/index.ts';
 import { digestOf } from './identity.ts';
-import type { CampaignNotice } from './wire.ts';
+import { movedPlan, type CampaignNotice } from './wire.ts';
 
 export interface Able {
   readonly faultline: string;
   /** Folder from which user modules may be run. Undefined if none are allowed. */
   readonly modules: string | undefined;
+  /** The worker's copy of the project, if it may run external programs. */
+  readonly programs?: string | undefined;
 }
 
 const ENDINGS = ['', '.js', '.mjs', '.ts'];
 
 /** Returns why the worker cannot serve the campaign, or undefined if it can. */
-export function whyUnfit({ faultline, module }: CampaignNotice, able: Able): string | undefined {
+export function whyUnfit({ faultline, module, host }: CampaignNotice, able: Able): string | undefined {
   if (faultline !== able.faultline)
     return `the campaign uses Faultline ${faultline}, but the worker runs ${able.faultline}; install the same version on both`;
+  if (startsPrograms(host))
+    return able.programs === undefined
+      ? 'its plan runs an external program; start the worker with --allow-programs DIR, where DIR is a copy of the project'
+      : undefined;
   if (module === undefined) return undefined;
   if (able.modules === undefined)
     return `its plan loads the module ${module.path}; start the worker with --allow-modules DIR, where DIR is a copy of the project`;
@@ -30,6 +37,10 @@ export function whyUnfit({ faultline, module }: CampaignNotice, able: Able): str
     : `${module.path} is ${module.digest} where the campaign was started and ${digest} on the worker; copy the project again and restart the worker`;
 }
 
+function startsPrograms(host: string): boolean {
+  return hostNamed(host)?.runs !== 'modules';
+}
+
 /** Resolves a module path in the allowed folder. Returns undefined if it is missing or leads outside that folder. */
 function placeOf(path: string, modules: string): string | undefined {
   const root = realpathSync(modules);
@@ -39,12 +50,24 @@ function placeOf(path: string, modules: string): string | undefined {
 
 /**
  * Validates a plan from the queue and resolves its module locally. Anyone with write access to the server controls the
- * plan, so this throws if the plan names a program, a disallowed module or a folder.
+ * plan, so this throws if the plan names a disallowed program or module, or a folder.
  */
-export function fittedPlan(plan: Plan, { module, host }: CampaignNotice, { modules }: Able): Plan {
+export function fittedPlan(
+  plan: Plan,
+  { module, host, fallback, project }: CampaignNotice,
+  { modules, programs }: Able,
+): Plan {
+  if (
+    programs !== undefined &&
+    startsPrograms(host) &&
+    isPlanName(plan.name) &&
+    [host, fallback].includes(plan.host)
+  )
+    return project === undefined ? plan : movedPlan(plan, project, programs);
   const { name, described, program, bin, args } = plan.system;
   const isOurs = !isSystemPath(name) && Object.hasOwn(systems, name);
   const isOdd =
+    startsPrograms(host) ||
     described !== undefined ||
     program !== undefined ||
     bin !== undefined ||

@@ -1,13 +1,12 @@
-/** Worker thread that records or shrinks a run and packs its folder for transfer. */
+/** Records or shrinks a run and packs its folder for transfer. For a simulation, this is a worker thread. */
 import { loadCatalogue, stringifyPlan, type Plan } from '../plan/index.ts';
 import { runPlan } from '../runner/run.ts';
 import { recordShrunk } from '../shrink/record.ts';
-import { shrinkRun } from '../shrink/shrink.ts';
+import { FOUND, shrinkRun } from '../shrink/shrink.ts';
+import { RunFolder } from '../store/run-folder.ts';
+import { trialOf } from '../trial/index.ts';
 import { packFolder } from './packed-folder.ts';
 import { packedPlan, type PackedRun } from './wire.ts';
-
-/** Time limit for shrinking each kind of violation, the same as in a local exploration. */
-const SHRINK_MS = 60_000;
 
 export interface FolderTask {
   readonly kind: 'record' | 'shrink';
@@ -17,17 +16,31 @@ export interface FolderTask {
 }
 
 /** Returns undefined if there is no violation to shrink. */
-export default async function make({ kind, plan, out }: FolderTask): Promise<PackedRun | undefined> {
+export default async function make(
+  { kind, plan, out }: FolderTask,
+  signal: AbortSignal = new AbortController().signal,
+): Promise<PackedRun | undefined> {
   // The receiving machine adds its own reproduction commands.
   const reproduce = (): readonly string[] => [];
   if (kind === 'record') {
-    const { signal } = new AbortController();
     const { folder } = await runPlan(plan, { out, signal, onEvent: () => undefined, reproduce });
     return { folder: packFolder(folder), plan: packedPlan(plan) };
   }
   const catalogue = await loadCatalogue([{ text: stringifyPlan(plan), file: 'plan.yaml' }]);
-  const shrunk = await shrinkRun(plan, { catalogue, budget: SHRINK_MS });
+  const shrunk = await shrinkRun(plan, {
+    catalogue,
+    budget: FOUND.budget[trialOf(plan).cost],
+    signal,
+    keep: { out, reproduce },
+  });
   if (shrunk === undefined) return undefined;
-  const { folder } = await recordShrunk(shrunk, { out, reproduce });
+  const { folder } = await recordShrunk(shrunk, {
+    out,
+    reproduce,
+    signal,
+    catalogue,
+    confirmations: FOUND.confirmations,
+  });
+  if (trialOf(plan).cost === 'processes') new RunFolder(folder).dropData(plan.system.nodes);
   return { folder: packFolder(folder), plan: packedPlan(shrunk.smallest.plan) };
 }

@@ -3,8 +3,8 @@
  * files of the user's system.
  */
 import { createHash } from 'node:crypto';
-import { readFileSync, readdirSync, statSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { existsSync, readFileSync, readdirSync, statSync } from 'node:fs';
+import { dirname, join, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { builtModule } from '../built.ts';
 import { stringifyPlan, type Plan } from '../plan/index.ts';
@@ -12,6 +12,9 @@ import { version } from '../runner/environment.ts';
 
 /** Files that are not published or do not affect a run. */
 const LEFT_OUT = /\.test\.|\.d\.[cm]?ts$|^(fixtures|testing|bench|node_modules)$/;
+const RELATIVE_IMPORT = /\b(?:from|import|require)\s*\(?\s*['"](\.\.?\/[^'"\n]*)['"]/g;
+/** `require` may omit these. */
+const ENDINGS = ['', '.js', '.json', '/index.js'];
 
 let known: string | undefined;
 
@@ -21,21 +24,40 @@ export function programVersion(): string {
   return (known ??= `${version()} (${digestOf(join(folder, '../..'))})`);
 }
 
-/** Hashes the code in a folder recursively. For a file, hashes the code files in the same folder. */
+/**
+ * Hashes the code in a folder recursively or, for a file, the code files beside it. Also hashes every file that this code
+ * imports by a relative path. The subfolders beside a file are not hashed whole, because they may hold results.
+ */
 export function digestOf(path: string): string {
   const isFolder = statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
+  const root = resolve(isFolder ? path : dirname(path));
   const hash = createHash('sha256');
-  const add = (at: string, name: string): void => {
-    for (const entry of readdirSync(at, { withFileTypes: true }).sort((a, b) => (a.name < b.name ? -1 : 1))) {
-      if (LEFT_OUT.test(entry.name)) continue;
-      const inner = `${name}/${entry.name}`;
-      if (entry.isDirectory() && isFolder) add(join(at, entry.name), inner);
-      else if (/\.([cm]?js|ts)$/.test(entry.name))
-        hash.update(inner).update(readFileSync(join(at, entry.name)));
+  // A Set also iterates over the items that are added during the loop.
+  const files = new Set(codeIn(root, isFolder));
+  for (const file of files) {
+    const content = readFileSync(file);
+    hash.update(relative(root, file).replaceAll(sep, '/')).update(content);
+    for (const [, specifier] of content.toString().matchAll(RELATIVE_IMPORT)) {
+      const imported = ENDINGS.map((ending) => resolve(dirname(file), specifier!) + ending).find(isFile);
+      if (imported !== undefined) files.add(imported);
     }
-  };
-  add(isFolder ? path : dirname(path), '');
+  }
   return hash.digest('hex').slice(0, 8);
+}
+
+function codeIn(folder: string, isRecursive: boolean): string[] {
+  return readdirSync(folder, { withFileTypes: true })
+    .filter(({ name }) => !LEFT_OUT.test(name))
+    .sort((a, b) => (a.name < b.name ? -1 : 1))
+    .flatMap((entry) => {
+      const path = join(folder, entry.name);
+      if (entry.isDirectory()) return isRecursive ? codeIn(path, true) : [];
+      return /\.([cm]?js|ts)$/.test(entry.name) ? [path] : [];
+    });
+}
+
+function isFile(path: string): boolean {
+  return existsSync(path) && statSync(path).isFile();
 }
 
 /** Hashes the resolved plan, regardless of how its file is formatted. */

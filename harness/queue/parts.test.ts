@@ -96,6 +96,33 @@ describe('who takes part', () => {
     );
   });
 
+  test('the digest of a single-file module covers what it imports from other folders, but not results', () => {
+    const write = (name: string, text: string): string => {
+      mkdirSync(join(folder, name, '..'), { recursive: true });
+      writeFileSync(join(folder, name), text);
+      return digestOf(join(folder, 'project/system.js'));
+    };
+    write('project/system.js', "import './lib/log.js';");
+    write('project/lib/log.js', "export const limit = require('../../common/limit');");
+    const before = write('common/limit.js', 'module.exports = 1;');
+    expect(write('project/results/run/report.js', '')).toBe(before);
+    expect(write('common/limit.js', 'module.exports = 2;')).not.toBe(before);
+  });
+
+  test('a program runs only with --allow-programs, in the worker’s copy of the project', () => {
+    const asked: CampaignNotice = { ...campaign, host: 'netns', project: '/work/app' };
+    const system = { ...plan.system, program: '/work/app/server', bin: '/work/apple' };
+    const program: Plan = { ...plan, host: 'netns', system };
+    expect(whyUnfit(asked, able)).toMatch(/--allow-programs DIR/);
+    expect(() => fittedPlan({ ...plan, host: 'netns' }, asked, able)).toThrow(/campaign/);
+    const allowing = { ...able, programs: '/copy' };
+    expect(whyUnfit(asked, allowing)).toBeUndefined();
+    expect(fittedPlan(program, asked, allowing).system).toMatchObject({
+      program: '/copy/server',
+      bin: '/work/apple',
+    });
+  });
+
   test('nothing outside the folder that is allowed, by a link neither', () => {
     const asked = own();
     mkdirSync(join(folder, 'allowed'));

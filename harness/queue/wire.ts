@@ -1,4 +1,5 @@
 /** Messages sent through the queue: batches of seeds and packed runs. */
+import { sep } from 'node:path';
 import type { SeedOutcome } from '../explore/outcome.ts';
 import type { Plan } from '../plan/index.ts';
 import type { PackedFolder } from './packed-folder.ts';
@@ -13,7 +14,11 @@ export interface CampaignNotice {
   readonly seed: number;
   /** The result of `programVersion`. */
   readonly faultline: string;
-  readonly host: 'sim' | 'process';
+  readonly host: Plan['host'];
+  /** The real-time host for seeds that `host` cannot run. */
+  readonly fallback?: Plan['host'] | undefined;
+  /** For a program, the working directory of the campaign. Workers map paths below it to their own copy. */
+  readonly project?: string | undefined;
   /** The user's system module: its path relative to the project folder, and a digest of its files. */
   readonly module: { readonly path: string; readonly digest: string } | undefined;
   /** Timeout per seed, in ms of wall time. */
@@ -44,7 +49,7 @@ export interface PackedRun {
 
 export interface SeedResult {
   readonly outcome: SeedOutcome;
-  /** Present for a failed run on real processes, which cannot be reproduced. */
+  /** Present for a run on processes that was not valid. */
   readonly run?: PackedRun;
 }
 
@@ -62,6 +67,15 @@ export function packedPlan(plan: Plan): string {
 
 export function unpackedPlan(text: string): Plan {
   return JSON.parse(text, (_, value: unknown) => (value === UNLIMITED ? Infinity : value)) as Plan;
+}
+
+/** Returns the plan with every path below the folder `from` moved below the folder `to`. */
+export function movedPlan(plan: Plan, from: string, to: string): Plan {
+  const moved = (_: string, value: unknown): unknown =>
+    typeof value === 'string' && `${value}${sep}`.startsWith(`${from}${sep}`)
+      ? to + value.slice(from.length)
+      : value;
+  return unpackedPlan(JSON.stringify(JSON.parse(packedPlan(plan), moved)));
 }
 
 export function queueOf(campaign: string): string {

@@ -4,22 +4,27 @@
  */
 import type { Job, Worker as BullWorker } from 'bullmq';
 import { setMaxListeners } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { chmodSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { builtModule } from '../built.ts';
-import type { SeedOutcome } from '../explore/outcome.ts';
+import { RunFolder } from '../store/run-folder.ts';
+import { folderOf } from '../explore/outcome.ts';
+import { seedProcesses } from '../explore/processes.ts';
 import { seedThreads, type Threads } from '../explore/threads.ts';
 import { afterGrace, unlessAborted } from '../grace.ts';
 import type { Plan } from '../plan/index.ts';
 import { threadPool } from '../thread-pool.ts';
+import { trialOf } from '../trial/index.ts';
 import { Board, pause } from './board.ts';
 import { fittedPlan, whyUnfit, type Able } from './fitness.ts';
-import type { FolderTask } from './folder-worker.ts';
-import { runReally } from './real-run.ts';
+import makeRunFolder, { type FolderTask } from './folder-worker.ts';
+import { packFolder } from './packed-folder.ts';
 import { QueueUnusable, type Server } from './redis.ts';
 import {
   BATCH,
+  movedPlan,
+  packedPlan,
   queueOf,
   unpackedPlan,
   type CampaignNotice,
@@ -79,8 +84,10 @@ export async function work(options: WorkerOptions): Promise<void> {
   const posted = notices.keep(name, notice, here.signal);
   let busy = 0;
   let last = performance.now();
-  /** Serializes runs on real processes, which would disturb each other's timing. */
-  let alone: Promise<unknown> = Promise.resolve();
+  /** Holds the folders of runs until they are packed. */
+  const out = mkdtempSync(join(tmpdir(), 'faultline-worker-'));
+  // A program that runs as another user must reach its data folder.
+  chmodSync(out, 0o711);
 
   while (!signal.aborted && (busy > 0 || performance.now() - last < idle)) {
     const there = await unlessAborted(campaigns.read(), signal).catch(() => undefined);
@@ -102,16 +109,19 @@ export async function work(options: WorkerOptions): Promise<void> {
   }
   // Finish the batches in progress and return their results.
   await Promise.all([...served.values()].map(leave));
+  rmSync(out, { recursive: true, force: true });
   here.abort();
   await unlessAborted(posted, server.lost);
   if (server.lost.aborted) throw server.lost.reason as QueueUnusable;
 
   function serve(campaign: CampaignNotice): Served {
-    const pool = startThreads({
-      threads: campaign.host === 'sim' ? threads : 1,
-      limit: campaign.limit,
-      memory: options.memory,
-    });
+    const { limit, fallback, project } = campaign;
+    const isCheap = trialOf(campaign).cost === 'thread';
+    // The nodes of a JavaScript system run at high rates, and two such runs would disturb each other's timing.
+    const jobs = isCheap || project !== undefined ? threads : 1;
+    const pool = isCheap
+      ? startThreads({ threads, limit, memory: options.memory })
+      : seedProcesses({ jobs, limit, fallback, out, reproduce: () => [] });
     const worker = new server.bull.Worker<Work, Result>(
       queueOf(campaign.id),
       async (job, token) => {
@@ -134,7 +144,7 @@ export async function work(options: WorkerOptions): Promise<void> {
         name,
         // A batch is held until its slowest seed ends, so a worker takes twice as many seeds as it has threads, and one
         // more batch to cover the round trip to Redis.
-        concurrency: campaign.host === 'sim' ? Math.ceil((2 * threads) / BATCH) + 1 : 1,
+        concurrency: isCheap ? Math.ceil((2 * threads) / BATCH) + 1 : jobs,
         lockDuration: LOCK_MS,
         stalledInterval: STALLED_MS,
         maxStalledCount: MAX_STALLED,
@@ -159,36 +169,46 @@ export async function work(options: WorkerOptions): Promise<void> {
         throw new server.bull.UnrecoverableError(error instanceof Error ? error.message : String(error));
       }
     };
+    /** Returns the plan with the paths that it has where the campaign was started. */
+    const returned = (plan: Plan): string =>
+      packedPlan(campaign.project && able.programs ? movedPlan(plan, able.programs, campaign.project) : plan);
+    const isCheap = trialOf(campaign).cost === 'thread';
     if (data.kind !== 'seeds') {
-      const { kind } = data;
-      const plan = fitted(data.plan);
-      const run = await inFolder((out) => inThread({ kind, plan, out }, options.memory, giveUp));
-      return { kind: 'run', run };
+      const task = { kind: data.kind, plan: fitted(data.plan), out: mkdtempSync(join(out, 'task-')) };
+      chmodSync(task.out, 0o711);
+      try {
+        const run = await (isCheap ? inThread(task, options.memory, giveUp) : makeRunFolder(task, signal));
+        if (!isCheap) signal.throwIfAborted();
+        return { kind: 'run', run: run && { ...run, plan: returned(unpackedPlan(run.plan)) } };
+      } finally {
+        rmSync(task.out, { recursive: true, force: true });
+      }
     }
     const run = async (plan: Plan): Promise<SeedResult> => {
-      if (campaign.host === 'sim') {
-        // A signal per seed, because a long-lived signal keeps every signal derived from it.
-        const seed = new AbortController();
-        const outcome = await unlessAborted(pool.run(plan, seed.signal), giveUp);
-        if (outcome !== undefined) return { outcome };
+      // A signal per seed, because a long-lived signal keeps every signal derived from it.
+      const seed = new AbortController();
+      const outcome = await unlessAborted(pool.run(plan, seed.signal), isCheap ? giveUp : signal);
+      if (outcome === undefined) {
         seed.abort();
         throw new Error('the worker was stopped');
       }
-      const result = alone.then(() => inFolder((folder) => runReally(plan, folder, signal)));
-      alone = result.catch(() => undefined);
-      return result.catch((error: unknown) => {
-        signal.throwIfAborted(); // another worker will run the seed
-        return { outcome: crashed(error) };
-      });
+      const path = folderOf(outcome);
+      if (path === undefined) return { outcome };
+      const folder = new RunFolder(path);
+      const host = (outcome.kind === 'judged' && outcome.fallback?.host) || plan.host;
+      // The nodes' data is too large to send.
+      folder.dropData(plan.system.nodes);
+      const packed = existsSync(folder.verdict) && {
+        folder: packFolder(path),
+        plan: returned({ ...plan, host }),
+      };
+      rmSync(path, { recursive: true, force: true });
+      return { outcome, ...(packed && { run: packed }) };
     };
     const results = await Promise.all(data.plans.map((text) => run(fitted(text))));
     onEvent({ kind: 'done', seeds: results.length });
     return { kind: 'seeds', results };
   }
-}
-
-function crashed(error: unknown): SeedOutcome {
-  return { kind: 'crashed', error: error instanceof Error ? (error.stack ?? error.message) : String(error) };
 }
 
 const FOLDER_WORKER = builtModule(import.meta.url, 'folder-worker');
@@ -204,14 +224,5 @@ async function inThread(
     return (await pool.run(task, { signal })) as PackedRun | undefined;
   } finally {
     await pool.destroy();
-  }
-}
-
-async function inFolder<T>(use: (folder: string) => Promise<T>): Promise<T> {
-  const folder = mkdtempSync(join(tmpdir(), 'faultline-worker-'));
-  try {
-    return await use(folder);
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
   }
 }

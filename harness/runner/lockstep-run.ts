@@ -15,13 +15,13 @@ import { seedOf } from './seeds.ts';
 import { virtually, watched, type SimulationEnding, type SimulationOptions } from './simulation.ts';
 import { stdioOptions, type StdioListeners } from './stdio-options.ts';
 
-export interface LockstepOptions extends Omit<SimulationOptions, 'onLog' | 'onFate' | 'trace' | 'onOver'> {
+interface LockstepOptions extends Omit<SimulationOptions, 'onLog' | 'onFate' | 'trace' | 'onOver'> {
   /** Parent directory of the nodes' folders. */
   readonly directory: string;
   readonly listeners?: StdioListeners;
 }
 
-export async function inLockstep(
+async function inLockstep(
   plan: Plan,
   options: LockstepOptions,
 ): Promise<Omit<SimulationEnding, 'marks' | 'events'>> {

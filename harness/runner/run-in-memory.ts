@@ -1,7 +1,4 @@
 /** A simulated run that is recorded and checked in memory, for running thousands of seeds. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import type { RecordedFault } from '../../nemesis/index.ts';
 import type { FoundViolation } from '../../checkers/linearizable/online.ts';
 import { MemoryHistory } from '../../history/recorder.ts';
@@ -13,8 +10,8 @@ import type { RunVerdict } from '../store/verdict.ts';
 import { Judgement } from '../judge/judge.ts';
 import { CHECK_TIMEOUT_MS } from '../judge/limits.ts';
 import { questionOf } from '../judge/plan-question.ts';
-import { inLockstep, type LockstepOptions } from './lockstep-run.ts';
-import { simulation, type SimulationEnding } from './simulation.ts';
+import { confirming } from './confirm.ts';
+import { simulation } from './simulation.ts';
 
 export interface Simulated extends Pick<RunVerdict, 'verdict' | 'ops' | 'checks'> {
   readonly history: readonly Op[];
@@ -46,20 +43,6 @@ export interface SimulateOptions {
   readonly trace?: Trace;
 }
 
-export function isInLockstep({ host, network }: Plan): boolean {
-  return host === 'stdio' && network?.lockstep === true;
-}
-
-/** Runs node processes in lockstep, in a temporary directory that is removed afterwards. */
-async function onNodes(plan: Plan, options: Omit<LockstepOptions, 'directory'>): Promise<SimulationEnding> {
-  const directory = mkdtempSync(join(tmpdir(), 'faultline-lockstep-'));
-  try {
-    return { ...(await inLockstep(plan, { ...options, directory })), marks: {}, events: 0 };
-  } finally {
-    rmSync(directory, { recursive: true, force: true });
-  }
-}
-
 /** Simulates and checks a run. The plan, its seeds and `schedule` determine everything except the checking time. */
 export async function simulate(plan: Plan, options: SimulateOptions = {}): Promise<Simulated> {
   const {
@@ -72,11 +55,14 @@ export async function simulate(plan: Plan, options: SimulateOptions = {}): Promi
     trace,
   } = options;
   let history: MemoryHistory | undefined;
-  const shared = {
-    recorder: (now: () => number) => (history = new MemoryHistory(now)),
-    ...{ watched, signal, schedule, onEvent: undefined },
-  };
-  const ending = await (isInLockstep(plan) ? onNodes(plan, shared) : simulation(plan, { trace, ...shared }));
+  const ending = await simulation(plan, {
+    recorder: (now) => (history = new MemoryHistory(now)),
+    watched,
+    signal,
+    schedule,
+    trace,
+    onEvent: undefined,
+  });
   const ops = history?.ops ?? [];
   const judgement = new Judgement({
     ...questionOf(plan, await systemOf(plan.system), await workloadNamed(plan.workload)),
@@ -85,5 +71,5 @@ export async function simulate(plan: Plan, options: SimulateOptions = {}): Promi
     linearizable: { explain: explained },
   });
   for (const op of ops) judgement.push(op);
-  return { ...(await judgement.finish()), history: ops, ...ending };
+  return { ...confirming(ending.seen, await judgement.finish()), history: ops, ...ending };
 }

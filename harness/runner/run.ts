@@ -4,7 +4,7 @@
  *
  * The execution phase only records, and the judge only reads what was recorded.
  */
-import { composeVerdicts, type CheckResult } from '../../checkers/types.ts';
+import type { CheckResult } from '../../checkers/types.ts';
 import type { HostStart } from '../hosts/definition.ts';
 import { hosts } from '../hosts/registry.ts';
 import type { ProgramVersion } from '../../systems/program.ts';
@@ -16,7 +16,7 @@ import { createRunFolder } from '../store/run-folder.ts';
 import { seeAgain } from '../store/see-again.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 import { environment, version } from './environment.ts';
-import type { Judged } from '../judge/judge.ts';
+import { confirming } from './confirm.ts';
 import type { Running, RunOptions } from './running.ts';
 import type { SeenViolation } from '../judge/watch-protocol.ts';
 import { withStatements } from './statement-log.ts';
@@ -48,7 +48,7 @@ async function driverOf(start: HostStart): Promise<Running> {
  */
 export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutcome> {
   const started = new Date();
-  const folder = createRunFolder(options.out, plan.name, plan.seed, started);
+  const folder = createRunFolder(options.out, plan.name, plan.seed, started, options.isLatest);
   const { name } = plan.system;
   const module = isSystemPath(name)
     ? { fromFolder: writtenSystem(name, folder.path), fromProject: shownSystem(name) }
@@ -122,21 +122,4 @@ function isAllowed(verdict: RunVerdict['verdict'], interrupted: boolean, { onUnk
 /** Omits the explanation, which the check of the full history supplies. */
 function recordedAs({ checker, key, index, description }: SeenViolation): NonNullable<RunVerdict['seen']> {
   return { checker, key, index, description };
-}
-
-/**
- * Adds an `unknown` check result if the full check does not confirm a violation found online. One of the two checkers
- * is then wrong, so nothing is proven.
- */
-function confirming(seen: SeenViolation | undefined, judged: Judged): Judged {
-  const whole = judged.checks.find(({ checker }) => checker === seen?.checker);
-  if (seen === undefined || whole?.verdict !== 'valid') return judged;
-  const doubt = {
-    checker: 'online',
-    verdict: 'unknown' as const,
-    summary: `op ${seen.index}, ${seen.description}, was reported as a violation during the run, but the full check does not confirm it; this is a bug in Faultline, please report it`,
-    details: null,
-  };
-  const checks = [...judged.checks, doubt];
-  return { ...judged, verdict: composeVerdicts(checks.map(({ verdict }) => verdict)), checks };
 }

@@ -9,6 +9,8 @@ import type { SeenViolation } from '../judge/watch-protocol.ts';
 export interface RunOptions {
   /** Parent directory of run folders. */
   readonly out: string;
+  /** Whether `<out>/latest` points to this run. Defaults to true. */
+  readonly isLatest?: boolean;
   /** Ends the run early: it is cleaned up, and its verdict is `unknown`. */
   readonly signal: AbortSignal;
   readonly onEvent: (event: RunEvent) => void;

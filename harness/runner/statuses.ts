@@ -13,6 +13,8 @@ import type { Timeline } from '../hosts/timeline.ts';
 
 /** Status polling interval in ms. */
 export const ASK_EVERY_MS = 250;
+/** Polling interval in ms if only `traceStatus` needs the statuses. */
+export const TRACE_EVERY_MS = 1000;
 
 /** A node's state according to the host. */
 export interface NodeOnHost {
@@ -59,6 +61,8 @@ async function lookAt(
 export interface Asking {
   /** Whether to record statuses in the history. */
   readonly record: boolean;
+  /** Interval in ms. Defaults to `ASK_EVERY_MS`. */
+  readonly every?: number;
   /** Called for each node as soon as it has responded or failed to respond. */
   readonly onLook?: ((look: NodeLook) => void) | undefined;
 }
@@ -66,12 +70,12 @@ export interface Asking {
 /** Polls all nodes in non-overlapping rounds until `signal` aborts. */
 export async function keepAsking(
   scene: Scene & { timeline: Timeline },
-  { record, onLook }: Asking,
+  { record, every = ASK_EVERY_MS, onLook }: Asking,
   signal: AbortSignal,
 ): Promise<void> {
   const { timeline, host } = scene;
   for (;;) {
-    await timeline.sleepUntil(timeline.now() + ASK_EVERY_MS, signal);
+    await timeline.sleepUntil(timeline.now() + every, signal);
     if (signal.aborted) return;
     if (record) await recordStatuses(scene, onLook);
     else await Promise.all(host.nodes.map((node) => lookAt(host, node, onLook ?? (() => {}))));

@@ -62,7 +62,10 @@ export function withoutNodes(plan: Plan, gone: readonly string[]): Plan {
   };
 }
 
-function renamed(fault: Fault, nameOf: (end: string) => string | undefined): Fault[] {
+function renamed(given: Fault, nameOf: (end: string) => string | undefined): Fault[] {
+  const node = given.on?.node && nameOf(given.on.node);
+  if (given.on?.node !== undefined && node === undefined) return [];
+  const fault = given.on && node ? { ...given, on: { ...given.on, node } } : given;
   const { effect } = fault;
   if ('links' in effect) {
     const links = effect.links.flatMap(({ from, to }): Link[] => {
@@ -79,8 +82,8 @@ function renamed(fault: Fault, nameOf: (end: string) => string | undefined): Fau
 }
 
 /** Replaces a fault's effect and regenerates its description. */
-export function withEffect({ at, until }: Fault, effect: Effect): Fault {
-  return scheduledFault({ at, until, effect });
+export function withEffect({ at, until, on }: Fault, effect: Effect): Fault {
+  return scheduledFault({ at, until, on, effect });
 }
 
 /**
@@ -102,8 +105,8 @@ export function withTimes(plan: Plan, moved: (time: number) => number): Plan {
       ...(operations && { operations: operations.map((op) => ({ ...op, at: moved(op.at) })) }),
     },
     ...(plan.schedule && {
-      schedule: plan.schedule.map(({ at, until, effect }) =>
-        scheduledFault({ at: moved(at), until: moved(until), effect }),
+      schedule: plan.schedule.map(({ at, until, on, effect }) =>
+        scheduledFault({ at: moved(at), until: moved(until), on, effect }),
       ),
     }),
     // A plan's duration must not be zero.
@@ -128,11 +131,9 @@ export function fits({ time, schedule = [], workload }: Plan): boolean {
   );
 }
 
+/** Faults that take effect even with a duration of zero. */
+const INSTANT: readonly Effect['fault'][] = ['crash', 'power-loss', 'shutdown', 'do', 'flip'];
+
 export function lasts({ at, until, effect }: Fault, time: number): boolean {
-  return (
-    at >= 0 &&
-    at < time &&
-    until <= time &&
-    (until > at || effect.fault === 'crash' || effect.fault === 'flip')
-  );
+  return at >= 0 && at < time && until <= time && (until > at || INSTANT.includes(effect.fault));
 }

@@ -1,11 +1,11 @@
-/** A plan that fails in simulation, with the failing run. */
+/** A plan that fails, with the failing run. */
 import { isClientOp } from '../../history/op.ts';
 import type { Plan } from '../plan/index.ts';
-import type { Simulated } from '../runner/run-in-memory.ts';
+import type { TrialRun } from '../trial/trial.ts';
 
 export interface Failing {
   readonly plan: Plan;
-  readonly run: Simulated;
+  readonly run: TrialRun;
 }
 
 /** Converts a history time to plan time (ms since the load started). Returns undefined if no client ran. */
@@ -21,6 +21,8 @@ export type Attempt = (candidate: Plan) => Promise<Failing | undefined>;
 export interface Pass {
   /** Name shown in the report, such as `fewer faults`. */
   readonly name: string;
+  /** Minimum number of extra runs of a candidate that does not fail. */
+  readonly retries?: number;
   /** Returns the smallest failing plan found, or `from` if no candidate failed. */
   shrink(from: Failing, attempt: Attempt): Promise<Failing>;
 }

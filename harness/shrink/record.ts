@@ -1,14 +1,17 @@
 /**
- * Runs a shrunk plan once more into a run folder, with a report of the steps that shrank it. Verifies that the recorded
- * run shows the violation, and that the saved plan file repeats that run.
+ * Provides the run folder of a shrunk plan, with a report of the steps that shrank it. A run on processes already has
+ * its folder. A simulation is recorded once more, and both that run and the saved plan file are verified.
  */
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { afterGrace } from '../grace.ts';
-import { formatProblems, loadCatalogue, loadPlan } from '../plan/index.ts';
+import { formatProblems, loadCatalogue, loadPlan, type Catalogue } from '../plan/index.ts';
 import type { Op } from '../../history/op.ts';
 import { readHistory } from '../../history/reader.ts';
 import { runPlan, type RunOutcome } from '../runner/run.ts';
-import { simulate } from '../runner/run-in-memory.ts';
-import { RunFolder } from '../store/run-folder.ts';
+import { pointLatest, RunFolder } from '../store/run-folder.ts';
+import { trialOf } from '../trial/index.ts';
+import { confirmInRealTime } from './confirm.ts';
 import { reportOf, type ShrinkReport } from './report.ts';
 import type { Shrunk } from './shrink.ts';
 import { shows, violationText } from './violation.ts';
@@ -18,6 +21,9 @@ export interface RecordOptions {
   readonly out: string;
   /** Stops the recording after a grace period. The folder then has the plan, and a verdict marked as interrupted. */
   readonly signal?: AbortSignal;
+  readonly catalogue: Catalogue;
+  /** Number of real-time runs of a program's shrunk plan. */
+  readonly confirmations: number;
   /** Returns the commands that repeat the run in `folder`. */
   readonly reproduce: (folder: string) => readonly string[];
 }
@@ -26,9 +32,22 @@ export interface RecordedShrink extends RunOutcome {
   readonly report: ShrinkReport;
 }
 
-export async function recordShrunk(
+export async function recordShrunk(shrunk: Shrunk, options: RecordOptions): Promise<RecordedShrink> {
+  const { out, catalogue, confirmations, signal = new AbortController().signal } = options;
+  const { recording } = shrunk.smallest.run;
+  if (recording === undefined || !existsSync(recording.folder)) return recordAgain(shrunk, options, signal);
+  const folder = new RunFolder(recording.folder);
+  pointLatest(resolve(out), folder.path);
+  const confirmation = await confirmInRealTime(shrunk, confirmations, catalogue, signal);
+  const report = { ...reportOf(shrunk), ...(confirmation && { confirmation }) };
+  folder.write(folder.shrink, `${JSON.stringify(report, null, 2)}\n`);
+  return { ...recording, report };
+}
+
+async function recordAgain(
   shrunk: Shrunk,
-  { out, reproduce, signal: interrupt = new AbortController().signal }: RecordOptions,
+  { out, reproduce }: RecordOptions,
+  interrupt: AbortSignal,
 ): Promise<RecordedShrink> {
   const signal = afterGrace(interrupt);
   const outcome = await runPlan(shrunk.smallest.plan, {
@@ -57,7 +76,7 @@ async function repeatFromFile(folder: RunFolder, history: readonly Op[], signal:
   if ('problems' in loaded) {
     throw new Error(`the shrunk plan can't be read again:\n${formatProblems(loaded.problems)}`);
   }
-  const again = await simulate(loaded.plan, { explained: false, signal });
+  const again = await trialOf(loaded.plan).run(loaded.plan, { signal });
   if (signal.aborted) return;
   const isSame =
     again.history.length === history.length &&

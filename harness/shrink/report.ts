@@ -1,4 +1,5 @@
 /** Summary of shrinking, saved as `shrink.json` in the run folder. */
+import type { Confirmation } from './confirm.ts';
 import { sizeOf, type Size } from './failing.ts';
 import type { Step } from './search.ts';
 import type { Shrunk } from './shrink.ts';
@@ -12,12 +13,14 @@ export interface ShrinkReport {
   readonly to: Size;
   /** True if no pass could remove more, false if the search was stopped early. */
   readonly minimal: boolean;
-  /** Number of simulated runs. */
+  /** Number of runs. */
   readonly tried: number;
   /** Wall time, ms. */
   readonly elapsed: number;
   /** The passes that made progress, in order. */
   readonly steps: readonly Step[];
+  /** For a program, how often the shrunk plan failed in real time. */
+  readonly confirmation?: Confirmation;
 }
 
 export function reportOf({

@@ -20,7 +20,7 @@ const has = (plan: Plan, value: string): boolean =>
 const hasCut = (plan: Plan): boolean =>
   (plan.schedule ?? []).some(({ effect }) => effect.fault === 'partition');
 
-interface Options extends Partial<Omit<SearchOptions, 'simulate'>> {
+interface Options extends Partial<Omit<SearchOptions, 'run'>> {
   judge(plan: Plan): Simulated;
 }
 
@@ -32,7 +32,7 @@ async function shrunk(from: Plan, { judge, ...options }: Options): Promise<Found
     signal: new AbortController().signal,
     onProgress: () => undefined,
     ...options,
-    simulate: (plan) => {
+    run: (plan) => {
       runs++;
       return Promise.resolve(judge(plan));
     },

@@ -4,14 +4,14 @@
  *
  * Any removal shifts later random choices, so a candidate can miss a failure that is still possible. When progress
  * stops, candidates are therefore retried with increasing numbers of other network seeds. A seed that fails is kept in
- * the plan.
+ * the plan. In real time, a retry is simply another run.
  *
  * The result is deterministic unless time runs out.
  */
 import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import type { Plan } from '../plan/index.ts';
-import type { Simulated } from '../runner/run-in-memory.ts';
+import type { TrialRun } from '../trial/trial.ts';
 import { userErrorText } from '../user-error.ts';
 import { sizeOf, type Failing, type Pass, type Size } from './failing.ts';
 import { crashesOf, shows, type Violation } from './violation.ts';
@@ -24,7 +24,7 @@ export interface Step {
   readonly pass: string;
   readonly from: Size;
   readonly to: Size;
-  /** Number of simulated runs, and how many of them reproduced the violation. */
+  /** Number of runs, and how many of them reproduced the violation. */
   readonly tried: number;
   readonly failed: number;
 }
@@ -36,10 +36,13 @@ export interface Progress {
 }
 
 export interface SearchOptions {
-  readonly simulate: (plan: Plan, options: { signal: AbortSignal }) => Promise<Simulated>;
+  /** Returns undefined if the plan is invalid. */
+  readonly run: (plan: Plan) => Promise<TrialRun | undefined>;
   readonly passes: readonly Pass[];
-  /** Disables retries with other network seeds. */
-  readonly isOneDraw?: boolean;
+  /** Number of retries per candidate in each stage. Defaults to the stages of a simulation. */
+  readonly stages?: readonly number[];
+  /** Called for each candidate that fails. */
+  readonly onFailing?: (failing: Failing) => void;
   /** Whether there is time for another attempt. */
   readonly goOn: () => boolean;
   readonly signal: AbortSignal;
@@ -57,7 +60,7 @@ export interface Found {
 }
 
 export async function search(start: Failing, violation: Violation, options: SearchOptions): Promise<Found> {
-  const { simulate, passes, isOneDraw = false, signal, goOn, onProgress } = options;
+  const { passes, stages = REDRAWS, signal, goOn, onProgress } = options;
   /** Number of network seeds with which each candidate did not fail, by digest. */
   const missed = new Map<string, number>();
   /** A candidate whose nodes crash in a new way fails for another reason. */
@@ -75,7 +78,7 @@ export async function search(start: Failing, violation: Violation, options: Sear
     for (let draw = missed.get(key) ?? 0; draw <= redraws && !isOver(); draw++) {
       const plan = draw === 0 ? candidate : redrawn(candidate, draw);
       if (draw > 0 && isDeepStrictEqual(plan.seeds, candidate.seeds)) continue;
-      const run = await simulate(plan, { signal }).catch((error: unknown) => {
+      const run = await options.run(plan).catch((error: unknown) => {
         // The user's `prepare` or other code may reject a candidate, such as one with default options.
         if (userErrorText(error) === undefined) throw error;
       });
@@ -88,6 +91,7 @@ export async function search(start: Failing, violation: Violation, options: Sear
       if (isFailing) {
         failed++;
         smallest = { plan, run };
+        options.onFailing?.(smallest);
         if (plan.workload.operations === undefined) drawn = smallest;
       } else missed.set(key, draw + 1);
       onProgress({ pass: running, size: sizeOf(smallest), tried });
@@ -96,14 +100,14 @@ export async function search(start: Failing, violation: Violation, options: Sear
     return undefined;
   };
 
-  for (const redraws of isOneDraw ? [0] : REDRAWS) {
+  for (const redraws of stages) {
     for (let got = true; got && !isOver();) {
       got = false;
       for (const pass of passes) {
         if (isOver()) break;
         running = pass.name;
         const [before, triedBefore, failedBefore] = [smallest, tried, failed];
-        await pass.shrink(smallest, (candidate) => attempt(candidate, redraws));
+        await pass.shrink(smallest, (candidate) => attempt(candidate, Math.max(redraws, pass.retries ?? 0)));
         if (smallest === before) continue;
         got = true;
         steps.push({

@@ -33,7 +33,12 @@ test('a seeded bug: a few operations and one fault, in a plan file that fails by
   expect(size.ops).toBeLessThanOrEqual(5);
   expect(size.faults).toBeLessThanOrEqual(2);
 
-  const { folder, verdict, report } = await recordShrunk(shrunk!, { out, reproduce: () => [] });
+  const { folder, verdict, report } = await recordShrunk(shrunk!, {
+    out,
+    reproduce: () => [],
+    catalogue,
+    confirmations: 0,
+  });
   expect([verdict.verdict, verdict.expect, verdict.met]).toEqual(['invalid', 'invalid', true]);
   expect(report.to).toEqual(size);
   expect(JSON.parse(readFileSync(new RunFolder(folder).shrink, 'utf8'))).toEqual(

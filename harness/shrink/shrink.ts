@@ -1,26 +1,16 @@
-/** Shrinks a plan that fails in simulation to the smallest plan that fails in the same way. */
+/** Shrinks a failing plan to the smallest plan that fails in the same way. */
+import { revalidated } from '../explore/revalidate.ts';
+import { systemEntryOf } from '../explore/space.ts';
 import { MAX_CHARS, stringifyPlan, type Catalogue, type Plan } from '../plan/index.ts';
-import { isInLockstep, simulate, type Simulated } from '../runner/run-in-memory.ts';
-import type { Failing, Pass } from './failing.ts';
-import { fewerLanes, lessLoad, listedOneByOne, sooner } from './passes/drawn.ts';
-import { fewerFaults, shorterFaults, simplerFaults } from './passes/faults.ts';
-import { fewerNodes } from './passes/nodes.ts';
-import {
-  counterexample,
-  fewerClients,
-  fewerKeys,
-  fewerOperations,
-  mergedClients,
-  noGaps,
-  thinned,
-  untilViolation,
-} from './passes/operations.ts';
-import { fewerQueued } from './passes/queued.ts';
-import { fewerSteps } from './passes/steps.ts';
-import { defaultOptions, fewerBugs, lowCounts, onlyCheck, plainNetwork } from './passes/settings.ts';
-import { closedGaps, endsWithViolation, roundTimes, shorterRun } from './passes/times.ts';
+import { trialOf, type Trial, type TrialOptions, type TrialRun } from '../trial/index.ts';
+import type { Failing } from './failing.ts';
+import { KeptRuns } from './kept-runs.ts';
+import { passesFor } from './passes/index.ts';
 import { search, type Found, type Progress } from './search.ts';
 import { violationsOf, type Violation } from './violation.ts';
+
+/** Limits for shrinking each kind of violation that an exploration finds. */
+export const FOUND = { budget: { thread: 60_000, processes: 120_000 }, confirmations: 3 } as const;
 
 export interface ShrinkOptions {
   readonly catalogue: Catalogue;
@@ -29,8 +19,10 @@ export interface ShrinkOptions {
   /** Stops shrinking early. The result is the smallest plan so far. */
   readonly signal?: AbortSignal;
   readonly onProgress?: (progress: Progress) => void;
-  /** Runs a plan. Defaults to the simulator. */
-  readonly simulate?: (plan: Plan, options: { signal: AbortSignal }) => Promise<Simulated>;
+  /** Where to keep the folder of the smallest run on processes. */
+  readonly keep?: TrialOptions['keep'];
+  /** Defaults to the trial of the plan's host. */
+  readonly trial?: Trial;
 }
 
 export interface Shrunk extends Found {
@@ -40,116 +32,76 @@ export interface Shrunk extends Found {
   readonly elapsed: number;
 }
 
+/** Number of real-time runs in which the original plan may show its violation. */
+const FIRST_RUNS = 5;
+
 /**
- * Returns undefined if the plan shows no violation in simulation, or its first run is aborted. The shrunk plan is an
- * ordinary standalone plan that normally lists its operations and faults, and expects `invalid`.
+ * Returns undefined if the plan shows no violation, or its first run is aborted. The shrunk plan is an ordinary
+ * standalone plan that normally lists its operations and faults, and expects `invalid`.
  */
 export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<Shrunk | undefined> {
-  const { budget, onProgress = () => undefined, simulate: run = simulate } = options;
+  const { catalogue, budget, onProgress = () => undefined, trial = trialOf(plan) } = options;
   const signal = options.signal ?? new AbortController().signal;
   const begin = performance.now();
   const elapsed = (): number => performance.now() - begin;
-  const failing = toBeShrunk(plan);
-  const first = await run(failing, { signal });
-  const violation = violationsOf(first)[0];
-  if (violation === undefined || signal.aborted) return undefined;
-  const start: Failing = { plan: failing, run: first };
-  const found = await search(start, violation, {
-    simulate: run,
-    passes: passesFor(plan, violation, options.catalogue),
-    isOneDraw: isInLockstep(plan),
-    goOn: () => elapsed() < budget,
-    signal,
-    onProgress,
-  });
-  // A plan that lists thousands of operations may exceed the size limit for plan files.
-  const isTooLong = stringifyPlan(found.smallest.plan).length > MAX_CHARS;
-  const smallest = isTooLong ? found.drawn : found.smallest;
-  return { ...found, smallest, start, violation, elapsed: elapsed() };
+  const system = systemEntryOf(plan, catalogue);
+  const kept = new KeptRuns(options.keep);
+  const run = (candidate: Plan): Promise<TrialRun> => trial.run(candidate, { signal, ...kept.next() });
+  let result: Failing | undefined;
+  try {
+    const failing = toBeShrunk(plan, plan.network?.lockstep === true);
+    const first = await firstFailure(() => run(failing), trial.isDeterministic ? 1 : FIRST_RUNS, signal);
+    if (first === undefined) return undefined;
+    const violation = violationsOf(first)[0]!;
+    const start: Failing = { plan: failing, run: first };
+    kept.hold(start);
+    const found = await search(start, violation, {
+      run: async (candidate) =>
+        trial.cost === 'thread' || isRunnable(candidate, catalogue) ? run(candidate) : undefined,
+      passes: passesFor(system, violation.checker, trial.cost),
+      // In real time, a candidate that passed once gets a second run.
+      ...(trial.cost === 'processes' && { stages: trial.isDeterministic ? [0] : [0, 1] }),
+      goOn: () => elapsed() < budget,
+      signal,
+      onProgress,
+      onFailing: (smaller) => kept.hold(smaller),
+    });
+    // A plan that lists thousands of operations may exceed the size limit for plan files.
+    result = stringifyPlan(found.smallest.plan).length > MAX_CHARS ? found.drawn : found.smallest;
+    return { ...found, smallest: result, start, violation, elapsed: elapsed() };
+  } finally {
+    kept.removeAllBut(result);
+  }
 }
 
-/** Gaps of at least this fraction of the run are closed before individual operations are removed. */
-const LARGE = 0.1;
-
-/** Returns the passes, coarse ones first so that the many fine-grained attempts are cheap. */
-function passesFor(plan: Plan, { checker }: Violation, { systems }: Catalogue): readonly Pass[] {
-  if (isInLockstep(plan)) return passesOnNodes(checker);
-  const { nodes, options: all } = systems[plan.system.name]!;
-  // A string option usually names the code or data under test, so changing it would change the system.
-  const options = Object.fromEntries(
-    Object.entries(all).filter(([, { kind, fixed }]) => fixed !== true && kind !== 'text'),
-  );
-  return [
-    onlyCheck(checker),
-    endsWithViolation,
-    sooner,
-    endsWithViolation,
-    fewerLanes,
-    fewerNodes(nodes.min),
-    lowCounts(options),
-    lessLoad,
-    endsWithViolation,
-    listedOneByOne,
-    untilViolation,
-    thinned,
-    fewerFaults,
-    fewerNodes(nodes.min),
-    lowCounts(options),
-    counterexample,
-    endsWithViolation,
-    thinned,
-    fewerClients,
-    fewerKeys,
-    closedGaps(LARGE),
-    fewerOperations,
-    fewerFaults,
-    shorterRun,
-    noGaps,
-    fewerSteps,
-    fewerOperations,
-    mergedClients,
-    plainNetwork,
-    fewerBugs,
-    defaultOptions(options),
-    simplerFaults,
-    shorterFaults,
-    closedGaps(),
-    fewerQueued,
-    shorterRun,
-    roundTimes,
-  ];
+async function firstFailure(
+  run: () => Promise<TrialRun>,
+  times: number,
+  signal: AbortSignal,
+): Promise<TrialRun | undefined> {
+  for (let nth = 0; nth < times; nth++) {
+    const result = await run();
+    if (signal.aborted) return undefined;
+    if (violationsOf(result).length > 0) return result;
+  }
+  return undefined;
 }
 
-/** Passes for nodes that are processes. A run takes about a second, so only productive passes and no seed search. */
-function passesOnNodes(checker: string): readonly Pass[] {
-  return [
-    onlyCheck(checker),
-    listedOneByOne,
-    untilViolation,
-    counterexample,
-    fewerFaults,
-    fewerNodes(1),
-    fewerClients,
-    fewerOperations,
-    noGaps,
-    shorterRun,
-    closedGaps(),
-    shorterRun,
-    roundTimes,
-  ];
+/** A program restricts its plans in ways that the passes do not know, such as the nodes that each kind needs. */
+function isRunnable(plan: Plan, catalogue: Catalogue): boolean {
+  return revalidated(plan, catalogue).plan?.system.nodes === plan.system.nodes;
 }
 
-/** Maximum real time in ms for process nodes to converge at the end of a run. */
+/** Maximum time in ms for Maelstrom nodes in lockstep to converge at the end of a run. */
 const SETTLE = 1000;
 
 /** Leaves room for the suffix, since folder names have a length limit. */
 const LONGEST_NAME = 93;
 
-function toBeShrunk(plan: Plan): Plan {
+function toBeShrunk(plan: Plan, settlesSoon: boolean): Plan {
   const name = /-shrunk$/.test(plan.name) ? plan.name : `${plan.name.slice(0, LONGEST_NAME)}-shrunk`;
   // Drop `explore`: a plan found by exploration already has concrete values.
   const { explore: _, ...fixed } = plan;
   const smaller: Plan = { ...fixed, name, expect: 'invalid', onViolation: 'stop', require: { okOps: 1 } };
-  if (!isInLockstep(plan)) return { ...smaller, host: 'sim' };
-  return { ...smaller, settle: Math.min(plan.settle ?? SETTLE, SETTLE) };
+  return settlesSoon ? { ...smaller, settle: Math.min(plan.settle ?? SETTLE, SETTLE) } : smaller;
 }

@@ -9,7 +9,9 @@ import type { InvariantsDetails } from '../../checkers/invariants/invariants.ts'
 import type { LinearizableDetails, OperationDetails } from '../../checkers/linearizable/linearizable.ts';
 import { listAt, memberOf } from '../../history/json.ts';
 import { isClientOp, type Json, type Op } from '../../history/op.ts';
-import type { Simulated } from '../runner/run-in-memory.ts';
+import { reasonLine } from '../../checkers/run/nodes.ts';
+import { kindOfCheck } from '../explore/signature.ts';
+import type { TrialRun } from '../trial/trial.ts';
 
 export interface Violation {
   readonly checker: string;
@@ -21,7 +23,7 @@ export interface Violation {
 const WRONG = ['lost', 'unexpected', 'phantom', 'duplicated', 'refused', 'stale', 'early', 'order', 'errors'];
 
 /** Returns one violation per check that found the history invalid, in check order. */
-export function violationsOf(run: Pick<Simulated, 'checks' | 'history'>): readonly Violation[] {
+export function violationsOf(run: Pick<TrialRun, 'checks' | 'history'>): readonly Violation[] {
   return run.checks.flatMap(({ checker, verdict, details }) => {
     if (verdict !== 'invalid') return [];
     return [{ checker, kinds: [...new Set(kindsOf(checker, details, run.history))].sort() }];
@@ -43,7 +45,7 @@ function kindsOf(checker: string, details: Json, history: readonly Op[]): readon
 }
 
 /** Whether a run shows this violation, whatever else it shows. */
-export function shows(run: Pick<Simulated, 'checks' | 'history'>, { checker, kinds }: Violation): boolean {
+export function shows(run: Pick<TrialRun, 'checks' | 'history'>, { checker, kinds }: Violation): boolean {
   return violationsOf(run).some(
     (other) =>
       other.checker === checker &&
@@ -52,11 +54,13 @@ export function shows(run: Pick<Simulated, 'checks' | 'history'>, { checker, kin
 }
 
 /** Returns the errors with which nodes exited or halted without a fault that excuses it, with numbers removed. */
-export function crashesOf({ checks }: Pick<Simulated, 'checks'>): readonly string[] {
+export function crashesOf({ checks }: Pick<TrialRun, 'checks'>): readonly string[] {
   const ended = listAt(checks.find(({ checker }) => checker === 'nodes')?.details, 'ended');
   return ended
     .filter((end) => memberOf(end, 'because') === null)
-    .map((end) => String(memberOf(end, 'reason')).replace(/\d+/g, '#'));
+    .map((end) =>
+      kindOfCheck({ checker: 'nodes', summary: reasonLine(String(memberOf(end, 'reason'))) }, undefined),
+    );
 }
 
 export function violationText({ checker, kinds }: Violation): string {

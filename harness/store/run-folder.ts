@@ -76,10 +76,16 @@ export class RunFolder {
 }
 
 /**
- * Creates a folder for a run that starts at `start`, and points `<out>/latest` at it. Never reuses an existing folder,
- * even for the same plan, seed and second.
+ * Creates a folder for a run that starts at `start`, and by default points `<out>/latest` at it. Never reuses an
+ * existing folder, even for the same plan, seed and second.
  */
-export function createRunFolder(out: string, plan: string, seed: number, start: Date): RunFolder {
+export function createRunFolder(
+  out: string,
+  plan: string,
+  seed: number,
+  start: Date,
+  isLatest = true,
+): RunFolder {
   const stamp = start
     .toISOString()
     .replace(/\.\d+Z$/, 'Z')
@@ -94,13 +100,13 @@ export function createRunFolder(out: string, plan: string, seed: number, start: 
       if ((error as NodeJS.ErrnoException).code === 'EEXIST' && n < 1000) continue;
       throw error;
     }
-    pointLatest(resolve(out), path);
+    if (isLatest) pointLatest(resolve(out), path);
     return new RunFolder(path);
   }
 }
 
-/** Replaces the link atomically, so that concurrent runs always leave a valid link. */
-function pointLatest(out: string, path: string): void {
+/** Points `<out>/latest` at a run. Replaces the link atomically, so that concurrent runs always leave a valid link. */
+export function pointLatest(out: string, path: string): void {
   const link = join(out, 'latest');
   const draft = join(out, `.latest-${process.pid}-${basename(path)}`);
   symlinkSync(relative(out, path), draft, 'dir');

@@ -1,5 +1,5 @@
-/** `faultline explore PLAN`: simulates many random variations of a plan. */
-import { Command, InvalidArgumentError, Option } from 'commander';
+/** `faultline explore PLAN`: runs many random variations of a plan. */
+import { Command, InvalidArgumentError } from 'commander';
 import { availableParallelism } from 'node:os';
 import { AHEAD } from '../../explore/ahead.ts';
 import { formatDuration, parseDuration } from '../../fields/units.ts';
@@ -7,19 +7,16 @@ import { addOptionsOfAnyHost } from '../options/overrides.ts';
 import { addShardOption } from '../options/shard-option.ts';
 import { PLAN } from '../options/plan-argument.ts';
 import { queueOption } from '../worker/command.ts';
-import type { ExploreCliOptions } from './explore.ts';
+import { DEFAULTS, type ExploreCliOptions } from './options.ts';
 import { verboseOption } from '../options/verbose-option.ts';
-
-const DEFAULT_SEEDS = 1000;
-const LIMIT_MS = 60_000;
 
 export function exploreCommand(): Command {
   const command = new Command('explore')
-    .description('simulate random variations of a plan until one fails')
+    .description('run random variations of a plan until one fails')
     .argument('[plan]', `${PLAN}`)
     .option(
       '--seeds <count>',
-      `maximum number of seeds; defaults to ${DEFAULT_SEEDS} unless --for is given`,
+      `maximum number of seeds; without --for, defaults to ${DEFAULTS.thread.seeds} simulations or ${DEFAULTS.processes.seeds} runs of a program`,
       toCount,
     )
     .option(
@@ -27,12 +24,24 @@ export function exploreCommand(): Command {
       'stop starting new seeds after this much wall-clock time, such as 10m',
       toDuration,
     )
-    .option('--jobs <count>', 'number of worker threads', toJobs, Math.min(AHEAD, availableParallelism()))
-    .option('--keep-going', 'collect all failing seeds instead of stopping at the first')
     .option(
-      '--no-steer',
-      'generate each variation from its seed alone, without mutating seeds that reached rare marks',
+      '--jobs <count>',
+      'number of seeds to run at a time',
+      toJobs,
+      Math.min(AHEAD, availableParallelism()),
     )
+    .option('--keep-going', 'collect all failing seeds instead of stopping at the first')
+    .option('--no-steer', 'generate each variation from its seed alone, without learning from earlier seeds')
+    .option(
+      '--variant <dimension=choice>',
+      'take only this choice from "explore.variants"; can be repeated',
+      toVariant,
+    )
+    .option(
+      '--known <file>',
+      'YAML file with the signatures of known findings, which do not fail the exploration',
+    )
+    .option('--update-known', 'append the signatures of new findings to the --known file')
     .option('--no-shrink', 'do not shrink failures to a minimal case')
     .option(
       '--reach',
@@ -42,16 +51,16 @@ export function exploreCommand(): Command {
       '--trend <file>',
       'append a coverage record to this file and print the changes since the previous record',
     )
-    .addOption(
-      new Option('--limit <duration>', 'wall-clock time limit per seed')
-        .argParser(toDuration)
-        .default(LIMIT_MS, formatDuration(LIMIT_MS)),
+    .option(
+      '--limit <duration>',
+      `wall-clock time limit per seed; defaults to ${formatDuration(DEFAULTS.thread.limit)}, or for a program to the run's duration plus ${formatDuration(DEFAULTS.processes.limit)}`,
+      toDuration,
     )
     .addOption(queueOption())
     .option('--resume', "resume this plan's unfinished campaign on --queue")
     .option(
       '--host <name>',
-      'sim, or with --queue also process, which runs each seed on real processes, one at a time per worker',
+      'where the seeds run; defaults to a deterministic host if one can run the plan; netns runs a program in real time',
     )
     .option('--out <dir>', 'directory for failing plans and run folders', 'results')
     .addOption(verboseOption('throughput, coverage tables, the original failing run and the shrinking steps'))
@@ -67,7 +76,13 @@ Each seed picks a cluster size, clients, rate, keys, operation mix, system optio
 faults within the limits of the plan's "explore" section. Once there is coverage data, half of the seeds
 are mutations of earlier seeds that reached rare marks (named code paths; see "faultline list marks").
 
+A program is explored the same way, at 10 to 50 operations per second. The name of a built-in program selects
+its plan in plans/explore/. If the faults include power-loss, two seeds in three repeat an earlier seed up to
+a new sequence of file operations and cut the power there.
+
 Examples:
+  faultline explore etcd --bin DIR --for 10m
+  faultline explore my-server.yaml --for 10m --keep-going --known known.yaml
   faultline explore plans/explore/raft-kv.yaml --for 10m
   faultline explore plans/raft-kv.yaml --seeds 10000 --seed 1 --keep-going
   faultline explore plans/raft-kv.yaml --set system.bugs=[no-dedup] --set expect=invalid
@@ -92,6 +107,12 @@ was not found), 2 all seeds were unknown or one timed out, 130 interrupted, 254 
 function toCount(text: string): number {
   if (!/^[1-9]\d{0,8}$/.test(text)) throw new InvalidArgumentError('expected a positive integer');
   return Number(text);
+}
+
+function toVariant(text: string, previous: object = {}): object {
+  const [, dimension, choice] = /^([^=]+)=(.+)$/.exec(text) ?? [];
+  if (dimension === undefined) throw new InvalidArgumentError('expected dimension=choice');
+  return { ...previous, [dimension]: choice };
 }
 
 function toJobs(text: string): number {

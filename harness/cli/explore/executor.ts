@@ -1,12 +1,15 @@
 /**
- * The interface for executing the seeds of an exploration, and its implementation with local threads.
+ * The interface for executing the seeds of an exploration, and its implementation on this machine.
  * `queue-executor.ts` implements it with remote workers.
  */
 import type { SeedRunner } from '../../explore/explore.ts';
-import { seedThreads, THREAD_MEMORY } from '../../explore/threads.ts';
+import { AHEAD } from '../../explore/ahead.ts';
+import { seedRunner } from '../../explore/runners.ts';
 import type { Plan } from '../../plan/index.ts';
 import { runPlan, type RunOutcome } from '../../runner/run.ts';
 import type { RunOptions } from '../../runner/running.ts';
+import { replayCommandFor } from '../shared/commands.ts';
+import type { Campaign } from './campaign.ts';
 import type { VerboseOptions } from '../options/verbose-option.ts';
 
 /** Shrinks a recorded failing run and prints the result. Resolves to false if nothing was printed. */
@@ -25,6 +28,8 @@ export interface Executor {
   readonly trial: SeedRunner;
   /** The number of seeds to keep in flight. */
   readonly jobs: number;
+  /** The number of seeds by which steering may lag behind. */
+  readonly lag: number;
   /** Returns the number of threads that were used, for the report. */
   readonly threads: () => number;
   /**
@@ -44,12 +49,24 @@ export interface Executor {
   close(isOver: boolean): Promise<void>;
 }
 
-export function localExecutor(jobs: number, limit: number, shrink: ShrinkRun | undefined): Executor {
-  const threads = seedThreads({ threads: jobs, limit, memory: THREAD_MEMORY });
+export function localExecutor(
+  { trial, limit, fallback }: Campaign,
+  { jobs, out }: { readonly jobs: number; readonly out: string },
+  shrink: ShrinkRun | undefined,
+): Executor {
+  const threads = seedRunner(trial, {
+    jobs,
+    limit,
+    fallback,
+    out,
+    reproduce: (folder) => [replayCommandFor(folder)],
+  });
   return {
     runner: threads,
     trial: threads,
     jobs,
+    // A campaign on processes has few seeds, so steering must learn from each one soon.
+    lag: trial.cost === 'thread' ? AHEAD : 2 * jobs - 1,
     record: runPlan,
     shrink,
     threads: () => jobs,

@@ -9,7 +9,7 @@ import { EXIT, type ExitCode } from '../exit-codes.ts';
  * over seeds that hung or were all unknown.
  */
 export function exploreExit({
-  tally: { valid, invalid, crashed, hung },
+  tally: { valid, invalid, crashed, hung, known = 0 },
   expect,
   interrupted,
   recorded,
@@ -25,5 +25,5 @@ export function exploreExit({
   }
   if (invalid > 0) return EXIT.violated;
   if (crashed > 0) return crash;
-  return hung > 0 || valid === 0 ? EXIT.unknown : EXIT.met;
+  return hung > 0 || valid + known === 0 ? EXIT.unknown : EXIT.met;
 }

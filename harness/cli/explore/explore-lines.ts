@@ -1,7 +1,9 @@
 /** Formats the report of an exploration for the terminal. */
 import chalk from 'chalk';
-import type { FailureGroup } from '../../explore/failures.ts';
 import type { ExplorationReport } from '../../explore/report.ts';
+import { hasVerdict, type FailureGroup } from '../../explore/failures.ts';
+import { signatureOf } from '../../explore/signature.ts';
+import { hostNamed, isSimulator } from '../../hosts/registry.ts';
 import { neverMetLines, reachLines } from './never-met.ts';
 import { printableLine } from '../../words/printable.ts';
 import { shellWord } from '../../words/shell-words.ts';
@@ -23,17 +25,21 @@ export function explorationLines(
 ): readonly string[] {
   const { failures, tally } = report;
   if (tally.seeds === 0) return [headline(report), chalk.yellow('no seed ran, so nothing was tested')];
-  const hasMarks = report.marks.length > 0 && report.host === 'sim';
+  const hasMarks = report.marks.length > 0;
+  const showsSignatures = !isSimulator(report.host) || report.known !== undefined;
   const groups = failures.slice(0, MAX_GROUPS);
   return [
     headline(report),
     ...(verbose ? [speed(report)] : []),
     ...unknownLines(report),
+    ...knownLines(report),
     ...(verbose && hasMarks ? ['', ...markLines(report)] : []),
     ...(verbose ? neverMetLines(report) : []),
     ...(!verbose && hasMarks && failures.length === 0 ? [coverageLine(report)] : []),
     ...(report.reach === undefined ? [] : ['', ...reachLines(report.reach)]),
-    ...groups.flatMap((group) => (verbose ? ['', ...groupLines(group, MAX_SEEDS)] : groupLines(group, 1))),
+    ...groups.flatMap((group) =>
+      verbose ? ['', ...groupLines(group, MAX_SEEDS, true)] : groupLines(group, 1, showsSignatures),
+    ),
     ...(failures.length > MAX_GROUPS
       ? [
           '',
@@ -51,11 +57,12 @@ function coverageLine({ marks }: ExplorationReport): string {
 }
 
 function headline({ tally, expect, interrupted }: ExplorationReport): string {
-  const { seeds, valid, invalid, unknown, crashed, hung } = tally;
+  const { seeds, valid, invalid, unknown, crashed, hung, known = 0 } = tally;
   const found = invalid > 0 ? (expect === 'invalid' ? chalk.green : chalk.red) : (text: string) => text;
   const parts = [
     chalk.bold(plural(seeds, 'seed')),
     found(plural(invalid, 'violation')),
+    ...(known > 0 ? [`${count(known)} known`] : []),
     `${count(valid)} valid`,
     ...(unknown > 0 ? [chalk.yellow(`${count(unknown)} unknown`)] : []),
     ...(crashed > 0 ? [chalk.red(`${count(crashed)} crashed`)] : []),
@@ -66,6 +73,7 @@ function headline({ tally, expect, interrupted }: ExplorationReport): string {
 }
 
 function speed({
+  host,
   tally,
   elapsed,
   seedsPerSecond,
@@ -74,7 +82,7 @@ function speed({
   peakMemory,
 }: ExplorationReport): string {
   return chalk.dim(
-    `simulated ${milliseconds(tally.virtual)} and ${plural(tally.ops, 'operation')} in ${milliseconds(elapsed)} on ${plural(jobs, 'thread')}: ${seedsPerSecond.toFixed(1)} seeds/s, ${count(Math.round(virtualPerWall))}× real time, ${(peakMemory / 2 ** 20).toFixed(0)} MiB`,
+    `${isSimulator(host) ? 'simulated' : 'ran'} ${milliseconds(tally.virtual)} and ${plural(tally.ops, 'operation')} in ${milliseconds(elapsed)} on ${plural(jobs, 'thread')}: ${seedsPerSecond.toFixed(1)} seeds/s, ${count(Math.round(virtualPerWall))}× real time, ${(peakMemory / 2 ** 20).toFixed(0)} MiB`,
   );
 }
 
@@ -84,13 +92,21 @@ function unknownLines({ unknowns }: ExplorationReport): readonly string[] {
   return [
     ...shown.map(({ count: seeds, summary, failures }) =>
       chalk.yellow(
-        `? ${plural(seeds, 'seed')} unknown: ${printableLine(elided(summary, REASON_LENGTH))} (e.g. seed ${failures[0]?.seed})`,
+        `? ${plural(seeds, 'seed')} unknown: ${printableLine(elided(summary, REASON_LENGTH))} (e.g. ${printableLine(failures[0]?.folder ?? `seed ${failures[0]?.seed}`)})`,
       ),
     ),
     ...(rest > 0
       ? [chalk.yellow(`? ${plural(rest, 'seed')} unknown for other reasons, in report.json`)]
       : []),
   ];
+}
+
+function knownLines({ known = [] }: ExplorationReport): readonly string[] {
+  return known
+    .slice(0, MAX_GROUPS)
+    .map((group) =>
+      chalk.dim(`· known (${plural(group.count, 'seed')}): ${printableLine(elided(signatureOf(group)))}`),
+    );
 }
 
 function markLines({ marks, tally }: ExplorationReport): readonly string[] {
@@ -112,24 +128,25 @@ function markLines({ marks, tally }: ExplorationReport): readonly string[] {
   ];
 }
 
-function groupLines(
-  { checker, summary, count: seeds, failures }: FailureGroup,
-  maxSeeds: number,
-): readonly string[] {
+function groupLines(group: FailureGroup, maxSeeds: number, showsSignature: boolean): readonly string[] {
+  const { checker, summary, count: seeds, failures } = group;
   const shown = failures.slice(0, maxSeeds);
   const more = seeds - shown.length;
   return [
     `${chalk.red('✗')} ${chalk.bold(printableLine(checker))}  ${printableLine(elided(summary))}  ${chalk.dim(`(${plural(seeds, 'seed')})`)}`,
+    ...(showsSignature && hasVerdict(checker)
+      ? [chalk.dim(`    signature: ${printableLine(signatureOf(group))}`)]
+      : []),
     ...shown.map(
-      ({ seed, plan }) =>
-        `    seed ${seed}${plan === undefined ? '' : `:  faultline run ${printableLine(shellWord(plan))}`}`,
+      ({ seed, plan, variants }) =>
+        `    seed ${seed}${variants === undefined ? '' : ` (${variants.join(' ')})`}${plan === undefined ? '' : `:  faultline run ${printableLine(shellWord(plan))}`}`,
     ),
     ...(more > 0 ? [chalk.dim(`    … and ${plural(more, 'more seed')}, in report.json`)] : []),
   ];
 }
 
 function howToRepeat({ file, host, steered }: ExplorationReport): readonly string[] {
-  if (host === 'process')
+  if (hostNamed(host)?.isDeterministic !== true)
     return [chalk.dim('a saved plan repeats operations and faults, not the timing of real processes')];
   const alone = `faultline explore ${printableLine(shellWord(file))} --no-steer --seeds 1 --seed SEED`;
   return steered
@@ -137,7 +154,7 @@ function howToRepeat({ file, host, steered }: ExplorationReport): readonly strin
         chalk.dim(
           'each saved plan reproduces its seed exactly. The seed number alone does so only with --no-steer,',
         ),
-        chalk.dim('because half of the seeds are mutations of earlier seeds that reached rare marks.'),
+        chalk.dim('because steering derives many seeds from earlier ones.'),
       ]
     : [chalk.dim(`each saved plan reproduces its seed exactly, and so does ${alone}`)];
 }

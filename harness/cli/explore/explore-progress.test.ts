@@ -17,6 +17,7 @@ const explored: Explored = {
   meetings: new Meetings(spaceOf(planFrom(SMALL), catalogue)),
   failures: new Failures(),
   unknowns: new Failures(),
+  known: new Failures(),
 };
 
 function shown(live: boolean, columns: number, earlier = 0): { at(ms: number): string; clear(): string } {

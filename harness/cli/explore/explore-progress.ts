@@ -56,12 +56,15 @@ export function exploreProgress(
 /** `elapsed` is in wall-clock ms. */
 function progressText({ tally, coverage }: Explored, elapsed: number): string {
   const { seedsPerSecond, virtualPerWall } = speedOf(tally, elapsed);
-  const { seeds, invalid, unknown, crashed, hung } = tally;
+  const { seeds, invalid, unknown, crashed, hung, known = 0 } = tally;
   const parts = [
     plural(seeds, 'seed'),
-    `${seedsPerSecond.toFixed(seedsPerSecond < 10 ? 1 : 0)}/s`,
+    seedsPerSecond > 0 && seedsPerSecond < 1
+      ? `${(60 * seedsPerSecond).toFixed(1)}/min`
+      : `${seedsPerSecond.toFixed(seedsPerSecond < 10 ? 1 : 0)}/s`,
     `${count(Math.round(virtualPerWall))} virtual s/s`,
     plural(invalid, 'violation'),
+    ...(known > 0 ? [`${count(known)} known`] : []),
     `${count(unknown)} unknown`,
     ...(crashed > 0 ? [`${count(crashed)} crashed`] : []),
     ...(hung > 0 ? [`${count(hung)} hung`] : []),

@@ -1,56 +1,35 @@
 /** Implements `faultline explore`: runs random variations of a plan, then records and shrinks the failures. */
 import chalk from 'chalk';
-import { join, relative, resolve } from 'node:path';
-import { shardName, type Shard } from '../../explore/shard.ts';
+import { rmSync } from 'node:fs';
+import { dirname, relative, resolve } from 'node:path';
+import { shardName } from '../../explore/shard.ts';
 import { ExplorationFolder } from '../../explore/exploration-folder.ts';
-import { explore, type Explored } from '../../explore/explore.ts';
+import { explore, type Explored, type ExploreOptions } from '../../explore/explore.ts';
 import { hasVerdict, type FailureGroup } from '../../explore/failures.ts';
-import { Journal } from '../../explore/journal.ts';
+import { addKnown } from '../../explore/known.ts';
+import { placed } from '../../explore/placed.ts';
 import { recordFailures } from '../../explore/record.ts';
 import { reportOf, type ExplorationReport } from '../../explore/report.ts';
 import { whatReaches } from '../../explore/reach.ts';
-import { spaceOf, Unexplorable, type ExploredHost, type Space } from '../../explore/space.ts';
+import { systemEntryOf, Unexplorable } from '../../explore/space.ts';
 import { shownSystem } from '../../hosts/system.ts';
 import { formatProblems, loadPlan, type Catalogue, type Plan } from '../../plan/index.ts';
+import { loadCampaign, type Campaign } from './campaign.ts';
 import { localExecutor, type Executor, type ShrinkRun } from './executor.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { exploreExit } from './explore-exit.ts';
 import { explorationLines } from './explore-lines.ts';
 import { exploreProgress } from './explore-progress.ts';
 import { interruption } from '../interruption.ts';
-import { loadOnHost } from '../shared/load-on-host.ts';
-import { overridesOf, type OverrideOptions } from '../options/overrides.ts';
+import type { ExploreCliOptions } from './options.ts';
 import { besideJson, complain, stderr, stdout } from '../output.ts';
-import { fileOfPlan, type LoadedPlan } from '../shared/plans.ts';
-import { haveSeeds } from '../options/shard-option.ts';
 import { recordExploration } from '../shared/shard-records.ts';
-import { recordTrend, whyNoTrend } from './trend.ts';
+import { recordTrend } from './trend.ts';
 import { printableLine } from '../../words/printable.ts';
 import { shellWord } from '../../words/shell-words.ts';
 import { elided, plural } from '../../words/text.ts';
 import { verdictLines } from '../../report/terminal/verdict.ts';
-import type { VerboseOptions } from '../options/verbose-option.ts';
 
-export interface ExploreCliOptions extends OverrideOptions, VerboseOptions {
-  readonly seeds?: number;
-  readonly for?: number;
-  readonly jobs: number;
-  readonly keepGoing?: boolean;
-  readonly steer: boolean;
-  readonly limit: number;
-  readonly out: string;
-  readonly json?: boolean;
-  readonly shard?: Shard;
-  /** URL of the Redis server from which workers take seeds. */
-  readonly queue?: string;
-  readonly resume?: boolean;
-  /** Whether to search for variations that reach the marks no seed reached. */
-  readonly reach?: boolean;
-  /** File to which a coverage record is appended. */
-  readonly trend?: string;
-}
-
-const DEFAULT_SEEDS = 1000;
 /** Interval in ms for updating progress and checking `--for`, even if no seed finishes. */
 const TICK_MS = 1000;
 
@@ -59,36 +38,13 @@ export async function exploreFile(
   options: ExploreCliOptions,
   shrinkRun: ShrinkRun | undefined,
 ): Promise<ExitCode> {
-  const { queue } = options;
-  const host = queue !== undefined && options.host === 'process' ? 'process' : 'sim';
-  const wrong = wrongHost(options);
-  if (wrong !== undefined) {
-    complain(wrong);
-    return EXIT.usage;
-  }
-  const file = fileOfPlan(asked, ['explore', 'faultline', 'plan']);
-  const loaded = file && (await loadOnHost(file, overridesOf(options), host, 'explore'));
-  if (!file || !loaded) return EXIT.usage;
-  const { catalogue } = loaded;
-  const { shard } = options;
-  const unread = whyNoTrend(options.trend);
-  if (unread !== undefined) {
-    complain(unread);
-    return EXIT.usage;
-  }
-  if (!haveSeeds(loaded.plans, shard)) return EXIT.usage;
-  const resumed = options.resume ? await unfinished(loaded.plans[0]!, options, host) : undefined;
-  if (resumed !== undefined && 'problem' in resumed) {
-    complain(`--resume: ${resumed.problem}`);
-    return EXIT.usage;
-  }
-  const first = resumed?.plan ?? loaded.plans[0]!;
-  const { plan } = first;
-  const space = varied(file, plan, catalogue, host);
-  if (space === undefined) return EXIT.usage;
+  const campaign = await loadCampaign(asked, options);
+  if (campaign === undefined) return EXIT.usage;
+  const { queue, shard } = options;
+  const { file, plan, catalogue, journal } = campaign;
   const out = besideJson(options.json);
   // Seeds from before --resume are counted, so their time must be too.
-  const earlier = resumed?.journal.elapsed ?? 0;
+  const earlier = journal?.elapsed ?? 0;
   const progress = exploreProgress(stderr, { earlier });
   const write = (line: string): void => {
     progress.clear();
@@ -97,27 +53,25 @@ export async function exploreFile(
   const interrupt = interruption(write);
   const started = new Date();
   const folder =
-    resumed === undefined
+    journal === undefined
       ? new ExplorationFolder(options.out, plan.name, plan.seed, started)
-      : ExplorationFolder.at(resumed.journal.folder);
-  for (const line of header(plan, options)) write(line);
+      : ExplorationFolder.at(journal.folder);
+  for (const line of header(campaign, options)) write(line);
   let executor: Executor | undefined;
   let isOver = false;
   try {
     executor =
       queue === undefined
-        ? localExecutor(options.jobs, options.limit, shrinkRun)
+        ? localExecutor(campaign, options, shrinkRun)
         : await (
             await import('./queue-executor.ts')
-          ).queueExecutor(plan, {
+          ).queueExecutor(campaign, {
             ...options,
             queue,
-            host,
             folder,
             write,
             signal: interrupt.signal,
             isShrunk: shrinkRun !== undefined,
-            journal: resumed?.journal,
           });
     const { workerStatus, broken, shrink, explain } = executor;
     const signal = AbortSignal.any([interrupt.signal, broken]);
@@ -133,8 +87,14 @@ export async function exploreFile(
         if (saved !== undefined && hasVerdict(checker)) explain?.(reload(saved, catalogue));
       }
     };
-    const { explored, elapsed, peakMemory } = await exploreWith(executor, space, options, catalogue, {
+    let hasFallenBack = false;
+    const { explored, elapsed, peakMemory } = await exploreWith(executor, campaign, options, {
       signal,
+      onFallback: ({ host, why }) => {
+        if (!hasFallenBack)
+          write(chalk.yellow(`running seeds on ${host} where ${plan.host} cannot: ${printableLine(why)}`));
+        hasFallenBack = true;
+      },
       tell: (known) => {
         progress.tell(known, workerStatus());
         if (known === undefined) return;
@@ -167,15 +127,15 @@ export async function exploreFile(
     broken.throwIfAborted();
     const missing = explored.coverage.marks.filter(({ seeds }) => seeds === 0).map(({ mark }) => mark);
     const reach =
-      options.reach && host === 'sim' && missing.length > 0
+      options.reach && missing.length > 0
         ? await whatReaches(missing, plan, { runner: executor.trial, signal, catalogue })
         : undefined;
     const { steer } = options;
     const jobs = executor.threads();
-    const report = reportOf(explored, {
+    const results = reportOf(explored, {
       plan,
       file,
-      host,
+      host: plan.host,
       first: plan.seed,
       steered: steer,
       interrupted: interrupt.signal.aborted,
@@ -183,18 +143,21 @@ export async function exploreFile(
       elapsed: earlier + elapsed,
       peakMemory,
       reach,
-      recorded: recorded.map((run) => ({ ...run, folder: relative(process.cwd(), run.folder) })),
+      recorded,
     });
+    const report = placed(results, (path) => relative(process.cwd(), path));
     for (const { seed, confirmed } of recorded) if (!confirmed) write(chalk.red(unconfirmed(seed)));
     folder.saveReport(report);
     for (const line of explorationLines(report, relative(process.cwd(), folder.path!), options)) write(line);
+    if (options.updateKnown)
+      write(`${options.known}: ${plural(addKnown(options.known!, report.failures), 'finding')} added`);
     const scope = { started, isWhole: !report.interrupted, ...(shard && { shard: shardName(shard) }) };
     for (const line of recordTrend(options.trend, report, scope)) write(line);
     if (options.json) stdout.json(report);
     if (shard !== undefined) {
       const over = { started, interrupted: interrupt.signal.aborted };
-      const bounded = { ...options, seeds: seedsOf(options) };
-      write(recordExploration(shard, first, report, bounded, over));
+      const bounded = { ...options, seeds: campaign.seeds };
+      write(recordExploration(shard, campaign, report, bounded, over));
     }
     for (const { folder, confirmed } of recorded) {
       const canShrink = shrink !== undefined && confirmed && !interrupt.signal.aborted;
@@ -204,8 +167,13 @@ export async function exploreFile(
     }
     isOver = !interrupt.signal.aborted;
     if (!isOver && queue !== undefined) write('to continue, run the same command with --resume');
-    return shard === undefined ? exploreExit(report) : shardExit(report, options);
+    return shard === undefined ? exploreExit(report) : shardExit(report, campaign.seeds < shard.index);
   } catch (error) {
+    if (error instanceof Unexplorable) {
+      progress.clear();
+      complain(`${file}: ${error.message}`);
+      return EXIT.usage;
+    }
     if (!(error instanceof Error && error.name === 'QueueUnusable')) throw error;
     progress.clear();
     if (interrupt.signal.aborted) return EXIT.interrupted;
@@ -222,56 +190,15 @@ export async function exploreFile(
   }
 }
 
-function wrongHost({ host, queue, resume }: ExploreCliOptions): string | undefined {
-  if (queue === undefined && resume) return '--resume requires --queue';
-  if (host === undefined || host === 'sim' || (host === 'process' && queue !== undefined)) return undefined;
-  return `--host ${host}: explore supports only sim, or process together with --queue`;
-}
-
-type Resumed = { readonly plan: LoadedPlan; readonly journal: Journal } | { readonly problem: string };
-
-/** Finds this plan's unfinished campaign for `--resume`. */
-async function unfinished(
-  loaded: LoadedPlan,
-  options: ExploreCliOptions,
-  host: ExploredHost,
-): Promise<Resumed> {
-  const parent = join(options.out, loaded.plan.name);
-  const journal = Journal.unfinished(parent);
-  if (journal === undefined) return { problem: `${parent} has no unfinished campaign` };
-  // If no seed was given, reuse the random one that the campaign started with.
-  const plan = loaded.isSeedDrawn ? { ...loaded.plan, seed: journal.head.seed } : loaded.plan;
-  const { campaignMismatch } = await import('./queue-executor.ts');
-  const other = campaignMismatch(journal, plan, { host, steer: options.steer, shard: options.shard });
-  if (other === undefined) return { plan: { ...loaded, plan }, journal };
-  return {
-    problem: `${journal.folder} belongs to a different campaign: ${other}. Omit --resume to start a new one`,
-  };
-}
-
-/** Returns the plan's search space, or prints an error and returns undefined if it cannot be explored. */
-function varied(file: string, plan: Plan, catalogue: Catalogue, host: ExploredHost): Space | undefined {
-  try {
-    return spaceOf(plan, catalogue, host);
-  } catch (error) {
-    if (!(error instanceof Unexplorable)) throw error;
-    complain(`${file}: ${error.message}`);
-    return undefined;
-  }
-}
-
-interface Callbacks {
-  readonly signal: AbortSignal;
+interface Callbacks extends Required<Pick<ExploreOptions, 'signal' | 'save' | 'onFallback'>> {
   readonly tell: (known: Explored | undefined) => void;
-  readonly save: (plan: Plan) => string;
 }
 
 async function exploreWith(
-  { runner, jobs, withdraw }: Executor,
-  space: Space,
+  { runner, jobs, lag, withdraw }: Executor,
+  { plan, space, trial, catalogue, seeds, known }: Campaign,
   options: ExploreCliOptions,
-  catalogue: Catalogue,
-  { signal, tell, save }: Callbacks,
+  { tell, ...callbacks }: Callbacks,
 ): Promise<{ explored: Explored; elapsed: number; peakMemory: number }> {
   const { steer, keepGoing = false, for: duration = Infinity } = options;
   const begin = performance.now();
@@ -280,22 +207,30 @@ async function exploreWith(
     tell(latest);
     if (performance.now() - begin >= duration) withdraw?.();
   }, TICK_MS);
+  const runs = resolve(options.out, plan.name);
+  // The nodes of host `process` do not report their marks.
+  const reportsMarks = trial.cost === 'thread' || space.isProgram;
   const explored = await explore(space, {
+    ...callbacks,
     runner,
-    first: space.base.seed,
-    seeds: seedsOf(options),
+    first: plan.seed,
+    seeds,
     ...(options.shard && { shard: options.shard }),
     duration,
     jobs,
+    lag,
     steer,
     keepGoing,
-    signal,
-    marks: catalogue.systems[space.base.system.name]!.marks ?? {},
-    onSeed: (known) => {
-      latest = known;
-      tell(known);
+    known,
+    marks: (reportsMarks ? systemEntryOf(plan, catalogue).marks : undefined) ?? {},
+    onSeed: (progress) => {
+      latest = progress;
+      tell(progress);
     },
-    save,
+    discard: (folder) => {
+      // The path may come from the journal of a resumed campaign, which anyone could have written.
+      if (dirname(resolve(folder)) === runs) rmSync(folder, { recursive: true, force: true });
+    },
   }).finally(() => clearInterval(ticks));
   // maxRSS is in KiB and includes all threads.
   return {
@@ -305,18 +240,13 @@ async function exploreWith(
   };
 }
 
-/** Returns the maximum number of seeds across all shards. */
-function seedsOf(options: Pick<ExploreCliOptions, 'seeds' | 'for'>): number {
-  return options.seeds ?? (options.for === undefined ? DEFAULT_SEEDS : Infinity);
-}
-
 /**
  * Returns the exit code of one shard. An empty shard passes. A shard that misses an expected violation is unknown,
  * because another shard may have found it.
  */
-function shardExit(report: ExplorationReport, options: ExploreCliOptions): ExitCode {
+function shardExit(report: ExplorationReport, isEmpty: boolean): ExitCode {
   if (report.interrupted) return EXIT.interrupted;
-  if (seedsOf(options) < options.shard!.index) return EXIT.met;
+  if (isEmpty) return EXIT.met;
   const exit = exploreExit(report);
   return report.expect === 'invalid' && exit === EXIT.violated ? EXIT.unknown : exit;
 }
@@ -329,18 +259,27 @@ function reload(file: string, catalogue: Catalogue): Plan {
 }
 
 function header(
-  plan: Plan,
-  { seeds, for: time, jobs, steer, shard, queue, verbose }: ExploreCliOptions,
+  { plan, space, trial, seeds, whyRealTime }: Campaign,
+  { jobs, steer, shard, queue, verbose }: ExploreCliOptions,
 ): readonly string[] {
   const { system, seed } = plan;
   const bugs = system.bugs.length > 0 ? chalk.yellow(` · seeded: ${system.bugs.join(', ')}`) : '';
-  const steering = steer
-    ? 'half of the seeds are mutations of seeds that reached rare marks; --no-steer turns this off'
-    : 'each variation is generated from its seed alone';
-  const many = seeds ?? (time === undefined ? DEFAULT_SEEDS : undefined);
+  const steering = space.isProgram
+    ? 'seeds repeat earlier seeds up to a new sequence of file operations, or mutate seeds that logged something new'
+    : 'half of the seeds are mutations of seeds that reached rare marks';
+  const local = trial.cost === 'thread' ? ` on ${plural(jobs, 'thread')}` : `, ${jobs} at a time`;
   return [
-    `${chalk.bold(plan.name)} · ${shownSystem(system.name)} on host ${plan.host}${bugs} · ${many === undefined ? 'seeds' : plural(many, 'seed')} from ${chalk.bold(String(seed))}${shard === undefined ? '' : `, of them shard ${shardName(shard)}`} on ${queue === undefined ? plural(jobs, 'thread') : 'the workers of a queue'}`,
-    ...(verbose ? [chalk.dim(steering)] : []),
+    `${chalk.bold(plan.name)} · ${shownSystem(system.name)} on host ${plan.host}${bugs} · ${seeds === Infinity ? 'seeds' : plural(seeds, 'seed')} from ${chalk.bold(String(seed))}${shard === undefined ? '' : `, of them shard ${shardName(shard)}`}${queue === undefined ? local : ' on the workers of a queue'}`,
+    ...(whyRealTime === undefined ? [] : [chalk.yellow(`running in real time, because ${whyRealTime}`)]),
+    ...(verbose
+      ? [
+          chalk.dim(
+            steer
+              ? `${steering}; --no-steer turns this off`
+              : 'each variation is generated from its seed alone',
+          ),
+        ]
+      : []),
   ];
 }
 

@@ -6,7 +6,7 @@ import { printableLine } from '../../words/printable.ts';
 /** `report.json` has the full list. */
 const MAX_LISTED = 8;
 
-export function neverMetLines({ met, reach, marks, host }: ExplorationReport): readonly string[] {
+export function neverMetLines({ met, reach, marks }: ExplorationReport): readonly string[] {
   const never = met.filter(({ seeds }) => seeds === 0);
   const width = Math.max(0, ...never.slice(0, MAX_LISTED).map(({ name }) => printableLine(name).length));
   const more = never.length - MAX_LISTED;
@@ -15,7 +15,7 @@ export function neverMetLines({ met, reach, marks, host }: ExplorationReport): r
     .map(
       ({ name, reach: by }) => `  ${chalk.yellow(printableLine(name).padEnd(width))}  ${printableLine(by)}`,
     );
-  const isMarkMissing = host === 'sim' && marks.some(({ seeds }) => seeds === 0);
+  const isMarkMissing = marks.some(({ seeds }) => seeds === 0);
   return [
     ...(never.length > 0
       ? ['', chalk.dim('  never covered, and the options that would cover it'), ...rows]

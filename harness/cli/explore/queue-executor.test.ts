@@ -24,7 +24,7 @@ describe('a campaign is resumed', () => {
   let folder: string;
   let plan: Plan;
   let journal: Journal;
-  const options = { host: 'sim', steer: true, shard: { index: 1, of: 2 } } as const;
+  const options = { steer: true, shard: { index: 1, of: 2 } } as const;
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), 'faultline-resume-'));
     writeFileSync(join(folder, 'index.js'), 'export const system = 1;');

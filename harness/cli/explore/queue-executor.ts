@@ -6,16 +6,14 @@ import { shardName, type Shard } from '../../explore/shard.ts';
 import { AHEAD } from '../../explore/ahead.ts';
 import type { ExplorationFolder } from '../../explore/exploration-folder.ts';
 import { Journal, type JournalHead } from '../../explore/journal.ts';
-import type { ExploredHost } from '../../explore/space.ts';
 import { isSystemPath, shownSystem } from '../../hosts/system.ts';
-import type { Plan } from '../../plan/index.ts';
+import { formatProblems, loadPlan, type Plan } from '../../plan/index.ts';
 import { Asker } from '../../queue/asker.ts';
 import { digestOf, digestOfPlan, programVersion } from '../../queue/identity.ts';
 import {
   explanationOf,
   fetchedRun,
   packedVerdict,
-  verdictIn,
   type FetchedOptions,
   type FetchedRun,
 } from '../../queue/fetched-run.ts';
@@ -23,10 +21,13 @@ import { leftOut } from '../../queue/packed-folder.ts';
 import { openServer, QueueUnusable } from '../../queue/redis.ts';
 import type { PackedRun } from '../../queue/wire.ts';
 import type { ShrinkReport } from '../../shrink/report.ts';
+import { FOUND } from '../../shrink/shrink.ts';
 import { RunFolder } from '../../store/run-folder.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import { shellWord } from '../../words/shell-words.ts';
 import { plural } from '../../words/text.ts';
+import { replayCommandFor as replay } from '../shared/commands.ts';
+import type { Campaign } from './campaign.ts';
 import type { Executor, ShrinkRun } from './executor.ts';
 import { shrinkLines } from '../shrink/shrink-report.ts';
 
@@ -34,12 +35,9 @@ export interface QueueExecutorOptions {
   readonly out: string;
   readonly steer: boolean;
   readonly shard?: Shard | undefined;
-  readonly limit: number;
+  readonly variant?: { readonly [dimension: string]: string } | undefined;
   readonly queue: string;
-  readonly host: ExploredHost;
   readonly folder: ExplorationFolder;
-  /** The journal of the campaign being resumed, if any. */
-  readonly journal: Journal | undefined;
   readonly write: (line: string) => void;
   readonly isShrunk: boolean;
   /** The user's request to stop. */
@@ -49,12 +47,15 @@ export interface QueueExecutorOptions {
 /** After this long without a response from Redis, the progress line says so; ms. */
 const SILENCE_MS = 5000;
 
+/** Number of runs on processes in flight. A larger number would delay steering. */
+const PROCESS_LAG = 32;
+
 /** The options that decide what a seed runs. */
-type Deciding = Pick<QueueExecutorOptions, 'host' | 'steer' | 'shard'>;
+type Deciding = Pick<QueueExecutorOptions, 'steer' | 'shard' | 'variant'>;
 
 /** Builds the journal header, which identifies the campaign. */
-export function headOf(plan: Plan, { host, steer, shard }: Deciding): Omit<JournalHead, 'id'> {
-  const { seed, system } = plan;
+export function headOf(plan: Plan, { steer, shard, variant }: Deciding): Omit<JournalHead, 'id'> {
+  const { seed, system, host } = plan;
   return {
     faultline: programVersion(),
     plan: digestOfPlan({ ...plan, seed: 0 }),
@@ -62,6 +63,12 @@ export function headOf(plan: Plan, { host, steer, shard }: Deciding): Omit<Journ
     seed,
     shard: shard && shardName(shard),
     steer,
+    variants:
+      variant &&
+      Object.entries(variant)
+        .map((pair) => pair.join('='))
+        .sort()
+        .join(' '),
     host,
   };
 }
@@ -81,15 +88,17 @@ export function campaignMismatch(journal: Journal, plan: Plan, options: Deciding
     ...differs('the seed is', 'seed'),
     ...differs('the shard is', 'shard'),
     ...differs('steering is', 'steer'),
+    ...differs('--variant is', 'variants'),
     ...differs('the host is', 'host'),
   ];
   return differences.length === 0 ? undefined : differences.join('; ');
 }
 
 /** Connects to the queue and returns the executor. Rejects with `QueueUnusable`. */
-export async function queueExecutor(plan: Plan, options: QueueExecutorOptions): Promise<Executor> {
-  const { queue, host, limit, folder, out, write } = options;
-  if (isSystemPath(plan.workload.name))
+export async function queueExecutor(campaign: Campaign, options: QueueExecutorOptions): Promise<Executor> {
+  const { queue, folder, out, write } = options;
+  const { plan, space, trial, limit, fallback } = campaign;
+  if (!space.isProgram && isSystemPath(plan.workload.name))
     throw new QueueUnusable(
       `workers cannot run a custom workload module such as ${shownSystem(plan.workload.name)}; explore it without --queue`,
     );
@@ -104,19 +113,18 @@ export async function queueExecutor(plan: Plan, options: QueueExecutorOptions): 
   let journal: Journal;
   try {
     journal =
-      options.journal ??
+      campaign.journal ??
       Journal.begin(folder.make(), { id: randomUUID().slice(0, 8), ...headOf(plan, options) });
   } catch (error) {
     server.close();
     throw error;
   }
-  const save = (run: PackedRun, reproduce: FetchedOptions['reproduce']): FetchedRun => {
-    const saved = fetchedRun(run, { out, system: name, reproduce });
+  const save = (run: PackedRun, reproduce: FetchedOptions['reproduce'], isLatest = true): FetchedRun => {
+    const saved = fetchedRun(run, { out, system: name, reproduce, isLatest });
     const lacking = leftOut(run.folder);
     if (lacking !== undefined) write(`${relative(process.cwd(), saved.folder)}: ${lacking}`);
     return saved;
   };
-  const plans = new Map<string, Plan>();
   const asker = new Asker({
     server,
     campaign: {
@@ -124,15 +132,14 @@ export async function queueExecutor(plan: Plan, options: QueueExecutorOptions): 
       plan: plan.name,
       seed: plan.seed,
       faultline: journal.head.faultline,
-      host,
+      host: plan.host,
+      fallback,
+      project: space.isProgram ? process.cwd() : undefined,
       limit,
       module: isOwn ? { path: shownSystem(name), digest: digestOf(name) } : undefined,
     },
     onRefusal: (worker, why) => write(`worker ${worker} can’t take part: ${why}`),
-    onRun: (failed, run) => {
-      const saved = shellWord(relative(process.cwd(), join(folder.make(), `${failed.seed}.yaml`)));
-      journal.keepRun(failed.seed, save(run, (path) => [replay(path), `faultline run ${saved}`]).folder);
-    },
+    onRun: (_, run) => save(run, (path) => [replay(path)], false).folder,
   });
   /** Each failing run is fetched once and shared between `explain` and `record`. */
   const fetching = new Map<number, Promise<PackedRun | undefined>>();
@@ -146,28 +153,24 @@ export async function queueExecutor(plan: Plan, options: QueueExecutorOptions): 
   };
   const explain = (failing: Plan): void => {
     const { seed } = failing;
-    const kept = journal.keptRun(seed);
-    if (kept !== undefined) return tell(seed, verdictIn(new RunFolder(kept)));
     void fetched(failing, asker.broken).then(
       (run) => tell(seed, run && packedVerdict(run)),
       () => undefined, // `record` retries and reports the error
     );
   };
   const record: Executor['record'] = async (failing, { signal, onEvent, reproduce }) => {
-    const at = journal.keptRun(failing.seed);
-    const run = at === undefined ? await fetched(failing, signal) : undefined;
-    if (at === undefined && run === undefined)
-      throw new QueueUnusable('no worker recorded the failing run again');
-    const outcome =
-      run === undefined ? { folder: at!, verdict: verdictIn(new RunFolder(at!)) } : save(run, reproduce);
-    plans.set(outcome.folder, failing);
+    const run = await fetched(failing, signal);
+    if (run === undefined) throw new QueueUnusable('no worker recorded the failing run again');
+    const outcome = save(run, reproduce);
     onEvent({ kind: 'judged', folder: outcome.folder, verdict: outcome.verdict });
     return outcome;
   };
   const shrink: ShrinkRun = async (path, { signal, write, verbose }) => {
-    write('shrinking on a worker, for at most 60 s …');
-    const failing = plans.get(path);
-    const run = failing && (await asker.folder('shrink', failing, signal));
+    write(`shrinking on a worker, for at most ${FOUND.budget[trial.cost] / 1000} s …`);
+    const loaded = loadPlan(new RunFolder(path).plan, {}, campaign.catalogue);
+    if ('problems' in loaded) throw new Error(formatProblems(loaded.problems));
+    const { plan: failing } = loaded;
+    const run = await asker.folder('shrink', failing, signal);
     if (run === undefined) return false;
     const {
       folder: at,
@@ -180,7 +183,7 @@ export async function queueExecutor(plan: Plan, options: QueueExecutorOptions): 
     const report = JSON.parse(readFileSync(new RunFolder(at).shrink, 'utf8')) as ShrinkReport;
     for (const line of shrinkLines({ report, verdict, folder: at }, smallest, {
       verbose,
-      expect: failing!.expect,
+      expect: failing.expect,
     }))
       write(line);
     return true;
@@ -191,10 +194,11 @@ export async function queueExecutor(plan: Plan, options: QueueExecutorOptions): 
     runner: journal.recording(asker),
     trial: asker,
     jobs: AHEAD,
+    lag: trial.cost === 'thread' ? AHEAD : PROCESS_LAG,
     threads: () => asker.cores,
-    explain,
+    ...(trial.cost === 'thread' && { explain }),
     record,
-    shrink: host === 'sim' && options.isShrunk ? shrink : undefined,
+    shrink: options.isShrunk ? shrink : undefined,
     workerStatus: () =>
       server.silence() >= SILENCE_MS
         ? `Redis at ${server.shown} is not responding`
@@ -218,8 +222,4 @@ export function howToJoin(queue: string): string {
   return /[@?]/.test(queue)
     ? 'start faultline worker with the same address in FAULTLINE_QUEUE'
     : `faultline worker --queue ${shellWord(queue)}`;
-}
-
-function replay(folder: string): string {
-  return `faultline replay ${shellWord(relative(process.cwd(), folder) || '.')}`;
 }

@@ -1,4 +1,4 @@
-/** `faultline repeat PLAN`: verifies that a simulation is deterministic. */
+/** `faultline repeat PLAN`: verifies that a run is deterministic. */
 import { Command } from 'commander';
 import { addOverrideOptions } from '../options/overrides.ts';
 import { PLAN } from '../options/plan-argument.ts';
@@ -6,7 +6,7 @@ import type { RepeatOptions } from './repeat.ts';
 
 export function repeatCommand(): Command {
   const command = new Command('repeat')
-    .description('verify that a simulation is deterministic by comparing several runs')
+    .description('verify that a simulation or lockstep run is deterministic by comparing several runs')
     .argument('[plan]', PLAN)
     .option('--times <n>', 'number of runs, each in a separate process', '2')
     .option('--json', 'print the result as JSON');

@@ -1,13 +1,15 @@
-/** Implements `faultline repeat`: simulates a plan in several processes and compares the histories byte for byte. */
+/** Implements `faultline repeat`: runs a plan in several processes and compares the histories byte for byte. */
 import chalk from 'chalk';
 import { execa } from 'execa';
 import { createHash } from 'node:crypto';
-import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { runChunks } from '../../../history/chunks.ts';
 import { builtModule } from '../../built.ts';
+import { isSimulator } from '../../hosts/registry.ts';
+import { trialOf } from '../../trial/index.ts';
 import { stringifyPlan } from '../../plan/index.ts';
 import { firstDivergence, type Divergence } from '../../runner/divergence.ts';
 import { RunFolder } from '../../store/run-folder.ts';
@@ -15,7 +17,7 @@ import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { interruption } from '../interruption.ts';
 import { overridesOf, type OverrideOptions } from '../options/overrides.ts';
 import { complain, stderr, stdout } from '../output.ts';
-import { loadOnHost } from '../shared/load-on-host.ts';
+import { loadOnBestHost, withLockstepMessages } from '../shared/load-on-host.ts';
 import { fileOfPlan } from '../shared/plans.ts';
 import { count, plural } from '../../words/text.ts';
 
@@ -41,18 +43,29 @@ export async function repeat(asked: string | undefined, options: RepeatOptions):
     return EXIT.usage;
   }
   const file = fileOfPlan(asked);
-  const loaded = file && (await loadOnHost(file, overridesOf(options), 'sim', 'repeat'));
+  const overrides = overridesOf(options);
+  const hosted = file && (await loadOnBestHost(file, overrides));
+  const loaded = hosted && (await withLockstepMessages(hosted, overrides));
   if (!loaded) return EXIT.usage;
+  const { plan, whyRealTime = `host ${plan.host} runs in real time` } = loaded;
+  if (!trialOf(plan).isDeterministic) {
+    complain(
+      `repeat needs a deterministic host, but ${whyRealTime}; to repeat the operations and faults of a run: faultline replay RUN`,
+    );
+    return EXIT.usage;
+  }
   const scratch = mkdtempSync(join(tmpdir(), 'faultline-repeat-'));
+  // A program that runs as another user must reach its data folder.
+  chmodSync(scratch, 0o711);
   const interrupt = interruption(stderr.line);
   try {
     // Save the resolved plan, so that all runs use the same seed even if it was random.
     const planFile = join(scratch, 'plan.yaml');
-    writeFileSync(planFile, stringifyPlan(loaded.plans[0]!.plan));
+    writeFileSync(planFile, stringifyPlan(plan));
     const runs: Repetition[] = [];
     for (let n = 0; n < times; n++) {
       const out = join(scratch, String(n));
-      const args = ['run', planFile, '--trace', '--out', out];
+      const args = ['run', planFile, ...(isSimulator(plan.host) ? ['--trace'] : []), '--out', out];
       const ran = await execa(process.execPath, [MAIN, ...args], {
         reject: false,
         all: true,
@@ -79,7 +92,7 @@ export async function repeat(asked: string | undefined, options: RepeatOptions):
     const other = others.find(({ sha256 }) => sha256 !== first.sha256);
     const where =
       other &&
-      ((await firstDivergence(first.trace, other.trace)) ??
+      ((existsSync(first.trace) ? await firstDivergence(first.trace, other.trace) : undefined) ??
         (await firstDivergence(first.history, other.history)));
     report(first, times, where, options.json === true);
     return other === undefined ? EXIT.met : EXIT.violated;

@@ -1,11 +1,12 @@
 /**
- * Implements `faultline replay`. Simulated runs are reproduced exactly and verified. On other hosts, the plan and seed
- * are rerun with the faults at their recorded times.
+ * Implements `faultline replay`. Runs on a deterministic host are reproduced exactly and verified. On other hosts, the
+ * plan and seed are rerun with the faults at their recorded times.
  */
 import { chalkStderr } from 'chalk';
 import { existsSync, readFileSync } from 'node:fs';
 import { relative } from 'node:path';
 import { parseSchedule, type RecordedFault } from '../../../nemesis/index.ts';
+import { hosts, isSimulator } from '../../hosts/registry.ts';
 import { formatProblems, loadCatalogue, loadPlan, type Plan } from '../../plan/index.ts';
 import { runPlan } from '../../runner/run.ts';
 import { movedModule } from '../../store/about-run.ts';
@@ -69,7 +70,9 @@ export async function replay(path: string, options: ReplayCliOptions): Promise<E
   const { signal } = interrupt;
   const shared = { out: options.out, json: options.json === true, signal, write, verbose: options.verbose };
   try {
-    if (plan.host === 'sim' && host === undefined) return await replayExactly(run, plan, shared);
+    const isSameRun =
+      host === undefined && bin === undefined && (isSimulator(plan.host) || options.times === undefined);
+    if (hosts[plan.host].isDeterministic && isSameRun) return await replayExactly(run, plan, shared);
     if (plan.network?.lockstep === true && options.times === undefined)
       return await replayInLockstep(run, plan, shared);
     if (host !== undefined || options.times !== undefined) {

@@ -1,31 +1,59 @@
-/** Loads a plan for a command that chooses the host itself, without blaming a `--host` option that the user did not give. */
-import { loadCatalogue, loadPlan, runsPrograms, type Overrides } from '../../plan/index.ts';
-import { shellWord } from '../../words/shell-words.ts';
-import { complain } from '../output.ts';
-import { loadPlans, type Loaded } from './plans.ts';
+/** Loads a plan for `explore`, `shrink` or `repeat`, which prefer a deterministic host to the plan's own. */
+import { hosts, HOSTS, isSimulator } from '../../hosts/registry.ts';
+import { systemEntryOf } from '../../explore/space.ts';
+import { usualHost } from '../../plan/host-of.ts';
+import { loadCatalogue, loadPlan, type Catalogue, type Overrides, type Plan } from '../../plan/index.ts';
+import { trialOf } from '../../trial/index.ts';
+import { loadPlans, type LoadedPlan } from './plans.ts';
 
-/** Returns undefined after printing why `command` cannot use the plan. */
-export async function loadOnHost(
+export interface Hosted extends LoadedPlan {
+  readonly catalogue: Catalogue;
+  /** The plan's real-time host, if a deterministic host was chosen in its place. */
+  readonly fallback?: Plan['host'];
+  /** Why the deterministic host for this kind of system was not chosen. */
+  readonly whyRealTime?: string;
+}
+
+/**
+ * Returns undefined after printing the plan's errors. `whyUnfit` may reject the plan on a deterministic host for
+ * programs.
+ */
+export async function loadOnBestHost(
   file: string,
   overrides: Overrides,
-  host: 'sim' | 'process',
-  command: 'explore' | 'shrink' | 'repeat',
-): Promise<Loaded | undefined> {
-  const forced = { ...overrides, host };
-  const result = loadPlan(file, forced, await loadCatalogue([file], forced));
-  const isHostWrong = 'problems' in result && result.problems.some(({ path }) => path === 'host');
-  if (!isHostWrong || overrides.host !== undefined) return loadPlans([file], forced);
-  const plan = (await loadPlans([file], overrides))?.plans[0]?.plan;
-  if (plan === undefined) return undefined;
-  if (!runsPrograms(plan.host) && plan.host !== 'stdio') return loadPlans([file], forced);
-  const path = shellWord(file);
-  const instead = {
-    explore: `to try many seeds in real time: faultline run ${path} --repeat 20`,
-    shrink: `to see whether a smaller run still fails, try for example: faultline run ${path} --set workload.clients=2`,
-    repeat: 'to repeat the operations and faults of a run: faultline replay RUN',
-  };
-  complain(
-    `${command} needs a system that can be simulated, but ${file} runs real programs on host ${plan.host}; ${instead[command]}`,
+  whyUnfit: (plan: Plan, catalogue: Catalogue) => string | undefined = () => undefined,
+): Promise<Hosted | undefined> {
+  if (overrides.host !== undefined) return load(file, overrides);
+  const simulated = { ...overrides, host: 'sim' };
+  const result = loadPlan(file, simulated, await loadCatalogue([file], simulated));
+  if ('plan' in result || !result.problems.some(({ path }) => path === 'host')) return load(file, simulated);
+  const own = await load(file, overrides);
+  if (own === undefined || trialOf(own.plan).isDeterministic) return own;
+  const { plan, catalogue } = own;
+  // A plan that names another host than the default means to test the program there.
+  if (plan.host !== usualHost(systemEntryOf(plan, catalogue), catalogue.hosts)) return own;
+  const host = HOSTS.find(
+    (name) => hosts[name].isDeterministic && !isSimulator(name) && hosts[name].runs === hosts[plan.host].runs,
   );
-  return undefined;
+  if (host === undefined) return own;
+  const exact = loadPlan(file, { ...overrides, host, seed: plan.seed }, catalogue);
+  const why = 'plan' in exact ? whyUnfit(exact.plan, catalogue) : exact.problems[0]!.message;
+  if (why === undefined && 'plan' in exact) return { ...own, plan: exact.plan, fallback: plan.host };
+  return { ...own, whyRealTime: `host ${host} cannot run this plan: ${why}` };
+}
+
+/** Returns a Maelstrom plan in lockstep mode, which repeats exactly if the nodes use no timers. Others are unchanged. */
+export async function withLockstepMessages(
+  hosted: Hosted,
+  overrides: Overrides,
+): Promise<Hosted | undefined> {
+  const { file, plan } = hosted;
+  if (trialOf(plan).isDeterministic || hosts[plan.host].runs !== 'maelstrom') return hosted;
+  const set = [...(overrides.set ?? []), 'network.lockstep=true'];
+  return load(file, { ...overrides, set, seed: plan.seed });
+}
+
+async function load(file: string, overrides: Overrides): Promise<Hosted | undefined> {
+  const loaded = await loadPlans([file], overrides);
+  return loaded && { ...loaded.plans[0]!, catalogue: loaded.catalogue };
 }

@@ -1,13 +1,17 @@
 /** `faultline shrink [RUN]`: reduces a failing run to a minimal plan. */
-import { Command } from 'commander';
+import { Command, InvalidArgumentError } from 'commander';
+import { binOption } from '../options/overrides.ts';
 import type { ShrinkCliOptions } from './shrink.ts';
 import { verboseOption } from '../options/verbose-option.ts';
 
 export function shrinkCommand(): Command {
   return new Command('shrink')
-    .description('reduce a failing simulated or Maelstrom run to a minimal case')
+    .description('reduce a failing run to a minimal case')
     .argument('[run]', 'run folder, plan file or built-in plan name', 'results/latest')
-    .option('--budget <duration>', 'time limit', '60s')
+    .option('--budget <duration>', 'time limit; defaults to 60s, or 5m for a program')
+    .option('--host <name>', 'where to shrink; defaults to a deterministic host if the failure occurs there')
+    .addOption(binOption())
+    .option('--confirm <count>', "number of real-time runs of a program's shrunk plan", toCount, 10)
     .option('--seed <number>', "override the plan's seed")
     .option('--out <dir>', 'directory for run folders', 'results')
     .addOption(verboseOption('each shrinking step, latency tables and all checks'))
@@ -18,9 +22,10 @@ export function shrinkCommand(): Command {
 Removes nodes, clients, faults, keys and operations as long as the same violation occurs. The result is
 saved as a new run in <out>/<plan>-shrunk/. Its plan.yaml lists every operation and fault with its time,
 and shrink.json lists the reductions. Ctrl-C keeps the smallest case found so far.
-Maelstrom nodes are shrunk in lockstep mode, at about one attempt per second.
+Maelstrom nodes are shrunk in lockstep mode, at about one attempt per second. A program loses its faults
+first; the result is then run in real time, and the report says how often it fails there.
 
-Exit codes: 0 a minimal case was saved, 2 the plan does not fail in simulation, 254 invalid arguments or plan.
+Exit codes: 0 a minimal case was saved, 2 the plan does not fail, 254 invalid arguments or plan.
 
 Examples:
   faultline shrink
@@ -32,4 +37,9 @@ Examples:
       const { shrink } = await import('./shrink.ts');
       process.exitCode = await shrink(path, options);
     });
+}
+
+function toCount(text: string): number {
+  if (!/^\d{1,4}$/.test(text)) throw new InvalidArgumentError('expected an integer from 0 to 9999');
+  return Number(text);
 }

@@ -1,5 +1,6 @@
 /** Formats the result of shrinking: the sizes before and after, and the remaining operations and faults. */
 import chalk from 'chalk';
+import { momentText } from '../../../nemesis/moments/moment.ts';
 import { formatDuration, type Plan } from '../../plan/index.ts';
 import type { Size } from '../../shrink/failing.ts';
 import type { ShrinkReport } from '../../shrink/report.ts';
@@ -47,9 +48,16 @@ export function shrinkLines(
       : [chalk.yellow('stopped early, so this case may not be minimal; try shrink with a larger --budget')]),
     ...(verbose ? [effort, '', ...stepTable(report), ''] : []),
     ...planLines(plan),
+    ...confirmationLines(report),
     '',
     ...verdictLines({ ...verdict, expect, met: verdict.met && expect === 'invalid' }, folder, { verbose }),
   ];
+}
+
+function confirmationLines({ confirmation }: ShrinkReport): readonly string[] {
+  if (confirmation === undefined) return [];
+  const { host, runs, shown } = confirmation;
+  return [`in real time on ${host}, ${shown} of ${plural(runs, 'run')} of this plan showed the violation`];
 }
 
 function stepTable({ from, to, steps }: ShrinkReport): readonly string[] {
@@ -77,8 +85,11 @@ function planLines({ workload, schedule = [] }: Plan): readonly string[] {
       at,
       text: `client ${client}  ${[f, key, ...(value === undefined ? [] : [JSON.stringify(value)])].filter((word) => word !== undefined).join(' ')}`,
     })),
-    ...schedule.flatMap(({ at, until, effect }) => [
-      { at, text: `▼ ${effect.fault} ${effect.about}` },
+    ...schedule.flatMap(({ at, until, on, effect }) => [
+      {
+        at,
+        text: `▼ ${effect.fault} ${effect.about}${on === undefined ? '' : `, delayed until ${momentText(on)}`}`,
+      },
       { at: until, text: `▲ ${effect.fault} ${effect.about} over` },
     ]),
   ].sort((a, b) => a.at - b.at);

@@ -1,15 +1,20 @@
 /** Implements `faultline shrink`: reduces a failing run to a minimal plan with the same violation. */
 import { existsSync } from 'node:fs';
 import { relative } from 'node:path';
-import { findPlans, formatProblems, loadCatalogue, loadPlan, parseDuration } from '../../plan/index.ts';
-import { recordShrunk } from '../../shrink/record.ts';
+import { hosts, isSimulator, runsPrograms } from '../../hosts/registry.ts';
+import { usualHost } from '../../plan/host-of.ts';
+import { findPlans, parseDuration, type Catalogue, type Overrides, type Plan } from '../../plan/index.ts';
+import { systemEntryOf } from '../../explore/space.ts';
+import { recordShrunk, type RecordedShrink } from '../../shrink/record.ts';
 import type { Progress } from '../../shrink/search.ts';
-import { shrinkRun } from '../../shrink/shrink.ts';
+import { FOUND, shrinkRun } from '../../shrink/shrink.ts';
+import { trialOf } from '../../trial/index.ts';
 import { findRunFolder, RunFolder } from '../../store/run-folder.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import type { ShrinkRun as ShrinkFound } from '../explore/executor.ts';
 import { interruption } from '../interruption.ts';
-import { loadOnHost } from '../shared/load-on-host.ts';
+import { loadOnBestHost, withLockstepMessages, type Hosted } from '../shared/load-on-host.ts';
+import { overridesOf } from '../options/overrides.ts';
 import { loadPlans } from '../shared/plans.ts';
 import { complain, stderr, stdout } from '../output.ts';
 import { shellWord } from '../../words/shell-words.ts';
@@ -18,21 +23,25 @@ import { count, milliseconds, plural } from '../../words/text.ts';
 import type { VerboseOptions } from '../options/verbose-option.ts';
 
 export interface ShrinkCliOptions extends VerboseOptions {
-  readonly budget: string;
+  readonly budget?: string;
+  readonly host?: string;
+  readonly bin?: string;
+  /** Number of real-time runs of a program's shrunk plan. */
+  readonly confirm: number;
   readonly seed?: string;
   readonly out: string;
   readonly json?: boolean;
 }
 
-/** The time limit in ms for shrinking each kind of violation that `explore` finds. */
-const FOUND_BUDGET_MS = 60_000;
+/** Default of `--budget` in ms. */
+const BUDGET = { usual: 60_000, program: 300_000 };
 
 /** The interval in ms between progress lines when there is no terminal. */
 const QUIET_MS = 5000;
 
 export async function shrink(path: string, options: ShrinkCliOptions): Promise<ExitCode> {
-  const budget = parseDuration(options.budget, { positive: true });
-  if ('problem' in budget) {
+  const budget = options.budget === undefined ? undefined : parseDuration(options.budget, { positive: true });
+  if (budget !== undefined && 'problem' in budget) {
     const hint = budget.hint === undefined ? '' : `; ${budget.hint}`;
     complain(`--budget: ${budget.problem}${hint}`);
     return EXIT.usage;
@@ -42,73 +51,123 @@ export async function shrink(path: string, options: ShrinkCliOptions): Promise<E
     complain(`${path} is neither a run folder nor a plan`);
     return EXIT.usage;
   }
-  const seed = options.seed === undefined ? {} : { seed: options.seed };
-  const asItIs = loadPlan(file, seed, await loadCatalogue([file]));
-  const isOnStdio = 'plan' in asItIs && asItIs.plan.host === 'stdio';
-  const loaded = isOnStdio
-    ? await loadPlans([file], { ...seed, set: ['network.lockstep=true'] })
-    : await loadOnHost(file, seed, 'sim', 'shrink');
-  if (loaded === undefined) return EXIT.usage;
-  const { catalogue } = loaded;
-  const { plan } = loaded.plans[0]!;
+  const overrides = overridesOf(options);
+  const hosted = await loadOnBestHost(file, overrides);
+  const plans = hosted && (await plansToTry(hosted, overrides, findRunFolder(path) !== undefined));
+  if (hosted === undefined || plans === undefined) return EXIT.usage;
+  const { plan, catalogue, whyRealTime } = hosted;
+  if (whyRealTime !== undefined) stderr.line(`shrinking in real time, because ${whyRealTime}`);
   const interrupt = interruption(stderr.line);
   const progress = progressPrinter();
   try {
-    const shrunk = await shrinkRun(plan, {
+    const result = await shrinkFirstFailing(plans, {
       catalogue,
-      budget: budget.value,
+      out: options.out,
+      budget: budget?.value ?? (runsPrograms(plan.host) ? BUDGET.program : BUDGET.usual),
+      confirmations: options.confirm,
       signal: interrupt.signal,
       onProgress: progress.show,
+      write: (line) => {
+        progress.end();
+        stderr.line(line);
+      },
     });
     progress.end();
-    if (shrunk === undefined) {
+    if (result === undefined) {
       if (interrupt.signal.aborted) return EXIT.interrupted;
-      const others = isOnStdio ? 'shrink --seed N' : 'explore';
       complain(
-        `${file} does not fail in ${isOnStdio ? 'lock step' : 'simulation'} with seed ${plan.seed}; other seeds may: faultline ${others} ${shellWord(file)}`,
+        `${file} does not fail ${plans.map(placeOf).join(' or ')} with seed ${plan.seed}; other seeds may: faultline explore ${shellWord(file)}`,
       );
       return EXIT.unknown;
     }
-    const reproduce = isOnStdio ? (folder: string) => commands(folder).slice(0, 2) : commands;
-    const recorded = await recordShrunk(shrunk, { out: options.out, reproduce, signal: interrupt.signal });
-    const { folder, report, verdict } = recorded;
+    const { folder, report, verdict } = result;
     if (options.json) stdout.json({ folder, report, verdict });
     else if (verdict.interrupted) stdout.line(interruptedLine(folder));
-    else stdout.lines(shrinkLines(recorded, shrunk.smallest.plan, options));
+    else stdout.lines(shrinkLines(result, result.plan, options));
     return interrupt.signal.aborted ? EXIT.interrupted : EXIT.met;
   } finally {
     interrupt.dispose();
   }
 }
 
-/** Shrinks a failing run that `explore` has recorded. */
+/** Shrinks a failing run that `explore` has recorded, on the host that found the failure. */
 export const shrinkFound: ShrinkFound = async (folder, { out, signal, write, verbose }) => {
   const { plan: file } = new RunFolder(folder);
-  const catalogue = await loadCatalogue([file]);
-  const loaded = loadPlan(file, {}, catalogue);
-  if ('problems' in loaded) throw new Error(formatProblems(loaded.problems));
-  write(`shrinking, for at most ${FOUND_BUDGET_MS / 1000} s …`);
-  const shrunk = await shrinkRun(loaded.plan, { catalogue, budget: FOUND_BUDGET_MS, signal });
-  if (shrunk === undefined) return false;
-  const recorded = await recordShrunk(shrunk, { out, reproduce: commands, signal });
-  if (recorded.verdict.interrupted) write(interruptedLine(recorded.folder));
-  else
-    for (const line of shrinkLines(recorded, shrunk.smallest.plan, { verbose, expect: loaded.plan.expect }))
-      write(line);
+  const loaded = await loadPlans([file], {});
+  if (loaded === undefined) throw new Error(`the plan of a recorded run is invalid: ${file}`);
+  const { catalogue } = loaded;
+  const { plan } = loaded.plans[0]!;
+  const budget = FOUND.budget[trialOf(plan).cost];
+  write(`shrinking, for at most ${budget / 1000} s …`);
+  const { confirmations } = FOUND;
+  const result = await shrinkFirstFailing([plan], { catalogue, out, budget, confirmations, signal, write });
+  if (result === undefined) return false;
+  if (result.verdict.interrupted) write(interruptedLine(result.folder));
+  else for (const line of shrinkLines(result, result.plan, { verbose, expect: plan.expect })) write(line);
   return true;
 };
 
-function interruptedLine(folder: string): string {
-  return `interrupted; to run the smallest plan so far: ${commands(folder)[0]}`;
+/** Returns the plan in its deterministic form, followed by its real-time form if the failure may need that. */
+async function plansToTry(
+  hosted: Hosted,
+  overrides: Overrides,
+  isRun: boolean,
+): Promise<readonly Plan[] | undefined> {
+  const { plan, fallback } = hosted;
+  if (fallback !== undefined) return [plan, { ...plan, host: fallback }];
+  const exact = overrides.host === undefined ? await withLockstepMessages(hosted, overrides) : hosted;
+  return exact && (exact !== hosted && isRun ? [exact.plan, plan] : [exact.plan]);
 }
 
-function commands(folder: string): readonly string[] {
-  const path = shellWord(relative(process.cwd(), folder) || '.');
+interface Shrinking {
+  readonly catalogue: Catalogue;
+  readonly out: string;
+  readonly budget: number;
+  readonly confirmations: number;
+  readonly signal: AbortSignal;
+  readonly onProgress?: (progress: Progress) => void;
+  readonly write: (line: string) => void;
+}
+
+async function shrinkFirstFailing(
+  plans: readonly Plan[],
+  { out, confirmations, write, ...options }: Shrinking,
+): Promise<(RecordedShrink & { readonly plan: Plan }) | undefined> {
+  const { catalogue, signal } = options;
+  for (const [index, plan] of plans.entries()) {
+    if (signal.aborted) break;
+    if (index > 0) write(`no violation ${placeOf(plans[index - 1]!)}; trying ${placeOf(plan)}`);
+    const reproduce = (folder: string): readonly string[] => commands(folder, plan, catalogue);
+    const shrunk = await shrinkRun(plan, { ...options, keep: { out, reproduce } });
+    if (shrunk === undefined) continue;
+    if (runsPrograms(plan.host) && confirmations > 0 && !signal.aborted)
+      write(`running the result ${plural(confirmations, 'time')} in real time …`);
+    const recorded = await recordShrunk(shrunk, { out, reproduce, signal, catalogue, confirmations });
+    return { ...recorded, plan: shrunk.smallest.plan };
+  }
+  return undefined;
+}
+
+function placeOf({ host, network }: Plan): string {
+  return isSimulator(host) ? 'in simulation' : network?.lockstep === true ? 'in lock step' : `on ${host}`;
+}
+
+function interruptedLine(folder: string): string {
+  return `interrupted; to run the smallest plan so far: faultline run ${pathOf(folder)}/plan.yaml`;
+}
+
+function commands(folder: string, plan: Plan, catalogue: Catalogue): readonly string[] {
+  const path = pathOf(folder);
+  const real = usualHost(systemEntryOf(plan, catalogue), catalogue.hosts);
   return [
     `faultline run ${path}/plan.yaml`,
     `faultline replay ${path}`,
-    `faultline replay ${path} --host process -n 10`,
+    ...(hosts[plan.host].isDeterministic ? [`faultline replay ${path} --host ${real} -n 10`] : []),
   ];
+}
+
+function pathOf(folder: string): string {
+  return shellWord(relative(process.cwd(), folder) || '.');
 }
 
 /** Prints progress: updated in place on a terminal, otherwise as a line every few seconds. */

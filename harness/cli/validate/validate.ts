@@ -1,10 +1,22 @@
 /** Implements `faultline validate`: checks plans for errors without running them. */
 import { chalkStderr } from 'chalk';
 import { needsOf, availableAt } from '../../judge/needs.ts';
-import { formatProblems, loadCatalogue, loadPlan, stringifyPlan } from '../../plan/index.ts';
+import {
+  formatProblems,
+  loadCatalogue,
+  loadPlan,
+  stringifyPlan,
+  type Catalogue,
+  type Overrides,
+  type Plan,
+} from '../../plan/index.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { overridesOf, type OverrideOptions } from '../options/overrides.ts';
 import { stderr, stdout } from '../output.ts';
+import { systemEntryOf } from '../../explore/space.ts';
+import { hasChoices } from '../../explore/swarm.ts';
+import { swarmOfFile } from '../../explore/swarm-file.ts';
+import type { Resolved } from '../../plan/resolve.ts';
 import { filesOfPlans } from '../shared/plans.ts';
 
 export interface ValidateCliOptions extends OverrideOptions {
@@ -20,7 +32,8 @@ export async function validate(asked: readonly string[], options: ValidateCliOpt
   const overrides = overridesOf(options);
   const catalogue = await loadCatalogue(files, overrides);
   const loaded = files.map((file) => {
-    const result = loadPlan(file, overrides, catalogue);
+    const own = loadPlan(file, overrides, catalogue);
+    const result = ('plan' in own && swarmProblems(file, own.plan, catalogue, overrides)) || own;
     const needs = 'plan' in result ? needsOf(result.plan, availableAt('.')) : undefined;
     return { file, ...result, ...(needs && { needs }) };
   });
@@ -36,4 +49,20 @@ export async function validate(asked: readonly string[], options: ValidateCliOpt
     if (problems.length > 0) stderr.block(formatProblems(problems, chalkStderr));
   }
   return problems.length > 0 ? EXIT.usage : EXIT.met;
+}
+
+/** Returns the first error in the choices of the plan's `explore` section, if any. */
+function swarmProblems(
+  file: string,
+  plan: Plan,
+  catalogue: Catalogue,
+  overrides: Overrides,
+): Resolved | undefined {
+  if (!hasChoices(plan)) return undefined;
+  const host = systemEntryOf(plan, catalogue).isProgram === true ? plan.host : 'sim';
+  const space = swarmOfFile(file, { ...plan, host }, catalogue, overrides);
+  if (!('problem' in space)) return undefined;
+  return {
+    problems: [{ file, line: undefined, column: undefined, path: 'explore', message: space.problem }],
+  };
 }

@@ -22,8 +22,12 @@ export function workerCommand(): Command {
   return new Command('worker')
     .description('run seeds from a queue filled by "explore --queue"')
     .addOption(queueOption().makeOptionMandatory())
-    .option('--jobs <count>', 'number of worker threads', toJobs, availableParallelism())
+    .option('--jobs <count>', 'number of seeds to run at a time', toJobs, availableParallelism())
     .option('--allow-modules <dir>', 'allow plans to load custom systems from this copy of your project')
+    .option(
+      '--allow-programs <dir>',
+      'allow plans to run any command, with this copy of your project; use only with a Redis server that you trust',
+    )
     .option(
       '--idle <duration>',
       'exit after being idle for this long, such as 10m; by default the worker keeps waiting',

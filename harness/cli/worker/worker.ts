@@ -14,10 +14,17 @@ export interface WorkerCliOptions {
   readonly queue: string;
   readonly jobs: number;
   readonly allowModules?: string;
+  readonly allowPrograms?: string;
   readonly idle: number;
 }
 
-export async function worker({ queue, jobs, allowModules, idle }: WorkerCliOptions): Promise<ExitCode> {
+export async function worker({
+  queue,
+  jobs,
+  allowModules,
+  allowPrograms,
+  idle,
+}: WorkerCliOptions): Promise<ExitCode> {
   const interrupt = interruption(stdout.line);
   let seeds = 0;
   let server: Server | undefined;
@@ -26,6 +33,7 @@ export async function worker({ queue, jobs, allowModules, idle }: WorkerCliOptio
     const able = {
       faultline: programVersion(),
       modules: allowModules === undefined ? undefined : resolve(allowModules),
+      programs: allowPrograms === undefined ? undefined : resolve(allowPrograms),
     };
     stdout.line(
       `worker of Faultline ${able.faultline} on ${plural(jobs, 'thread')}, at Redis on ${server.shown}`,

@@ -1,0 +1,97 @@
+/** Loads and checks everything that `faultline explore` needs before the first seed runs. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { Journal } from '../../explore/journal.ts';
+import { readKnown, type Known } from '../../explore/known.ts';
+import type { Space } from '../../explore/space.ts';
+import { swarmOfFile } from '../../explore/swarm-file.ts';
+import { swarmPlanNamed } from '../../plan/find-plans.ts';
+import type { Plan } from '../../plan/index.ts';
+import { trialOf, type Trial } from '../../trial/index.ts';
+import { overridesOf } from '../options/overrides.ts';
+import { haveSeeds } from '../options/shard-option.ts';
+import { complain } from '../output.ts';
+import { loadOnBestHost, type Hosted } from '../shared/load-on-host.ts';
+import { fileOfPlan } from '../shared/plans.ts';
+import { DEFAULTS, type ExploreCliOptions } from './options.ts';
+import { whyNoTrend } from './trend.ts';
+
+export interface Campaign extends Hosted {
+  readonly space: Space;
+  readonly trial: Trial;
+  /** Maximum number of seeds across all shards. */
+  readonly seeds: number;
+  /** Timeout per seed, in ms of wall time. */
+  readonly limit: number;
+  readonly known: Known;
+  /** The journal of the campaign being resumed, if any. */
+  readonly journal: Journal | undefined;
+}
+
+/** Returns undefined after printing an error. */
+export async function loadCampaign(
+  asked: string | undefined,
+  options: ExploreCliOptions,
+): Promise<Campaign | undefined> {
+  const wrong = wrongOptions(options);
+  if (wrong !== undefined) return void complain(wrong);
+  const known = knownFindings(options);
+  if ('problem' in known) return void complain(`--known: ${known.problem}`);
+  const file = (asked && swarmPlanNamed(asked)) || fileOfPlan(asked, ['explore', 'faultline', 'plan']);
+  if (file === undefined) return undefined;
+  const overrides = overridesOf(options);
+  const hosted = await loadOnBestHost(file, overrides, (plan, catalogue) => {
+    const space = swarmOfFile(file, plan, catalogue, overrides, options.variant);
+    return 'problem' in space ? space.problem : undefined;
+  });
+  if (hosted === undefined || !haveSeeds([hosted], options.shard)) return undefined;
+  const resumed = options.resume
+    ? await unfinished(hosted, options)
+    : { plan: hosted.plan, journal: undefined };
+  if ('problem' in resumed) return void complain(`--resume: ${resumed.problem}`);
+  const { plan } = resumed;
+  const space = swarmOfFile(file, plan, hosted.catalogue, overrides, options.variant);
+  if ('problem' in space) return void complain(`${file}: ${space.problem}`);
+  const trial = trialOf(plan);
+  const defaults = DEFAULTS[trial.cost];
+  return {
+    ...hosted,
+    ...resumed,
+    ...known,
+    space,
+    trial,
+    seeds: options.seeds ?? (options.for === undefined ? defaults.seeds : Infinity),
+    limit: options.limit ?? defaults.limit + (trial.cost === 'processes' ? longestTime(space) : 0),
+  };
+}
+
+function wrongOptions({ queue, resume, known, updateKnown, trend }: ExploreCliOptions): string | undefined {
+  if (resume && queue === undefined) return '--resume requires --queue';
+  if (updateKnown && known === undefined) return '--update-known requires --known FILE';
+  return whyNoTrend(trend);
+}
+
+function knownFindings({ known, updateKnown }: ExploreCliOptions): ReturnType<typeof readKnown> {
+  return known === undefined || (updateKnown && !existsSync(known)) ? { known: new Set() } : readKnown(known);
+}
+
+function longestTime({ time }: Space): number {
+  return 'max' in time ? time.max : Math.max(...time);
+}
+
+type Resumed = { readonly plan: Plan; readonly journal: Journal } | { readonly problem: string };
+
+/** Finds this plan's unfinished campaign for `--resume`. */
+async function unfinished(hosted: Hosted, options: ExploreCliOptions): Promise<Resumed> {
+  const parent = join(options.out, hosted.plan.name);
+  const journal = Journal.unfinished(parent);
+  if (journal === undefined) return { problem: `${parent} has no unfinished campaign` };
+  // If no seed was given, reuse the random one that the campaign started with.
+  const plan = hosted.isSeedDrawn ? { ...hosted.plan, seed: journal.head.seed } : hosted.plan;
+  const { campaignMismatch } = await import('./queue-executor.ts');
+  const other = campaignMismatch(journal, plan, options);
+  if (other === undefined) return { plan, journal };
+  return {
+    problem: `${journal.folder} belongs to a different campaign: ${other}. Omit --resume to start a new one`,
+  };
+}

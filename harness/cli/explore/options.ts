@@ -1,0 +1,34 @@
+/** The options of `faultline explore`. */
+import type { Shard } from '../../explore/shard.ts';
+import type { OverrideOptions } from '../options/overrides.ts';
+import type { VerboseOptions } from '../options/verbose-option.ts';
+
+export interface ExploreCliOptions extends OverrideOptions, VerboseOptions {
+  readonly seeds?: number;
+  readonly for?: number;
+  readonly jobs: number;
+  readonly keepGoing?: boolean;
+  readonly steer: boolean;
+  readonly limit?: number;
+  readonly out: string;
+  readonly json?: boolean;
+  readonly shard?: Shard;
+  /** URL of the Redis server from which workers take seeds. */
+  readonly queue?: string;
+  readonly resume?: boolean;
+  /** Whether to search for variations that reach the marks no seed reached. */
+  readonly reach?: boolean;
+  /** File to which a coverage record is appended. */
+  readonly trend?: string;
+  /** The only choice to take, by dimension of `explore.variants`. */
+  readonly variant?: { readonly [dimension: string]: string };
+  /** File of known findings. */
+  readonly known?: string;
+  readonly updateKnown?: boolean;
+}
+
+/** Defaults of `--seeds` and `--limit` (ms), by the cost of a run. On processes, the run's duration is added to the limit. */
+export const DEFAULTS = {
+  thread: { seeds: 1000, limit: 60_000 },
+  processes: { seeds: 100, limit: 300_000 },
+} as const;

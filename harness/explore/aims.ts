@@ -1,0 +1,76 @@
+/** The sequences of file operations that runs have shown, and which of them a power loss has not interrupted yet. */
+import { parseOperation } from '../../nemesis/moments/moment.ts';
+import type { Random } from '../../nemesis/random.ts';
+import { chance, pick } from '../faults/draw.ts';
+import { duration } from '../faults/drawing.ts';
+import { nemesisEntry, type Plan } from '../plan/index.ts';
+import { rarityOf, type Observed } from './observed.ts';
+import type { Candidate } from './strategy.ts';
+
+export interface Aim {
+  readonly sequence: readonly string[];
+  /** A run that showed the sequence. */
+  parent: Candidate;
+  /** Number of runs that showed the sequence. */
+  runs: number;
+  tries: number;
+  isOpen: boolean;
+}
+
+/** A sequence that did not occur in this many aimed runs is given up. */
+const MAX_TRIES = 2;
+const MAX_AIMS = 20_000;
+
+export class Aims {
+  readonly #aims = new Map<string, Aim>();
+  readonly #counts: Record<string, number> = {};
+
+  add(parent: Candidate, { operations, sequences }: Observed): void {
+    for (const [text, count] of Object.entries(operations))
+      this.#counts[text] = (this.#counts[text] ?? 0) + count;
+    // Other nodes can repair what one node loses, so a cluster of one is a separate case.
+    const cluster = parent.plan.system.nodes === 1 ? 'single' : 'replicated';
+    for (const sequence of sequences) {
+      const key = [cluster, ...sequence].join('\n');
+      const known = this.#aims.get(key);
+      if (known !== undefined) Object.assign(known, { parent, runs: known.runs + 1 });
+      else if (this.#aims.size < MAX_AIMS)
+        this.#aims.set(key, { sequence, parent, runs: 1, tries: 0, isOpen: true });
+    }
+  }
+
+  /** Takes the rarest open sequence. Sometimes takes the most frequent one instead, which is the path of every write. */
+  take(random: Random): Aim | undefined {
+    const open = [...this.#aims.values()].filter(({ isOpen }) => isOpen);
+    const rarity = new Map(open.map((aim) => [aim, rarityOf(aim.sequence, this.#counts)]));
+    open.sort((a, b) => rarity.get(a)! - rarity.get(b)! || a.runs - b.runs);
+    const aim = open.at(chance(20, random) ? -1 : 0);
+    if (aim !== undefined) Object.assign(aim, { isOpen: false, tries: aim.tries + 1 });
+    return aim;
+  }
+
+  /** Reopens a sequence that did not occur in its aimed run. */
+  missed(aim: Aim): void {
+    aim.isOpen = aim.tries < MAX_TRIES;
+  }
+}
+
+/** Returns a plan that repeats the aim's parent and cuts the power before the last operation of the sequence. */
+export function aimedPlan({ parent: { plan }, sequence }: Aim, seed: number, random: Random): Plan {
+  const { operation, ...names } = parseOperation(sequence.at(-1)!)!;
+  const following = sequence.slice(0, -1);
+  const cut = nemesisEntry({
+    fault: 'power-loss',
+    on: { before: operation, ...names, ...(following.length > 0 && { following }) },
+    loses: pick(['unsynced', 'unsynced', 'torn', 'names'], random),
+    for: duration(plan.time / 20),
+    every: duration(2 * plan.time),
+  });
+  const same = plan.seed;
+  return {
+    ...plan,
+    seed,
+    seeds: { workload: same, faults: same, network: same, disks: same, nodes: same, ...plan.seeds },
+    nemesis: [...plan.nemesis, cut],
+  };
+}

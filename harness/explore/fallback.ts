@@ -1,0 +1,34 @@
+/** Runs a seed again in real time if the deterministic host cannot run its program. */
+import type { Plan } from '../plan/index.ts';
+import type { SeedOutcome } from './outcome.ts';
+
+type Run = (plan: Plan, signal: AbortSignal) => Promise<SeedOutcome>;
+
+/** After this many fallbacks in a row, the deterministic host is no longer tried. */
+const MAX_IN_A_ROW = 3;
+
+/** `discard` removes what the abandoned run left. */
+export function withFallback(run: Run, host: Plan['host'], discard: (outcome: SeedOutcome) => void): Run {
+  let inARow = 0;
+  let why = '';
+  return async (plan, signal) => {
+    if (inARow < MAX_IN_A_ROW) {
+      const outcome = await run(plan, signal);
+      const reason = whyUnsupported(plan, outcome);
+      inARow = reason === undefined ? 0 : inARow + 1;
+      if (reason === undefined) return outcome;
+      why = reason;
+      discard(outcome);
+    }
+    const outcome = await run({ ...plan, host }, signal);
+    return outcome.kind === 'judged' ? { ...outcome, fallback: { host, why } } : outcome;
+  };
+}
+
+/** A host reports its own limits as a check with the host's name. */
+function whyUnsupported({ host }: Plan, outcome: SeedOutcome): string | undefined {
+  if (outcome.kind === 'crashed') return outcome.error.split('\n', 1)[0];
+  if (outcome.kind === 'hung') return `a run did not end within ${outcome.limit / 1000} s`;
+  if (outcome.kind === 'aborted') return undefined;
+  return outcome.problems.find(({ checker }) => checker === host)?.summary;
+}

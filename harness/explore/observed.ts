@@ -1,0 +1,89 @@
+/** What a run of a program reveals about the states that it reached. Steering uses this in place of code coverage. */
+import { memberOf } from '../../history/json.ts';
+import type { Op } from '../../history/op.ts';
+import type { FileTraces } from '../../nemesis/moments/file-trace.ts';
+import { operationText } from '../../nemesis/moments/moment.ts';
+import { readFileOperations } from '../store/file-operations.ts';
+import { RunFolder } from '../store/run-folder.ts';
+import { outputIn } from '../trial/marks.ts';
+import type { TrialRun } from '../trial/trial.ts';
+import { templateOf } from './signature.ts';
+
+export interface Observed {
+  /** Log templates and changes of role. */
+  readonly features: readonly string[];
+  /** How often each kind of file operation other than a write occurred. */
+  readonly operations: { readonly [operation: string]: number };
+  /** The distinct sequences of up to `SEQUENCE` such operations on one node. */
+  readonly sequences: readonly (readonly string[])[];
+  /** Whether a fault started at a file operation. */
+  readonly wasMomentHit: boolean;
+}
+
+/** Shorter sequences do not tell an ordinary snapshot from one that a lagging node installs. */
+const SEQUENCE = 4;
+/** Limits that keep an outcome small. */
+const MAX_SEQUENCES = 300;
+const MAX_TEMPLATES = 300;
+const MAX_LINES = 50_000;
+/** The start of a line identifies the statement that printed it; the rest is mostly data. */
+const TEMPLATE_LENGTH = 60;
+
+export function observedIn(path: string, { history, schedule }: TrialRun): Observed {
+  const folder = new RunFolder(path);
+  return {
+    features: [...templatesIn(outputIn(folder)), ...roleChangesIn(history)],
+    ...sequencesIn(readFileOperations(folder)),
+    wasMomentHit: schedule.some(({ on }) => on !== undefined && on.operation !== 'reply'),
+  };
+}
+
+function templatesIn(lines: Iterable<string>): ReadonlySet<string> {
+  const templates = new Set<string>();
+  let count = 0;
+  for (const line of lines) {
+    if (templates.size === MAX_TEMPLATES || ++count > MAX_LINES) break;
+    // Indented lines continue a message, for example with a stack trace.
+    if (/^\S/.test(line)) templates.add(`log ${templateOf(line.slice(0, 500)).slice(0, TEMPLATE_LENGTH)}`);
+  }
+  return templates;
+}
+
+function roleChangesIn(history: readonly Op[]): ReadonlySet<string> {
+  const roles = new Map<string | undefined, string>();
+  const changes = new Set<string>();
+  for (const { process, f, node, value } of history) {
+    if (process !== 'host' || f !== 'node.status') continue;
+    const [before, role] = [roles.get(node), String(memberOf(value, 'role') ?? memberOf(value, 'state'))];
+    roles.set(node, role);
+    // The other nodes' roles distinguish, for example, a second leader from an ordinary election.
+    if (before !== undefined && before !== role)
+      changes.add(`role ${before} to ${role} among ${[...roles.values()].sort().join(' ')}`);
+  }
+  return changes;
+}
+
+export function sequencesIn(traces: FileTraces): Pick<Observed, 'operations' | 'sequences'> {
+  const operations: Record<string, number> = {};
+  const sequences = new Map<string, readonly string[]>();
+  for (const { kinds, sequence } of Object.values(traces)) {
+    // A power loss undoes an unsynced write anyway, so a cut before a write adds nothing.
+    const texts = sequence.flatMap((index) =>
+      kinds[index]!.operation === 'write' ? [] : operationText(kinds[index]!),
+    );
+    for (const [at, text] of texts.entries()) {
+      operations[text] = (operations[text] ?? 0) + 1;
+      const latest = texts.slice(Math.max(0, at + 1 - SEQUENCE), at + 1);
+      if (at + 1 >= SEQUENCE || operations[text] === 1) sequences.set(latest.join('\n'), latest);
+    }
+  }
+  const rarestFirst = [...sequences.values()].sort(
+    (a, b) => rarityOf(a, operations) - rarityOf(b, operations),
+  );
+  return { operations, sequences: rarestFirst.slice(0, MAX_SEQUENCES) };
+}
+
+/** Returns the count of the sequence's rarest operation. */
+export function rarityOf(sequence: readonly string[], counts: Observed['operations']): number {
+  return Math.min(...sequence.map((operation) => counts[operation] ?? 0));
+}

@@ -1,0 +1,81 @@
+/**
+ * Runs seeds whose nodes are processes, several side by side. The folder of a valid run is removed at once; any other
+ * folder is named in the outcome.
+ */
+import { rmSync } from 'node:fs';
+import pLimit from 'p-limit';
+import type { Plan } from '../plan/index.ts';
+import { trialOf } from '../trial/index.ts';
+import { userErrorText } from '../user-error.ts';
+import { withFallback } from './fallback.ts';
+import { folderOf, outcomeOf, type SeedOutcome } from './outcome.ts';
+import type { Threads } from './threads.ts';
+
+export interface ProcessesOptions {
+  /** Number of runs at a time. */
+  readonly jobs: number;
+  /** Timeout per seed in ms of wall time, excluding the wait for its turn. */
+  readonly limit: number;
+  /** The real-time host for seeds that their own host cannot run. */
+  readonly fallback?: Plan['host'] | undefined;
+  /** Where run folders go. */
+  readonly out: string;
+  /** Returns the commands that reproduce the run in `folder`. */
+  readonly reproduce: (folder: string) => readonly string[];
+}
+
+export function seedProcesses({ jobs, limit, fallback, out, reproduce }: ProcessesOptions): Threads {
+  const whenFree = pLimit(jobs);
+  const running = new Map<AbortController, Promise<SeedOutcome>>();
+  let isClosed = false;
+  const runSeed =
+    fallback === undefined
+      ? runLimited
+      : withFallback(runLimited, fallback, (outcome) => remove(folderOf(outcome)));
+  return {
+    run: (plan, signal) => whenFree(runSeed, plan, signal),
+    async close() {
+      isClosed = true;
+      for (const stop of running.keys()) stop.abort();
+      await Promise.all(running.values());
+    },
+  };
+
+  async function runLimited(plan: Plan, signal: AbortSignal): Promise<SeedOutcome> {
+    if (signal.aborted || isClosed) return { kind: 'aborted' };
+    const stop = new AbortController();
+    const abort = (): void => stop.abort();
+    const timer = setTimeout(abort, limit);
+    signal.addEventListener('abort', abort, { once: true });
+    const run = runOnce(plan, stop.signal);
+    running.set(stop, run);
+    const outcome = await run;
+    running.delete(stop);
+    clearTimeout(timer);
+    signal.removeEventListener('abort', abort);
+    if (!stop.signal.aborted) return outcome;
+    remove(folderOf(outcome));
+    return signal.aborted || isClosed ? { kind: 'aborted' } : { kind: 'hung', limit };
+  }
+
+  /** Never rejects. */
+  async function runOnce(plan: Plan, signal: AbortSignal): Promise<SeedOutcome> {
+    let folder: string | undefined;
+    const keep = { out, reproduce, onFolder: (path: string) => void (folder = path) };
+    const outcome = await trialOf(plan).run(plan, { signal, keep }).then(outcomeOf).catch(crashed);
+    if (outcome.kind !== 'judged' || outcome.verdict !== 'valid')
+      return { ...outcome, ...(folder && { folder }) };
+    remove(folder);
+    return outcome;
+  }
+}
+
+function remove(folder: string | undefined): void {
+  if (folder !== undefined) rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
+}
+
+function crashed(error: unknown): SeedOutcome {
+  const text = userErrorText(error);
+  if (text !== undefined) return { kind: 'crashed', error: text, isUsers: true };
+  return { kind: 'crashed', error: error instanceof Error ? (error.stack ?? error.message) : String(error) };
+}

@@ -1,0 +1,80 @@
+/**
+ * Steering for external programs. Two seeds in three repeat an earlier seed up to a sequence of file operations that
+ * was never interrupted, and cut the power there. Of the other seeds, some mutate a seed that showed a new log template,
+ * change of role or mark.
+ */
+import { stream } from '../../nemesis/random.ts';
+import { chance, pick } from '../faults/draw.ts';
+import { aimedPlan, Aims, type Aim } from './aims.ts';
+import type { Judged } from './outcome.ts';
+import type { Space } from './space.ts';
+import { freshCandidate, validCandidate, type Candidate, type Strategy } from './strategy.ts';
+import { mutate } from './variation.ts';
+
+const MAX_POOL = 8;
+const MAX_FEATURES = 50_000;
+
+export class ProgramSteering implements Strategy {
+  readonly #space: Space;
+  readonly #aims = new Aims();
+  readonly #aimed = new WeakMap<Candidate, Aim>();
+  readonly #features = new Set<string>();
+  /** The latest candidates that showed something new. */
+  #pool: readonly Candidate[] = [];
+  #count = 0;
+
+  constructor(space: Space) {
+    this.#space = space;
+  }
+
+  candidateFor(seed: number): Candidate {
+    const random = stream(seed, 'explore', 'steer');
+    const aim = this.#count++ % 3 === 0 ? undefined : this.#aims.take(random);
+    if (aim !== undefined) {
+      const aimed = { ...aim.parent, plan: aimedPlan(aim, seed, random) };
+      if (aimed.space.whyInvalid?.(aimed.plan) === undefined) {
+        this.#aimed.set(aimed, aim);
+        return aimed;
+      }
+    }
+    if (this.#pool.length === 0 || chance(70, random)) return traced(freshCandidate(this.#space, seed));
+    const { space, variation } = pick(this.#pool, random);
+    return traced(validCandidate(space, seed, (salted) => mutate(space, variation, salted)));
+  }
+
+  learn(candidate: Candidate, { observed, marks, verdict }: Judged): void {
+    if (observed === undefined) return;
+    const aim = this.#aimed.get(candidate);
+    const wasFirst = this.#features.size === 0;
+    const isNew = this.#addFeatures([...observed.features, ...Object.keys(marks)]);
+    if (aim !== undefined) {
+      if (!observed.wasMomentHit) this.#aims.missed(aim);
+      return;
+    }
+    // A repetition of a failing seed would only fail again.
+    if (verdict === 'invalid') return;
+    if (cutsPower(candidate.space)) this.#aims.add(candidate, observed);
+    if (isNew && !wasFirst) this.#pool = [...this.#pool, candidate].slice(-MAX_POOL);
+  }
+
+  /** Returns whether any feature is new. */
+  #addFeatures(features: readonly string[]): boolean {
+    const { size } = this.#features;
+    if (size < MAX_FEATURES) for (const feature of features) this.#features.add(feature);
+    return this.#features.size > size;
+  }
+}
+
+function cutsPower({ faults }: Space): boolean {
+  return faults?.families.includes('power-loss') === true;
+}
+
+/** Makes the run record what steering learns from. */
+function traced(candidate: Candidate): Candidate {
+  const { space, plan } = candidate;
+  const traces = {
+    ...(cutsPower(space) && { traceFiles: true }),
+    ...(space.faults?.program?.hasRoles === true && { traceStatus: true }),
+  };
+  return { ...candidate, plan: { ...traces, ...plan } };
+}

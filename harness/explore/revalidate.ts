@@ -1,0 +1,15 @@
+/** Validates a plan that was generated or changed in memory. */
+import { stringifyPlan, type Catalogue, type Plan } from '../plan/index.ts';
+import { resolvePlan } from '../plan/resolve.ts';
+
+type Revalidated =
+  | { readonly plan: Plan; readonly problem?: undefined }
+  | { readonly plan?: undefined; readonly problem: string };
+
+/** Returns the plan as it would be read from its file, or its first error. */
+export function revalidated(plan: Plan, catalogue: Catalogue): Revalidated {
+  const resolved = resolvePlan(stringifyPlan(plan), 'plan.yaml', {}, catalogue);
+  if ('plan' in resolved) return { plan: resolved.plan };
+  const { path, message } = resolved.problems[0]!;
+  return { problem: `${path}: ${message}` };
+}

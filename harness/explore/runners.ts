@@ -1,0 +1,9 @@
+/** Starts the seed runner that suits a trial's cost. */
+import type { Trial } from '../trial/index.ts';
+import { seedProcesses, type ProcessesOptions } from './processes.ts';
+import { seedThreads, THREAD_MEMORY, type Threads } from './threads.ts';
+
+export function seedRunner({ cost }: Pick<Trial, 'cost'>, options: ProcessesOptions): Threads {
+  if (cost === 'processes') return seedProcesses(options);
+  return seedThreads({ threads: options.jobs, limit: options.limit, memory: THREAD_MEMORY });
+}

@@ -1,0 +1,40 @@
+/** How an exploration chooses the plan of each seed. */
+import { subSeed } from '../../nemesis/random.ts';
+import type { Plan } from '../plan/index.ts';
+import type { Judged } from './outcome.ts';
+import { Unexplorable, type Space } from './space.ts';
+import { drawVariation, planOf, type Variation } from './variation.ts';
+
+/** The plan of one seed, with what it was generated from. */
+export interface Candidate {
+  /** The space of the seed's variants and subsets. */
+  readonly space: Space;
+  readonly variation: Variation;
+  readonly plan: Plan;
+}
+
+export interface Strategy {
+  candidateFor(seed: number): Candidate;
+  /** Called for each seed with a verdict, in seed order. */
+  learn(candidate: Candidate, outcome: Judged): void;
+}
+
+/** Number of variations to generate for a seed before giving up on a valid plan. */
+const ATTEMPTS = 50;
+
+/** Returns the candidate that `seed` alone determines. */
+export function freshCandidate(root: Space, seed: number): Candidate {
+  const space = root.configure?.(seed) ?? root;
+  return validCandidate(space, seed, (salted) => drawVariation(space, salted));
+}
+
+/** Calls `vary` with `seed`, and again with other numbers while the plan is invalid. Throws `Unexplorable`. */
+export function validCandidate(space: Space, seed: number, vary: (seed: number) => Variation): Candidate {
+  for (let attempt = 0; ; attempt++) {
+    const variation = vary(attempt === 0 ? seed : subSeed(seed, `attempt ${attempt}`));
+    const plan = planOf(space, variation, seed);
+    const problem = space.whyInvalid?.(plan);
+    if (problem === undefined) return { space, variation, plan };
+    if (attempt === ATTEMPTS) throw new Unexplorable(`the explore section gives no valid plan: ${problem}`);
+  }
+}

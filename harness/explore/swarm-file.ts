@@ -1,0 +1,28 @@
+/** Builds the space of a plan that was loaded from a file. */
+import { loadPlan, type Catalogue, type Overrides, type Plan } from '../plan/index.ts';
+import { Unexplorable, type Space } from './space.ts';
+import { swarmOf, type SwarmOptions } from './swarm.ts';
+
+/** `overrides` are those with which `plan` was loaded. */
+export function swarmOfFile(
+  file: string,
+  plan: Plan,
+  catalogue: Catalogue,
+  { set = [], ...overrides }: Overrides,
+  pinned: SwarmOptions['pinned'] = {},
+): Space | { readonly problem: string } {
+  const { host, seed } = plan;
+  try {
+    return swarmOf(plan, {
+      catalogue,
+      host,
+      pinned,
+      resolve: (settings) =>
+        loadPlan(file, { ...overrides, host, seed, set: [...set, ...settings] }, catalogue),
+      fixed: set.map((setting) => setting.split('=', 1)[0]!.trim()),
+    });
+  } catch (error) {
+    if (error instanceof Unexplorable) return { problem: error.message };
+    throw error;
+  }
+}

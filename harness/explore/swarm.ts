@@ -1,0 +1,180 @@
+/**
+ * Chooses the configuration of each seed from `explore.variants`, `explore.subsets` and `explore.nemesis`. The choices
+ * are applied to the plan's text like `--set` options, so they can change any field, and defaults and validation follow.
+ */
+import { isDeepStrictEqual } from 'node:util';
+import { stream, type Random } from '../../nemesis/random.ts';
+import { chance, pick } from '../faults/draw.ts';
+import type { Catalogue, Plan } from '../plan/index.ts';
+import type { Resolved } from '../plan/resolve.ts';
+import { spaceOf, Unexplorable, type Space } from './space.ts';
+
+export interface SwarmOptions {
+  readonly catalogue: Catalogue;
+  readonly host: Plan['host'];
+  /** Reads the plan again with more settings, each as `path=value`. */
+  readonly resolve: (settings: readonly string[]) => Resolved;
+  /** The choices of `--variant`, by dimension. */
+  readonly pinned?: Pinned;
+  /** The paths that the user set. Choices that would change them are left out. */
+  readonly fixed?: readonly string[];
+}
+
+type Pinned = { readonly [dimension: string]: string };
+type Configured = Space | { readonly problem: string };
+
+/** Number of configurations to try for a seed. Choices of different dimensions may exclude each other. */
+const ATTEMPTS = 30;
+const MAX_CACHED = 1000;
+
+export function hasChoices({ explore = {} }: Plan): boolean {
+  return (explore.variants ?? explore.subsets ?? explore.nemesis) !== undefined;
+}
+
+/** Returns the space of a plan. Throws `Unexplorable` if a choice never gives a valid plan. */
+export function swarmOf(plan: Plan, options: SwarmOptions): Space {
+  const root = spaceOf(plan, options.catalogue, options.host);
+  const { variants = {} } = plan.explore ?? {};
+  const { pinned = {} } = options;
+  checkPinned(pinned, variants);
+  if (!hasChoices(plan)) return root;
+  const swarm = new Swarm(plan, options);
+  const allVariants: string[] = [];
+  for (const [dimension, choices] of Object.entries(variants))
+    for (const choice of Object.keys(choices)) {
+      if ((pinned[dimension] ?? choice) !== choice) continue;
+      const full = swarm.firstValid(0, { ...pinned, [dimension]: choice }, true);
+      if (!('problem' in full)) allVariants.push(`${dimension}=${choice}`);
+      // The user's own settings may rule out some choices.
+      else if (Object.keys(pinned).length === 0 && !options.fixed?.length)
+        throw new Unexplorable(full.problem);
+    }
+  const spaceFor = (seed: number, isFull = false): Space => {
+    const space = swarm.firstValid(seed, pinned, isFull);
+    if ('problem' in space) throw new Unexplorable(space.problem);
+    return space;
+  };
+  spaceFor(0, true);
+  return { ...root, allVariants, configure: spaceFor };
+}
+
+class Swarm {
+  readonly #plan: Plan;
+  readonly #options: SwarmOptions;
+  readonly #resolved = new Map<string, Resolved>();
+
+  constructor(plan: Plan, options: SwarmOptions) {
+    this.#plan = plan;
+    this.#options = options;
+  }
+
+  /** With `isFull`, every subset is complete, so that validation sees every item. */
+  firstValid(seed: number, pinned: Pinned, isFull: boolean): Configured {
+    for (let attempt = 0; ; attempt++) {
+      const random = (part: string): Random => stream(seed, 'explore', 'swarm', attempt, part);
+      const configured = this.#configure(random, pinned, isFull);
+      if (!('problem' in configured) || attempt === ATTEMPTS) return configured;
+    }
+  }
+
+  #configure(random: (part: string) => Random, pinned: Pinned, isFull: boolean): Configured {
+    const settings: string[] = [];
+    const chosen = new Map<string, string>();
+    const variants = (): string[] => [...chosen].map((pair) => pair.join('='));
+    const invalid = (why: string): Configured => ({
+      problem: chosen.size === 0 ? why : `with the variants ${variants().join(' ')}: ${why}`,
+    });
+    let plan = this.#plan;
+    // A choice may change the dimensions after it, so the plan is resolved again after each choice.
+    for (;;) {
+      const next = Object.entries(plan.explore?.variants ?? {}).find(([dimension]) => !chosen.has(dimension));
+      if (next === undefined) break;
+      const [dimension, choices] = next;
+      const choice = pinned[dimension] ?? pick(Object.keys(choices), random(`variant ${dimension}`));
+      chosen.set(dimension, choice);
+      if (!Object.hasOwn(choices, choice)) return invalid(`${dimension} has no choice ${choice}`);
+      const changes = Object.entries(choices[choice]!);
+      const overridden = changes.find(([path, value]) => this.#overridesUser(path, value));
+      if (overridden !== undefined)
+        return invalid(`${overridden[0]} is also given with --set; use --variant instead`);
+      settings.push(...changes.map(([path, value]) => setting(path, value)));
+      const resolved = this.#resolve(settings);
+      if ('problems' in resolved) return invalid(firstProblem(resolved));
+      ({ plan } = resolved);
+    }
+    const own = plan.nemesis.length;
+    settings.push(...this.#subsets(plan, isFull ? undefined : random));
+    const resolved = this.#resolve(settings);
+    if ('problems' in resolved) return invalid(firstProblem(resolved));
+    const { nemesis } = resolved.plan;
+    const { catalogue, host } = this.#options;
+    return {
+      ...spaceOf({ ...resolved.plan, nemesis: nemesis.slice(0, own) }, catalogue, host),
+      extraFaults: nemesis.slice(own),
+      ...(chosen.size > 0 && { variants: variants() }),
+    };
+  }
+
+  /** Returns the settings for `explore.subsets` and `explore.nemesis`. Without `random`, takes every item. */
+  #subsets({ explore = {}, nemesis }: Plan, random: ((part: string) => Random) | undefined): string[] {
+    const subsets = Object.entries(explore.subsets ?? {})
+      .filter(([path]) => !this.#options.fixed?.includes(path))
+      .map(([path, items]) => {
+        const source = random?.(`subset ${path}`);
+        if (!Array.isArray(items))
+          return setting(path, Object.fromEntries(nonEmpty(Object.entries(items), source)));
+        const kept = nonEmpty(items, source);
+        // A system option is a scalar.
+        return setting(path, path.startsWith('system.options.') ? kept.join(',') : kept);
+      });
+    const source = random?.('nemesis');
+    const faults = (explore.nemesis ?? []).filter(() => source === undefined || chance(50, source));
+    return [...subsets, ...faults.map((entry, index) => setting(`nemesis.${nemesis.length + index}`, entry))];
+  }
+
+  /** Returns whether a setting changes a field that the user set. */
+  #overridesUser(path: string, value: unknown): boolean {
+    if (!this.#options.fixed?.includes(path)) return false;
+    const [before, after] = [this.#resolve([]), this.#resolve([setting(path, value)])];
+    return !('plan' in before && 'plan' in after && isDeepStrictEqual(before.plan, after.plan));
+  }
+
+  #resolve(settings: readonly string[]): Resolved {
+    const key = settings.join('\n');
+    if (this.#resolved.size >= MAX_CACHED) this.#resolved.clear();
+    const resolved = this.#resolved.get(key) ?? this.#options.resolve(settings);
+    this.#resolved.set(key, resolved);
+    return resolved;
+  }
+}
+
+function checkPinned(pinned: Pinned, variants: { readonly [dimension: string]: object }): void {
+  const all = Object.entries(variants).flatMap(([name, choices]) =>
+    Object.keys(choices).map((one) => `${name}=${one}`),
+  );
+  const wrong = Object.entries(pinned)
+    .map((pair) => pair.join('='))
+    .find((one) => !all.includes(one));
+  if (wrong !== undefined)
+    throw new Unexplorable(
+      `--variant ${wrong}: the plan has ${all.length === 0 ? 'no variants' : all.join(', ')}`,
+    );
+}
+
+/** Keeps each item with a probability that itself varies, so that small and large subsets both occur. */
+function nonEmpty<T>(items: readonly T[], random: Random | undefined): readonly T[] {
+  if (random === undefined) return items;
+  const percent = pick([20, 50, 80], random);
+  const kept = items.filter(() => chance(percent, random));
+  return kept.length > 0 ? kept : [pick(items, random)];
+}
+
+function setting(path: string, value: unknown): string {
+  return `${path}=${JSON.stringify(value)}`;
+}
+
+function firstProblem({ problems }: Extract<Resolved, { problems: unknown }>): string {
+  const { path, message, expected, option } = problems[0]!;
+  const where = option === undefined ? path : option.replace(/^--set /, '');
+  return `${where}: ${message}${expected === undefined || message.includes(expected) ? '' : `; expected ${expected}`}`;
+}

@@ -1,0 +1,54 @@
+/** Schema of the `explore` fields that choose a configuration for each seed. */
+import { z } from 'zod';
+
+/** Fields that identify an exploration or decide which code is loaded. */
+const FIXED = ['name', 'host', 'seed', 'system', 'system.name', 'explore', 'explore.variants'];
+
+const json = z.json({ error: 'any value' });
+const name = z.string().regex(/^[A-Za-z][\w.-]*$/, { error: 'a name that starts with a letter' });
+
+function byPath<T extends z.ZodType>(value: T) {
+  return z
+    .record(z.string(), value, { error: 'a mapping of paths such as system.options.reads to values' })
+    .check(({ value: settings, issues }) => {
+      for (const path of Object.keys(settings).filter((one) => FIXED.includes(one)))
+        issues.push({
+          code: 'custom',
+          input: path,
+          path: [path],
+          message: `a path other than ${FIXED.join(', ')}`,
+        });
+    });
+}
+
+const isNotEmpty = (items: object): boolean => Object.keys(items).length > 0;
+
+export const swarmFields = {
+  variants: z
+    .record(
+      name,
+      z
+        .record(name, byPath(json), { error: 'a mapping of choices' })
+        .refine(isNotEmpty, { error: 'at least one choice' }),
+      { error: 'a mapping of dimensions to choices' },
+    )
+    .optional()
+    .describe(
+      'Dimensions, each with named choices. A seed takes one choice of each dimension. A choice maps paths to values, like `--set`.',
+    ),
+  subsets: byPath(
+    z
+      .union([z.array(json), z.record(z.string(), json)], { error: 'a list or a mapping' })
+      .refine(isNotEmpty, { error: 'at least one item' }),
+  )
+    .optional()
+    .describe('Paths with lists or mappings. A seed sets each path to a non-empty subset of its items.'),
+  nemesis: z
+    .array(z.record(z.string(), json, { error: 'a fault' }), { error: 'a list of faults' })
+    .optional()
+    .describe('Faults written as in `nemesis`, such as actions. A seed adds each with probability 1/2.'),
+};
+
+export type SwarmFields = {
+  readonly [Field in keyof typeof swarmFields]?: z.output<(typeof swarmFields)[Field]>;
+};

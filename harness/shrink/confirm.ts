@@ -1,0 +1,37 @@
+/** Runs a shrunk plan of a program several times in real time, and counts how often the violation occurs. */
+import { revalidated } from '../explore/revalidate.ts';
+import { systemEntryOf } from '../explore/space.ts';
+import { usualHost } from '../plan/host-of.ts';
+import type { Catalogue } from '../plan/index.ts';
+import { trialOf } from '../trial/index.ts';
+import type { Shrunk } from './shrink.ts';
+import { shows } from './violation.ts';
+
+export interface Confirmation {
+  readonly host: string;
+  readonly runs: number;
+  /** Number of runs that showed the violation. */
+  readonly shown: number;
+}
+
+/** Returns undefined if no run was made. */
+export async function confirmInRealTime(
+  { smallest: { plan }, violation }: Shrunk,
+  times: number,
+  catalogue: Catalogue,
+  signal: AbortSignal,
+): Promise<Confirmation | undefined> {
+  const host = trialOf(plan).isDeterministic
+    ? usualHost(systemEntryOf(plan, catalogue), catalogue.hosts)
+    : plan.host;
+  const real = revalidated({ ...plan, host }, catalogue).plan;
+  if (real === undefined || trialOf(real).isDeterministic) return undefined;
+  let [runs, shown] = [0, 0];
+  while (runs < times && !signal.aborted) {
+    const run = await trialOf(real).run(real, { signal });
+    if (signal.aborted) break;
+    runs++;
+    if (shows(run, violation)) shown++;
+  }
+  return runs === 0 ? undefined : { host, runs, shown };
+}

@@ -1,0 +1,37 @@
+/**
+ * The run folders of a search on processes. A failure in real time may not occur again, so the folder of the smallest
+ * failing run is kept rather than recorded anew.
+ */
+import { rmSync } from 'node:fs';
+import type { TrialOptions } from '../trial/trial.ts';
+import type { Failing } from './failing.ts';
+
+export class KeptRuns {
+  readonly #keep: TrialOptions['keep'];
+  readonly #folders = new Set<string>();
+  #held: Failing | undefined;
+
+  constructor(keep: TrialOptions['keep']) {
+    this.#keep = keep;
+  }
+
+  /** Removes the folders of earlier attempts, and returns the options for the next run. */
+  next(): Pick<TrialOptions, 'keep'> {
+    this.removeAllBut(this.#held);
+    return this.#keep
+      ? { keep: { ...this.#keep, onFolder: (folder) => void this.#folders.add(folder) } }
+      : {};
+  }
+
+  hold(failing: Failing): void {
+    this.#held = failing;
+  }
+
+  removeAllBut(failing: Failing | undefined): void {
+    for (const folder of this.#folders) {
+      if (folder === failing?.run.recording?.folder) continue;
+      rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
+      this.#folders.delete(folder);
+    }
+  }
+}

@@ -1,0 +1,119 @@
+/** The passes for each kind of system, in order. */
+import type { SystemEntry } from '../../fields/catalogue.ts';
+import type { Trial } from '../../trial/trial.ts';
+import type { Pass } from '../failing.ts';
+import { fewerLanes, lessLoad, listedOneByOne, sooner } from './drawn.ts';
+import { fewerFaults, shorterFaults, simplerFaults } from './faults.ts';
+import { fewerNodes } from './nodes.ts';
+import {
+  counterexample,
+  fewerClients,
+  fewerKeys,
+  fewerOperations,
+  mergedClients,
+  noGaps,
+  thinned,
+  untilViolation,
+} from './operations.ts';
+import { fewerQueued } from './queued.ts';
+import { fewerSteps } from './steps.ts';
+import { defaultOptions, fewerBugs, lowCounts, onlyCheck, plainNetwork } from './settings.ts';
+import { closedGaps, endsWithViolation, roundTimes, shorterRun } from './times.ts';
+
+/** Gaps of at least this fraction of the run are closed before individual operations are removed. */
+const LARGE = 0.1;
+
+/** Returns the passes, coarse ones first so that the many fine-grained attempts are cheap. */
+export function passesFor(system: SystemEntry, checker: string, cost: Trial['cost']): readonly Pass[] {
+  const { nodes, options: all, protocol } = system;
+  if (protocol !== undefined) return maelstromPasses(checker);
+  if (cost === 'processes') return programPasses(nodes.min);
+  // A string option usually names the code or data under test, so changing it would change the system.
+  const options = Object.fromEntries(
+    Object.entries(all).filter(([, { kind, fixed }]) => fixed !== true && kind !== 'text'),
+  );
+  return [
+    onlyCheck(checker),
+    endsWithViolation,
+    sooner,
+    endsWithViolation,
+    fewerLanes,
+    fewerNodes(nodes.min),
+    lowCounts(options),
+    lessLoad,
+    endsWithViolation,
+    listedOneByOne,
+    untilViolation,
+    thinned,
+    fewerFaults,
+    fewerNodes(nodes.min),
+    lowCounts(options),
+    counterexample,
+    endsWithViolation,
+    thinned,
+    fewerClients,
+    fewerKeys,
+    closedGaps(LARGE),
+    fewerOperations,
+    fewerFaults,
+    shorterRun,
+    noGaps,
+    fewerSteps,
+    fewerOperations,
+    mergedClients,
+    plainNetwork,
+    fewerBugs,
+    defaultOptions(options),
+    simplerFaults,
+    shorterFaults,
+    closedGaps(),
+    fewerQueued,
+    shorterRun,
+    roundTimes,
+  ];
+}
+
+/**
+ * A run of a program takes seconds, so the budget may end before the last pass, and faults go first. Removing a fault
+ * shifts all that follows, so a fault is kept only after three runs without it have passed.
+ */
+function programPasses(leastNodes: number): readonly Pass[] {
+  const patiently = (pass: Pass): Pass => ({ ...pass, retries: 2 });
+  return [
+    patiently(fewerLanes),
+    patiently(listedOneByOne),
+    untilViolation,
+    patiently(fewerFaults),
+    shorterRun,
+    counterexample,
+    fewerNodes(leastNodes),
+    thinned,
+    simplerFaults,
+    fewerKeys,
+    fewerClients,
+    closedGaps(LARGE),
+    fewerOperations,
+    noGaps,
+    shorterRun,
+    roundTimes,
+  ];
+}
+
+/** A run of Maelstrom nodes takes about a second, so these are only the productive passes. */
+function maelstromPasses(checker: string): readonly Pass[] {
+  return [
+    onlyCheck(checker),
+    listedOneByOne,
+    untilViolation,
+    counterexample,
+    fewerFaults,
+    fewerNodes(1),
+    fewerClients,
+    fewerOperations,
+    noGaps,
+    shorterRun,
+    closedGaps(),
+    shorterRun,
+    roundTimes,
+  ];
+}

@@ -1,0 +1,13 @@
+/** Selects the trial for a plan. */
+import { hosts, isSimulator } from '../hosts/registry.ts';
+import type { Plan } from '../plan/index.ts';
+import { recordedTrial } from './recorded.ts';
+import { simulatedTrial } from './simulated.ts';
+import type { Trial } from './trial.ts';
+
+export type { Trial, TrialOptions, TrialRun } from './trial.ts';
+
+export function trialOf({ host, network }: Pick<Plan, 'host' | 'network'>): Trial {
+  if (isSimulator(host)) return simulatedTrial;
+  return recordedTrial(hosts[host].isDeterministic || network?.lockstep === true);
+}

@@ -1,0 +1,69 @@
+/** The trial for nodes that are processes: makes an ordinary recorded run and reads the result from its folder. */
+import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { readHistory } from '../../history/reader.ts';
+import { parseSchedule, type RecordedFault } from '../../nemesis/index.ts';
+import type { Plan } from '../plan/index.ts';
+import { runPlan } from '../runner/run.ts';
+import { RunFolder } from '../store/run-folder.ts';
+import { marksIn } from './marks.ts';
+import type { Trial, TrialOptions, TrialRun } from './trial.ts';
+
+export function recordedTrial(isDeterministic: boolean): Trial {
+  return {
+    isDeterministic,
+    cost: 'processes',
+    run: (plan, { signal = new AbortController().signal, keep } = {}) =>
+      keep === undefined ? runInScratch(plan, signal) : record(plan, signal, keep),
+  };
+}
+
+async function runInScratch(plan: Plan, signal: AbortSignal): Promise<TrialRun> {
+  const out = mkdtempSync(join(tmpdir(), 'faultline-trial-'));
+  try {
+    // A program that runs as another user must reach its data folder.
+    chmodSync(out, 0o711);
+    const { recording: _, ...run } = await record(plan, signal, { out, reproduce: () => [] });
+    return run;
+  } finally {
+    rmSync(out, { recursive: true, force: true });
+  }
+}
+
+async function record(
+  plan: Plan,
+  signal: AbortSignal,
+  { out, reproduce, onFolder }: NonNullable<TrialOptions['keep']>,
+): Promise<TrialRun> {
+  const recording = await runPlan(plan, {
+    out,
+    reproduce,
+    signal,
+    isLatest: false,
+    onEvent: (event) => {
+      if (event.kind === 'started') onFolder?.(event.folder);
+    },
+  });
+  const folder = new RunFolder(recording.folder);
+  const history = [...readHistory(folder.history)];
+  const { verdict, ops, checks } = recording.verdict;
+  return {
+    verdict,
+    ops,
+    checks,
+    history,
+    schedule: scheduleIn(folder),
+    marks: await marksIn(folder, plan),
+    virtual: (history.at(-1)?.time ?? 0) / 1e6,
+    events: 0,
+    recording,
+  };
+}
+
+/** A run that ended while its nodes were starting has no schedule. */
+function scheduleIn(folder: RunFolder): readonly RecordedFault[] {
+  if (!existsSync(folder.schedule)) return [];
+  const read = parseSchedule(readFileSync(folder.schedule, 'utf8'));
+  return 'schedule' in read ? read.schedule : [];
+}

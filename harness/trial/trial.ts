@@ -1,0 +1,42 @@
+/** One way to run a plan and get its result. `explore`, `shrink` and the queue run plans only through this interface. */
+import type { RecordedFault } from '../../nemesis/index.ts';
+import type { Op } from '../../history/op.ts';
+import type { Plan } from '../plan/index.ts';
+import type { RunOutcome } from '../runner/run.ts';
+import type { RunOptions } from '../runner/running.ts';
+import type { RunVerdict } from '../store/verdict.ts';
+
+export interface Trial {
+  /** Whether a plan and its seeds determine the run. */
+  readonly isDeterministic: boolean;
+  /** `thread`: a run computes in memory for milliseconds. `processes`: a run starts processes and takes seconds. */
+  readonly cost: 'thread' | 'processes';
+  /** Rejects if the run cannot take place, for example because a node does not start. */
+  run(plan: Plan, options?: TrialOptions): Promise<TrialRun>;
+}
+
+export interface TrialOptions {
+  /** Ends the run early. */
+  readonly signal?: AbortSignal;
+  /** Skips the work that does not affect the verdict, if that work is a noticeable part of the run. */
+  readonly isQuick?: boolean;
+  /** Keeps the run folder, if the trial writes one. The caller removes the folder. */
+  readonly keep?: Pick<RunOptions, 'out' | 'reproduce'> & {
+    /** Called with the folder before the run starts. */
+    readonly onFolder?: (folder: string) => void;
+  };
+}
+
+export interface TrialRun extends Pick<RunVerdict, 'verdict' | 'ops' | 'checks'> {
+  readonly history: readonly Op[];
+  /** The faults that were injected. */
+  readonly schedule: readonly RecordedFault[];
+  /** How often each mark was reached, by any node. */
+  readonly marks: { readonly [mark: string]: number };
+  /** Duration of the run on the host's clock, in ms. */
+  readonly virtual: number;
+  /** Number of simulation events. */
+  readonly events: number;
+  /** The run folder and its verdict, if the folder was kept. */
+  readonly recording?: RunOutcome;
+}
