@@ -158,7 +158,7 @@ const CLAIMS: readonly (readonly [RegExp, Holds])[] = [
     ([value, bound, count], records, last) => isPutCount(value!, bound, count!, records, last),
   ],
   [
-    /^(?:After \S+ comes )?(".*")(?:, which)? does not start with any text that was written/,
+    /^(?:After \S+ comes )?(".*")(?:, which)? does not start with any string that was written/,
     ([text], records) =>
       !records.some(
         ({ f, value }) => PUTS.includes(f) && (JSON.parse(text!) as string).startsWith(String(value)),
@@ -210,7 +210,7 @@ const CLAIMS: readonly (readonly [RegExp, Holds])[] = [
     },
   ],
   [
-    /^(\S+) is smaller and was inside: (?:it had been enqueued at least (once|twice|\d+ times), .* at most (once|twice|\d+ times))?/,
+    /^(\S+) is smaller and was in the queue: (?:it had been enqueued at least (once|twice|\d+ times), .* at most (once|twice|\d+ times))?/,
     ([value, put = 'once', out], records, last) =>
       Number(value) < Number(last.result) && isLeft(value!, put, out, records, last),
   ],
@@ -236,7 +236,7 @@ const CLAIMS: readonly (readonly [RegExp, Holds])[] = [
     },
   ],
   [
-    /^No write was under way between the two/,
+    /^No write was in progress between the two/,
     (_, records, last, all) => {
       const first = Number(/That was process \d+ at \S+ s \(op (\d+)\)/.exec(all)![1]);
       const writes = records.filter(
@@ -246,7 +246,7 @@ const CLAIMS: readonly (readonly [RegExp, Holds])[] = [
     },
   ],
   [
-    /^\S+ had been read by .*\(op (\d+)\), and nothing that could change it was under way after that/,
+    /^\S+ had been read by .*\(op (\d+)\), and no operation that could change it was in progress after that/,
     ([first], records, last) => noChangeBut(-1, Number(first), records, last, CHANGES),
   ],
   [
@@ -268,10 +268,10 @@ const CLAIMS: readonly (readonly [RegExp, Holds])[] = [
     },
   ],
   [
-    /^(?:It was held|Another was given it too): .*?\(op (\d+)\)(.*)/,
+    /^(?:The lock was held|Another process also got the lock): .*?\(op (\d+)\)(.*)/,
     ([holder, rest], records, last) => {
       const act = records.find(({ op }) => op === Number(holder))!;
-      const isOwned = !rest!.includes('no release was under way');
+      const isOwned = !rest!.includes('no release was in progress');
       const releases = records.filter(
         (one) => one.f === 'release' && mayCount(one) && (!isOwned || one.process === act.process),
       );
@@ -301,14 +301,14 @@ const CLAIMS: readonly (readonly [RegExp, Holds])[] = [
     },
   ],
   [
-    /^(\S+) had come out before.* \(op (\d+)\)\. It was (?:enqueued|pushed) (at most )?(once|twice|\d+ times) by then/,
+    /^(\S+) had already been returned.* \(op (\d+)\)\. It was (?:enqueued|pushed) (at most )?(once|twice|\d+ times) by then/,
     ([value, other, bound, count], records, last) =>
       opAt(other, records).end < last.end &&
       JSON.stringify(opAt(other, records).result) === value &&
       isPutCount(value!, bound, count!, records, last),
   ],
   [
-    /^It was not empty: .*?, and (\S+) had (?:not come out|been \w+ at least (once|twice|\d+ times) .* at most (once|twice|\d+ times))/,
+    /^The collection was not empty: .*?, and (\S+) had (?:not been removed|been \w+ at least (once|twice|\d+ times) .* at most (once|twice|\d+ times))/,
     ([value, put = 'once', out], records, last) => isLeft(value!, put, out, records, last),
   ],
 ];

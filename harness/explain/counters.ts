@@ -11,12 +11,12 @@ export function counterIn({ last, acts, about }: Subject): Finding | undefined {
   if (typeof read !== 'number') {
     const hint =
       typeof read === 'string' && read.trim() !== '' && Number.isFinite(Number(read))
-        ? `: the client must hand back ${read.trim()}`
+        ? `: the client must return ${read.trim()}`
         : '';
     return {
       pattern: 'no number',
       sentences: [
-        `A counter holds a number, and ${read === null ? 'nothing' : kindOf(read)} was read${hint}.`,
+        `A counter holds a number, but ${read === null ? 'nothing' : kindOf(read)} was read${hint}.`,
       ],
     };
   }
@@ -60,19 +60,19 @@ function outside(
   const before =
     over.length === 0
       ? 'nothing had been added to it when the read began'
-      : `what was added before the read began comes to ${sum(over)}`;
+      : `the additions before the read began total ${sum(over)}`;
   const meanwhile =
     open.length === 0
       ? ''
-      : `, and ${open.length === 1 ? 'one more change' : `${open.length} more changes`} may have come in time`;
-  const start = initial === 0 ? '' : `It began at ${initial}; `;
+      : `, and ${open.length === 1 ? 'one more change' : `${open.length} more changes`} may have taken effect in time`;
+  const start = initial === 0 ? '' : `It started at ${initial}; `;
   const from = read - (low - initial);
   return {
     pattern: read < low ? 'count too low' : 'count too high',
     sentences: [
       `The counter could only have been ${could}: ${start}${before}${meanwhile}.`,
       ...(over.length === 0 && open.length === 0 && !isOurs
-        ? [`If it was ${from} at first, say so with --init ${from}.`]
+        ? [`If its initial value was ${from}, pass --init ${from}.`]
         : []),
     ],
   };
@@ -94,10 +94,10 @@ function jumped(read: number, last: Act, acts: readonly Act[], changes: readonly
     const since =
       between.length === 0
         ? 'nothing changed it after that'
-        : `what may have come after that allows ${allowed}`;
+        : `the later changes allow ${allowed}`;
     return {
       pattern: read < low ? 'count went back' : 'count jumped',
-      sentences: [`${before} had been read before this began, by ${who(act)}, and ${since}.`],
+      sentences: [`${before} had been read before this operation began, by ${who(act)}, and ${since}.`],
     };
   }
   return undefined;

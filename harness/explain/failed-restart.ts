@@ -22,7 +22,7 @@ export function explainFailedRestart(checks: readonly CheckResult[]): Finding | 
     pattern: 'failed restart',
     sentences: [
       `${node} was stopped by ${CAUSES[fault] ?? fault} that was requested at ${at(faultTime)}, and its restart was requested at ${at(restartTime)}.`,
-      `It ended by itself at ${at(time)}: ${reasonLine(reason)}`,
+      `It exited at ${at(time)}: ${reasonLine(reason)}`,
       `No fault made its disk fail during the restart, and no bit was flipped in its files. Its data is in nodes/${node}/data.`,
     ],
   };

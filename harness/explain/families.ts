@@ -26,7 +26,7 @@ interface Family {
 const register: Family = {
   did(last, at) {
     if (last.outcome === 'mismatch')
-      return `the compare-and-set of process ${last.process} was answered${at} that it found another value than ${shown(expectedBy(last))}`;
+      return `the compare-and-set of process ${last.process} failed${at}, so it did not find ${shown(expectedBy(last))}`;
     const saw = seenBy(last);
     if (saw === undefined) return undefined;
     if (last.f !== 'cas') return `process ${last.process} read ${shown(saw)}${at}`;
@@ -52,7 +52,7 @@ const text: Family = {
 const transactions: Family = {
   did: ({ process, f, result }, at) =>
     f === 'txn'
-      ? `process ${process}'s transaction was answered ${shown(result)}${at}`
+      ? `process ${process}'s transaction returned ${shown(result)}${at}`
       : `process ${process} read ${shown(result)}${at}`,
   find: (subject) => transactionIn(subject, (register) => memberOf(subject.about.initial, register)),
 };
@@ -69,7 +69,7 @@ const set: Family = {
 const log: Family = {
   did({ process, f, value, result }, at) {
     if (f === 'append')
-      return `process ${process} appended ${shown(value)} and was told offset ${shown(result)}${at}`;
+      return `process ${process} appended ${shown(value)} and got offset ${shown(result)}${at}`;
     const from = typeof value === 'number' && value > 0 ? ` from offset ${value} on` : '';
     return `process ${process} read ${isList(result) && result.length > 0 ? shown(result) : 'no entry'}${from}${at}`;
   },

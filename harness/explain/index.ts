@@ -38,7 +38,7 @@ export interface ExplainOptions {
 const GENERAL: Finding = {
   pattern: 'no order explains it',
   sentences: [
-    'No order of the operations, each somewhere between its beginning and its end, gives this answer.',
+    'No order of the operations that respects real time produces this result.',
   ],
 };
 
@@ -81,7 +81,7 @@ export class Explainer {
     const family = familyOf(this.#details.model);
     const at = whereAndWhen(last);
     const { description } = operations.find(({ invoke }) => invoke === blocked)!;
-    const did = family?.did(last, at) ?? `process ${last.process} was answered ${description}${at}`;
+    const did = family?.did(last, at) ?? `process ${last.process} got the result ${description}${at}`;
     const about = {
       initial: initialOf(this.#details.initial),
       isOurs: scene.isOurs,

@@ -9,20 +9,20 @@ export function mutexIn({ last, acts }: Subject): Finding | undefined {
   const [gained, dropped] = [endOf(gains), endOf(drops)];
   if (last.f === 'acquire') {
     const holder = latest(gains.filter((act) => isSure(act, last) && dropped < Math.min(act.op, last.op)));
-    if (holder !== undefined) return held(holder, last, 'no release was under way after that');
+    if (holder !== undefined) return held(holder, last, 'no release was in progress after that');
     const [given, back] = [gains.filter((act) => isSure(act, last)).length + 1, drops.length];
     if (given <= back + 1) return undefined;
-    const sentence = `With this it had been acquired ${times(given)}, and ${back === 0 ? 'never released' : `released at most ${times(back)}`}.`;
+    const sentence = `Counting this operation, the lock had been acquired ${times(given)}, and ${back === 0 ? 'never released' : `released at most ${times(back)}`}.`;
     return { pattern: 'lock given twice', sentences: [sentence] };
   }
   const freed = latest(drops.filter((act) => isSure(act, last) && gained < Math.min(act.op, last.op)));
   if (freed !== undefined) {
-    const sentence = `It was free: ${whose(freed)} was ${since(freed, last)}, and no acquire was under way after that.`;
+    const sentence = `The lock was free: ${whose(freed)} was ${since(freed, last)}, and no acquire was in progress after that.`;
     return { pattern: 'release of a free lock', sentences: [sentence] };
   }
   const [back, given] = [drops.filter((act) => isSure(act, last)).length + 1, gains.length];
   if (back <= given) return undefined;
-  const sentence = `With this it had been released ${times(back)}, and ${given === 0 ? 'no operation had acquired it' : `acquired at most ${times(given)}`}.`;
+  const sentence = `Counting this operation, the lock had been released ${times(back)}, and ${given === 0 ? 'no operation had acquired it' : `acquired at most ${times(given)}`}.`;
   return { pattern: 'release of a free lock', sentences: [sentence] };
 }
 
@@ -61,8 +61,8 @@ export function ownedIn({ last, acts }: Subject, isReentrant: boolean): Finding 
   );
   const why =
     mine === 0
-      ? `Process ${last.process} had never acquired it`
-      : `Process ${last.process} did not hold it: it had acquired it ${times(mine)} and released it ${times(back)} before`;
+      ? `Process ${last.process} had never acquired the lock`
+      : `Process ${last.process} did not hold the lock: it had acquired it ${times(mine)} and released it ${times(back)} before`;
   return {
     pattern: "release of another's lock",
     sentences: [`${why}.`, ...(holder === undefined ? [] : [`It was held by ${who(holder)}.`])],
@@ -87,7 +87,7 @@ export function fencedIn(subject: Subject): Finding | undefined {
     ),
   );
   if (other === undefined) return undefined;
-  const sentence = `Token ${String(other.result)} had been given before, to ${who(other)}, and each must be above all before it.`;
+  const sentence = `Token ${String(other.result)} had already been given to ${who(other)}, and tokens must increase.`;
   return { pattern: 'token went back', sentences: [sentence] };
 }
 
@@ -102,14 +102,14 @@ export function permitsIn({ last, acts }: Subject, permits: number): Finding | u
     return {
       pattern: 'too many permits',
       sentences: [
-        `With this at least ${out} permits were out, and there ${permits === 1 ? 'is 1' : `are ${permits}`}.`,
-        ...(holder === undefined ? [] : [`The last before was given to ${who(holder)}.`]),
+        `Counting this operation, at least ${out} permits were taken, but there ${permits === 1 ? 'is 1' : `are ${permits}`}.`,
+        ...(holder === undefined ? [] : [`The previous permit was given to ${who(holder)}.`]),
       ],
     };
   }
   const [sureBack, mayOut] = [sum(drops.filter((act) => isSure(act, last))) + amountOf(last), sum(gains)];
   if (sureBack <= mayOut) return undefined;
-  const sentence = `With this ${sureBack} had been given back, and at most ${mayOut} taken.`;
+  const sentence = `Counting this operation, ${sureBack} had been released, but at most ${mayOut} acquired.`;
   return { pattern: 'too many permits back', sentences: [sentence] };
 }
 
@@ -117,7 +117,7 @@ function held(holder: Act, last: Act, still: string): Finding {
   return {
     pattern: 'lock given twice',
     sentences: [
-      `${isBefore(holder, last) ? 'It was held' : 'Another was given it too'}: ${whose(holder)} was ${since(holder, last)}, and ${still}.`,
+      `${isBefore(holder, last) ? 'The lock was held' : 'Another process also got the lock'}: ${whose(holder)} was ${since(holder, last)}, and ${still}.`,
     ],
   };
 }

@@ -42,13 +42,13 @@ function offsetIn(last: Act, adders: readonly Act[]): Finding | undefined {
   const over = others.filter((act) => act.outcome === 'ok' && isBefore(act, last));
   const beyond = latest(over.filter((act) => (offsetOf(act) ?? -1) > offset));
   if (beyond !== undefined) {
-    const sentence = `Offset ${offsetOf(beyond)} had been given before this began, to ${who(beyond)}, and a log grows.`;
+    const sentence = `Offset ${offsetOf(beyond)} had been given before this append began, to ${who(beyond)}, and offsets must increase.`;
     return { pattern: 'offset went back', sentences: [sentence] };
   }
   if (offset >= over.length && offset <= others.length) return undefined;
   const sentence =
     offset > others.length
-      ? `At most ${entries(others.length)} can have been before it: offset ${offset} leaves a gap.`
+      ? `At most ${entries(others.length)} can precede it, so offset ${offset} leaves a gap.`
       : `At least ${entries(over.length)} came before it, so its offset can't be ${offset}.`;
   return { pattern: 'wrong offset', sentences: [sentence] };
 }
@@ -71,7 +71,7 @@ function beyondRead(last: Act, acts: readonly Act[]): Finding | undefined {
   return {
     pattern: 'offset went back',
     sentences: [
-      `There was an entry at offset ${offset} already: ${who(read)} had read it before this began.`,
+      `There was already an entry at offset ${offset}: ${who(read)} had read it before this append began.`,
     ],
   };
 }

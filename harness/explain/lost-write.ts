@@ -35,7 +35,7 @@ export function lostWriteSentence(
     node !== write.node &&
     invoked - (write.completed ?? write.invoked) < REPLICATION_LAG;
   if (after.some(({ act, saw }) => act.op > finalReads && lacksWrite(saw) && !mayLag(act)))
-    return 'It is missing in every read after that too, when all was healed: it was acknowledged, and is lost.';
+    return 'The write is also missing from every read after all faults were healed: it was acknowledged, and is lost.';
   if (crash === undefined) return undefined;
   return `${write.node ?? 'A node'} was stopped after the acknowledgement, and no read returned that write afterwards: it is lost.`;
 }

@@ -56,12 +56,12 @@ function takenTwice(element: Json, { last, puts, takes }: Moves): Finding | unde
   const before = takes.filter((act) => isSame(act.result, element) && act.end < last.end);
   const own = puts.filter((act) => isSame(act.value, element) && mayCount(act) && act.op < last.end);
   if (before.length < own.length) return undefined;
-  const often = before.length === 1 ? ':' : ` ${times(before.length)}, including`;
+  const often = before.length === 1 ? '' : ` ${times(before.length)}, including`;
   const bound = own.every((act) => act.end < last.end) ? '' : 'at most ';
   return {
     pattern: 'duplicate element',
     sentences: [
-      `${shown(element)} had come out before${often} for ${who(latest(before)!)}. It was ${putVerb(last)} ${bound}${times(own.length)} by then.`,
+      `${shown(element)} had already been returned${often} to ${who(latest(before)!)}. It was ${putVerb(last)} ${bound}${times(own.length)} by then.`,
     ],
   };
 }
@@ -106,12 +106,12 @@ function notEmpty(moves: Moves): Finding | undefined {
   const { value, puts, taken } = inside.find((one) => one.puts.includes(act))!;
   const left =
     taken === 0
-      ? 'had not come out'
-      : `had been ${putVerb(last)} at least ${times(puts.length)} and had come out at most ${times(taken)}`;
+      ? 'had not been removed'
+      : `had been ${putVerb(last)} at least ${times(puts.length)} and removed at most ${times(taken)}`;
   return {
     pattern: 'wrongly empty',
     sentences: [
-      `It was not empty: ${whose(act)} was ${since(act, last)}, and ${shown(value)} ${left}.`,
+      `The collection was not empty: ${whose(act)} was ${since(act, last)}, and ${shown(value)} ${left}.`,
       ...(inside.length > 1 ? [`It held at least ${listed(inside.map((one) => one.value))}.`] : []),
     ],
   };
@@ -132,18 +132,18 @@ function overtaken(element: Json, moves: Moves, order: Exclude<Order, 'any'>): F
   const { puts, taken } = ahead;
   const [first, other, it] = [puts[0]!, shown(ahead.value), shown(element)];
   const often = `at least ${times(puts.length)}`;
-  const out = `had come out at most ${times(taken)}`;
+  const out = `had been removed at most ${times(taken)}`;
   const why =
     taken === 0
       ? {
-          fifo: `${other} had been enqueued before ${it} was, by ${whose(first)}, and had not come out yet`,
-          lifo: `${other} had been pushed after ${it}, by ${whose(first)}, and still lay on top of it`,
-          least: `${other} is smaller and was inside: ${whose(first)} was ${since(first, last)}, and it had not come out yet`,
+          fifo: `${other} had been enqueued before ${it} was, by ${whose(first)}, and was still in the queue`,
+          lifo: `${other} had been pushed after ${it}, by ${whose(first)}, and was still above it`,
+          least: `${other} is smaller and was in the queue: ${whose(first)} was ${since(first, last)}, and it had not been removed`,
         }
       : {
           fifo: `${other} had been enqueued ${often} before ${it} was, and ${out}`,
           lifo: `${other} had been pushed ${often} after ${it}, and ${out}`,
-          least: `${other} is smaller and was inside: it had been enqueued ${often}, and ${out}`,
+          least: `${other} is smaller and was in the queue: it had been enqueued ${often}, and ${out}`,
         };
   return { pattern: 'wrong order', sentences: [`${why[order]}.`] };
 }

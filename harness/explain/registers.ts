@@ -49,7 +49,7 @@ function outOfNowhere(
         ...hints,
         ...(mayBeFirst && hints.length === 0 && elsewhere === undefined
           ? [
-              `If it held ${saw === null ? 'null' : shown(saw)} at first, say so with --init ${argument(saw)}.`,
+              `If its initial value was ${saw === null ? 'null' : shown(saw)}, pass --init ${argument(saw)}.`,
             ]
           : []),
       ],
@@ -103,7 +103,7 @@ function replaced(last: Sight, versions: Versions, about: About): Finding | unde
   );
   const how =
     saw === null
-      ? 'Something had been there:'
+      ? 'It already had a value:'
       : replacing.length === 0
         ? `${shown(saw)} had been overwritten before`
         : `${shown(saw)} had been overwritten${isOnly ? '' : ', at the latest'} by`;
@@ -154,12 +154,12 @@ function comeBack({ act: last, saw }: Sight, versions: Versions): Finding | unde
   const others = makersOf(first.saw, versions, last);
   const isQuiet = first.act.f !== 'cas' && !isUnderWay(changes, first.act, last);
   const [seen, back] = [shown(first.saw), shown(saw)];
-  const when = `That was ${who(first.act)}, before this began.`;
+  const when = `That was ${who(first.act)}, before this operation began.`;
   if (isQuiet && makers.length === 1 && others.length === 1) {
     return {
       pattern: 'stale read',
       sentences: [
-        `${seen} was read after both writes were over, so ${back} could not come back.`,
+        `${seen} was read after both writes had completed, so ${back} could not come back.`,
         when,
         NO_WRITE,
       ],
@@ -169,7 +169,7 @@ function comeBack({ act: last, saw }: Sight, versions: Versions): Finding | unde
     return {
       pattern: 'stale read',
       sentences: [
-        `${seen} was read after every write so far was over, so ${back} could not come back.`,
+        `${seen} was read after all earlier writes had completed, so ${back} could not come back.`,
         when,
         NO_WRITE,
       ],
@@ -179,12 +179,12 @@ function comeBack({ act: last, saw }: Sight, versions: Versions): Finding | unde
     made < first.act.op
       ? makers.length === 0
         ? `${seen} was read by then, and no operation wrote ${back} again, so it could not come back.`
-        : `${seen} was read after ${makers.length === 1 ? 'the only write' : 'every write'} of ${back} was over, so ${back} could not come back.`
+        : `${seen} was read after ${makers.length === 1 ? 'the only write' : 'every write'} of ${back} had completed, so ${back} could not come back.`
       : `${seen} was read before that, and it was written after ${back}, which therefore can't come back.`;
   return { pattern: 'order flip', sentences: [over, when] };
 }
 
-const NO_WRITE = 'No write was under way between the two.';
+const NO_WRITE = 'No write was in progress between the two reads.';
 
 /** Maps each value except the initial one to its first write's invocation index. Empty if `initial` is unknown. */
 function beginnings({ changes, initial }: Versions, last: Act): ReadonlyMap<string, number> {
@@ -269,7 +269,7 @@ function* pairs(sights: readonly Sight[], first: Json, second: Json): Iterable<r
 function ordersText(one: readonly [Sight, Sight], other: readonly [Sight, Sight]): string {
   const text = ([a, b]: readonly [Sight, Sight]): string =>
     `process ${a.act.process} saw ${shown(a.saw)} (op ${a.act.op}) before process ${b.act.process} saw ${shown(b.saw)} (op ${b.act.op})`;
-  return `Two orders were seen that can't both be: ${text(one)}, and ${text(other)}. Neither value was there more than once.`;
+  return `Two contradictory orders were seen: ${text(one)}, and ${text(other)}. Neither value was written more than once.`;
 }
 
 /** Explains why a compare-and-set cannot have found a value other than the expected one. */
@@ -290,7 +290,7 @@ export function mismatchIn(last: Act, expected: Json, versions: Versions): Findi
     return {
       pattern: 'wrong mismatch',
       sentences: [
-        `${shown(expected)} was there: ${whose(writer)}, ${since(writer, last)}, and no other write was under way after that.`,
+        `${shown(expected)} was there: ${whose(writer)}, ${since(writer, last)}, and no other write was in progress after that.`,
       ],
     };
   }

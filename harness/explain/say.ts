@@ -34,7 +34,7 @@ export function whose({ process, f, value, op }: Act): string {
 /** `acknowledged at 0.030 s, 10.0 ms before the read began` */
 export function since(act: Act, last: Act): string {
   const acknowledged = `acknowledged${completedAt(act)}`;
-  if (act.end > last.op) return `${acknowledged}, while the ${nounOf(last)} was under way`;
+  if (act.end > last.op) return `${acknowledged}, while the ${nounOf(last)} was in progress`;
   if (!isTimed(act)) return `${acknowledged} before the ${nounOf(last)} began`;
   const ago = milliseconds(Math.max(0, last.invoked - act.completed!) / 1e6);
   return `${acknowledged}, ${ago} before the ${nounOf(last)} began`;
@@ -62,8 +62,8 @@ function nounOf({ f }: Act): string {
 export function refused(act: Act, effect: string): readonly string[] {
   const error = act.error === undefined ? '' : ` (${act.error})`;
   const hint = OPEN.test(act.error ?? '')
-    ? 'That error does not tell whether it took effect: such an operation must be reported as `info`, not as `fail`.'
-    : '`fail` says that it certainly did not take effect; where the client cannot know that, it must report `info`.';
+    ? 'That error does not show whether the operation took effect, so the client must report it as `info`, not as `fail`.'
+    : '`fail` means that the operation definitely had no effect; a client that cannot know that must report `info`.';
   return [`${effect}, ${whose(act)}, was reported as \`fail\`${error}.`, hint];
 }
 
@@ -76,6 +76,6 @@ export function typeHint(saw: Json, asked: readonly Json[]): readonly string[] {
   const twin = asked.find((value) => isAlike(value, saw));
   if (twin === undefined) return [];
   return [
-    `${shown(twin)} was, ${kindOf(twin)} and not ${kindOf(saw)}: if they are meant to be the same, the client must hand back the type that it wrote.`,
+    `${shown(twin)} was, which is ${kindOf(twin)} and not ${kindOf(saw)}. If they are meant to be equal, the client must return the type that it wrote.`,
   ];
 }

@@ -108,7 +108,7 @@ export function missedAppend(append: Act, last: Act, loss: string | undefined, i
     sentences: [
       `It lacks ${whose(append)}, ${since(append, last)}.`,
       ...(loss === undefined ? [] : [loss]),
-      ...(isLate ? ['A later read has it, so it was late and is not lost.'] : []),
+      ...(isLate ? ['A later read contains it, so it was delayed, not lost.'] : []),
     ],
   };
 }
@@ -138,7 +138,7 @@ function turned({ pieces }: Sequence, { adders }: Growth): Finding | undefined {
       return {
         pattern: 'wrong order',
         sentences: [
-          `${shown(newest.value)} stands before ${shown(act.value)}, and was appended after it: ${whose(act)} was over before ${whose(newest)} began.`,
+          `${shown(newest.value)} precedes ${shown(act.value)}, but was appended after it: ${whose(act)} completed before ${whose(newest)} began.`,
         ],
       };
     }
@@ -159,7 +159,7 @@ function differing(seen: Sequence, growth: Growth): Finding | undefined {
     for (let at = start; at < end; at++) {
       const [here, there] = [seen.pieces[at - seen.from]!, other.pieces[at - other.from]!];
       if (isSame(here, there)) continue;
-      const sentence = `${shown(there)} was read where this has ${shown(here)}, by ${who(act)}: what is appended stays where it is, so both can't be right.`;
+      const sentence = `${shown(there)} was read where this read has ${shown(here)}, by ${who(act)}. Appends never change earlier content, so both reads cannot be right.`;
       return { pattern: 'disagreement', sentences: [sentence] };
     }
     const isShorter = seen.from + seen.pieces.length < other.from + other.pieces.length;
@@ -168,7 +168,7 @@ function differing(seen: Sequence, growth: Growth): Finding | undefined {
     return {
       pattern: 'order flip',
       sentences: [
-        `${shown(next)} had been read before: by ${who(act)}, which was over when this began. What is appended stays.`,
+        `${shown(next)} had already been read by ${who(act)}, which completed before this read began. Appended content is never removed.`,
       ],
     };
   }

@@ -15,7 +15,7 @@ export function setIn({ last, acts }: Subject): Finding | undefined {
   }
   if (last.f !== 'read') return undefined;
   const elements = isList(last.result) ? last.result : last.result === null ? [] : undefined;
-  if (elements === undefined) return { pattern: 'no set', sentences: ['That is no list of elements.'] };
+  if (elements === undefined) return { pattern: 'no set', sentences: ['That is not a list of elements.'] };
   const held = new Set(elements.map(textOf));
   return (
     namedTwice(elements) ??
@@ -30,7 +30,7 @@ function namedTwice(elements: readonly Json[]): Finding | undefined {
   for (const element of elements) counts.set(textOf(element), (counts.get(textOf(element)) ?? 0) + 1);
   const twice = elements.find((element) => counts.get(textOf(element))! > 1);
   if (twice === undefined) return undefined;
-  const sentence = `It names ${shown(twice)} ${times(counts.get(textOf(twice))!)}, and a set holds an element once.`;
+  const sentence = `It contains ${shown(twice)} ${times(counts.get(textOf(twice))!)}, but a set holds an element once.`;
   return { pattern: 'duplicate element', sentences: [sentence] };
 }
 
@@ -92,7 +92,7 @@ function wronglyMissing(
   const act = latest(missing);
   if (act !== undefined) {
     const others =
-      missing.length > 1 ? [`In all it lacks ${listed(missing.map(({ value }) => value))}.`] : [];
+      missing.length > 1 ? [`In total it lacks ${listed(missing.map(({ value }) => value))}.`] : [];
     const again = acts.find((one) => isBefore(last, one) && holds(one, act.value));
     // Another add of the same element may be what the later read saw.
     const isAddedAgain = acts.some(
@@ -109,7 +109,7 @@ function wronglyMissing(
         `${shown(act.value)} had been added by ${whose(act)}, ${since(act, last)}, and no operation removed it in between.`,
         ...others,
         ...(again && !isAddedAgain
-          ? [`A later read has ${shown(act.value)} again: it was late, and is not lost.`]
+          ? [`A later read has ${shown(act.value)} again, so it was delayed, not lost.`]
           : []),
       ],
     };

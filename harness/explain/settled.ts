@@ -39,7 +39,7 @@ function seenSince(saw: Json, last: Act, acts: readonly Act[], changes: readonly
     );
   });
   if (other === undefined) return undefined;
-  const sentence = `${shown(seenBy(other)!)} had been read by ${who(other)}, and nothing that could change it was under way after that.`;
+  const sentence = `${shown(seenBy(other)!)} had been read by ${who(other)}, and no operation that could change it was in progress after that.`;
   return { pattern: 'stale read', sentences: [sentence] };
 }
 

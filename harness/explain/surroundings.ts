@@ -41,5 +41,5 @@ function splitAt(time: number, nodes: readonly string[], scene: Scene, role: str
   const [newest, ...older] = leading.sort(([, a], [, b]) => b.term - a.term);
   const stale = older.find(([node, { term }]) => nodes.includes(node) && term < newest![1].term);
   if (newest === undefined || stale === undefined) return undefined;
-  return `${stale[0]} still believed itself ${role} of term ${stale[1].term}, as it said at ${seconds(stale[1].time)}, when ${newest[0]} was ${role} of term ${newest[1].term}.`;
+  return `${stale[0]} still reported itself as ${role} of term ${stale[1].term} at ${seconds(stale[1].time)}, when ${newest[0]} was ${role} of term ${newest[1].term}.`;
 }

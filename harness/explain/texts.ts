@@ -64,8 +64,8 @@ function unspelt(saw: string, from: number): Finding {
   const [before, after] = [saw.slice(0, from), saw.slice(from)];
   const where =
     before === ''
-      ? `${shown(after)} does not start with any text that was written.`
-      : `After ${shown(before)} comes ${shown(after)}, which does not start with any text that was written.`;
+      ? `${shown(after)} does not start with any string that was written.`
+      : `After ${shown(before)} comes ${shown(after)}, which does not start with any string that was written.`;
   return { pattern: 'phantom value', sentences: [where] };
 }
 

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=./plan.schema.json
 #
-# One of the seeded bugs switched on: a run must find it. A test of the test.
+# Enables a seeded bug, which the run must find. This checks that the test can fail.
 name: NAME-bug
 system:
   name: ./system

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=./plan.schema.json
 #
-# Many seeds in simulation, each with another cluster, load, network and mix of faults:
+# Simulates many seeds, each with a different cluster, load, network and faults:
 #
 #   faultline explore explore.yaml --seeds 500
 #   faultline explore explore.yaml --set system.bugs=[ack-before-sync]
@@ -10,7 +10,7 @@ host: sim
 workload: { name: kv, clients: 8, rate: 200/s, keys: 6 }
 time: 8s
 seed: 1
-checks: [linearizable, invariants] # what clients saw, and what nodes told of themselves
+checks: [linearizable, invariants] # checks the history and the nodes' statuses
 require: { okOps: 30 }
 explore:
   nodes: [2, 3, 4, 5]

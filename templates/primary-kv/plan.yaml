@@ -1,16 +1,16 @@
 # yaml-language-server: $schema=./plan.schema.json
 #
-# The system in ./system, parted, paused and crashed under load. It must stay linearizable.
+# Tests the system in ./system with partitions, pauses and crashes. It must stay linearizable.
 #
 #   faultline run plan.yaml               on real processes
 #   faultline run plan.yaml --host sim    the same in virtual time
 name: NAME
 system:
-  name: ./system # a folder with index.js, from this file's own folder
+  name: ./system # a folder with index.js, relative to this file
   nodes: 3
   bugs: [] # ack-before-sync, read-from-followers
 workload:
-  name: kv # faultline list workloads: what clients do, and what that should look like
+  name: kv # see "faultline list workloads"
   clients: 8
   rate: 300/s
   keys: 6
@@ -20,5 +20,5 @@ nemesis:
   - { fault: pause, target: one, every: 6s, for: 1s, after: 5s }
 time: 12s
 seed: 1
-require: { okOps: 300 } # else the run proves nothing
+require: { okOps: 300 } # with fewer successful operations, the verdict is unknown
 expect: valid

@@ -1,18 +1,18 @@
 # yaml-language-server: $schema=./plan.schema.json
 #
-# The server in server.py, parted, paused and crashed under load. It must stay linearizable.
+# Tests server.py with partitions, pauses and crashes. It must stay linearizable.
 name: NAME
 system:
   nodes: 3
-  # One command for each node. {node} is its name, {ip} its address, {data} a folder of its own; {nodes} is made below.
+  # Starts one node. {node} is its name, {ip} its address and {data} its directory; {nodes} is defined below.
   command: python3 server.py --node {node} --nodes {nodes} --listen {ip} --data {data}/store.json
   lists:
     nodes: { of: all, each: '{node}={host}:8080' }
-  # Asked while the run goes on, so that faults can aim at the primary.
+  # Polled during the run, so that faults can target the primary.
   status: { http: 'GET :8080/status', role: role }
   leader: primary
-  # What clients ask for, and how the answers are to be read. Any other answer to a write leaves it open whether it
-  # was done; so only list under `refused` what surely was not.
+  # Maps operations to HTTP requests. A write with any other status has an unknown outcome, so list a status under
+  # `refused` only if the write definitely had no effect.
   client:
     http: 8080
     get: { do: 'GET /kv/{key}', ok: { 200: text, 404: null } }
@@ -25,5 +25,5 @@ nemesis:
   - { fault: pause, target: primary, every: 6s, for: 1s, after: 4s }
   - { fault: crash, target: primary, every: 5s, for: 500ms, after: 6s }
 time: 10s
-require: { okOps: 100 } # else the run proves nothing
+require: { okOps: 100 } # with fewer successful operations, the verdict is unknown
 expect: valid

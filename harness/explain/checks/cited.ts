@@ -42,7 +42,7 @@ export function citedTopic(check: CheckResult): Topic {
         pattern: PATTERNS[checker] ?? `${checker} violation`,
         sentences: [
           ...(rule === undefined ? [] : [`The check ${checker} requires: ${rule}.`]),
-          `${capital(`it found: ${summary}`)}.`,
+          `${capital(`result: ${summary}`)}.`,
           ...cited.map(outcomeSentence),
         ],
         cited,

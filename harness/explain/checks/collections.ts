@@ -99,7 +99,7 @@ export function queueTopic(check: CheckResult): Topic {
         .sort((a, b) => a.end - b.end);
       const puts = enqueues.filter((act) => isSame(act.value, suspect) && mayCount(act));
       const sentences = [
-        `${shown(suspect)} came out ${times(takes.length)}, and was enqueued at most ${times(puts.length)}.`,
+        `${shown(suspect)} was dequeued ${times(takes.length)}, but enqueued at most ${times(puts.length)}.`,
         ...takes.slice(0, 3).map((take) => `It was returned to ${answered(take)}.`),
       ];
       return (

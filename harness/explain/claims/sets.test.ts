@@ -117,7 +117,7 @@ const CLAIMS: readonly Claim<Context>[] = [
         .map(({ type }) => type)
         .join() === 'fail',
   ],
-  [/^`fail` says that it certainly did not take effect/, () => true],
+  [/^`fail` means that the operation definitely had no effect/, () => true],
 ];
 
 /** Every operation that a sentence cites has the process, function and value that the sentence gives. */

@@ -38,7 +38,7 @@ export class LostUpdates {
       pattern: 'lost update',
       sentences: [
         ...lost.slice(0, MOST),
-        ...(more > 0 ? [`${more} more ${more === 1 ? 'was' : 'were'} lost like that.`] : []),
+        ...(more > 0 ? [`${more} more ${more === 1 ? 'was' : 'were'} lost in the same way.`] : []),
       ],
     };
   }
