@@ -39,7 +39,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
      2 0 invoke dequeue
      3 0 ok     dequeue 1`,
     'valid',
-    /all 1 acknowledged element dequeued, 1 dequeues in total/,
+    /1 acknowledged element dequeued and none lost, 1 dequeued in total/,
   ],
   [
     'valid: it came out in a drain',
@@ -167,7 +167,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
      4 0 invoke drain
      5 0 ok     drain [1,1]`,
     'valid',
-    /all 2 acknowledged elements dequeued, 2 dequeues in total$/,
+    /2 acknowledged elements dequeued and none lost, 2 dequeued in total$/,
   ],
   [
     'invalid: the same element, put in twice and out once',

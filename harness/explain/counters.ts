@@ -92,9 +92,7 @@ function jumped(read: number, last: Act, acts: readonly Act[], changes: readonly
     if (read >= low && read <= high) continue;
     const allowed = low === high ? `only ${low}` : `only ${low} to ${high}`;
     const since =
-      between.length === 0
-        ? 'nothing changed it after that'
-        : `the later changes allow ${allowed}`;
+      between.length === 0 ? 'nothing changed it after that' : `the later changes allow ${allowed}`;
     return {
       pattern: read < low ? 'count went back' : 'count jumped',
       sentences: [`${before} had been read before this operation began, by ${who(act)}, and ${since}.`],

@@ -37,9 +37,7 @@ export interface ExplainOptions {
 
 const GENERAL: Finding = {
   pattern: 'no order explains it',
-  sentences: [
-    'No order of the operations that respects real time produces this result.',
-  ],
+  sentences: ['No order of the operations that respects real time produces this result.'],
 };
 
 /** The model whose registers form one object, regardless of an op's key. */

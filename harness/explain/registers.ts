@@ -48,9 +48,7 @@ function outOfNowhere(
         elsewhere === undefined ? `${never}.` : `${never}; it was written to key ${shown(elsewhere)}.`,
         ...hints,
         ...(mayBeFirst && hints.length === 0 && elsewhere === undefined
-          ? [
-              `If its initial value was ${saw === null ? 'null' : shown(saw)}, pass --init ${argument(saw)}.`,
-            ]
+          ? [`If its initial value was ${saw === null ? 'null' : shown(saw)}, pass --init ${argument(saw)}.`]
           : []),
       ],
     };
