@@ -159,7 +159,7 @@ test('a history of others, compressed, is judged here and stepped through', asyn
 });
 
 test(
-  'the command to to reproduce goes to the clipboard, and onto the screen',
+  'the command to reproduce the run goes to the clipboard, and onto the screen',
   { tags: ['deep'] },
   async () => {
     const terminal = inspect([EARLIER]);
