@@ -5,6 +5,7 @@
  */
 import { z } from 'zod';
 import type { Json, NodeId } from '../systems/contract.ts';
+import type { Clients } from './clients.ts';
 import type { Clock } from './clock.ts';
 import type { Timing } from './entry.ts';
 import type { NemesisHost } from './host.ts';
@@ -38,11 +39,13 @@ export type Aimed<E extends AnyEffect> = { readonly effect: E } | { readonly ski
 
 export interface AimOptions extends TargetOptions {
   readonly holds: Holds;
+  readonly clients: Clients;
 }
 
 export interface StartOptions {
   readonly host: NemesisHost;
   readonly holds: Holds;
+  readonly clients: Clients;
   readonly clock: Clock;
   /** How long the fault will be active, in ms. */
   readonly duration: number;

@@ -1,5 +1,6 @@
 /** Runs the faults of one plan entry, one at a time, and records each step. `nemesis.ts` describes the records. */
 import type { Json, NodeId } from '../systems/contract.ts';
+import type { Clients } from './clients.ts';
 import type { Clock } from './clock.ts';
 import type { Timing } from './entry.ts';
 import type { Active } from './fault.ts';
@@ -23,6 +24,7 @@ export interface NemesisRecord {
 
 interface LaneContext extends MomentSources {
   readonly holds: Holds;
+  readonly clients: Clients;
   readonly clock: Clock;
   /** The run's length in ms. */
   readonly time: number;
@@ -99,7 +101,7 @@ export class Lane {
 
   /** Aims and runs one fault. */
   async inject(entry: NemesisEntry, injection: Injection): Promise<void> {
-    const { host, holds, clock, leaderRole = 'leader' } = this.#context;
+    const { host, holds, clients, clock, leaderRole = 'leader' } = this.#context;
     const { duration, seed, count, trigger, reached, healed } = injection;
     const f = `${entry.fault}.start`;
     const asked = {
@@ -114,6 +116,7 @@ export class Lane {
       target = await aim(entry, {
         host: reached === undefined ? host : releasingIfSilent(host, reached.held),
         holds,
+        clients,
         random: stream(seed, this.#name, 'targets', count),
         clock,
         signal: this.#signal,
@@ -185,13 +188,13 @@ export class Lane {
     until: (now: number) => number,
     { healed, reached }: Pick<Injection, 'healed' | 'reached'> = {},
   ): Promise<void> {
-    const { host, holds, clock, time, onFault } = this.#context;
+    const { host, holds, clients, clock, time, onFault } = this.#context;
     const at = clock.now();
     const duration = Math.max(0, Math.min(until(at), time) - at);
     if (reached && faults[effect.fault].needsRunningNode) await reached.held.release();
     let active: Active;
     try {
-      active = await start(effect, { host, holds, clock, duration });
+      active = await start(effect, { host, holds, clients, clock, duration });
     } catch (error) {
       this.#record('info', `${effect.fault}.start`, { about: effect.about }, errorText(error));
       return;

@@ -19,6 +19,7 @@
  */
 import { bounded } from './bounded.ts';
 import { tellingLinks, type BrokenLink } from './broken-links.ts';
+import type { Clients } from './clients.ts';
 import type { Clock } from './clock.ts';
 import type { NemesisEntry } from './faults.ts';
 import { HAND, HandQueue, type Hand } from './hand.ts';
@@ -30,6 +31,7 @@ import type { LaneName, RecordedFault } from './recorded.ts';
 
 export interface Setting {
   readonly host: NemesisHost;
+  readonly clients: Clients;
   /** The run's length, ms; everything is healed by then. */
   readonly time: number;
   readonly clock: Clock;

@@ -43,6 +43,8 @@ const NETWORK: { readonly [fault: string]: string } = {
   partition: 'The network was partitioned',
   delay: 'Messages were delayed',
   packet: 'The network was unreliable',
+  quiet: 'The workload was quiet',
+  stall: 'Clients were stalled',
   nemesis: 'A fault was active',
 };
 

@@ -12,7 +12,9 @@ import { packet } from './packet.ts';
 import { partition } from './partition.ts';
 import { pause } from './pause.ts';
 import { powerLoss } from './power-loss.ts';
+import { quiet } from './quiet.ts';
 import { shutdown } from './shutdown.ts';
+import { stall } from './stall.ts';
 
 const catalogue = {
   partition,
@@ -26,6 +28,8 @@ const catalogue = {
   disk,
   flip,
   do: doing,
+  quiet,
+  stall,
 };
 
 type Written<N extends FaultName> = z.output<(typeof catalogue)[N]['written']>;

@@ -42,7 +42,8 @@ export function checkNemesis(
     return [
       ...checkHostCan(path, fault, entry, setting),
       ...(lookup(faces, fault)?.mistakes(entry, aroundOf(path, setting)) ?? []),
-      ...checkTarget(path, entry, setting),
+      // The target of a stall names clients, not nodes.
+      ...(fault === 'stall' ? [] : checkTarget(path, entry, setting)),
       ...checkMoment(path, entry, setting),
       ...checkTiming(path, fault, entry, own(data, 'time')),
     ];

@@ -14,6 +14,7 @@ import {
   type Hand,
   type RecordedFault,
 } from '../../nemesis/index.ts';
+import type { Setting } from '../../nemesis/nemesis.ts';
 import { Replies } from '../../nemesis/moments/replies.ts';
 import type { Invocation, SystemTraits } from '../../systems/contract.ts';
 import { isRead } from '../../systems/programs/kit/outcome.ts';
@@ -115,7 +116,7 @@ export async function experiment(
       plan,
       stage,
       { ...options, onEvent, signal: sooner },
-      replies,
+      { replies, clients: load.holds },
       (given) => (hand = given),
     );
     live?.onHandle(handleOn(stage, load, () => hand, early, onEvent));
@@ -168,13 +169,14 @@ function injectFaults(
     live,
     schedule = plan.schedule && inLanes(plan.schedule),
   }: ExperimentOptions & Reporting,
-  replies: Replies,
+  { replies, clients }: Pick<Setting, 'replies' | 'clients'>,
   onHand: (hand: Hand) => void,
 ): Promise<readonly RecordedFault[]> {
   const start = timeline.now();
   const setting = {
     host,
     replies,
+    clients,
     leaderRole: system.leaderRole,
     time: plan.time,
     clock: {

@@ -19,6 +19,7 @@ import { objectTyper } from '../../workloads/object-type.ts';
 import type { Workload } from '../../workloads/types.ts';
 import { extended } from '../../history/extended.ts';
 import type { Recorder } from '../../history/recorder.ts';
+import { ClientHolds } from './client-holds.ts';
 import type { Next, Source } from './source.ts';
 import type { Timeline } from '../hosts/timeline.ts';
 import type { Op } from '../../history/op.ts';
@@ -72,9 +73,13 @@ interface Pending {
 type Phase = 'idle' | 'running' | 'draining' | 'final';
 
 export class Load {
+  /** Lets faults hold clients. */
+  readonly holds: ClientHolds;
   readonly #options: LoadOptions;
   readonly #workers: Worker[];
-  readonly #idle: Worker[];
+  #idle: Worker[];
+  /** Workers that have no operation in progress but are held by a fault. */
+  #held: Worker[] = [];
   #nextProcess: number;
   #phase: Phase = 'idle';
   #pumping = false;
@@ -99,6 +104,7 @@ export class Load {
   constructor(options: LoadOptions) {
     this.#options = options;
     this.#objectOf = isProgram(options.system) ? objectTyper(options.workload) : undefined;
+    this.holds = new ClientHolds(options.clients, () => this.#applyHolds());
     this.#nextProcess = options.clients;
     this.#workers = Array.from({ length: options.clients }, (_, process) => ({
       client: process,
@@ -242,6 +248,7 @@ export class Load {
     const { process, connection } = worker;
     const { f, key, value, node: asked } = invocation;
     const { index } = history.record({ process, type: 'invoke', f, key, value, node: asked });
+    if (!this.holds.isEmpty) this.holds.countInvocation(worker.client);
     const translated = workload.toClient(invocation);
     const pending: Pending = { invocation, index, request: translated, startedAt: timeline.now(), retry };
     worker.current = pending;
@@ -251,13 +258,19 @@ export class Load {
       ? { ...typed, ...(asked !== undefined && { node: asked }), final: true as const }
       : typed;
     connection.invoke(request, opTimeout, (answer) => {
-      if (worker.current !== pending) return; // already given up, or closed
-      try {
-        this.#complete(worker, pending, answer);
-      } catch (error) {
-        this.#fail(error);
-      }
+      if (this.holds.isEmpty) this.#receive(worker, pending, answer);
+      else if (worker.current === pending)
+        this.holds.whenListening(worker.client, () => this.#receive(worker, pending, answer));
     });
+  }
+
+  #receive(worker: Worker, pending: Pending, answer: Completion): void {
+    if (worker.current !== pending) return; // already given up, or closed
+    try {
+      this.#complete(worker, pending, answer);
+    } catch (error) {
+      this.#fail(error);
+    }
   }
 
   #complete(worker: Worker, { invocation, index, request, startedAt }: Pending, answer: Completion): void {
@@ -311,7 +324,15 @@ export class Load {
   }
 
   #release(worker: Worker): void {
-    this.#idle.push(worker);
+    if (!this.holds.isEmpty && this.holds.isHeld(worker.client)) this.#held.push(worker);
+    else this.#idle.push(worker);
+    this.#pump();
+  }
+
+  #applyHolds(): void {
+    const free = [...this.#held, ...this.#idle];
+    this.#held = free.filter(({ client }) => this.holds.isHeld(client));
+    this.#idle = free.filter(({ client }) => !this.holds.isHeld(client));
     this.#pump();
   }
 
@@ -331,7 +352,7 @@ export class Load {
     const now = this.#options.timeline.now();
     for (const worker of this.#workers) {
       const pending = worker.current;
-      if (pending === undefined) continue;
+      if (pending === undefined || this.holds.hasResult(worker.client)) continue;
       if ((worker.connection.waited?.() ?? now - pending.startedAt) < this.#options.opTimeout + GRACE_MS)
         continue;
       const { f, key, value } = pending.invocation;

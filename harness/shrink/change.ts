@@ -74,6 +74,7 @@ function renamed(given: Fault, nameOf: (end: string) => string | undefined): Fau
     });
     return links.length === 0 ? [] : [withEffect(fault, { ...effect, links })];
   }
+  if (!('nodes' in effect)) return [fault];
   const nodes = effect.nodes.flatMap((node) => nameOf(node) ?? []);
   if (nodes.length === 0) return [];
   if (effect.fault !== 'clock') return [withEffect(fault, { ...effect, nodes })];

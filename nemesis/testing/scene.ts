@@ -67,6 +67,7 @@ export class Scene {
   get setting(): Setting {
     return {
       host: this.host,
+      clients: { count: 0, hold: () => expect.unreachable('a scene has no clients') },
       time: this.time,
       clock: this.clock,
       signal: this.abort.signal,

@@ -3,7 +3,7 @@ import type { HostDefinition } from '../definition.ts';
 
 export const stdio: HostDefinition = {
   runs: 'maelstrom',
-  faults: ['partition', 'pause', 'crash', 'delay', 'packet'],
+  faults: ['partition', 'pause', 'crash', 'delay', 'packet', 'quiet', 'stall'],
   cutModes: ['stall', 'discard'],
   // A plan with `network.lockstep` is both.
   isVirtual: false,

@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import type { Client, Json } from '../../../systems/contract.ts';
 import { clientOf } from '../../../systems/programs/kit/client.ts';
-import { envOf, invoked } from '../../../systems/programs/testing/mock.ts';
+import { envOf, invoked, mockServer } from '../../../systems/programs/testing/mock.ts';
 import { LineAdapter } from './line-client.ts';
 import { LinePool } from './line-pool.ts';
 
@@ -17,14 +17,15 @@ require('node:readline').createInterface({ input: process.stdin }).on('line', (l
   answer(value === 'echo' ? { type: 'ok', value: rest } : value);
 });`;
 
-function runOf(command: readonly string[], isShared = false) {
+/** The pool's clock runs `speed` times as fast as real time. */
+function runOf(command: readonly string[], isShared = false, speed = 1) {
   const log = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
   const clock = { ahead: 0 };
   let abort = (_: Error): void => {};
   const aborted = new Promise<string>(
     (resolve) => (abort = (error) => resolve(`${error.name}: ${error.message}`)),
   );
-  const env = { ...envOf(1, 2), abort, now: () => performance.now() + clock.ahead };
+  const env = { ...envOf(1, 2), abort, now: () => speed * performance.now() + clock.ahead };
   const pool = new LinePool({ command, cwd: '.', isShared });
   const clients: Client[] = [];
   onTestFinished(() => {
@@ -90,23 +91,40 @@ test.each([
   ['omits the newline', `read l; printf '{"id":1,"type":"ok"}'; exec sleep 600`, /and no newline/],
   ['prints an endless line', 'exec cat /dev/zero', /more than 16 MB without an answer/],
 ])('a program that %s ends the run before any operation', async (_, script, message) => {
-  const { newClient, aborted } = runOf(['sh', '-c', script]);
+  const { newClient, aborted } = runOf(['sh', '-c', script], false, 4);
   newClient();
   expect(await aborted).toMatch(/^Unprepared: the client program/);
   expect(await aborted).toMatch(message);
 });
 
-test.runIf(process.platform === 'linux')(
-  'a program that reads on without answering ends the run',
-  async () => {
-    const { newClient, aborted } = runOf(['sh', '-c', 'while read l; do echo hello there; done']);
-    newClient();
-    expect(await aborted).toMatch(/waits for more input.*hello there/);
-  },
-);
+const INIT = `read l; echo '{"id":1,"type":"ok"}';`;
+
+test.runIf(process.platform === 'linux').each([
+  ['reads on', 'while read l; do echo hello there; done', /`init` and waits for more input.*hello there/],
+  ['hangs', 'echo waiting for a lock >&2; exec sleep 600', /`init`, and is idle.*waiting for a lock/],
+  ['hangs later', `${INIT} read l; echo deadlock; exec sleep 600`, /an operation, and is idle.*deadlock/],
+  ['answers with garbage', `${INIT} read l; echo OK; exec sleep 600`, /answered an operation with OK/],
+])('a program that %s ends the run before the final reads', async (_, script, message) => {
+  const { newClient, aborted } = runOf(['sh', '-c', script], true, 10);
+  const client = newClient();
+  let problem: string | undefined;
+  void aborted.then((text) => (problem = text));
+  while (problem === undefined) await put(client, 1, 100);
+  expect(problem).toMatch(message);
+});
+
+test.runIf(process.platform === 'linux')('a program that waits for a server is not blamed', async () => {
+  const { port } = await mockServer(() => undefined);
+  const waiting = `require('node:net').connect(${port}, '127.0.0.1'); ${OBEDIENT}`;
+  const { newClient, aborted, clock } = runOf([process.execPath, '-e', waiting], true);
+  const client = newClient();
+  for (let timeouts = 0; timeouts < 3; clock.ahead += 5000 * Math.sign(timeouts))
+    if ((await put(client, 'silent', 50)).type === 'info') timeouts++;
+  expect(await Promise.race([aborted, put(client, { type: 'ok' })])).toMatchObject({ type: 'ok' });
+});
 
 test('a slow program may print log lines before it answers init', async () => {
-  const slow = `console.log('{"id":7,"type":"info"}\\nconnecting'); setTimeout(() => { ${OBEDIENT} }, 2000);`;
+  const slow = `console.log('{"id":7,"type":"info"}\\nconnecting'); setTimeout(() => { ${OBEDIENT} }, 1000);`;
   const { newClient, aborted } = runOf([process.execPath, '-e', slow]);
   expect(await Promise.race([aborted, put(newClient(), { type: 'ok' })])).toMatchObject({ type: 'ok' });
 });

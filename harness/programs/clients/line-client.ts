@@ -43,7 +43,7 @@ export class LineAdapter implements Adapter {
     attempt.onAbort(() => {
       if (!isWaiting) return;
       forget();
-      pool.timedOut(pooled);
+      pool.timedOut(env, pooled);
       this.#pooled = undefined;
     });
     try {

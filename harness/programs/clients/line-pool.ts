@@ -9,9 +9,10 @@ import { LineProgram } from './line-program.ts';
 const START_TIMEOUT = 30_000;
 /** The shorter limit that applies once the workload has ended, ms. */
 const FINAL_START_TIMEOUT = 5000;
-/** A starting program is checked at this interval, ms, and must look stalled this many times in a row. */
+/** How often a starting program is checked for a stall, ms. */
 const STALL_INTERVAL = 250;
-const STALL_CHECKS = 6;
+/** A program that has never worked ends the run if every check for this many ms shows a stall. */
+const STALL_LIMIT = 3000;
 const FLUSH_HINT =
   'it must print one line of JSON with the "id" and a "type" for each request, and flush stdout';
 
@@ -38,6 +39,8 @@ export class LinePool {
   #hasAnswered = false;
   /** The program that most recently let an operation time out. */
   #silent: LineProgram | undefined;
+  /** Since when every operation that timed out has found its program stalled. */
+  #stalledSince: number | undefined;
 
   constructor(options: LineOptions) {
     this.#options = options;
@@ -57,8 +60,11 @@ export class LinePool {
   }
 
   /** Called if an operation timed out. The process may be stuck, so it is replaced unless it is shared. */
-  timedOut({ program }: PooledProgram): void {
+  timedOut(env: ProgramEnv, { program }: PooledProgram): void {
     this.#silent = program;
+    const stall = this.#hasAnswered ? undefined : program.stall('an operation');
+    this.#stalledSince = stall === undefined ? undefined : (this.#stalledSince ?? env.now());
+    if (env.now() - (this.#stalledSince ?? Infinity) >= STALL_LIMIT) this.#abort(env, `${stall}; ${FLUSH_HINT}`);
     if (!this.#options.isShared) program.close();
   }
 
@@ -111,12 +117,12 @@ export class LinePool {
 
   /** Ends the run without waiting for the start timeout if the program is evidently not going to answer `init`. */
   #watchStart(env: ProgramEnv, program: LineProgram): void {
-    let checks = 0;
+    let since = env.now();
     const timer = setInterval(() => {
       if (this.#hasStarted || program.hasEnded) return clearInterval(timer);
-      const stall = program.stall();
-      checks = stall === undefined ? 0 : checks + 1;
-      if (checks < STALL_CHECKS) return;
+      const stall = program.stall('`init`');
+      if (stall === undefined) since = env.now();
+      if (env.now() - since < STALL_LIMIT) return;
       clearInterval(timer);
       this.#abort(env, `${stall}; ${FLUSH_HINT}`);
     }, STALL_INTERVAL).unref();

@@ -11,12 +11,13 @@ import { shortLine } from '../../../systems/programs/kit/outcome.ts';
 import { describeFailure } from '../../words/failure-cause.ts';
 import { memberAt, parsedJson } from '../json-path.ts';
 import { isBlockedOnStdin } from './blocked-on-stdin.ts';
+import { isIdleAndUnconnected } from './idle-process.ts';
 
 /** The most that a program may print between two answers, in MB. This also limits the length of an answer. */
 const MAX_OUTPUT_MB = 16;
 /** How many characters of other output are kept to explain a failure. */
 const TAIL_LENGTH = 8000;
-/** An attempt to answer `init` in another format, such as a bare `ok`, a Python dictionary or JSON without the `id`. */
+/** An attempt to answer in another format, such as a bare `ok`, a Python dictionary or JSON without the `id`. */
 const MALFORMED_OK = /^\W*ok\W*$|\btype\W{1,4}(init_)?ok\b/i;
 
 type Request = { readonly [member: string]: Json | undefined };
@@ -62,16 +63,16 @@ export class LineProgram {
     return describeFailure(what, `${this.#tail}\n${this.#partialLine.slice(0, TAIL_LENGTH)}`.split('\n'));
   }
 
-  /** Returns the evidence that the first request will never be answered; undefined if the program may only be slow. */
-  stall(): string | undefined {
-    if (this.#hasAnswered || this.hasEnded) return undefined;
+  /** Returns the evidence that the pending `request` will never be answered; undefined if the program may only be slow. */
+  stall(request: string): string | undefined {
+    if (this.hasEnded) return undefined;
     const unfinished = this.#partialLine.slice(0, TAIL_LENGTH);
-    if (MALFORMED_OK.test(unfinished))
-      return `answered \`init\` with ${shortLine(unfinished)} and no newline`;
-    if (this.#malformedAnswer !== undefined)
-      return `answered \`init\` with ${shortLine(this.#malformedAnswer)}`;
-    if (!isBlockedOnStdin(this.#child.pid)) return undefined;
-    return this.explain('read `init` and waits for more input without having answered');
+    if (MALFORMED_OK.test(unfinished)) return `answered ${request} with ${shortLine(unfinished)} and no newline`;
+    if (this.#malformedAnswer !== undefined) return `answered ${request} with ${shortLine(this.#malformedAnswer)}`;
+    if (isBlockedOnStdin(this.#child.pid))
+      return this.explain(`read ${request} and waits for more input without having answered`);
+    if (!isIdleAndUnconnected(this.#child.pid)) return undefined;
+    return this.explain(`has not answered ${request}, and is idle with no connection to any node`);
   }
 
   /** Rejects if the program ends before it answers. After `forget`, the answer is ignored. */
@@ -105,8 +106,12 @@ export class LineProgram {
     if (end < 0) return void (this.#partialLine += chunk);
     const lines = (this.#partialLine + chunk.slice(0, end)).split('\n');
     this.#partialLine = chunk.slice(end + 1);
-    const others = lines.filter((line) => !this.#handleAnswer(line));
-    if (!this.#hasAnswered) this.#malformedAnswer ??= others.find((line) => MALFORMED_OK.test(line));
+    const others = lines.filter((line) => {
+      const isAnswer = this.#handleAnswer(line);
+      if (isAnswer) this.#malformedAnswer = undefined;
+      else if (MALFORMED_OK.test(line)) this.#malformedAnswer ??= line;
+      return !isAnswer;
+    });
     if (others.length > 0) this.#log(`${others.join('\n')}\n`);
   }
 

@@ -41,6 +41,7 @@ export const simplerFaults: Pass = {
     each(from, async (best, index) => {
       const { effect } = listed(best.plan)[index]!;
       if (!('links' in effect)) {
+        if (!('nodes' in effect)) return best;
         return fewer(
           best,
           effect.nodes,

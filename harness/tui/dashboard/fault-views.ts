@@ -29,12 +29,14 @@ const LETTERS: Readonly<Record<string, string>> = {
   flip: 'B',
   do: 'A',
   'power-loss': 'W',
+  quiet: 'Q',
+  stall: 'X',
 };
 
 /** The legend for the fault letters, split to fit a small terminal. */
-export const LETTERS_TEXT: readonly string[] = [0, 6].map((from) =>
+export const LETTERS_TEXT: readonly string[] = [0, 7].map((from) =>
   Object.entries(LETTERS)
-    .slice(from, from + 6)
+    .slice(from, from + 7)
     .map(([name, letter]) => `${letter} ${name}`)
     .join('  '),
 );

@@ -99,7 +99,8 @@ export const system: ProgramSystem = {
 
 function argumentsOf({ queues }: OptionValues, nodes: number): { readonly [argument: string]: Json } {
   if (queues === 'mirrored') return {};
-  return { 'x-queue-type': 'quorum', 'x-quorum-initial-group-size': nodes };
+  // Since 4.0, a queue by default drops a message that was returned 20 times, which failed dequeues can cause.
+  return { 'x-queue-type': 'quorum', 'x-quorum-initial-group-size': nodes, 'x-delivery-limit': 1_000_000 };
 }
 
 function settingsOf({ nodes, address, options }: ProgramNode): string {

@@ -105,6 +105,37 @@ print(open('mapped', 'rb').read()[4095:4100])`;
     expect(readFileSync(`${folder}/a`, 'utf8')).toBe('kept');
   });
 
+  test.for([
+    ['create', 'a', '', 'a:'],
+    ['write', 'a', 'a:', 'a:x'],
+    ['sync', 'a', 'a:x', 'a:x'],
+    ['rename', 'a', 'a:x', 'b:x'],
+    ['remove', 'b', 'b:x', ''],
+  ] as const)('holds a program before and after %s', async ([operation, file, ...states]) => {
+    await run('rm before');
+    const watches = (['before', 'after'] as const).map((when) => disk.watch({ when, operation, file }));
+    const finished = run('printf x > a; sync a; mv a b; rm b; echo done');
+    for (const [index, { reached, release }] of watches.entries()) {
+      expect(await reached).toMatchObject({ operation, file });
+      const stored = readdirSync(folder).map((name) => `${name}:${readFileSync(join(folder, name), 'utf8')}`);
+      expect(stored.join()).toBe(states[index]);
+      await release();
+    }
+    expect(await finished).toBe('done\n');
+  });
+
+  test.for([
+    ['before', ''],
+    ['after', 'x'],
+  ] as const)('a power loss %s a sync leaves "%s"', async ([when, left]) => {
+    const { reached } = disk.watch({ when, operation: 'sync' });
+    const ended = fails('printf x > a; sync a; printf y >> a');
+    await reached;
+    await disk.powerOff();
+    await ended;
+    expect(readFileSync(`${folder}/a`, 'utf8')).toBe(left);
+  });
+
   test('keeps what was written by O_DSYNC', async () => {
     await run('printf 0123456789 | dd of=d oflag=dsync bs=5 status=none');
     expect((await disk.powerOff()).files).toEqual([]);

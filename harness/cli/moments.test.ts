@@ -1,0 +1,37 @@
+/** Faults at exact moments of a real program, through the built command. */
+import { describe, expect, test } from 'vitest';
+import { worksInSandbox } from '../hosts/sandbox/testing/sandbox.ts';
+import { smallStore } from './testing/small-store.ts';
+
+const canMount = worksInSandbox('[ -c /dev/fuse ]; exec 3<>/dev/fuse');
+const ONCE = { for: '100ms', every: '1h' };
+
+describe.runIf(canMount)('a fault at a moment', { tags: ['deep'] }, () => {
+  test('finds a window of one system call, also in a replay', async () => {
+    const nemesis = [{ fault: 'crash', on: { after: 'remove', file: 'set', nth: 2 }, ...ONCE }];
+    const faultline = smallStore({ isCareless: true, plan: { nemesis } });
+    const { stdout, all } = await faultline('run', 'plan.yaml', '--out', 'out');
+    expect(stdout, all).toContain('crash n1 (after remove set on n1)');
+    expect(stdout).toContain('2 acknowledged elements are lost');
+    expect((await faultline('replay', 'out/latest', '--out', 'again')).stdout).toContain('elements are lost');
+  });
+
+  test('a power loss names the changes that it undid', async () => {
+    const nemesis = [{ fault: 'power-loss', loses: 'folders', on: { after: 'reply', nth: 3 }, ...ONCE }];
+    const { stdout, all } = await smallStore({ plan: { nemesis, seed: 1 } })('run', 'plan.yaml');
+    expect(stdout.replaceAll(/\s+/g, ' '), all).toMatch(/undid what was not synced: .*rename set\.tmp to set/);
+  });
+
+  test('other faults start on a held node, and a moment that never comes is reported', async () => {
+    const nemesis = [
+      { fault: 'pause', on: { before: 'sync' }, ...ONCE },
+      { fault: 'clock', mode: 'bump', offset: '5s', on: { before: 'write', nth: 4 }, ...ONCE },
+      { fault: 'crash', on: { before: 'remove' }, ...ONCE },
+    ];
+    const { stdout, all, exitCode } = await smallStore({ plan: { nemesis } })('run', 'plan.yaml');
+    const text = stdout.replaceAll(/\s+/g, ' ');
+    expect(exitCode, all).toBe(2);
+    expect(text).toMatch(/nemesis-2 was ever on: the moment "before remove" never came(?!, and)/);
+    expect(text).toMatch(/these moments came: .*rename set\.tmp to set \(\d+×\)/);
+  });
+});

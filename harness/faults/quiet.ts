@@ -1,0 +1,29 @@
+import type { z } from 'zod';
+import { QUIET } from '../../nemesis/quiet.ts';
+import { fields } from '../fields/fields.ts';
+import { own } from '../fields/mistake.ts';
+import type { FaultFace } from './face.ts';
+import { faultField, timing, when } from './fields.ts';
+
+const written = fields({ fault: faultField('quiet'), ...timing('quiet') });
+const scheduled = fields(when('quiet'));
+
+export const quiet: FaultFace<'quiet', z.output<typeof written>, z.output<typeof scheduled>> = {
+  written,
+  toEntry: ({ fault }, timing) => ({ fault, timing }),
+  toWritten: ({ fault }) => ({ fault }),
+  mistakes: (entry, { path }) =>
+    own(entry, 'always') === true
+      ? [{ path: [...path, 'always'], at: 'name', message: 'a run that is always quiet has no operations' }]
+      : [],
+
+  scheduled,
+  toEffect: () => QUIET,
+  toScheduled: ({ fault }) => ({ fault }),
+
+  describe: () => 'invoke no operations',
+  evidence: () => '',
+
+  exploration: { isAtOnce: true, onlyIfAsked: true, draw: () => ({}) },
+  byHand: () => [],
+};

@@ -1,0 +1,46 @@
+import { z } from 'zod';
+import { stallOf } from '../../nemesis/stall.ts';
+import { MAX_CLIENTS, count, fields } from '../fields/fields.ts';
+import { pick } from './draw.ts';
+import type { FaultFace } from './face.ts';
+import { faultField, timing, when } from './fields.ts';
+
+const written = fields({
+  fault: faultField('stall'),
+  target: z
+    .enum(['clients', 'all', 'one', 'random'])
+    .prefault('clients')
+    .describe('The clients to stall: all of them (`clients` or `all`), one, or a random number.'),
+  ...timing('stall'),
+});
+
+const scheduled = fields({
+  ...when('stall'),
+  clients: z
+    .array(count(0, MAX_CLIENTS - 1), { error: 'a list of client numbers' })
+    .min(1, { error: 'at least one client' })
+    .describe('The clients to stall, numbered from 0.'),
+});
+
+const WHO = { all: 'all clients', one: 'a client', random: 'some clients' };
+
+export const stall: FaultFace<'stall', z.output<typeof written>, z.output<typeof scheduled>> = {
+  written,
+  toEntry: ({ fault, target }, timing) => ({ fault, clients: target === 'clients' ? 'all' : target, timing }),
+  toWritten: ({ fault, clients }) => ({ fault, target: clients }),
+  mistakes: () => [],
+
+  scheduled,
+  toEffect: ({ clients }) => stallOf(clients),
+  toScheduled: ({ fault, clients }) => ({ fault, clients: [...clients] }),
+
+  describe: ({ clients }) => `stall ${WHO[clients]}`,
+  evidence: () => '',
+
+  exploration: {
+    isAtOnce: true,
+    onlyIfAsked: true,
+    draw: ({ random }) => ({ target: pick(['clients', 'one', 'random'], random) }),
+  },
+  byHand: () => [],
+};

@@ -1,0 +1,68 @@
+/** Tracks which clients the faults `quiet` and `stall` hold, and the work that waits for their release. */
+import type { ClientHold, Clients } from '../../nemesis/clients.ts';
+
+interface Hold {
+  readonly clients: ReadonlySet<number>;
+  readonly isDeaf: boolean;
+  invoked: number;
+  delayed: number;
+}
+
+export class ClientHolds implements Clients {
+  readonly count: number;
+  readonly #holds = new Set<Hold>();
+  /** Delivers the result that a deaf client has not received yet. */
+  readonly #results = new Map<number, () => void>();
+  readonly #onChange: () => void;
+
+  constructor(count: number, onChange: () => void) {
+    this.count = count;
+    this.#onChange = onChange;
+  }
+
+  hold(clients: readonly number[], isDeaf: boolean): ClientHold {
+    const hold: Hold = { clients: new Set(clients), isDeaf, invoked: 0, delayed: 0 };
+    this.#holds.add(hold);
+    this.#onChange();
+    return {
+      release: () => {
+        this.#holds.delete(hold);
+        const results = [...this.#results];
+        this.#results.clear();
+        for (const [client, deliver] of results) this.whenListening(client, deliver);
+        this.#onChange();
+        return { invoked: hold.invoked, delayed: hold.delayed };
+      },
+    };
+  }
+
+  isHeld(client: number): boolean {
+    for (const { clients } of this.#holds) if (clients.has(client)) return true;
+    return false;
+  }
+
+  /** Whether the client's operation has a result that is being withheld. */
+  hasResult(client: number): boolean {
+    return this.#results.has(client);
+  }
+
+  /** Call for each invocation, so that a hold can show that it worked. */
+  countInvocation(client: number): void {
+    for (const hold of this.#holds) if (hold.clients.has(client)) hold.invoked++;
+  }
+
+  /** Calls `deliver` now, or when the client is no longer deaf. */
+  whenListening(client: number, deliver: () => void): void {
+    for (const hold of this.#holds) {
+      if (!hold.isDeaf || !hold.clients.has(client)) continue;
+      hold.delayed++;
+      this.#results.set(client, deliver);
+      return;
+    }
+    deliver();
+  }
+
+  get isEmpty(): boolean {
+    return this.#holds.size === 0;
+  }
+}

@@ -1,0 +1,44 @@
+/**
+ * Stops the workload from invoking operations, so that the system is idle. Pending operations complete as usual.
+ *
+ * Observed if no operation was invoked.
+ */
+import { z } from 'zod';
+import type { Clients } from './clients.ts';
+import type { Timing } from './entry.ts';
+import { effectFields, type Active, type Fault } from './fault.ts';
+
+export interface QuietEntry {
+  readonly fault: 'quiet';
+  readonly timing: Timing;
+}
+
+const effect = z.strictObject({ fault: z.literal('quiet'), about: effectFields.about }).readonly();
+
+export const QUIET: z.infer<typeof effect> = { fault: 'quiet', about: 'no new operations' };
+
+export const quiet: Fault<QuietEntry, z.infer<typeof effect>> = {
+  name: 'quiet',
+  about: 'invoke no new operations, so that the system is idle',
+  parameters: [],
+  defaults: { every: 10_000, for: 3000 },
+  needs: [],
+  effect,
+  recorded: () => ({}),
+  aim: async () => ({ effect: QUIET }),
+  start: async (_, { clients }) => holdClients(clients, allClients(clients), false),
+};
+
+export function allClients({ count }: Clients): readonly number[] {
+  return Array.from({ length: count }, (_, client) => client);
+}
+
+export function holdClients(clients: Clients, held: readonly number[], isDeaf: boolean): Active {
+  const hold = clients.hold(held, isDeaf);
+  let counts: ReturnType<typeof hold.release> | undefined;
+  return {
+    targets: [],
+    stop: async () => void (counts = hold.release()),
+    observe: () => ({ observed: counts?.invoked === 0, evidence: { clients: held.length, ...counts } }),
+  };
+}
