@@ -1,4 +1,6 @@
 /** Builds a system from a plan's program fields (`fields.ts`), with the same interface as a built-in system. */
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
 import type { NodeId } from '../../systems/contract.ts';
 import type {
   Command,
@@ -12,6 +14,7 @@ import type {
 import { operationsOf, prepareClients } from './clients/index.ts';
 import type { CreateClient } from './clients/module-client.ts';
 import { needsOf, placed } from '../hosts/executables.ts';
+import { Unprepared } from '../hosts/prepare.ts';
 import type { ProgramFields } from './fields.ts';
 import { fillIn, type Fillings } from './fillings.ts';
 import { portsOf } from './ports.ts';
@@ -42,11 +45,22 @@ export function describedSystem(described: Described): ProgramSystem {
       Object.entries(marks).map(([mark, shown]) => [mark, `its output says ${shown}`]),
     ),
     async prepare() {
+      checkProbeFiles(described);
       createClient = await prepareClients(client, folder);
     },
     createClient: (env, config) => createClient(env, config),
     program: programOf(described),
   };
+}
+
+/** Throws if a probe's command is a path that does not exist, because nodes would then seem not to answer. */
+function checkProbeFiles({ ready, status, setup, files = {}, folder }: Described): void {
+  for (const [path = ''] of [ready?.command ?? [], status?.command ?? []]) {
+    // `setup` or `files` may put the command into the data folder, which is its working directory.
+    const mayBeMade = setup !== undefined || Object.keys(files).some((file) => path.endsWith(file));
+    if (!path.includes('/') || path.includes('{') || mayBeMade || existsSync(resolve(folder, path))) continue;
+    throw new Unprepared(`the probe command ${path} does not exist; a relative path starts at the plan's folder`);
+  }
 }
 
 /** Programs that run the user's code and belong to no release of it. */

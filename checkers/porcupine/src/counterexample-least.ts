@@ -8,6 +8,7 @@
  */
 import { OutOfBudget, type Budget } from './budget.ts';
 import { helpfulTo } from './counterexample-elements.ts';
+import { rejectsAmong } from './counterexample-rejects.ts';
 import { explainedWith } from './counterexample-search.ts';
 import { isUnknown } from './jit/compile.ts';
 import type { Collection, ElementKey, Model, Operation } from './model.ts';
@@ -21,6 +22,8 @@ const TICKS = 50_000;
 const LOOKS = 2_000_000;
 /** Maximum number of context operations. More would not help a reader. */
 const MOST_OTHERS = 8;
+/** The number of recent state changes with which a failed cas is first tried. */
+const RECENT_CHANGES = 8;
 
 export interface Least<I, O> {
   readonly needed: readonly Operation<I, O>[];
@@ -106,7 +109,12 @@ class LeastSearch<S, I, O> {
       const { collection } = this.#model;
       const helpful = collection && helpfulTo(collection, operations, kept);
       if (helpful) return explainedWith(this.#model, helpful.operations, kept, budget, helpful.given);
-      return explainedWith(this.#model, this.#relevant(kept, budget), kept, budget);
+      const { rejects, changes } = rejectsAmong(this.#model, operations, kept);
+      const explainedBy = (some: readonly Operation<I, O>[]): readonly Operation<I, O>[] | undefined =>
+        explainedWith(this.#model, this.#relevant(kept, rejects, some, budget), kept, budget);
+      // An explanation by some operations is one by all, and is much cheaper to find.
+      const quick = changes.length > RECENT_CHANGES ? explainedBy(changes.slice(0, RECENT_CHANGES)) : undefined;
+      return quick ?? explainedBy(changes);
     } catch (error) {
       if (!(error instanceof OutOfBudget)) throw error;
       this.#budget.look();
@@ -115,12 +123,22 @@ class LeastSearch<S, I, O> {
     }
   }
 
-  /** Drops operations that cannot lead to a state that the kept operations observe, if the model's hints allow. */
-  #relevant(kept: ReadonlySet<number>, budget: Budget): readonly Operation<I, O>[] {
+  /**
+   * Drops operations that cannot lead to a state that the kept operations observe, if the model's hints allow. Retains
+   * `changes`, which may explain the kept `rejects`.
+   */
+  #relevant(
+    kept: ReadonlySet<number>,
+    rejects: readonly Operation<I, O>[],
+    changes: readonly Operation<I, O>[],
+    budget: Budget,
+  ): readonly Operation<I, O>[] {
     const { operations } = this.#violation;
-    const near = neighbourhood(this.#model, operations, kept, budget);
+    const observers = new Set([...kept, ...changes.map(({ id }) => id)]);
+    for (const { id } of rejects) observers.delete(id);
+    const near = neighbourhood(this.#model, operations, observers, budget);
     if (near === undefined) return operations;
-    const ids = new Set(near.map(({ id }) => id));
+    const ids = new Set([...near, ...rejects].map(({ id }) => id));
     return operations.filter(({ id }) => ids.has(id));
   }
 

@@ -107,8 +107,7 @@ class Search<S, I, O> {
 
   return(position: number): void {
     const next = new Map<string, Configuration<I, O>>();
-    const { id } = this.#operations[position]!;
-    const isNeeded = this.#kept.has(id) || this.#given.has(id);
+    const isNeeded = this.#isNeeded(position);
     for (const configuration of this.#configurations.values()) {
       this.#budget.tick();
       if (configuration.ahead.includes(position)) add(next, without(configuration, position));
@@ -159,17 +158,33 @@ class Search<S, I, O> {
    */
   #take(from: Configuration<I, O>, last: number, next: Map<string, Configuration<I, O>>): void {
     const seen = new Map<string, Configuration<I, O>>([[keyOf(from), from]]);
+    // Overwriting the result of an optional operation at once achieves nothing that omitting that operation would not.
+    const afterOptional = new Set<Configuration<I, O>>();
     // Map iteration also visits the entries that are added during the loop.
     for (const configuration of seen.values()) {
       for (const position of this.#open) {
         if (configuration.ahead.includes(position)) continue;
+        if (afterOptional.has(configuration) && this.#isBlindWrite(position)) continue;
         this.#budget.tick();
         const after = this.#after(configuration, position);
         if (after === undefined) continue;
         if (position === last) add(next, without(after, last));
-        else if (!seen.has(keyOf(after))) seen.set(keyOf(after), after);
+        else if (!seen.has(keyOf(after))) {
+          seen.set(keyOf(after), after);
+          if (!this.#isNeeded(position)) afterOptional.add(after);
+        }
       }
     }
+  }
+
+  #isNeeded(position: number): boolean {
+    const { id } = this.#operations[position]!;
+    return this.#kept.has(id) || this.#given.has(id);
+  }
+
+  #isBlindWrite(position: number): boolean {
+    const { input, output } = this.#operations[position]!;
+    return this.#model.effect?.(input, output)?.kind === 'write';
   }
 
   #after(configuration: Configuration<I, O>, position: number): Configuration<I, O> | undefined {

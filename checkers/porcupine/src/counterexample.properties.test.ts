@@ -89,3 +89,18 @@ describe('a violation at the end of a long history shows in two operations', () 
     expect(operations.flatMap((operation) => (operation.needed ? [operation.id] : []))).toEqual(needed);
   });
 });
+
+test('a wrong mismatch after a long history has a proof of two operations, despite old unknown outcomes', () => {
+  const step = (id: number, input: object, output?: object): Operation => {
+    const end = output === undefined ? Infinity : 2 * id + 1;
+    return { id, process: id, call: 2 * id, return: end, input, output };
+  };
+  const history = Array.from({ length: 600 }, (_, id) => {
+    if (id % 50 === 25) return step(id, { f: 'cas', value: [-id, id] });
+    return id % 2 === 0 ? step(id, { f: 'put', value: id }, {}) : step(id, { f: 'cas', value: [id - 1, id] }, { ok: true });
+  });
+  history.push(step(600, { f: 'put', value: 600 }, {}), step(601, { f: 'cas', value: [600, 601] }, { ok: false }));
+  const [partition] = checkOperations(modelOf('kv'), history, { counterexample: true }).partitions;
+  const needed = partition!.verdict === 'invalid' && partition!.counterexample?.operations.filter((one) => one.needed);
+  expect(needed).toMatchObject([{ id: 600 }, { id: 601 }]);
+});

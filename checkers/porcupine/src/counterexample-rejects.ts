@@ -1,0 +1,60 @@
+/**
+ * Selects the operations that can explain a failed cas. Any state but one explains the failure, so the operations
+ * cannot be selected by the state that they produce. They are selected by time instead: if a kept operation that fixes
+ * the state returns before the cas is called, then nothing that precedes that operation can explain the cas.
+ */
+import type { Model, Operation } from './model.ts';
+import { weaker } from './prefix.ts';
+import { StateTable } from './states.ts';
+
+export interface Rejects<I, O> {
+  /** The kept operations that are a failed cas. */
+  readonly rejects: readonly Operation<I, O>[];
+  /** The state changes that may be the last before one of them, latest call first. */
+  readonly changes: readonly Operation<I, O>[];
+}
+
+export function rejectsAmong<S, I, O>(
+  model: Model<S, I, O>,
+  operations: readonly Operation<I, O>[],
+  kept: ReadonlySet<number>,
+): Rejects<I, O> {
+  const keptOfKind = (...kinds: readonly string[]): Operation<I, O>[] =>
+    operations.filter(
+      ({ id, input, output }) => kept.has(id) && kinds.includes(model.effect?.(input, output)?.kind ?? ''),
+    );
+  const rejects = keptOfKind('reject');
+  if (rejects.length === 0) return { rejects, changes: [] };
+  const fixing = keptOfKind('read', 'write', 'cas').sort((a, b) => b.call - a.call);
+  const changes = rejects.flatMap((reject) => {
+    const fixed = fixing.find((one) => one.return < reject.call);
+    const between = operations.filter(
+      (one) => one.return >= (fixed?.call ?? -Infinity) && one.call <= reject.return && weaker(model, one).length > 0,
+    );
+    return fixed === undefined ? between : possibleAfter(model, fixed, between);
+  });
+  return { rejects, changes: [...new Set(changes)].sort((a, b) => b.call - a.call) };
+}
+
+/** Drops each cas whose expected state cannot occur after `fixed`, such as an old one of unknown outcome. */
+function possibleAfter<S, I, O>(
+  model: Model<S, I, O>,
+  fixed: Operation<I, O>,
+  changes: readonly Operation<I, O>[],
+): readonly Operation<I, O>[] {
+  const effects = [fixed, ...changes].map(({ input, output }) => model.effect?.(input, output));
+  if (effects.some((effect) => effect === undefined || effect.kind === 'update')) return changes;
+  const states = new StateTable(model);
+  const possible = new Set<number>();
+  for (let size = -1; size < possible.size; ) {
+    size = possible.size;
+    for (const [index, effect] of effects.entries()) {
+      if (possible.has(index)) continue;
+      if ('state' in effect!) states.intern(effect.state);
+      else if ('to' in effect! && (index === 0 || states.find(effect.from) >= 0)) states.intern(effect.to);
+      else continue;
+      possible.add(index);
+    }
+  }
+  return changes.filter((_, index) => possible.has(index + 1));
+}
