@@ -19,7 +19,9 @@ describe.runIf(canMount)('a fault at a moment', { tags: ['deep'] }, () => {
   test('a power loss names the changes that it undid', async () => {
     const nemesis = [{ fault: 'power-loss', loses: 'folders', on: { after: 'reply', nth: 3 }, ...ONCE }];
     const { stdout, all } = await smallStore({ plan: { nemesis, seed: 1 } })('run', 'plan.yaml');
-    expect(stdout.replaceAll(/\s+/g, ' '), all).toMatch(/undid what was not synced: .*rename set\.tmp to set/);
+    expect(stdout.replaceAll(/\s+/g, ' '), all).toMatch(
+      /undid what was not synced: .*rename set\.tmp to set/,
+    );
   });
 
   test('other faults start on a held node, and a moment that never comes is reported', async () => {
@@ -31,7 +33,7 @@ describe.runIf(canMount)('a fault at a moment', { tags: ['deep'] }, () => {
     const { stdout, all, exitCode } = await smallStore({ plan: { nemesis } })('run', 'plan.yaml');
     const text = stdout.replaceAll(/\s+/g, ' ');
     expect(exitCode, all).toBe(2);
-    expect(text).toMatch(/nemesis-2 was ever on: the moment "before remove" never came(?!, and)/);
+    expect(text).toMatch(/nemesis-2 never injected a fault: the moment "before remove" never came(?!, and)/);
     expect(text).toMatch(/these moments came: .*rename set\.tmp to set \(\d+×\)/);
   });
 });

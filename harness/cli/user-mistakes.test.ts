@@ -7,7 +7,11 @@ const { works } = await trySandbox();
 
 describe.skipIf(!works)('a run ends with exit code 254', { tags: ['deep'] }, () => {
   test.each([
-    ['throws in a timer', "setTimeout(() => { throw new RangeError('too late') })", /threw RangeError: too late/],
+    [
+      'throws in a timer',
+      "setTimeout(() => { throw new RangeError('too late') })",
+      /threw RangeError: too late/,
+    ],
     ['leaves a rejection unhandled', "Promise.reject(new Error('ignored'))", /threw Error: ignored/],
     ['calls process.exit', 'process.exit(3)', /called process\.exit\(3\)/],
     ['calls process.exit in a timer', 'setTimeout(() => process.exit(0))', /called process\.exit\(0\)/],
@@ -23,10 +27,13 @@ describe.skipIf(!works)('a run ends with exit code 254', { tags: ['deep'] }, () 
     expect(stderr).toMatch(/client module [^]*mine\.mjs:2/);
   });
 
-  test.each(['no-such-status-tool', './no-such-script.sh'])('if the status command %s is missing', async (name) => {
-    const faultline = smallStore({ system: { status: { command: `${name} {ip}`, role: 'role' } } });
-    const { exitCode, stderr, all } = await faultline('run', 'plan.yaml');
-    expect(exitCode, all).toBe(254);
-    expect(stderr).toContain(name.replace('./', ''));
-  });
+  test.each(['no-such-status-tool', './no-such-script.sh'])(
+    'if the status command %s is missing',
+    async (name) => {
+      const faultline = smallStore({ system: { status: { command: `${name} {ip}`, role: 'role' } } });
+      const { exitCode, stderr, all } = await faultline('run', 'plan.yaml');
+      expect(exitCode, all).toBe(254);
+      expect(stderr).toContain(name.replace('./', ''));
+    },
+  );
 });

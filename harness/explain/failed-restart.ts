@@ -2,6 +2,7 @@
 import { reasonLine, type NodesDetails } from '../../checkers/run/nodes.ts';
 import type { CheckResult } from '../../checkers/types.ts';
 import { moment } from '../words/text.ts';
+import type { Period } from './power-losses.ts';
 import type { Finding } from './say.ts';
 
 const CAUSES: Readonly<Record<string, string>> = {
@@ -11,7 +12,9 @@ const CAUSES: Readonly<Record<string, string>> = {
   disk: 'a disk fault',
 };
 
-export function explainFailedRestart(checks: readonly CheckResult[]): Finding | undefined {
+export function explainFailedRestart(
+  checks: readonly CheckResult[],
+): (Finding & { readonly period: Period }) | undefined {
   const check = checks.find(({ checker, verdict }) => checker === 'nodes' && verdict === 'invalid');
   const end = (check?.details as NodesDetails | undefined)?.ended.find(({ failedRestart }) => failedRestart);
   if (end?.failedRestart === undefined) return undefined;
@@ -20,6 +23,7 @@ export function explainFailedRestart(checks: readonly CheckResult[]): Finding | 
   const at = (ns: number): string => moment(ns / 1e6);
   return {
     pattern: 'failed restart',
+    period: { from: faultTime, until: time },
     sentences: [
       `${node} was stopped by ${CAUSES[fault] ?? fault} that was requested at ${at(faultTime)}, and its restart was requested at ${at(restartTime)}.`,
       `It exited at ${at(time)}: ${reasonLine(reason)}`,

@@ -18,7 +18,7 @@ import { explainFailedRestart } from './failed-restart.ts';
 import { LostExplainer } from './lost/index.ts';
 import { LostUpdates } from './lost/updates.ts';
 import { familyOf, whereAndWhen } from './families.ts';
-import { powerLossSentences } from './power-losses.ts';
+import { periodOf, powerLossSentences, WHOLE_RUN, type Period } from './power-losses.ts';
 import type { Finding } from './say.ts';
 import { Scene } from './scene.ts';
 import { surroundingsOf } from './surroundings.ts';
@@ -64,6 +64,10 @@ export class Explainer {
     const details = found?.details as unknown as LinearizableDetails | undefined;
     const key = details?.keys?.[0];
     return key?.counterexample == null ? undefined : new Explainer(details!, key, options);
+  }
+
+  get period(): Period {
+    return periodOf(this.#key.counterexample!.operations);
   }
 
   push(op: Op): void {
@@ -121,12 +125,14 @@ function initialOf(state: string | undefined): Json | undefined {
 export async function explainFile(
   ...args: Parameters<typeof explainViolation>
 ): Promise<Explanation | undefined> {
-  const explanation = await explainViolation(...args);
+  const found = await explainViolation(...args);
+  if (found === undefined) return undefined;
   const [, checks] = args;
-  return (
-    explanation && { ...explanation, sentences: [...explanation.sentences, ...powerLossSentences(checks)] }
-  );
+  const { pattern, sentences, period = WHOLE_RUN } = found;
+  return { pattern, sentences: [...sentences, ...powerLossSentences(checks, period)] };
 }
+
+type Placed = Explanation & { readonly period?: Period };
 
 /** Rereads the history with the options that the judge used, and explains the violation. */
 async function explainViolation(
@@ -134,7 +140,7 @@ async function explainViolation(
   checks: readonly CheckResult[],
   reading: Reading = {},
   options: ExplainOptions = {},
-): Promise<Explanation | undefined> {
+): Promise<Placed | undefined> {
   const invalid = checks.filter(({ verdict }) => verdict === 'invalid');
   const check = invalid.find(({ checker }) => checker === 'durability') ?? invalid[0];
   if (check === undefined) return undefined;
@@ -143,15 +149,18 @@ async function explainViolation(
   const excerpt = Excerpt.of(checks);
   await readMeant(file, (op) => (excerpt ?? explainer).push(op), reading);
   for (const op of excerpt?.ops() ?? []) explainer.push(op);
-  return explainer.finish(file);
+  if (explainer instanceof LostExplainer) return explainer.finish(file);
+  return { ...explainer.finish(), period: explainer.period };
 }
 
-async function explainCheck(file: string, check: CheckResult, reading: Reading): Promise<Explanation> {
-  if (check.checker === 'transactions')
-    return explanationOf((check.details as TransactionsDetails).broken[0]!);
+async function explainCheck(file: string, check: CheckResult, reading: Reading): Promise<Placed> {
+  if (check.checker === 'transactions') {
+    const anomaly = (check.details as TransactionsDetails).broken[0]!;
+    return { ...explanationOf(anomaly), period: periodOf(anomaly.transactions) };
+  }
   const specific = explainFailedRestart([check]) ?? (await LostUpdates.of([check])?.finish(file));
   if (specific !== undefined) return specific;
   const explainer = new CheckExplainer(check);
   await readMeant(file, (op) => explainer.push(op), reading);
-  return explainer.finish();
+  return { ...explainer.finish(), period: explainer.period };
 }

@@ -1,27 +1,50 @@
-/** Sentences about the data that power losses undid, from the details of the `nodes` check. */
+/** Sentences about the data that power losses undid before a violation, from the details of the `nodes` check. */
 import { describeUndone, hasUndone } from '../../checkers/run/data-losses.ts';
 import type { NodesDetails } from '../../checkers/run/nodes.ts';
 import type { CheckResult } from '../../checkers/types.ts';
 import { moment, plural } from '../words/text.ts';
 
-/** A run usually stops soon after a violation, so the last power losses are the likeliest causes. */
 const SHOWN = 3;
 
-export function powerLossSentences(checks: readonly CheckResult[]): readonly string[] {
+/** From the first invocation that a proof cites to the response that revealed the violation, in ns. */
+export interface Period {
+  readonly from: number;
+  readonly until: number;
+}
+
+/** For violations that only the end of a run reveals. */
+export const WHOLE_RUN: Period = { from: 0, until: Infinity };
+
+/** Returns the period of some operations. An operation that never completed counts until its invocation. */
+export function periodOf(
+  operations: readonly { readonly invoked?: number; readonly completed?: number | null | undefined }[],
+): Period {
+  if (operations.length === 0) return WHOLE_RUN;
+  return {
+    from: operations.reduce((first, { invoked = 0 }) => Math.min(first, invoked), Infinity),
+    until: operations.reduce((last, { invoked = 0, completed }) => Math.max(last, completed ?? invoked), 0),
+  };
+}
+
+/** Describes the first power losses of the period or, if the period has none, the last ones before it. */
+export function powerLossSentences(
+  checks: readonly CheckResult[],
+  { from, until }: Period,
+): readonly string[] {
   const details = checks.find(({ checker }) => checker === 'nodes')?.details as
     | NodesDetails
     | null
     | undefined;
-  const losses = (details?.losses ?? []).filter(hasUndone);
-  const sentences = losses
-    .slice(-SHOWN)
-    .map(
-      (loss) =>
-        `The power loss of ${loss.node} requested at ${moment(loss.time / 1e6)} undid what was not synced: ${describeUndone(loss)}.`,
-    );
-  if (losses.length > SHOWN) {
+  const losses = (details?.losses ?? []).filter((loss) => hasUndone(loss) && loss.time <= until);
+  const during = losses.filter(({ time }) => time >= from);
+  const shown = during.length > 0 ? during.slice(0, SHOWN) : losses.slice(-SHOWN);
+  const sentences = shown.map(
+    (loss) =>
+      `The power loss of ${loss.node} requested at ${moment(loss.time / 1e6)} undid what was not synced: ${describeUndone(loss)}.`,
+  );
+  if (losses.length > shown.length) {
     sentences.push(
-      `Data was also undone by ${plural(losses.length - SHOWN, 'earlier power failure')}; the nodes check in verdict.json lists all.`,
+      `Before the violation, ${plural(losses.length - shown.length, 'other power failure')} also undid data; the nodes check in verdict.json lists all.`,
     );
   }
   if (losses.some(({ missesSyncfs }) => missesSyncfs)) {

@@ -59,7 +59,9 @@ function checkProbeFiles({ ready, status, setup, files = {}, folder }: Described
     // `setup` or `files` may put the command into the data folder, which is its working directory.
     const mayBeMade = setup !== undefined || Object.keys(files).some((file) => path.endsWith(file));
     if (!path.includes('/') || path.includes('{') || mayBeMade || existsSync(resolve(folder, path))) continue;
-    throw new Unprepared(`the probe command ${path} does not exist; a relative path starts at the plan's folder`);
+    throw new Unprepared(
+      `the probe command ${path} does not exist; a relative path starts at the plan's folder`,
+    );
   }
 }
 

@@ -98,28 +98,31 @@ test('the rate is kept without drift, whatever each operation takes', async () =
 test.each([
   ['quiet', false, 1010],
   ['stall', true, 5005],
-])('%s keeps clients from invoking, and only a stall delays their results', async (_, isDeaf, completedAt) => {
-  const start = performance.now();
-  const load = loadOf(after(10, { type: 'ok', value: null }), { clients: 2, rate: Infinity });
-  load.start();
-  await vi.advanceTimersByTimeAsync(1005);
-  const [first, overlapping] = [load.holds.hold([0], isDeaf), load.holds.hold([0], isDeaf)];
-  await vi.advanceTimersByTimeAsync(2000);
-  expect(first.release()).toEqual({ invoked: 0, delayed: Number(isDeaf) });
-  await vi.advanceTimersByTimeAsync(2000);
-  overlapping.release();
-  load.close();
-  const ops = recorded();
-  const times = (process: number, type: string): number[] =>
-    ops
-      .filter((op) => op.process === process && op.type === type)
-      .map(({ time }) => time / 1e6 - start)
-      .filter((ms) => ms > 1005);
-  expect(times(0, 'ok')).toEqual([completedAt]);
-  expect(times(0, 'invoke')).toEqual([5005]);
-  expect(times(1, 'ok')).toHaveLength(400);
-  expectWellFormed(ops);
-});
+])(
+  '%s keeps clients from invoking, and only a stall delays their results',
+  async (_, isDeaf, completedAt) => {
+    const start = performance.now();
+    const load = loadOf(after(10, { type: 'ok', value: null }), { clients: 2, rate: Infinity });
+    load.start();
+    await vi.advanceTimersByTimeAsync(1005);
+    const [first, overlapping] = [load.holds.hold([0], isDeaf), load.holds.hold([0], isDeaf)];
+    await vi.advanceTimersByTimeAsync(2000);
+    expect(first.release()).toEqual({ invoked: 0, delayed: Number(isDeaf) });
+    await vi.advanceTimersByTimeAsync(2000);
+    overlapping.release();
+    load.close();
+    const ops = recorded();
+    const times = (process: number, type: string): number[] =>
+      ops
+        .filter((op) => op.process === process && op.type === type)
+        .map(({ time }) => time / 1e6 - start)
+        .filter((ms) => ms > 1005);
+    expect(times(0, 'ok')).toEqual([completedAt]);
+    expect(times(0, 'invoke')).toEqual([5005]);
+    expect(times(1, 'ok')).toHaveLength(400);
+    expectWellFormed(ops);
+  },
+);
 
 test('what could not be started while every client was busy is not made up for in a burst', async () => {
   let stuckUntil = 3000;

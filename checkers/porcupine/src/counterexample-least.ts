@@ -113,7 +113,8 @@ class LeastSearch<S, I, O> {
       const explainedBy = (some: readonly Operation<I, O>[]): readonly Operation<I, O>[] | undefined =>
         explainedWith(this.#model, this.#relevant(kept, rejects, some, budget), kept, budget);
       // An explanation by some operations is one by all, and is much cheaper to find.
-      const quick = changes.length > RECENT_CHANGES ? explainedBy(changes.slice(0, RECENT_CHANGES)) : undefined;
+      const quick =
+        changes.length > RECENT_CHANGES ? explainedBy(changes.slice(0, RECENT_CHANGES)) : undefined;
       return quick ?? explainedBy(changes);
     } catch (error) {
       if (!(error instanceof OutOfBudget)) throw error;

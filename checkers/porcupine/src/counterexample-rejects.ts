@@ -29,7 +29,10 @@ export function rejectsAmong<S, I, O>(
   const changes = rejects.flatMap((reject) => {
     const fixed = fixing.find((one) => one.return < reject.call);
     const between = operations.filter(
-      (one) => one.return >= (fixed?.call ?? -Infinity) && one.call <= reject.return && weaker(model, one).length > 0,
+      (one) =>
+        one.return >= (fixed?.call ?? -Infinity) &&
+        one.call <= reject.return &&
+        weaker(model, one).length > 0,
     );
     return fixed === undefined ? between : possibleAfter(model, fixed, between);
   });
@@ -46,7 +49,7 @@ function possibleAfter<S, I, O>(
   if (effects.some((effect) => effect === undefined || effect.kind === 'update')) return changes;
   const states = new StateTable(model);
   const possible = new Set<number>();
-  for (let size = -1; size < possible.size; ) {
+  for (let size = -1; size < possible.size;) {
     size = possible.size;
     for (const [index, effect] of effects.entries()) {
       if (possible.has(index)) continue;

@@ -97,10 +97,16 @@ test('a wrong mismatch after a long history has a proof of two operations, despi
   };
   const history = Array.from({ length: 600 }, (_, id) => {
     if (id % 50 === 25) return step(id, { f: 'cas', value: [-id, id] });
-    return id % 2 === 0 ? step(id, { f: 'put', value: id }, {}) : step(id, { f: 'cas', value: [id - 1, id] }, { ok: true });
+    return id % 2 === 0
+      ? step(id, { f: 'put', value: id }, {})
+      : step(id, { f: 'cas', value: [id - 1, id] }, { ok: true });
   });
-  history.push(step(600, { f: 'put', value: 600 }, {}), step(601, { f: 'cas', value: [600, 601] }, { ok: false }));
+  history.push(
+    step(600, { f: 'put', value: 600 }, {}),
+    step(601, { f: 'cas', value: [600, 601] }, { ok: false }),
+  );
   const [partition] = checkOperations(modelOf('kv'), history, { counterexample: true }).partitions;
-  const needed = partition!.verdict === 'invalid' && partition!.counterexample?.operations.filter((one) => one.needed);
+  const needed =
+    partition!.verdict === 'invalid' && partition!.counterexample?.operations.filter((one) => one.needed);
   expect(needed).toMatchObject([{ id: 600 }, { id: 601 }]);
 });

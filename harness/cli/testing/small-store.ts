@@ -44,7 +44,11 @@ export function smallStore({ isCareless = false, plan, system, files }: StoreOpt
       nodes: 1,
       command: [process.execPath, join(folder, 'server.mjs'), '{ip}', isCareless ? 'careless' : 'careful'],
       ready: { http: 'GET :8080/' },
-      client: { http: 8080, add: { do: 'POST /{value}', ok: 200 }, read: { do: 'GET /', ok: { 200: 'json' } } },
+      client: {
+        http: 8080,
+        add: { do: 'POST /{value}', ok: 200 },
+        read: { do: 'GET /', ok: { 200: 'json' } },
+      },
       ...system,
     },
     host: 'netns',
@@ -55,5 +59,10 @@ export function smallStore({ isCareless = false, plan, system, files }: StoreOpt
   const all = { 'server.mjs': SERVER, 'plan.yaml': JSON.stringify(whole), ...files };
   for (const [name, text] of Object.entries(all)) writeFileSync(join(folder, name), text);
   return (...args: string[]) =>
-    execa(process.execPath, [CLI, ...args], { cwd: folder, reject: false, all: true, env: { NO_COLOR: '1' } });
+    execa(process.execPath, [CLI, ...args], {
+      cwd: folder,
+      reject: false,
+      all: true,
+      env: { NO_COLOR: '1' },
+    });
 }

@@ -64,7 +64,12 @@ test.each<[CheckerName, string, string, RegExp]>([
     '1 generate; 1 ok 7',
     /^duplicate id\n[^]*\(op 0\) returned 7[^]*\(op 7\) returned 7/,
   ],
-  ['counter', '0 add 2; 0 ok', '1 read; 1 ok 0', /^impossible count\n[^]*\(op 7\) returned 0 on n1/],
+  [
+    'counter',
+    '0 add 2; 0 ok',
+    '1 read; 1 ok 0',
+    /^impossible count\n[^]*\(op 7\), answered by n1 .* returned 0\.[^]*exactly 2/,
+  ],
   [
     'durability',
     APPEND,

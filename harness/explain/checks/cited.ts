@@ -1,7 +1,7 @@
 /** Explains a violation by the rule that it breaks and by the operations that the checker's result cites. */
 import { checkersByName, type CheckerName } from '../../../checkers/catalogue.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
-import { isList, isObject, memberOf } from '../../../history/json.ts';
+import { isList, memberOf } from '../../../history/json.ts';
 import type { Json } from '../../../history/op.ts';
 import { capital, outcomeSentence, type Topic } from './topic.ts';
 
@@ -10,12 +10,6 @@ const MAX_CITED = 6;
 const PATTERNS: { readonly [checker: string]: string } = {
   linearizable: 'no order explains it',
   sequential: 'no order explains it',
-  bank: 'total changed',
-  counter: 'impossible count',
-  'final-sum': 'wrong final sum',
-  'unique-ids': 'duplicate id',
-  ticks: 'time went back',
-  echo: 'wrong echo',
   answers: 'malformed answer',
   draws: 'wrong token',
   logs: 'inconsistent log',
@@ -58,19 +52,12 @@ function indicesInText(text: string): readonly number[] {
   );
 }
 
-function indicesInDetails({ checker, details }: CheckResult): readonly number[] {
+function indicesInDetails({ details }: CheckResult): readonly number[] {
   const list = (value: Json | undefined): readonly Json[] => (isList(value) ? value : []);
   const counterexample = memberOf(list(memberOf(details, 'keys'))[0], 'counterexample');
   const operations = [
     ...list(memberOf(details, 'conflict')),
     ...list(memberOf(counterexample, 'operations')),
   ];
-  const nodes = memberOf(details, 'nodes');
-  const finalReads =
-    checker === 'final-sum' && isObject(nodes)
-      ? list(memberOf(details, 'wrong')).map((node) => memberOf(nodes[String(node)], 'index'))
-      : [];
-  return [...operations.map((one) => memberOf(one, 'invoke')), ...finalReads].filter(
-    (index) => typeof index === 'number',
-  );
+  return operations.map((one) => memberOf(one, 'invoke')).filter((index) => typeof index === 'number');
 }

@@ -4,10 +4,15 @@ import { FaultLog } from '../../../checkers/run/faults.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { isClientOp, type Op, type ProcessId } from '../../../history/op.ts';
 import { actOf, type Act } from '../act.ts';
+import { periodOf, WHOLE_RUN, type Period } from '../power-losses.ts';
 import type { Finding } from '../say.ts';
+import { bankTopic } from './bank.ts';
 import { citedTopic } from './cited.ts';
 import { queueTopic, setTopic } from './collections.ts';
+import { counterTopic, finalSumTopic } from './counters.ts';
 import { lostAppends } from './loss.ts';
+import { drawsTopic, sequentialTopic } from './orders.ts';
+import { echoTopic, ticksTopic, uniqueIdsTopic } from './responses.ts';
 import type { Account, Topic } from './topic.ts';
 
 const TOPICS: { readonly [checker: string]: (check: CheckResult) => Topic } = {
@@ -15,6 +20,14 @@ const TOPICS: { readonly [checker: string]: (check: CheckResult) => Topic } = {
   'set-full': setTopic,
   'total-queue': queueTopic,
   durability: lostAppends,
+  bank: bankTopic,
+  counter: counterTopic,
+  'final-sum': finalSumTopic,
+  ticks: ticksTopic,
+  'unique-ids': uniqueIdsTopic,
+  echo: echoTopic,
+  sequential: sequentialTopic,
+  draws: drawsTopic,
 };
 
 /** Takes all ops of the history in order. */
@@ -23,6 +36,8 @@ export class CheckExplainer {
   readonly #topics: readonly { readonly topic: Topic; readonly acts: Act[] }[];
   readonly #open = new Map<ProcessId, Op>();
   readonly #faults = new FaultLog();
+  /** The period of the cited operations. Set by `finish`. */
+  period: Period = WHOLE_RUN;
 
   constructor(check: CheckResult) {
     const specific = TOPICS[check.checker]?.(check);
@@ -43,6 +58,7 @@ export class CheckExplainer {
       (found, { topic, acts }) => found ?? topic.explain(acts.sort((a, b) => a.op - b.op)),
       undefined,
     )!;
+    this.period = periodOf(account.cited);
     return { pattern: account.pattern, sentences: [...account.sentences, ...this.#faultSentences(account)] };
   }
 

@@ -15,7 +15,9 @@ export function isIdleAndUnconnected(pid: number | undefined): boolean {
 }
 
 function isIdle(pid: number, sockets: ReadonlySet<string>): boolean {
-  const isConnected = readdirSync(`/proc/${pid}/fd`).some((fd) => sockets.has(readlinkSync(`/proc/${pid}/fd/${fd}`)));
+  const isConnected = readdirSync(`/proc/${pid}/fd`).some((fd) =>
+    sockets.has(readlinkSync(`/proc/${pid}/fd/${fd}`)),
+  );
   return (
     !isConnected &&
     readdirSync(`/proc/${pid}/task`).every((thread) => {

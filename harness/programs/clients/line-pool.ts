@@ -64,7 +64,8 @@ export class LinePool {
     this.#silent = program;
     const stall = this.#hasAnswered ? undefined : program.stall('an operation');
     this.#stalledSince = stall === undefined ? undefined : (this.#stalledSince ?? env.now());
-    if (env.now() - (this.#stalledSince ?? Infinity) >= STALL_LIMIT) this.#abort(env, `${stall}; ${FLUSH_HINT}`);
+    if (env.now() - (this.#stalledSince ?? Infinity) >= STALL_LIMIT)
+      this.#abort(env, `${stall}; ${FLUSH_HINT}`);
     if (!this.#options.isShared) program.close();
   }
 

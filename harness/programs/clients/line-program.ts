@@ -67,8 +67,10 @@ export class LineProgram {
   stall(request: string): string | undefined {
     if (this.hasEnded) return undefined;
     const unfinished = this.#partialLine.slice(0, TAIL_LENGTH);
-    if (MALFORMED_OK.test(unfinished)) return `answered ${request} with ${shortLine(unfinished)} and no newline`;
-    if (this.#malformedAnswer !== undefined) return `answered ${request} with ${shortLine(this.#malformedAnswer)}`;
+    if (MALFORMED_OK.test(unfinished))
+      return `answered ${request} with ${shortLine(unfinished)} and no newline`;
+    if (this.#malformedAnswer !== undefined)
+      return `answered ${request} with ${shortLine(this.#malformedAnswer)}`;
     if (isBlockedOnStdin(this.#child.pid))
       return this.explain(`read ${request} and waits for more input without having answered`);
     if (!isIdleAndUnconnected(this.#child.pid)) return undefined;

@@ -124,7 +124,11 @@ describe('faults', () => {
       plan,
       (p) => JSON.stringify(p.schedule).includes('{"from":"n3","to":"n1"}') && faults(p).length === 3,
     );
-    expect(faults(left).map(({ effect }) => ('links' in effect ? effect.links : 'nodes' in effect && effect.nodes))).toEqual(
+    expect(
+      faults(left).map(({ effect }) =>
+        'links' in effect ? effect.links : 'nodes' in effect && effect.nodes,
+      ),
+    ).toEqual(
       [['n1'], [{ from: 'n3', to: 'n1' }], ['n2']].map((hit, i) => (i === 0 ? expect.any(Array) : hit)),
     );
     expect(faults(left)[1]!.effect.about).toBe('n3 ↛ n1');

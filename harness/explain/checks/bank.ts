@@ -1,0 +1,59 @@
+/** Explains a read of all accounts whose total is wrong. */
+import { counted } from '../../../checkers/listed.ts';
+import type { BankDetails } from '../../../checkers/objects/bank.ts';
+import type { CheckResult } from '../../../checkers/types.ts';
+import { memberOf } from '../../../history/json.ts';
+import { mayCount, type Act } from '../act.ts';
+import { whose } from '../say.ts';
+import { shown } from '../value.ts';
+import { answered } from './loss.ts';
+import { capital, worstObject, type Topic } from './topic.ts';
+
+const totalOf = ({ result }: Act): number =>
+  Object.values(result as Record<string, number>).reduce((sum, balance) => sum + balance, 0);
+
+export function bankTopic(check: CheckResult): Topic {
+  const { key, details } = worstObject<BankDetails>(check);
+  const wrong = details.errors.first[0]!;
+  /** The last read that completed before the wrong one, and the last read of all. */
+  let previous: Act | undefined;
+  let last: Act | undefined;
+  return {
+    keep(act) {
+      if ((act.key ?? '') !== key) return undefined;
+      if (act.f === 'transfer')
+        return mayCount(act) && act.op < wrong.completed && act.end > wrong.invoked ? act : undefined;
+      if (act.outcome !== 'ok') return undefined;
+      if (act.end < wrong.completed) previous = act;
+      last = act;
+      return act.op === wrong.invoked ? act : undefined;
+    },
+    explain(acts) {
+      const read = acts.find(({ op }) => op === wrong.invoked)!;
+      const sentences = [
+        `${capital(answered(read))}, returned a total of ${wrong.total}: ${shown(read.result)}.`,
+      ];
+      if (previous === undefined) {
+        sentences.push(
+          'Transfers never change the total, but this first read differs from the initial total.',
+        );
+        return { pattern: 'total changed', sentences, cited: [read] };
+      }
+      const total = totalOf(previous);
+      const difference = Math.abs(wrong.total - total);
+      sentences.push(`Transfers never change the total, which was ${total} in ${answered(previous)}.`);
+      const half = acts.findLast(({ value }) => memberOf(value, 'amount') === difference);
+      if (half !== undefined)
+        sentences.push(
+          `The difference is the amount of ${whose(half)}, which had not been acknowledged when the read began.`,
+        );
+      if (last !== read) {
+        const count = counted(details.errors.count, 'read');
+        sentences.push(
+          `The total is wrong in ${count}, and is ${totalOf(last!)} in the last read (op ${last!.op}).`,
+        );
+      }
+      return { pattern: 'total changed', sentences, cited: [previous, read] };
+    },
+  };
+}

@@ -1,0 +1,102 @@
+/** Explains a counter's value that the additions cannot produce. */
+import { counted } from '../../../checkers/listed.ts';
+import type { CounterDetails } from '../../../checkers/objects/counter-bounds.ts';
+import type { FinalSumDetails } from '../../../checkers/objects/final-sum.ts';
+import type { CheckResult } from '../../../checkers/types.ts';
+import { mayCount, type Act } from '../act.ts';
+import { whose } from '../say.ts';
+import { answered } from './loss.ts';
+import { capital, worstObject, type Account, type Topic } from './topic.ts';
+
+const MAX_READS = 3;
+
+/** Sums the additions that were acknowledged before op `from`, and those that may count by op `until`. */
+class Additions {
+  readonly #from: number;
+  readonly #until: number;
+  readonly #sure = { count: 0, sum: 0 };
+  readonly #possible = { count: 0, up: 0, down: 0 };
+  latest: Act | undefined;
+
+  constructor(from: number, until: number) {
+    this.#from = from;
+    this.#until = until;
+  }
+
+  add(act: Act): void {
+    if (act.f !== 'add' || !mayCount(act) || act.op > this.#until) return;
+    const amount = Number(act.value);
+    if (act.end < this.#from) {
+      this.#sure.count++;
+      this.#sure.sum += amount;
+      this.latest = act;
+    } else {
+      this.#possible.count++;
+      this.#possible[amount > 0 ? 'up' : 'down'] += Math.abs(amount);
+    }
+  }
+
+  /** `when` completes "acknowledged …". */
+  sentences(when: string): readonly string[] {
+    const [{ count, sum }, { count: others, up, down }] = [this.#sure, this.#possible];
+    return [
+      this.latest === undefined
+        ? `No addition was acknowledged ${when}.`
+        : `The ${counted(count, 'addition')} acknowledged ${when} came to ${sum}; the last was ${whose(this.latest)}.`,
+      others === 0
+        ? 'No other addition can have taken effect.'
+        : `The ${counted(others, 'other addition')} that may have taken effect could add at most ${up} and subtract at most ${down}.`,
+    ];
+  }
+}
+
+function accountOf(
+  pattern: string,
+  reads: readonly Act[],
+  additions: Additions,
+  rest: readonly string[],
+): Account {
+  return {
+    pattern,
+    sentences: [
+      ...reads.map((read) => `${capital(answered(read))}, returned ${Number(read.result)}.`),
+      ...rest,
+    ],
+    cited: [...(additions.latest ? [additions.latest] : []), ...reads],
+  };
+}
+
+export function counterTopic(check: CheckResult): Topic {
+  const { key, details } = worstObject<CounterDetails>(check);
+  const { invoked, completed, lower, upper } = details.errors.first[0]!;
+  const additions = new Additions(invoked, completed);
+  const range = lower === upper ? `exactly ${lower}` : `between ${lower} and ${upper}`;
+  return {
+    keep(act) {
+      if ((act.key ?? '') === key) additions.add(act);
+      return act.op === invoked ? act : undefined;
+    },
+    explain: (reads) =>
+      accountOf('impossible count', reads, additions, [
+        ...additions.sentences('before the read began'),
+        `So the counter was ${range} throughout the read.`,
+      ]),
+  };
+}
+
+export function finalSumTopic({ details }: CheckResult): Topic {
+  const { wrong, nodes } = details as FinalSumDetails;
+  const wanted = new Set(wrong.slice(0, MAX_READS).map((node) => nodes[node]!.index));
+  const additions = new Additions(Infinity, Infinity);
+  return {
+    keep(act) {
+      additions.add(act);
+      return wanted.has(act.end) ? act : undefined;
+    },
+    explain: (reads) =>
+      accountOf('wrong final sum', reads, additions, [
+        ...additions.sentences('in the run'),
+        'A final read must include every acknowledged addition, and each of the others entirely or not at all.',
+      ]),
+  };
+}

@@ -1,0 +1,87 @@
+/** Explains results that no order allows, for sequential consistency and for drawn tokens. */
+import type { LinearizableDetails } from '../../../checkers/linearizable/linearizable.ts';
+import type { SequentialDetails } from '../../../checkers/sequential/sequential.ts';
+import type { CheckResult } from '../../../checkers/types.ts';
+import { isList } from '../../../history/json.ts';
+import type { Json } from '../../../history/op.ts';
+import { isBefore, mayCount, type Act } from '../act.ts';
+import { whose } from '../say.ts';
+import { isSame, shown } from '../value.ts';
+import { outcomeSentence, type Topic } from './topic.ts';
+
+const MAX_CITED = 6;
+const READS = ['read', 'get'];
+const WRITES = ['write', 'put', 'cas'];
+
+const writtenBy = ({ f, value }: Act): Json => (f === 'cas' && isList(value) ? value[1]! : value);
+const onKey = ({ key }: Act): string => (key === undefined ? '' : ` to key ${shown(key)}`);
+
+export function sequentialTopic({ details }: CheckResult): Topic {
+  const { conflict, model } = details as SequentialDetails;
+  const wanted = new Set(conflict?.map(({ invoke }) => invoke));
+  return {
+    // The check supports only small histories.
+    keep: (act) => act,
+    explain(acts) {
+      const results = acts.filter(({ op }) => wanted.has(op));
+      if (results.length === 0 || results.length > MAX_CITED) return undefined;
+      const hasPlainWrites =
+        ['kv', 'register'].includes(model) && acts.every(({ f }) => READS.includes(f) || WRITES.includes(f));
+      const writes = hasPlainWrites
+        ? acts.filter((act) => WRITES.includes(act.f) && mayCount(act))
+        : undefined;
+      const sentences = results.flatMap((act, index) => {
+        const earlier = results.slice(0, index).findLast(({ process }) => process === act.process);
+        const ownWrite = writes?.findLast(({ process, op }) => process === act.process && op < act.op);
+        const sentence = outcomeSentence(act);
+        return [
+          act.key === undefined ? sentence : `Key ${shown(act.key)}: ${sentence.replace(/^P/, 'p')}`,
+          ...(writes === undefined ? [] : originOf(act, writes)),
+          ...(earlier === undefined ? [] : [`It comes after op ${earlier.op} of the same process.`]),
+          ...(ownWrite === undefined || ownWrite.op < (earlier?.op ?? -1)
+            ? []
+            : [`It comes after ${whose(ownWrite)}${onKey(ownWrite)}.`]),
+        ];
+      });
+      const these = results.length === 1 ? 'this result' : 'all of these results';
+      const rule = `No order of the operations keeps the order of each process and gives ${these}.`;
+      return { pattern: 'no order explains it', sentences: [...sentences, rule], cited: results };
+    },
+  };
+}
+
+/** Names the write whose value a read returned, if there is exactly one. */
+function originOf(read: Act, writes: readonly Act[]): readonly string[] {
+  if (!READS.includes(read.f) || read.result === null) return [];
+  const [write, ...more] = writes.filter(
+    (one) => one.key === read.key && isSame(writtenBy(one), read.result),
+  );
+  const value = `${shown(read.result)}${onKey(read)}`;
+  if (write === undefined) return [`No operation wrote ${value}.`];
+  return more.length === 0 ? [`Only ${whose(write)} wrote ${value}.`] : [];
+}
+
+export function drawsTopic({ details }: CheckResult): Topic {
+  const proof = (details as LinearizableDetails | null)?.keys?.[0]?.counterexample;
+  const wanted = new Set(proof?.operations.map(({ invoke }) => invoke));
+  return {
+    keep: (act) => (wanted.has(act.op) ? act : undefined),
+    explain(acts) {
+      const read = acts.find(({ op, f }) => op === proof?.blocked && f === 'read');
+      if (read === undefined) return undefined;
+      const draws = acts.filter(({ f, outcome }) => f === 'draw' && outcome === 'ok');
+      const old = draws.find(({ result }) => isSame(result, read.result));
+      if (old === undefined && read.result !== null) return undefined;
+      const newer = draws.findLast(
+        (draw) => isBefore(draw, read) && (old === undefined || isBefore(old, draw)),
+      );
+      if (newer === undefined) return undefined;
+      const cited = [...(old ? [old] : []), newer, read];
+      const order = cited
+        .slice(1)
+        .map((act, index) => `Op ${act.op} was invoked after op ${cited[index]!.op} had completed.`);
+      const rule = 'A read must return the token that was drawn last.';
+      return { pattern: 'wrong token', sentences: [...cited.map(outcomeSentence), ...order, rule], cited };
+    },
+  };
+}

@@ -1,0 +1,54 @@
+/** Explains violations that one or two responses show on their own: clocks, ids and echoes. */
+import type { EchoDetails } from '../../../checkers/objects/echo.ts';
+import type { TicksDetails } from '../../../checkers/objects/ticks.ts';
+import type { UniqueIdsDetails } from '../../../checkers/objects/unique-ids.ts';
+import type { CheckResult } from '../../../checkers/types.ts';
+import { isBefore, type Act } from '../act.ts';
+import { isAlike, kindOf, shown } from '../value.ts';
+import { answered } from './loss.ts';
+import { capital, outcomeSentence, worstObject, type Topic } from './topic.ts';
+
+/** A topic about the successful operations with these completion indices. `explain` gets them in that order. */
+function about(
+  pattern: string,
+  ends: readonly number[],
+  explain: (acts: readonly Act[]) => readonly string[],
+): Topic {
+  return {
+    keep: (act) => (ends.includes(act.end) ? act : undefined),
+    explain(acts) {
+      const cited = ends.map((end) => acts.find((act) => act.end === end)!);
+      return { pattern, sentences: explain(cited), cited };
+    },
+  };
+}
+
+export function ticksTopic(check: CheckResult): Topic {
+  const { before, told, after, then } = worstObject<TicksDetails>(check).details.backwards.first[0]!;
+  return about('time went back', [before, after], (acts) => [
+    ...acts.map(outcomeSentence),
+    `Op ${acts[1]!.op} was invoked after op ${acts[0]!.op} had completed, but returned a time that is earlier by ${told - then}.`,
+  ]);
+}
+
+export function uniqueIdsTopic(check: CheckResult): Topic {
+  const { id, times, to } = worstObject<UniqueIdsDetails>(check).details.duplicated.first[0]!;
+  return about('duplicate id', [to[0]!.index, to[1]!.index], (acts) => {
+    const [first, second] = acts as [Act, Act];
+    return [
+      ...acts.map(outcomeSentence),
+      isBefore(first, second)
+        ? `Op ${second.op} was invoked after op ${first.op} had completed.`
+        : `Op ${first.op} and op ${second.op} were concurrent.`,
+      `Every id must be unique, but ${shown(id)} was returned ${times} times.`,
+    ];
+  });
+}
+
+export function echoTopic(check: CheckResult): Topic {
+  const { index, said, answered: got } = worstObject<EchoDetails>(check).details.wrong.first[0]!;
+  return about('wrong echo', [index], ([act]) => [
+    `${capital(answered(act!))}, returned ${shown(got)} instead of its argument.`,
+    ...(isAlike(said, got) ? [`The argument was ${kindOf(said)}, and the result is ${kindOf(got)}.`] : []),
+  ]);
+}

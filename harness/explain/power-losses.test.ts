@@ -1,0 +1,28 @@
+import { expect, test } from 'vitest';
+import type { CheckResult } from '../../checkers/types.ts';
+import { powerLossSentences } from './power-losses.ts';
+
+const losses = [1, 2, 3, 4, 5, 6, 7].map((second) => ({
+  node: 'n1',
+  loses: 'unsynced',
+  time: second * 1e9,
+  files: [{ file: 'log', bytes: second }],
+  moreFiles: 0,
+  names: [],
+  moreNames: 0,
+}));
+const nodes: CheckResult = { checker: 'nodes', verdict: 'valid', summary: '', details: { losses } };
+
+test.each([
+  [1.5, 2.5, ['2'], '1'],
+  [1.5, 6.5, ['2', '3', '4'], '3'],
+  [4.2, 4.8, ['2', '3', '4'], '1'],
+  [0.1, 0.9, [], undefined],
+])(
+  'a violation from %d s to %d s mentions only power losses that precede it',
+  (from, until, shown, others) => {
+    const text = powerLossSentences([nodes], { from: from * 1e9, until: until * 1e9 }).join('\n');
+    expect(Array.from(text.matchAll(/(\d) bytes? of log/g), ([, bytes]) => bytes)).toEqual(shown);
+    expect(/(\d) other power failure/.exec(text)?.[1]).toBe(others);
+  },
+);
