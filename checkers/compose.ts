@@ -15,6 +15,8 @@ export class CheckerSet {
   #exceeded: OutOfBudget | undefined;
   #ops = 0;
   readonly #checkers: readonly (readonly [name: string, checker: Checker])[];
+  /** The checkers that have not thrown. `push` is looked up once, because a lookup on many classes is slow. */
+  readonly #running: { readonly name: string; readonly checker: Checker; readonly push: Checker['push'] }[];
   readonly #failures = new Map<string, unknown>();
   readonly #results = new Map<string, CheckResult>();
 
@@ -22,6 +24,7 @@ export class CheckerSet {
   constructor(checkers: { readonly [name: string]: Checker }, limits?: Limits) {
     this.#watch = limits && new LimitWatch(limits);
     this.#checkers = Object.entries(checkers);
+    this.#running = this.#checkers.map(([name, checker]) => ({ name, checker, push: checker.push }));
   }
 
   /** Whether a limit was reached, so that further ops are ignored. */
@@ -32,12 +35,14 @@ export class CheckerSet {
   push(op: Op): void {
     if (++this.#ops % OPS_PER_LOOK === 0) this.#exceeded ??= this.#watch?.exceeded();
     if (this.#exceeded !== undefined) return;
-    for (const [name, checker] of this.#checkers) {
-      if (this.#failures.size > 0 && this.#failures.has(name)) continue;
+    const running = this.#running;
+    for (let at = 0; at < running.length; at++) {
+      const { name, checker, push } = running[at]!;
       try {
-        checker.push(op);
+        push.call(checker, op);
       } catch (error) {
         this.#failures.set(name, error);
+        running.splice(at--, 1);
       }
     }
   }

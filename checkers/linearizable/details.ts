@@ -86,7 +86,9 @@ export function resultOf(model: Model, found: Omit<LinearizableDetails, 'model' 
     model: model.name,
     ...(model.describeState && { initial: model.describeState(model.init()) }),
     ...found,
-    keys: found.keys.toSorted(worstFirst),
+    keys: found.keys.every(({ verdict }) => verdict === 'valid')
+      ? found.keys
+      : found.keys.toSorted(worstFirst),
   };
   const { verdict } = details.keys[0]!;
   // Optional members are omitted rather than undefined, so the details are JSON.
@@ -111,6 +113,11 @@ export function keyDetails(
   operations: RecordedOperations,
   model: Model,
 ): KeyDetails {
+  if (partition.verdict === 'valid' && partition.witness === undefined) {
+    // The usual case of up to a million keys, for which a spread is too slow.
+    const { label, algorithm, elapsed, verdict } = partition;
+    return { key: label, operations: partition.operations, algorithm, elapsed, verdict };
+  }
   const { label, blocked, counterexample, ...rest } = partition;
   if (!counterexample || blocked === undefined) return { key: label, ...rest };
   return {

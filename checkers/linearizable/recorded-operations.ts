@@ -7,6 +7,7 @@
  */
 import { Recording, type Model, type Operation } from 'porcupine-ts';
 import type { Json, Op, ProcessId } from '../../history/op.ts';
+import { ByFunction } from '../by-function.ts';
 
 export interface Input {
   readonly f: string;
@@ -50,6 +51,8 @@ const FUNCTION = 0;
 const KEY = 1;
 const NODE = 2;
 const OUTPUT = 3;
+/** In place of the number of a key's partition. */
+const NO_KEY = -1;
 
 /** Outputs without a value, by code. */
 const OUTPUTS: readonly (Output | undefined)[] = [undefined, {}, { ok: true }, { ok: false }];
@@ -116,17 +119,15 @@ export class RecordedOperations {
   readonly #reader: InputReader;
   readonly #chunks: Chunk[] = [];
   #last = new Chunk(0);
-  readonly #functions = new Names();
-  readonly #keys = new Names();
+  readonly #functionNames: string[] = [];
+  readonly #functions = new ByFunction((f) => this.#functionNames.push(f) - 1);
   readonly #nodes = new Names();
-  /** Caches inputs without an argument by function and key, since a few of them recur often. */
-  readonly #bare: (Input | undefined)[][] = [];
   #length = 0;
 
   /** `model` specifies one key. */
   constructor(reader: InputReader, model: Model<unknown, Input, Output>) {
     this.#reader = reader;
-    this.recording = new Recording(model, { operations: this });
+    this.recording = new Recording(model, { operations: this, replay: true });
   }
 
   get length(): number {
@@ -154,15 +155,15 @@ export class RecordedOperations {
     floats[float + COMPLETED] = completion?.time ?? NaN;
     const int = INTS * at;
     const of = this.#functions.of(f);
-    const on = this.#keys.of(key);
+    const partition = this.recording.partitionNamed(key ?? '');
     ints[int + FUNCTION] = of;
-    ints[int + KEY] = on;
+    ints[int + KEY] = key === undefined ? NO_KEY : partition;
     ints[int + NODE] = this.#nodes.of(completion?.node ?? invocation.node);
     ints[int + OUTPUT] = numberOf(output);
     values[at] = value;
     results[at] = output?.value;
-    const input = this.#input(of, on, value, process);
-    this.recording.add({ id, process, input, output, call: id, return: end }, key ?? '');
+    const input = this.#reader.inputOf({ f, key, value, process });
+    this.recording.addTo(partition, { id, process, input, output, call: id, return: end });
   }
 
   at(index: number): Operation<Input, Output> {
@@ -182,12 +183,8 @@ export class RecordedOperations {
   }
 
   #input(of: number, on: number, value: Json | undefined, process: number): Input {
-    const f = this.#functions.texts[of]!;
-    const key = this.#keys.texts[on];
-    if (value !== undefined || this.#reader.needsProcess)
-      return this.#reader.inputOf({ f, key, value, process });
-    const bare = (this.#bare[of] ??= []);
-    return (bare[on] ??= this.#reader.inputOf({ f, key, process }));
+    const key = on === NO_KEY ? undefined : this.recording.labelOf(on);
+    return this.#reader.inputOf({ f: this.#functionNames[of]!, key, value, process });
   }
 
   /** `id` is the index of an invocation. */

@@ -8,6 +8,7 @@
  */
 import { ByProcess } from '../../history/by-process.ts';
 import { isClientOp, type Json, type Op } from '../../history/op.ts';
+import { ByFunction } from '../by-function.ts';
 import { FaultLog, startOf, wasOn, type Fault } from './faults.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { WorkloadPauses } from './workload-pauses.ts';
@@ -48,14 +49,19 @@ interface Segment {
   readonly faults: ReadonlySet<Fault>;
   readonly from: number;
   until: number;
-  readonly functions: Map<string, { ok: number; fail: number; info: number }>;
+  readonly functions: ByFunction<Counts>;
 }
+
+type Counts = { ok: number; fail: number; info: number };
+
+const noCounts = (): Counts => ({ ok: 0, fail: 0, info: 0 });
 
 export class Availability implements Checker {
   readonly #log = new FaultLog();
   readonly #pauses = new WorkloadPauses();
   readonly #on = new Set<Fault>();
   readonly #segments: Segment[] = [];
+  #current: Segment | undefined;
   /** Indices of open invocations. */
   readonly #open = new ByProcess<number>();
   readonly #firstOk = new Map<Fault, number>();
@@ -63,7 +69,7 @@ export class Availability implements Checker {
   readonly #waiting = new Set<Fault>();
 
   push(op: Op): void {
-    const segment = this.#segments.at(-1) ?? this.#cut(op.time);
+    const segment = this.#current ?? this.#cut(op.time);
     segment.until = op.time;
     if (isClientOp(op)) return this.#client(op, segment);
     this.#pauses.push(op);
@@ -111,10 +117,11 @@ export class Availability implements Checker {
     const invoked = this.#open.get(op.process);
     if (invoked === undefined) return;
     this.#open.set(op.process, undefined);
-    let outcomes = segment.functions.get(op.f);
-    if (!outcomes) segment.functions.set(op.f, (outcomes = { ok: 0, fail: 0, info: 0 }));
-    outcomes[op.type]++;
-    if (op.type !== 'ok') return;
+    const outcomes = segment.functions.of(op.f);
+    if (op.type === 'ok') outcomes.ok++;
+    else if (op.type === 'fail') outcomes.fail++;
+    else outcomes.info++;
+    if (op.type !== 'ok' || this.#waiting.size === 0) return;
     for (const fault of this.#waiting) {
       if (invoked < fault.index) continue;
       this.#firstOk.set(fault, op.time);
@@ -128,9 +135,14 @@ export class Availability implements Checker {
   }
 
   #cut(time: number): Segment {
-    const segment = { faults: new Set(this.#on), from: time, until: time, functions: new Map() };
+    const segment = {
+      faults: new Set(this.#on),
+      from: time,
+      until: time,
+      functions: new ByFunction(noCounts),
+    };
     this.#segments.push(segment);
-    return segment;
+    return (this.#current = segment);
   }
 
   #window(fault: Fault, served: Served): WindowDetails {
@@ -152,12 +164,12 @@ export class Availability implements Checker {
 
 function sum(segments: readonly Segment[], pauses: WorkloadPauses): Served {
   const total = { ok: 0, fail: 0, info: 0, seconds: 0 };
-  const functions: Segment['functions'] = new Map();
+  const functions = new Map<string, Counts>();
   for (const segment of segments) {
     const { from, until, functions: ended } = segment;
     total.seconds += (until - from - pauses.within(from, until)) / 1e9;
-    for (const [f, outcomes] of ended) {
-      const sums = functions.get(f) ?? { ok: 0, fail: 0, info: 0 };
+    for (const [f, outcomes] of ended.entries) {
+      const sums = functions.get(f) ?? noCounts();
       functions.set(f, sums);
       for (const outcome of ['ok', 'fail', 'info'] as const) {
         sums[outcome] += outcomes[outcome];

@@ -13,6 +13,8 @@ export class Latencies {
   #counts = new Uint32Array(0);
   #count = 0;
   #max = 0;
+  /** The first bucket that is not empty. */
+  #first = Infinity;
 
   /** `time` must be a positive integer. */
   add(time: number): void {
@@ -20,14 +22,17 @@ export class Latencies {
     if (place >= this.#counts.length) this.#reach(place);
     this.#counts[place]!++;
     this.#count++;
+    if (place < this.#first) this.#first = place;
     if (time > this.#max) this.#max = time;
   }
 
   merge(other: Latencies): void {
     const counts = other.#counts;
     if (counts.length > this.#counts.length) this.#reach(counts.length - 1);
-    for (let place = 0; place < counts.length; place++) this.#counts[place]! += counts[place]!;
+    const last = placeOf(other.#max);
+    for (let place = other.#first; place <= last; place++) this.#counts[place]! += counts[place]!;
     this.#count += other.#count;
+    this.#first = Math.min(this.#first, other.#first);
     this.#max = Math.max(this.#max, other.#max);
   }
 
@@ -38,7 +43,7 @@ export class Latencies {
 
   /** Returns the latency at each percentile. `shares` must be percentages in ascending order. */
   percentiles(shares: readonly number[]): readonly number[] {
-    let next = 0;
+    let next = Math.min(this.#first, this.#counts.length);
     let reached = 0;
     return shares.map((share) => {
       const wanted = Math.max(1, Math.floor((share / 100) * this.#count + 0.5));

@@ -6,7 +6,7 @@
  *   corrupted. The fault lists such nodes in `mayHalt`.
  * - Any other end breaks no promise of consistency, but the run had fewer nodes than planned, so it is `unknown`.
  */
-import type { Op } from '../../history/op.ts';
+import { isClientOp, type Op } from '../../history/op.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { lossesOf, summarizeLosses, type TimedLoss } from './data-losses.ts';
 import { FaultLog, isOurs, type Fault } from './faults.ts';
@@ -39,6 +39,7 @@ export class Nodes implements Checker {
   #isOurs = false;
 
   push(op: Op): void {
+    if (isClientOp(op)) return this.#restarts.push(op, undefined);
     this.#restarts.push(op, this.#faults.push(op));
     this.#isOurs ||= isOurs(op);
     if (op.process !== 'host' || (op.f !== 'node.halted' && op.f !== 'node.exited')) return;

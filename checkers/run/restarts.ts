@@ -32,7 +32,7 @@ export class Restarts {
   /** `fault` is the fault that `op` belongs to, if any. */
   push(op: Op, fault: Fault | undefined): void {
     if (isClientOp(op)) {
-      if (op.type === 'ok' && op.node !== undefined) this.#latest.delete(op.node);
+      if (op.type === 'ok' && op.node !== undefined && this.#latest.size > 0) this.#latest.delete(op.node);
     } else if (fault !== undefined && op.type === 'invoke' && op.f.endsWith('.stop')) {
       for (const node of targetsOf(fault)) {
         const hasHalted = fault.mayHalt.includes(node) && (this.#lastHalt.get(node) ?? -1) >= fault.from;

@@ -5,6 +5,7 @@
  */
 import { ByProcess } from '../../history/by-process.ts';
 import { isClientOp, type Op, type OpType } from '../../history/op.ts';
+import { ByFunction } from '../by-function.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { Latencies } from './latencies.ts';
 import { WorkloadPauses } from './workload-pauses.ts';
@@ -41,7 +42,7 @@ const NS_PER_MS = 1e6;
 const NS_PER_SECOND = 1e9;
 
 export class Stats implements Checker {
-  readonly #functions = new Map<string, Tally>();
+  readonly #functions = new ByFunction(() => new Tally());
   readonly #open = new ByProcess<Op>();
   readonly #pauses = new WorkloadPauses();
   #first: number | undefined;
@@ -60,23 +61,23 @@ export class Stats implements Checker {
       this.#first ??= op.time;
       this.#invoked++;
       this.#open.set(op.process, op);
-      this.#of(op.f).invoked++;
+      this.#functions.of(op.f).invoked++;
       return;
     }
     const invocation = this.#open.get(op.process);
     if (!invocation) return;
     this.#open.set(op.process, undefined);
     this.#last = op.time;
-    this.#of(invocation.f).add(op.type, op.time - invocation.time);
+    this.#functions.of(invocation.f).add(op.type, op.time - invocation.time);
   }
 
   finish(): CheckResult {
     const seconds = this.#secondsUntil(this.#last);
     const all = new Tally();
-    for (const tally of this.#functions.values()) all.merge(tally);
+    for (const tally of this.#functions.entries.values()) all.merge(tally);
     const total = all.stats(seconds);
     const functions: { [f: string]: FunctionStats } = {};
-    for (const [f, tally] of this.#functions) functions[f] = tally.stats(seconds);
+    for (const [f, tally] of this.#functions.entries) functions[f] = tally.stats(seconds);
     const details: StatsDetails = { total, functions, seconds, ...(this.#load && { load: this.#load }) };
     return { checker: 'stats', verdict: 'valid', summary: summaryOf(total, seconds), details };
   }
@@ -85,22 +86,19 @@ export class Stats implements Checker {
     if (this.#first === undefined || time <= this.#first) return 0;
     return (time - this.#first - this.#pauses.within(this.#first, time)) / NS_PER_SECOND;
   }
-
-  #of(f: string): Tally {
-    let tally = this.#functions.get(f);
-    if (!tally) this.#functions.set(f, (tally = new Tally()));
-    return tally;
-  }
 }
 
 class Tally {
   invoked = 0;
-  readonly #ended = { invoke: 0, ok: 0, fail: 0, info: 0 };
+  readonly #ended = { ok: 0, fail: 0, info: 0 };
   readonly #latencies = new Latencies();
 
   add(type: OpType, latency: number): void {
-    this.#ended[type]++;
-    if (type === 'ok') this.#latencies.add(Math.max(1, Math.round(latency)));
+    if (type === 'ok') {
+      this.#ended.ok++;
+      this.#latencies.add(Math.max(1, Math.round(latency)));
+    } else if (type === 'fail') this.#ended.fail++;
+    else this.#ended.info++;
   }
 
   merge(other: Tally): void {

@@ -4,6 +4,7 @@
  */
 import { models } from 'porcupine-ts';
 import { asAddition, conversionFor } from './edn-words.ts';
+import { ByFunction } from '../../checkers/by-function.ts';
 import { OperationReader } from '../../checkers/linearizable/operations.ts';
 import { excerpt } from '../../history/notation.ts';
 import { isClientOp, type Op, type ProcessId } from '../../history/op.ts';
@@ -71,10 +72,11 @@ export function startsWithValue(name: string | undefined): boolean {
 /** Returns a function that takes the ops of a history in order and reports any that the model cannot interpret. */
 export function unfit(name: string): (op: Op) => string | undefined {
   const known = new Map(Object.entries(MODELS[name]!));
+  const argumentOf = new ByFunction((f) => known.get(f));
   const probe = Object.hasOwn(COMMON, name) || name === 'cas-register' ? undefined : modelProbe(name);
   return (op) => {
     if (!isClientOp(op)) return undefined;
-    const argument = known.get(op.f);
+    const argument = argumentOf.of(op.f);
     if (argument === undefined) {
       const names = [...known.keys()];
       return `expected a function of the model ${name} (${names.join(', ')}), but found ${op.f}; to map it to one of them, use --map ${names[0]}=${op.f}`;

@@ -1,228 +1,236 @@
 /**
- * Fast path that parses ops directly from bytes. Handles the form in which Faultline writes nearly all lines: fields in
- * the writer's order, plain ASCII strings, integers of up to 15 digits, and nested arrays of these. Also accepts
- * integer keys, which third-party histories use. Any other line returns `undefined` and falls back to the full parser.
- * Every line accepted here is parsed identically by the full parser.
+ * Parses the usual lines of a JSON Lines history directly from bytes: the members of `Op` in any order, with plain ASCII
+ * strings, integers of up to 15 digits, and nested arrays of these. A space may follow each comma and colon. Any other
+ * line is left to the full parser, which returns the same op for every line that is accepted here.
  */
 import type { Json, Op, OpType, ProcessId } from '../op.ts';
-import { opOf } from './op-of.ts';
-import { mix, ShortTexts, Texts } from './texts.ts';
+import type { KeyNames } from './key-names.ts';
+import { isPlaceholder, isPlainName } from './op-maker.ts';
+import { internalized, opOf } from './op-of.ts';
+import { Texts } from './texts.ts';
 
+/** The index or time of an op whose line has none. */
+export const ABSENT = -1;
+
+const NEWLINE = 10;
+const RETURN = 13;
+const SPACE = 32;
 const QUOTE = 34;
 const COMMA = 44;
 const MINUS = 45;
 const ZERO = 48;
 const NINE = 57;
 const OPEN = 91;
-const BACKSLASH = 92;
 const CLOSE = 93;
+const BEGIN = 123;
 const END = 125;
-/** Bytes that need no escaping in a string. */
-const PLAIN = Uint8Array.from({ length: 256 }, (_, byte) =>
-  byte >= 32 && byte < 127 && byte !== QUOTE && byte !== BACKSLASH ? 1 : 0,
-);
 /** More digits could exceed 2^53. */
 const MAX_DIGITS = 15;
 /** Deep enough for a transaction: an array of steps that contain arrays. */
 const MAX_DEPTH = 4;
+/** The parser reads several bytes at once, so it can look this far past the end of a line. */
+const LOOKAHEAD = 16;
 
-/**
- * A fixed part of a line, compared eight bytes at a time as doubles. Distinct sequences of eight ASCII characters are
- * never equal as doubles.
- */
-class Literal {
-  readonly length: number;
-  readonly first: number;
-  /** The offset of the last eight bytes, which may overlap the first eight. */
-  readonly tail: number;
-  readonly last: number;
+/** Returns four characters as a little-endian integer. */
+const word = (text: string): number => Buffer.from(text).readInt32LE();
 
-  /** `text` must be 8 to 16 ASCII characters. */
-  constructor(text: string) {
-    const bytes = Buffer.from(text);
-    this.length = bytes.length;
-    this.first = bytes.readDoubleLE(0);
-    this.tail = bytes.length - 8;
-    this.last = bytes.readDoubleLE(this.tail);
-  }
-}
+// The first and the last four bytes of each member's name, with its quotes and colon.
+const [INDEX, INDEX_END] = [word('"ind'), word('ex":')];
+const [TIME, TIME_END] = [word('"tim'), word('me":')];
+const [PROCESS, PROCESS_MIDDLE, PROCESS_END] = [word('"pro'), word('cess'), word('ss":')];
+const [TYPE, TYPE_END] = [word('"typ'), word('pe":')];
+const F = word('"f":');
+const [KEY, KEY_END] = [word('"key'), word('ey":')];
+const [VALUE, VALUE_END] = [word('"val'), word('ue":')];
+const [NODE, NODE_END] = [word('"nod'), word('de":')];
+const [ERROR, ERROR_END] = [word('"err'), word('or":')];
+const [INVOKE, INVOKE_END] = [word('"inv'), word('oke"')];
+const OK = word('"ok"');
+const [FAIL, FAIL_END] = [word('"fai'), word('ail"')];
+const [INFO, INFO_END] = [word('"inf'), word('nfo"')];
+const [NULL, TRUE, FALSE, FALSE_END] = [word('null'), word('true'), word('fals'), word('alse')];
 
-const INDEX = new Literal('{"index":');
-const TIME = new Literal(',"time":');
-const PROCESS = new Literal(',"process":');
-const TYPE = new Literal(',"type":"');
-const TYPES: readonly (readonly [OpType, Literal])[] = (['invoke', 'ok', 'fail', 'info'] as const).map(
-  (type) => [type, new Literal(`${type}","f":"`)],
-);
-const KEY = new Literal(',"key":"');
-/** The prefix of a non-string key, too short for an eight-byte comparison. */
-const BARE_KEY = Buffer.from(',"key":');
-const BARE_KEY_FIRST = BARE_KEY.readInt32LE(0);
-const BARE_KEY_TAIL = BARE_KEY.length - 4;
-const BARE_KEY_LAST = BARE_KEY.readInt32LE(BARE_KEY_TAIL);
-const VALUE = new Literal(',"value":');
-const NODE = new Literal(',"node":"');
-const ERROR = new Literal(',"error":"');
-const WORDS: readonly (readonly [Json, Uint8Array])[] = ([null, true, false] as const).map((word) => [
-  word,
-  Buffer.from(String(word)),
-]);
-
-/** Signals unsupported input with a flag, because exceptions are slow. */
+/** Returns undefined for unsupported input, because exceptions are slow. */
 export class FastLine {
-  readonly #texts = new Texts();
-  readonly #short = new ShortTexts();
+  /** The offset after the line of the last op read. */
+  end = 0;
+  readonly #keyNames: KeyNames | undefined;
+  readonly #names: Texts;
+  readonly #keys = new Texts(15);
+  readonly #values = new Texts(13);
   #buffer: Buffer = Buffer.alloc(0);
   #view: DataView = new DataView(new ArrayBuffer(0));
-  #length = 0;
-  #at = 0;
-  #other = false;
-  /** Whether the last op read had a numeric key. */
-  hasNumberKey = false;
+  /** Lines that start before this offset end at least `LOOKAHEAD` bytes before the end of the buffer. */
+  #limit = 0;
 
-  /** Sets the buffer to read from. The caller may refill the buffer later. */
+  /** With `keyNames`, lines are read as another tool's, like `OpMaker` does. Otherwise they are taken literally. */
+  constructor(keyNames?: KeyNames) {
+    this.#keyNames = keyNames;
+    this.#names = new Texts(9, (text) => (!keyNames || isPlainName(text) ? internalized(text) : undefined));
+  }
+
   open(buffer: Buffer): void {
-    if (buffer === this.#buffer) return;
     this.#buffer = buffer;
     this.#view = new DataView(buffer.buffer, buffer.byteOffset, buffer.length);
-    this.#length = buffer.length;
+    this.#limit = buffer.length > LOOKAHEAD ? buffer.lastIndexOf(NEWLINE, -LOOKAHEAD - 1) : 0;
   }
 
-  /** The end offset of the last op read. */
-  get end(): number {
-    return this.#at;
-  }
-
-  /** Parses the op that starts at `from`, ignoring whatever follows. */
+  /** Parses the line that starts at `from`. */
   read(from: number): Op | undefined {
+    const buffer = this.#buffer;
     const view = this.#view;
-    const end = this.#length;
-    this.#other = false;
-    this.hasNumberKey = false;
-    if (!isAt(INDEX, view, end, from)) return undefined;
-    const index = this.#integer(from + INDEX.length);
-    if (!isAt(TIME, view, end, this.#at)) return undefined;
-    const time = this.#integer(this.#at + TIME.length);
-    if (!isAt(PROCESS, view, end, this.#at)) return undefined;
-    const process = this.#process(this.#at + PROCESS.length);
-    if (!isAt(TYPE, view, end, this.#at)) return undefined;
-    const type = this.#type(this.#at + TYPE.length);
-    if (type === undefined) return undefined;
-    const f = this.#text(this.#at);
-    const key = isAt(KEY, view, end, this.#at)
-      ? this.#text(this.#at + KEY.length)
-      : this.#numberKey(this.#at);
-    const value = isAt(VALUE, view, end, this.#at) ? this.#value(this.#at + VALUE.length) : undefined;
-    const node = isAt(NODE, view, end, this.#at) ? this.#text(this.#at + NODE.length) : undefined;
-    const error = isAt(ERROR, view, end, this.#at) ? this.#text(this.#at + ERROR.length) : undefined;
-    if (this.#other || this.#buffer[this.#at++] !== END) return undefined;
+    if (from >= this.#limit || buffer[from] !== BEGIN) return undefined;
+    let index = ABSENT;
+    let time = ABSENT;
+    let process: ProcessId | undefined;
+    let type: OpType | undefined;
+    let f: string | undefined;
+    let key: string | undefined;
+    let value: Json | undefined;
+    let node: string | undefined;
+    let error: string | undefined;
+    let at = from;
+    do {
+      at = afterSpace(buffer, at + 1);
+      const name = view.getInt32(at, true);
+      // Each branch requires that its member is new, and returns unless its value is supported.
+      if (name === INDEX && index < 0 && view.getInt32(at + 4, true) === INDEX_END) {
+        if ((index = this.#natural(afterSpace(buffer, at + 8))) < 0) return undefined;
+      } else if (name === TIME && time < 0 && view.getInt32(at + 3, true) === TIME_END) {
+        if ((time = this.#natural(afterSpace(buffer, at + 7))) < 0) return undefined;
+      } else if (name === PROCESS && process === undefined) {
+        if ((process = this.#process(at)) === undefined) return undefined;
+      } else if (name === TYPE && type === undefined && view.getInt32(at + 3, true) === TYPE_END) {
+        if ((type = this.#type(afterSpace(buffer, at + 7))) === undefined) return undefined;
+      } else if (name === F && f === undefined) {
+        if ((f = this.#text(this.#names, afterSpace(buffer, at + 4))) === undefined) return undefined;
+      } else if (name === KEY && key === undefined && view.getInt32(at + 2, true) === KEY_END) {
+        if ((key = this.#key(afterSpace(buffer, at + 6))) === undefined) return undefined;
+      } else if (name === VALUE && value === undefined && view.getInt32(at + 4, true) === VALUE_END) {
+        if ((value = this.#value(afterSpace(buffer, at + 8), 0)) === undefined) return undefined;
+      } else if (name === NODE && node === undefined && view.getInt32(at + 3, true) === NODE_END) {
+        if ((node = this.#text(this.#names, afterSpace(buffer, at + 7))) === undefined) return undefined;
+      } else if (name === ERROR && error === undefined && view.getInt32(at + 4, true) === ERROR_END) {
+        if ((error = this.#text(this.#names, afterSpace(buffer, at + 8))) === undefined) return undefined;
+      } else return undefined;
+      at = this.end;
+    } while (buffer[at] === COMMA);
+    if (buffer[at++] !== END || process === undefined || type === undefined || f === undefined)
+      return undefined;
+    if (buffer[at] === RETURN) at++;
+    if (buffer[at] !== NEWLINE) return undefined;
+    this.end = at + 1;
+    if (this.#keyNames !== undefined && value === null && isPlaceholder(type, f)) value = undefined;
     return opOf(index, time, process, type, f, key, value, node, error);
   }
 
-  /** Reads the type and the following field name. */
-  #type(at: number): OpType | undefined {
-    for (const [type, literal] of TYPES) {
-      if (!isAt(literal, this.#view, this.#length, at)) continue;
-      this.#at = at + literal.length;
-      return type;
-    }
-    return undefined;
-  }
-
-  #integer(from: number): number {
+  /** Returns -1 unless a non-negative integer starts at `from`. */
+  #natural(from: number): number {
     const buffer = this.#buffer;
-    const negative = buffer[from] === MINUS;
-    const start = negative ? from + 1 : from;
-    let at = start;
+    let at = from;
     let value = 0;
-    for (; at + 4 <= this.#length; at += 4) {
-      const four = this.#view.getInt32(at, true);
-      if (!areDigits(four)) break;
+    for (let four; areDigits((four = this.#view.getInt32(at, true))); at += 4)
       value = value * 10_000 + numberOf(four);
-    }
     for (let byte = buffer[at]!; byte >= ZERO && byte <= NINE; byte = buffer[++at]!)
       value = value * 10 + (byte - ZERO);
-    const digits = at - start;
-    // Reject leading zeros and -0.
-    if (digits === 0 || digits > MAX_DIGITS || (buffer[start] === ZERO && (digits > 1 || negative)))
-      this.#other = true;
-    this.#at = at;
-    return negative ? -value : value;
+    this.end = at;
+    const digits = at - from;
+    return digits === 0 || digits > MAX_DIGITS || (digits > 1 && buffer[from] === ZERO) ? -1 : value;
   }
 
-  #process(at: number): ProcessId {
-    return this.#buffer[at] === QUOTE ? this.#text(at + 1) : this.#integer(at);
-  }
-
-  #numberKey(at: number): string | undefined {
+  /** `at` is the offset of the member's name. */
+  #process(at: number): ProcessId | undefined {
     const view = this.#view;
-    if (at + BARE_KEY.length > this.#length || view.getInt32(at, true) !== BARE_KEY_FIRST) return undefined;
-    if (view.getInt32(at + BARE_KEY_TAIL, true) !== BARE_KEY_LAST) return undefined;
-    this.hasNumberKey = true;
-    return String(this.#integer(at + BARE_KEY.length));
+    if (view.getInt32(at + 4, true) !== PROCESS_MIDDLE || view.getInt32(at + 6, true) !== PROCESS_END)
+      return undefined;
+    const from = afterSpace(this.#buffer, at + 10);
+    if (this.#buffer[from] === QUOTE) return this.#text(this.#names, from);
+    const process = this.#natural(from);
+    return process < 0 ? undefined : process;
   }
 
-  /** Reads a string and consumes its closing quote. */
-  #text(start: number): string {
-    const known = this.#short.find(this.#view, this.#length, start);
-    if (known === undefined) return this.#otherText(start);
-    this.#at = start + known.length + 1;
-    return known;
-  }
-
-  #otherText(start: number): string {
-    const buffer = this.#buffer;
-    let at = start;
-    let hash = 0;
-    let byte = buffer[at]!;
-    for (; PLAIN[byte] === 1; byte = buffer[++at]!) hash = mix(hash, byte);
-    this.#at = at + 1;
-    if (byte !== QUOTE) {
-      this.#other = true;
-      return '';
+  #type(at: number): OpType | undefined {
+    const view = this.#view;
+    const start = view.getInt32(at, true);
+    if (start === INVOKE) {
+      this.end = at + 8;
+      return view.getInt32(at + 4, true) === INVOKE_END ? 'invoke' : undefined;
     }
-    if (!this.#short.wants) return this.#texts.of(buffer, start, at, hash);
-    const text = buffer.toString('latin1', start, at);
-    this.#short.keep(text);
+    this.end = start === OK ? at + 4 : at + 6;
+    if (start === OK) return 'ok';
+    const end = view.getInt32(at + 2, true);
+    return start === FAIL && end === FAIL_END
+      ? 'fail'
+      : start === INFO && end === INFO_END
+        ? 'info'
+        : undefined;
+  }
+
+  #text(texts: Texts, at: number): string | undefined {
+    if (this.#buffer[at] !== QUOTE) return undefined;
+    const text = texts.read(this.#buffer, this.#view, at + 1);
+    this.end = texts.end;
     return text;
   }
 
-  #value(at: number, depth = 0): Json {
+  #key(at: number): string | undefined {
+    const names = this.#keyNames;
+    if (this.#buffer[at] !== QUOTE) {
+      const number = this.#natural(at);
+      return number < 0 ? undefined : names?.of(number);
+    }
+    const key = this.#text(this.#keys, at);
+    return key !== undefined && names !== undefined && (this.#keys.isNew || names.hasRenamedText)
+      ? names.of(key)
+      : key;
+  }
+
+  #value(at: number, depth: number): Json | undefined {
     const byte = this.#buffer[at]!;
-    if (byte === QUOTE) return this.#text(at + 1);
-    if (byte === MINUS || (byte >= ZERO && byte <= NINE)) return this.#integer(at);
-    return byte === OPEN && depth < MAX_DEPTH ? this.#list(at, depth + 1) : this.#word(at);
+    if (byte === QUOTE) return this.#text(this.#values, at);
+    if (byte === OPEN) return depth < MAX_DEPTH ? this.#list(at, depth + 1) : undefined;
+    if (byte <= NINE) {
+      const number = this.#natural(byte === MINUS ? at + 1 : at);
+      return byte !== MINUS ? (number < 0 ? undefined : number) : number > 0 ? -number : undefined;
+    }
+    const start = this.#view.getInt32(at, true);
+    this.end = start === FALSE ? at + 5 : at + 4;
+    if (start === NULL) return null;
+    if (start === TRUE) return true;
+    return start === FALSE && this.#view.getInt32(at + 1, true) === FALSE_END ? false : undefined;
   }
 
-  #word(from: number): Json {
+  /** Literals for up to three items, because an array that grows by `push` reserves room for 17. */
+  #list(from: number, depth: number): Json | undefined {
     const buffer = this.#buffer;
-    for (const [word, bytes] of WORDS) {
-      let i = 0;
-      while (i < bytes.length && buffer[from + i] === bytes[i]) i++;
-      if (i < bytes.length) continue;
-      this.#at = from + i;
-      return word;
+    if (buffer[from + 1] === CLOSE) {
+      this.end = from + 2;
+      return [];
     }
-    this.#other = true;
-    return null;
+    const first = this.#value(from + 1, depth);
+    if (first === undefined) return undefined;
+    if (buffer[this.end] !== COMMA) return this.#closed([first]);
+    const second = this.#value(afterSpace(buffer, this.end + 1), depth);
+    if (second === undefined) return undefined;
+    if (buffer[this.end] !== COMMA) return this.#closed([first, second]);
+    const third = this.#value(afterSpace(buffer, this.end + 1), depth);
+    if (third === undefined) return undefined;
+    const items = [first, second, third];
+    while (buffer[this.end] === COMMA) {
+      const item = this.#value(afterSpace(buffer, this.end + 1), depth);
+      if (item === undefined) return undefined;
+      items.push(item);
+    }
+    return this.#closed(items);
   }
 
-  #list(from: number, depth: number): Json {
-    const buffer = this.#buffer;
-    const items: Json[] = [];
-    this.#at = from + 1;
-    if (buffer[this.#at] === CLOSE) {
-      this.#at++;
-      return items;
-    }
-    while (!this.#other) {
-      items.push(this.#value(this.#at, depth));
-      const byte = buffer[this.#at++];
-      if (byte === CLOSE) break;
-      if (byte !== COMMA) this.#other = true;
-    }
-    return items;
+  #closed(items: Json): Json | undefined {
+    return this.#buffer[this.end++] === CLOSE ? items : undefined;
   }
+}
+
+function afterSpace(buffer: Buffer, at: number): number {
+  return buffer[at] === SPACE ? at + 1 : at;
 }
 
 /** Whether four little-endian bytes are all ASCII digits. */
@@ -234,11 +242,4 @@ function areDigits(bytes: number): boolean {
 function numberOf(digits: number): number {
   const pairs = (Math.imul(digits & 0x0f0f0f0f, 10 * 256 + 1) >>> 8) & 0x00ff00ff;
   return Math.imul(pairs, 100 * 65_536 + 1) >>> 16;
-}
-
-/** `end` is the length of the view, passed in because reading it from the view is slow. */
-function isAt({ length, first, tail, last }: Literal, view: DataView, end: number, at: number): boolean {
-  return (
-    at + length <= end && view.getFloat64(at, true) === first && view.getFloat64(at + tail, true) === last
-  );
 }

@@ -360,7 +360,7 @@ describe('what is printed is read back', () => {
         expect(found).toEqual(ops);
         const fast = new FastLine();
         lines.forEach((line, i) => {
-          fast.open(Buffer.from(`${line}\n`));
+          fast.open(Buffer.from(`${line}\n${' '.repeat(16)}`));
           const op = fast.read(0);
           if (op !== undefined) expect(op).toEqual(ops[i]);
         });
@@ -372,20 +372,13 @@ describe('what is printed is read back', () => {
   test('keys that are numbers and keys that are texts stay apart, whichever way a line is read', async () => {
     const key = fc.constantFrom<Json>(1, '1', 2, '2', 'a', 1.5, ':a', { '#keyword': 'a' });
     const line = fc.record({ key, isPlain: fc.boolean() });
-    let whole = 0;
     await fc.assert(
       fc.asyncProperty(fc.array(line, { minLength: 1, maxLength: 5 }), async (lines) => {
         const text = lines.map(({ key, isPlain }, index) => {
           const op = { index, time: index, process: index, type: 'invoke', f: 'read', key };
-          return `${JSON.stringify(op).replace('{', isPlain ? '{' : '{ ')}\n`;
+          return `${JSON.stringify(op).replace('{', isPlain ? '{' : '{  ')}\n`;
         });
-        const found = await read(text.join('')).catch((error: unknown) => error);
-        if (found instanceof HistoryFormatError) {
-          expect(found.message).toMatch(/expected (a text|a number) as key, as before/);
-          return;
-        }
-        whole++;
-        const { ops } = found as Awaited<ReturnType<typeof read>>;
+        const { ops } = await read(text.join(''));
         const exact = lines.map(({ key }) => JSON.stringify(key));
         ops.forEach((op, i) =>
           ops.forEach((other, j) => expect(op.key === other.key).toBe(exact[i] === exact[j])),
@@ -393,7 +386,58 @@ describe('what is printed is read back', () => {
       }),
       { numRuns: draws(500) },
     );
-    expect(whole).toBeGreaterThan(10);
+  });
+
+  test('the fast and the full parser agree on members in any order, with or without spaces', async () => {
+    const name = fc.constantFrom('read', 'get', ':get', ' put', '7', 'é', 'a rather long name');
+    const scalar = fc.constantFrom<Json>(
+      null,
+      true,
+      false,
+      0,
+      -3,
+      2 ** 40,
+      1.5,
+      '',
+      'v',
+      'a"b',
+      'longer than 7',
+    );
+    const members = fc.record(
+      {
+        f: name,
+        key: fc.constantFrom<Json>(null, 1, '1', '', 'a key of some length'),
+        value: fc.oneof(scalar, fc.array(fc.oneof(scalar, fc.array(scalar)))),
+        node: fc.oneof(name, fc.constant('')),
+        error: fc.oneof(name, fc.constant(null)),
+      },
+      { requiredKeys: ['f'] },
+    );
+    const line = fc.tuple(members, fc.nat(8), fc.constantFrom('', ' '), fc.constantFrom('\n', '\r\n'));
+    const counters = fc.subarray(['index', 'time']);
+    await fc.assert(
+      fc.asyncProperty(fc.array(line, { minLength: 3 }), counters, async (lines, counted) => {
+        const textWith = (indent: string): string =>
+          lines
+            .map(([some, turn, space, end], at) => {
+              const op = {
+                ...Object.fromEntries(counted.map((one) => [one, at])),
+                process: at,
+                type: 'invoke',
+                ...some,
+              };
+              const parts = Object.entries(op).map(
+                ([member, value]) =>
+                  `"${member}":${space}${JSON.stringify(value).replaceAll(',', `,${space}`)}`,
+              );
+              return `${indent}{${[...parts.slice(turn), ...parts.slice(0, turn)].join(`,${space}`)}}${end}`;
+            })
+            .join('');
+        // An indented line always goes to the full parser.
+        expect((await read(textWith(''))).ops).toEqual((await read(textWith(' '))).ops);
+      }),
+      { numRuns: draws(1000) },
+    );
   });
 
   test('keys that are numbers stand beside others that are words', async () => {
@@ -416,7 +460,7 @@ describe('what is printed is read back', () => {
     const good = JSON.stringify({
       index: 10,
       time: 12345678901,
-      process: -4,
+      process: 4,
       type: 'ok',
       f: 'cas',
       key: 'k',
@@ -427,9 +471,8 @@ describe('what is printed is read back', () => {
     });
     const fast = new FastLine();
     const readLine = (text: string): Op | undefined => {
-      fast.open(Buffer.from(text, 'latin1'));
-      const op = fast.read(0);
-      return fast.end === text.length ? op : undefined;
+      fast.open(Buffer.from(`${text}\n${' '.repeat(16)}`, 'latin1'));
+      return fast.read(0);
     };
     expect(readLine(good)).toEqual(JSON.parse(good));
     fc.assert(

@@ -12,6 +12,7 @@ import { FastLine } from './fast-line.ts';
 import { FieldError } from './field-error.ts';
 import { FormError } from './form-reader.ts';
 import { JsonReader } from './json-reader.ts';
+import { internalized, opOf } from './op-of.ts';
 import { opProblem } from './op-problem.ts';
 import { MAX_OP_BYTES, type Parser, type ParserOptions } from './parser.ts';
 import { Records, recordsIn } from './records.ts';
@@ -22,7 +23,6 @@ export const REMARK = /^\s*(?:#\s|\/\/|```)/;
 
 export class JsonLinesParser implements Parser {
   readonly #options: ParserOptions;
-  readonly #fast = new FastLine();
   /** A line that began in an earlier chunk. */
   #rest: Buffer[] = [];
   #restBytes = 0;
@@ -32,15 +32,15 @@ export class JsonLinesParser implements Parser {
   #torn = false;
   /** Parses third-party records. Undefined for the history of a Faultline run. */
   readonly #records: Records | undefined;
-  /** Whether the fast path applies: keys come from the field `key`, or are not used. */
-  readonly #usual: boolean;
+  /** Undefined if keys come from somewhere else than the field `key`. */
+  readonly #fast: FastLine | undefined;
 
   constructor(options: ParserOptions) {
     this.#options = options;
     const { key } = options;
     const hasKeys = key.from === 'member' && key.name === 'key';
-    this.#usual = hasKeys || key.from === 'nowhere';
     this.#records = options.isOfRun && hasKeys ? undefined : new Records(options);
+    this.#fast = hasKeys || key.from === 'nowhere' ? new FastLine(this.#records?.keyNames) : undefined;
   }
 
   push(chunk: Buffer): void {
@@ -73,14 +73,9 @@ export class JsonLinesParser implements Parser {
 
   /** Parses all complete lines starting at `from`. Returns the offset of the remainder. */
   #lines(chunk: Buffer, from: number): number {
-    if (this.#usual) this.#fast.open(chunk);
+    this.#fast?.open(chunk);
     for (;;) {
-      const op = this.#usual ? this.#fast.read(from) : undefined;
-      const { end } = this.#fast;
-      if (op && chunk[end] === NEWLINE && this.#takes(op)) {
-        from = end + 1;
-        continue;
-      }
+      if (this.#fast !== undefined) from = this.#fastLines(this.#fast, from);
       const to = chunk.indexOf(NEWLINE, from);
       if (to < 0) return from;
       this.#read(chunk.subarray(from, to), true);
@@ -88,18 +83,20 @@ export class JsonLinesParser implements Parser {
     }
   }
 
-  /** Accepts an op from the fast path. Returns false if the line needs the full parser. */
-  #takes(op: Op): boolean {
-    if (this.#records !== undefined) {
-      if (op.key !== undefined && this.#options.key.from === 'nowhere') return false;
-      if (!this.#records.takes(op, this.#fast.hasNumberKey, this.#line + 1)) return false;
-      this.#line++;
-      return true;
+  /** Returns the offset of the first line that needs the full parser. */
+  #fastLines(fast: FastLine, from: number): number {
+    const records = this.#records;
+    for (let op = fast.read(from); op !== undefined; op = fast.read((from = fast.end))) {
+      if (records !== undefined) {
+        if (!records.takes(op, this.#line + 1)) break;
+        this.#line++;
+      } else {
+        if (op.index !== this.#index || op.time < this.#time) break;
+        this.#line++;
+        this.#emit(op);
+      }
     }
-    if (this.#fast.hasNumberKey || op.index !== this.#index || op.time < this.#time) return false;
-    this.#line++;
-    this.#emit(op);
-    return true;
+    return from;
   }
 
   #emit(op: Op): void {
@@ -132,7 +129,7 @@ export class JsonLinesParser implements Parser {
     if (this.#records === undefined) {
       const problem = opProblem(value, this.#index, this.#time);
       if (problem !== undefined) return refuse(1, problem);
-      this.#emit(value as unknown as Op); // its shape was just checked
+      this.#emit(likeFastOp(value as unknown as Op)); // its shape was just checked
       return;
     }
     try {
@@ -150,6 +147,12 @@ export class JsonLinesParser implements Parser {
   #error(column: number, expected: string): HistoryFormatError {
     return new HistoryFormatError(this.#options.file, this.#line, column, expected);
   }
+}
+
+/** Rebuilds an op as `FastLine` would have built it, so that optimized code sees only one kind of op. */
+function likeFastOp({ index, time, process, type, f, key, value, node, error, ...rest }: Op): Op {
+  const op = opOf(index, time, process, internalized(type), internalized(f), key, value, node, error);
+  return Object.assign(op, rest);
 }
 
 /** Parses the single value on a line. Allows a trailing comma left over from an array. */

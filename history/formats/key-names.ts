@@ -6,22 +6,34 @@ import { formatValue } from '../notation.ts';
 import type { Json } from '../op.ts';
 
 export class KeyNames {
-  readonly #names = new Map<string, string>();
+  /** Whether some string key has a name other than itself. */
+  hasRenamedText = false;
+  readonly #ofScalars = new Map<Json, string>();
+  /** By JSON text. */
+  readonly #ofObjects = new Map<Json, string>();
   readonly #taken = new Set<string>();
 
   /** Equal keys must serialize identically, including the order of object properties. */
   of(key: Json): string {
-    const exact = JSON.stringify(key);
-    const known = this.#names.get(exact);
+    const isScalar = typeof key !== 'object';
+    const names = isScalar ? this.#ofScalars : this.#ofObjects;
+    const exact = isScalar ? key : JSON.stringify(key);
+    const known = names.get(exact);
     if (known !== undefined) return known;
     const word = wordIn(key);
     let name = word ?? formatValue(key);
-    if (this.#taken.has(name))
+    if (this.#isTaken(name))
       name = typeof key === 'string' || word === undefined ? formatValue(key) : `:${word}`;
-    while (this.#taken.has(name)) name += "'";
-    this.#taken.add(name);
-    this.#names.set(exact, name);
+    while (this.#isTaken(name)) name += "'";
+    // Most keys are strings that are their own name, for which one entry is enough.
+    if (name !== key) this.#taken.add(name);
+    this.hasRenamedText ||= typeof key === 'string' && name !== key;
+    names.set(exact, name);
     return name;
+  }
+
+  #isTaken(name: string): boolean {
+    return this.#taken.has(name) || this.#ofScalars.get(name) === name;
   }
 }
 

@@ -3,6 +3,7 @@ import { excerpt, formatValue } from '../notation.ts';
 import type { Json, Op, OpType, ProcessId } from '../op.ts';
 import { FieldError } from './field-error.ts';
 import { KeyNames } from './key-names.ts';
+import { internalized } from './op-of.ts';
 import type { KeySource } from './parser.ts';
 
 /** Field values as JSON, with EDN-only types tagged (`exactJson`). Absent fields are undefined. */
@@ -20,14 +21,12 @@ export interface Fields {
 /** An op that has no index or time yet. */
 export type Unplaced = Omit<Op, 'index' | 'time'>;
 
-/** Functions whose invocation value is a placeholder for the result, not an argument. */
-const READS: ReadonlySet<string> = new Set(['read', 'get']);
 /** Tags that Jepsen uses for `independent` tuples when it does not print them as `[key value]`. */
 const TUPLE_TAGS: ReadonlySet<unknown> = new Set(['jepsen.independent.Tuple', 'clojure.lang.MapEntry']);
 
 export class OpMaker {
   readonly #key: KeySource;
-  readonly #names = new KeyNames();
+  readonly keyNames = new KeyNames();
 
   constructor(key: KeySource) {
     this.#key = key;
@@ -42,17 +41,17 @@ export class OpMaker {
       throw new FieldError(`expected f, the name of a function, but found ${excerpt(fields.f)}`);
     const isClient = typeof process === 'number' || type === 'invoke';
     const { key, value } = isClient ? this.#split(fields) : { key: undefined, value: fields.value };
-    const hasValue = value !== undefined && !(value === null && type === 'invoke' && READS.has(f));
-    return {
+    const hasValue = value !== undefined && !(value === null && isPlaceholder(type, f));
+    const op = {
       process,
-      type,
-      f,
-      ...(key !== undefined && { key: this.#names.of(key) }),
-      ...(hasValue && { value }),
-      ...textual('node', fields.node),
-      ...textual('error', fields.error),
-      ...(fields.final === true && { final: true }),
+      type: internalized(type),
+      f: internalized(f),
+      key: key === undefined ? undefined : this.keyNames.of(key),
+      value: hasValue ? value : undefined,
+      node: textOf(fields.node),
+      error: textOf(fields.error),
     };
+    return fields.final === true ? { ...op, final: true } : op;
   }
 
   /** Extracts the key and value according to the key source. A tagged tuple is always split. */
@@ -64,6 +63,16 @@ export class OpMaker {
     if (!isPair(value)) throw new FieldError(`expected a value [key value], but found ${excerpt(value)}`);
     return { key: value[0], value: value[1] };
   }
+}
+
+/** Whether a null value stands for the result that is still to come, and is not an argument. */
+export function isPlaceholder(type: OpType, f: string): boolean {
+  return type === 'invoke' && (f === 'read' || f === 'get');
+}
+
+/** Whether `OpMaker` leaves `text` unchanged as a process, function, node or error. */
+export function isPlainName(text: string): boolean {
+  return /^(?![\s:]|\d*$).*\S$/.test(text);
 }
 
 /** Whether `value` is a two-element array, such as `[key nil]`. */
@@ -110,7 +119,7 @@ function nameOf(value: Json | undefined): string | undefined {
   return String((value as { readonly '#keyword': Json })['#keyword']);
 }
 
-function textual(name: 'node' | 'error', value: Json | undefined): { readonly [name: string]: string } {
-  if (value === undefined || value === null || value === '') return {};
-  return { [name]: nameOf(value) ?? formatValue(value) };
+function textOf(value: Json | undefined): string | undefined {
+  if (value === undefined || value === null || value === '') return undefined;
+  return internalized(nameOf(value) ?? formatValue(value));
 }

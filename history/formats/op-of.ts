@@ -1,7 +1,10 @@
-/** Builds ops with few distinct object layouts, whatever format they were read from. */
+/** Builds the ops that readers return. */
 import type { Json, Op, OpType, ProcessId } from '../op.ts';
 
-/** Uses a literal for each common set of members, because spreading is several times slower. */
+/**
+ * Absent members are undefined, so that all ops share one hidden class. With a class for each combination of members,
+ * every access in every checker has to test for the class first.
+ */
 export function opOf(
   index: number,
   time: number,
@@ -13,34 +16,26 @@ export function opOf(
   node: string | undefined,
   error: string | undefined,
 ): Op {
-  if (node === undefined && error === undefined) {
-    if (key === undefined)
-      return value === undefined
-        ? { index, time, process, type, f }
-        : { index, time, process, type, f, value };
-    return value === undefined
-      ? { index, time, process, type, f, key }
-      : { index, time, process, type, f, key, value };
+  // A fraction in the literal makes `time` a double from the start. Otherwise the first time above 2^31 ns would replace
+  // the hidden class, and discard all optimized code.
+  const op = { index, time: 0.5, process, type, f, key, value, node, error };
+  op.time = time;
+  return op;
+}
+
+const NAMES = new Map<string, string>();
+const MOST_NAMES = 1000;
+
+/**
+ * Returns V8's unique copy of a function's name or a type. Such a string is compared with a literal by address, but only
+ * in code that has never seen another kind of string.
+ */
+export function internalized<Name extends string>(name: Name): Name {
+  let unique = NAMES.get(name);
+  if (unique === undefined) {
+    if (NAMES.size === MOST_NAMES) NAMES.clear();
+    unique = Object.keys({ [name]: 0 })[0]!;
+    NAMES.set(unique, unique);
   }
-  if (key !== undefined && error === undefined && node !== undefined) {
-    return value === undefined
-      ? { index, time, process, type, f, key, node }
-      : { index, time, process, type, f, key, value, node };
-  }
-  if (key !== undefined && value === undefined && error !== undefined) {
-    return node === undefined
-      ? { index, time, process, type, f, key, error }
-      : { index, time, process, type, f, key, node, error };
-  }
-  return {
-    index,
-    time,
-    process,
-    type,
-    f,
-    ...(key !== undefined && { key }),
-    ...(value !== undefined && { value }),
-    ...(node !== undefined && { node }),
-    ...(error !== undefined && { error }),
-  };
+  return unique as Name;
 }

@@ -1,6 +1,7 @@
 /**
  * Orders the ops of a history by index if present, else by time, else by file position. Ops are emitted immediately
- * while their indices are consecutive. From the first exception on, the rest is buffered until the end.
+ * while their indices are consecutive, or while they have neither index nor time. From the first exception on, the rest
+ * is buffered until the end.
  */
 import type { Op } from '../op.ts';
 import { HistoryFormatError } from '../malformed.ts';
@@ -27,6 +28,8 @@ export class Order {
   #clock: Clock | undefined;
   #next = 0;
   #time = 0;
+  /** The line of the first op, if that op has neither index nor time. All ops then keep their place in the file. */
+  #unorderedLine: number | undefined;
 
   constructor({ file, emit, onChange }: Pick<ParserOptions, 'file' | 'emit' | 'onChange'>) {
     this.#file = file;
@@ -42,6 +45,7 @@ export class Order {
   /** Emits an op in Faultline's own format if it is next in order. Returns whether the op was emitted. */
   takes(op: Op, line: number): boolean {
     if (op.index !== this.#next || op.time < this.#time || this.#rest.length > 0) return false;
+    if (this.#unorderedLine !== undefined) return false;
     this.#clock ??= new Clock(op.time);
     if (!this.#clock.isPlain || !this.#clients.keeps(op)) return false;
     this.#next++;
@@ -50,13 +54,11 @@ export class Order {
     return true;
   }
 
-  /** Buffers an op that `takes` declined. */
-  keep(op: Op, line: number): void {
-    this.#rest.push({ op, index: op.index, time: op.time, line });
-  }
-
   push(op: Unplaced, index: number | undefined, time: Moment | undefined, line: number): void {
-    if (index !== this.#next || this.#rest.length > 0 || !this.#clients.keeps(op))
+    const isUnordered = index === undefined && time === undefined;
+    if (isUnordered && !this.hasBegun && this.#rest.length === 0) this.#unorderedLine = line;
+    const isNext = this.#unorderedLine === undefined ? index === this.#next : isUnordered;
+    if (!isNext || this.#rest.length > 0 || !this.#clients.keeps(op))
       this.#rest.push({ op, index, time, line });
     else this.#place(op, index, time, line);
   }
@@ -77,18 +79,20 @@ export class Order {
   #ordered(rows: readonly Row[]): Iterable<Tied<Row>> {
     const together = (row: Row): Tied<Row> => ({ row, apart: false });
     const indexed = rows.filter(({ index }) => index !== undefined);
-    if (indexed.length === rows.length) return this.#byIndex(indexed as readonly Indexed[]).map(together);
-    if (indexed.length > 0 || this.hasBegun) {
-      const { line } = rows.find(({ index }) => index === undefined)!;
+    const first = this.#unorderedLine;
+    if (first === undefined && indexed.length === rows.length)
+      return this.#byIndex(indexed as readonly Indexed[]).map(together);
+    if (indexed.length > 0 || (first === undefined && this.hasBegun)) {
+      const line = first ?? rows.find(({ index }) => index === undefined)!.line;
       throw this.#error(line, 'expected an index on every op of this history, or on none');
     }
     const timed = rows.filter(({ time }) => time !== undefined) as readonly Timed[];
-    if (timed.length === rows.length) return this.#byTime(timed);
+    if (first === undefined && timed.length === rows.length) return this.#byTime(timed);
     const back = timed.findIndex(({ time }, at) => at > 0 && time < timed[at - 1]!.time);
     if (back < 0) return rows.map(together);
     throw this.#error(
       timed[back]!.line,
-      `time runs backwards here, to ${timed[back]!.time}, and the ops cannot be sorted by it: some have none (line ${rows.find(({ time }) => time === undefined)!.line})`,
+      `time runs backwards here, to ${timed[back]!.time}, and the ops cannot be sorted by it: some have none (line ${first ?? rows.find(({ time }) => time === undefined)!.line})`,
     );
   }
 

@@ -5,8 +5,9 @@
 import { excerpt } from '../notation.ts';
 import { isObject } from '../json.ts';
 import type { Json, Op } from '../op.ts';
+import { ABSENT } from './fast-line.ts';
 import { FieldError } from './field-error.ts';
-import { KeyKinds } from './key-kinds.ts';
+import type { KeyNames } from './key-names.ts';
 import { momentOf } from './moment.ts';
 import { OpMaker } from './op-maker.ts';
 import { Operations } from './operations.ts';
@@ -21,22 +22,31 @@ export class Records {
   readonly order: Order;
   readonly #options: ParserOptions;
   readonly #maker: OpMaker;
+  readonly #ignoresKeys: boolean;
   readonly #operations: Operations;
-  readonly #keys = new KeyKinds();
   /** Whether a record was an invocation or a completion, as opposed to a whole operation. */
   #hasEvents = false;
 
   constructor(options: ParserOptions) {
     this.#options = options;
+    this.#ignoresKeys = options.key.from === 'nowhere';
     this.#maker = new OpMaker(options.key);
     this.order = new Order(options);
     this.#operations = new Operations(this.#maker, options);
   }
 
-  /** Accepts an op from the fast path. Returns false if its key needs a name, in which case use `push`. */
-  takes(op: Op, hasNumberKey: boolean, line: number): boolean {
-    if (op.key !== undefined && !this.#keys.takes(op.key, hasNumberKey)) return false;
-    if (!this.order.takes(op, line)) this.order.keep(op, line);
+  get keyNames(): KeyNames {
+    return this.#maker.keyNames;
+  }
+
+  /** Accepts an op from `FastLine`. Returns false if the line must go through `push` instead. */
+  takes(op: Op, line: number): boolean {
+    const isKeyDropped = this.#ignoresKeys || (typeof op.process !== 'number' && op.type !== 'invoke');
+    if (isKeyDropped && op.key !== undefined) return false;
+    this.#hasEvents = true;
+    if (this.order.takes(op, line)) return true;
+    const { index, time } = op;
+    this.order.push(op, index === ABSENT ? undefined : index, time === ABSENT ? undefined : time, line);
     return true;
   }
 
@@ -54,7 +64,6 @@ export class Records {
     this.#hasEvents = true;
     const source = this.#options.key;
     const key = source.from === 'member' ? members.key(source.name) : undefined;
-    if (key !== undefined && key !== null) this.#keys.name(key);
     const op = this.#maker.make({
       process: members.get('process'),
       type: members.get('type'),

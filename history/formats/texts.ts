@@ -1,10 +1,19 @@
 /**
- * Interns recently seen strings: functions and keys recur on every line, and written values are read back. The table
- * has a fixed size, and a collision replaces the old entry.
+ * Reads plain ASCII strings from JSON bytes, and reuses recent ones: functions and keys recur on every line, and written
+ * values are read back. The cache has a fixed size.
  */
-const SLOTS = 1 << 14;
+const QUOTE = 34;
+const BACKSLASH = 92;
+/** Bytes that need no escaping in a string. */
+const PLAIN = Uint8Array.from({ length: 256 }, (_, byte) =>
+  byte >= 32 && byte < 127 && byte !== QUOTE && byte !== BACKSLASH ? 1 : 0,
+);
 /** Longer strings rarely repeat. */
-const MAX_BYTES = 32;
+const MAX_CACHED_BYTES = 48;
+
+const QUOTES = 0x22222222;
+const ONES = 0x01010101;
+const HIGHS = 0x80808080 | 0;
 
 /** Adds one byte to a hash. The initial hash is 0. */
 export function mix(hash: number, byte: number): number {
@@ -12,89 +21,102 @@ export function mix(hash: number, byte: number): number {
 }
 
 export class Texts {
-  readonly #slots: string[] = new Array<string>(SLOTS).fill('');
+  /** The offset after the closing quote of the last string read. */
+  end = 0;
+  /** Whether the last string read was not in the cache. */
+  isNew = false;
+  readonly #shift: number;
+  /**
+   * Two integers per slot. A string of up to seven bytes fits in them with its closing quote, so a lookup needs no
+   * string comparison. They are 0 for a longer string.
+   */
+  readonly #bytes: Int32Array;
+  readonly #texts: string[];
+  readonly #accept: ((text: string) => string | undefined) | undefined;
 
-  /** Returns the string for a range of ASCII bytes with the given hash. */
-  of(buffer: Buffer, from: number, to: number, hash: number): string {
-    const length = to - from;
-    if (length === 0) return '';
-    if (length > MAX_BYTES) return buffer.toString('latin1', from, to);
-    const slot = (hash ^ (hash >>> 15)) & (SLOTS - 1);
-    const known = this.#slots[slot]!;
-    if (known.length === length) {
-      let i = 0;
-      while (i < length && known.charCodeAt(i) === buffer[from + i]) i++;
-      if (i === length) return known;
-    }
-    return (this.#slots[slot] = buffer.toString('latin1', from, to));
+  /** The cache has `2 ** bits` slots. `accept` can replace a new string with an equal one, or reject it. */
+  constructor(bits: number, accept?: (text: string) => string | undefined) {
+    this.#shift = 32 - bits;
+    this.#bytes = new Int32Array(2 << bits);
+    this.#texts = new Array<string>(1 << bits).fill('');
+    this.#accept = accept;
   }
-}
 
-const QUOTES = 0x22222222;
-const ONES = 0x01010101;
-const HIGHS = 0x80808080;
-/** Masks that keep the first one to four bytes. */
-const UP_TO = [0xff, 0xffff, 0xffffff, -1] as const;
-
-/**
- * Interns strings of up to seven bytes, the common case. The bytes and the closing quote fit in two integers, so a
- * lookup needs no string comparison.
- */
-export class ShortTexts {
-  readonly #low = new Int32Array(SLOTS);
-  readonly #high = new Int32Array(SLOTS);
-  readonly #texts: string[] = new Array<string>(SLOTS).fill('');
-  /** The slot and bytes of the last cache miss. */
-  #slot = 0;
-  #wantedLow = 0;
-  #wantedHigh = 0;
-
-  /** Returns the cached string that starts at `from`, if any. `end` is the length of the view. */
-  find(view: DataView, end: number, from: number): string | undefined {
-    this.#wantedLow = 0;
-    if (from + 8 > end) return undefined;
+  /**
+   * Reads the string that starts at `from`, after its opening quote. Returns undefined unless the string is plain. The
+   * buffer must have a line end, and 8 more bytes, after `from`.
+   */
+  read(buffer: Buffer, view: DataView, from: number): string | undefined {
     let low = view.getInt32(from, true);
     let high = 0;
+    let length = 0;
     let quotes = quotesIn(low);
-    if (quotes !== 0) low &= upToFirst(quotes);
+    if (quotes !== 0) low &= quotes ^ (quotes - 1);
     else {
       high = view.getInt32(from + 4, true);
       quotes = quotesIn(high);
-      if (quotes === 0) return undefined;
-      high &= upToFirst(quotes);
+      if (quotes === 0) return this.#long(buffer, from);
+      high &= quotes ^ (quotes - 1);
+      length = 4;
     }
-    const slot = slotOf(low, high);
-    if (this.#low[slot] === low && this.#high[slot] === high) return this.#texts[slot];
-    this.#slot = slot;
-    this.#wantedLow = low;
-    this.#wantedHigh = high;
-    return undefined;
+    length += (31 - Math.clz32(quotes & -quotes)) >> 3;
+    this.end = from + length + 1;
+    const bytes = this.#bytes;
+    // A string can be in either slot of a pair, so two frequent strings with the same hash do not evict each other.
+    const first = (Math.imul(low, 0x9e3779b1) + Math.imul(high, 0x85ebca77)) >>> this.#shift;
+    const slot = bytes[2 * first] === low && bytes[2 * first + 1] === high ? first : first ^ 1;
+    if (bytes[2 * slot] !== low || bytes[2 * slot + 1] !== high)
+      return this.#short(buffer, from, length, bytes[2 * slot] === 0 ? slot : first, low, high);
+    this.isNew = false;
+    return this.#texts[slot];
   }
 
-  /** Whether the last lookup missed on a string short enough to cache. */
-  get wants(): boolean {
-    return this.#wantedLow !== 0;
+  #short(
+    buffer: Buffer,
+    from: number,
+    length: number,
+    slot: number,
+    low: number,
+    high: number,
+  ): string | undefined {
+    // Below 13 characters, concatenation makes a flat string, and is faster than a call to the decoder.
+    let text = '';
+    for (let at = from; at < from + length; at++) {
+      if (PLAIN[buffer[at]!] === 0) return undefined;
+      text += String.fromCharCode(buffer[at]!);
+    }
+    return this.#keep(text, slot, low, high);
   }
 
-  /** Caches the string of the last miss, which must be ASCII without escapes. */
-  keep(text: string): void {
-    this.#low[this.#slot] = this.#wantedLow;
-    this.#high[this.#slot] = this.#wantedHigh;
-    this.#texts[this.#slot] = text;
+  #long(buffer: Buffer, from: number): string | undefined {
+    let at = from;
+    let hash = 0;
+    for (; PLAIN[buffer[at]!] === 1; at++) hash = mix(hash, buffer[at]!);
+    if (buffer[at] !== QUOTE) return undefined;
+    this.end = at + 1;
+    const slot = Math.imul(hash, 0x9e3779b1) >>> this.#shift;
+    const known = this.#texts[slot]!;
+    const length = at - from;
+    let same = 0;
+    if (known.length === length)
+      while (same < length && known.charCodeAt(same) === buffer[from + same]) same++;
+    if (same < length) return this.#keep(buffer.toString('latin1', from, at), slot, 0, 0);
+    this.isNew = false;
+    return known;
+  }
+
+  #keep(read: string, slot: number, low: number, high: number): string | undefined {
+    this.isNew = true;
+    const text = this.#accept === undefined ? read : this.#accept(read);
+    if (text === undefined || text.length > MAX_CACHED_BYTES) return text;
+    this.#bytes[2 * slot] = low;
+    this.#bytes[2 * slot + 1] = high;
+    return (this.#texts[slot] = text);
   }
 }
 
-/** Sets the high bit of each quote byte. The first match is exact; later ones may be false positives. */
+/** Sets bit 6 of each quote byte, so the result is a small positive integer. Only the first match is exact. */
 function quotesIn(bytes: number): number {
   const others = bytes ^ QUOTES;
-  return (others - ONES) & ~others & HIGHS;
-}
-
-function upToFirst(quotes: number): number {
-  return UP_TO[(31 - Math.clz32(quotes & -quotes)) >> 3]!;
-}
-
-function slotOf(low: number, high: number): number {
-  const hash = Math.imul(low, 0x9e3779b1) ^ Math.imul(high, 0x85ebca77);
-  return (hash ^ (hash >>> 15)) & (SLOTS - 1);
+  return ((others - ONES) & ~others & HIGHS) >>> 1;
 }

@@ -12,7 +12,14 @@ import { FLAWED } from './kinds.ts';
 import type { Model, Operation, Operations, Partition, Verdict } from './model.ts';
 import { firstViolation } from './prefix.ts';
 import type { Recording } from './recording.ts';
-import type { CheckedHistory, CheckedPartition, CheckOptions, UnknownReason } from './result.ts';
+import type { Replay } from './replay.ts';
+import type {
+  CheckedHistory,
+  CheckedPartition,
+  CheckOptions,
+  ChosenAlgorithm,
+  UnknownReason,
+} from './result.ts';
 import { roomFor, ROW_BYTES, rowsOf, WRITTEN, type Rows } from './rows.ts';
 import { Scratch, withScratch } from './scratch.ts';
 import { inMemoryOrder, split, splitBefore, type Part, type Split } from './split.ts';
@@ -62,9 +69,18 @@ export function checkRecording<S, I, O>(
   options: CheckOptions = {},
 ): CheckedHistory {
   const start = performance.now();
-  const { partitions, rows } = recording.read();
+  const { partitions, rows, replay } = recording.read();
+  const usesReplay = (options.algorithm ?? 'auto') === 'auto' && !options.witness;
   return withScratch(BYTES * mostIn(partitions), (scratch) =>
-    checkIn(scratch, recording.model, partitions, () => rows, options, start),
+    checkIn(
+      scratch,
+      recording.model,
+      partitions,
+      () => rows,
+      options,
+      start,
+      usesReplay ? replay : undefined,
+    ),
   );
 }
 
@@ -91,10 +107,15 @@ function mostIn(partitions: readonly Part<unknown, unknown>[]): number {
 }
 
 /**
- * Returns the rows of the first partitions, if there was time to build them. `isAsked` is true if an algorithm needs
+ * Returns the rows of some partitions, if there was time to build them. `isAsked` is true if an algorithm needs
  * rows.
  */
-type ReadRows<S, I, O> = (isAsked: boolean, budget: Budget) => readonly Rows<S, I, O>[] | undefined;
+type ReadRows<S, I, O> = (
+  isAsked: boolean,
+  budget: Budget,
+) => readonly (Rows<S, I, O> | undefined)[] | undefined;
+
+const REPLAYED: ChosenAlgorithm = { name: 'replay', why: 'few operations overlap' };
 
 function checkIn<S, I, O>(
   scratch: Scratch,
@@ -103,6 +124,7 @@ function checkIn<S, I, O>(
   read: ReadRows<S, I, O>,
   options: CheckOptions,
   start: number,
+  replay?: Replay<S, I, O>,
 ): CheckedHistory {
   const progress = new Pulse(options, partitions.length);
   const budget = new Budget(options, undefined, undefined, progress.at);
@@ -112,12 +134,18 @@ function checkIn<S, I, O>(
   const rows = read(isAsked, budget);
   const late = new Scratch(0);
   const rowsOfPart = (i: number): Rows<S, I, O> | undefined => {
-    if (rows === undefined || i < rows.length) return rows?.[i];
+    if (rows === undefined || rows[i] !== undefined) return rows?.[i];
     late.begin();
     return rowsOf(model, partitions[i]!.once(), late);
   };
   const results = new Array<CheckedPartition | undefined>(partitions.length);
-  const bySize = [...partitions.keys()].sort((a, b) => partitions[a]!.length - partitions[b]!.length);
+  const open: number[] = [];
+  partitions.forEach(({ label, length }, i) => {
+    if (!replay?.holds(i)) open.push(i);
+    else results[i] = { label, operations: length, algorithm: REPLAYED, elapsed: 0, verdict: 'valid' };
+  });
+  progress.decided = partitions.length - open.length;
+  const bySize = open.sort((a, b) => partitions[a]!.length - partitions[b]!.length);
   inTurns(bySize, budget, (i, share) => {
     const part = partitions[i]!;
     progress.label = part.label;

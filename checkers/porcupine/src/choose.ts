@@ -10,6 +10,7 @@ import { zones } from './zones/zones.ts';
 import type { AlgorithmName, ChosenAlgorithm } from './result.ts';
 
 export interface Choice extends ChosenAlgorithm {
+  readonly name: AlgorithmName;
   readonly make: MakeAlgorithm;
   /** True if the algorithm benefits from recording the rows of all partitions in one pass. */
   readonly reads?: boolean;

@@ -220,3 +220,30 @@ describe('what is no history is refused, however it is given', () => {
     expect(checkRecording(recorded(history)).verdict).toBe('valid');
   });
 });
+
+test('linearizing operations as they arrive changes no verdict', () => {
+  const random = new Random(11);
+  const seen = new Set<string>();
+  for (let seed = 0; seed < 900; seed++) {
+    const values = seed % 7 < 3 ? { values: 3 } : {};
+    const good = simulate({
+      seed,
+      operations: 60,
+      clients: 3,
+      keys: 1 + (seed % 11),
+      ...values,
+      weights: WEIGHTS,
+      unknown: 0.05,
+    });
+    const history = seed % 2 === 0 ? good : mutate(good, mutations[random.int(mutations.length)]!, random);
+    const orders = [history, history.toSorted((a, b) => a.return - b.return || 0), history.toReversed()];
+    const recording = new Recording(kv(), { replay: true, written: seed % 5 });
+    for (const operation of orders[seed % 3]!) recording.add(operation);
+    const { partitions } = checkRecording(recording);
+    const verdicts = (some: typeof partitions): unknown =>
+      Object.fromEntries(some.map(({ label, verdict }) => [label, verdict]));
+    expect(verdicts(partitions)).toEqual(verdicts(checkOperations(kv(), history).partitions));
+    for (const { algorithm, verdict } of partitions) seen.add(`${algorithm.name} ${verdict}`);
+  }
+  expect([...seen]).toEqual(expect.arrayContaining(['replay valid', 'zones valid', 'zones invalid']));
+});

@@ -6,6 +6,7 @@
  */
 import { Validator } from './events.ts';
 import type { Model, Operation, Operations, Partition } from './model.ts';
+import { Replay } from './replay.ts';
 import { chunkOf, ROW_BYTES, Rows, WRITTEN, type Chunk } from './rows.ts';
 import { partsOf, type Part } from './split.ts';
 import { hashing } from './states.ts';
@@ -23,27 +24,38 @@ export interface RecordingOptions<I = unknown, O = unknown> {
   readonly operations?: Operations<I, O>;
   /** Number of partitions whose rows are written as operations arrive. Defaults to `WRITTEN`. */
   readonly written?: number;
+  /**
+   * Tries to linearize operations as they arrive (`replay.ts`), and writes rows only for partitions where that
+   * fails. Ignored for a collection, whose steps are slow. Defaults to false.
+   */
+  readonly replay?: boolean;
 }
 
 interface Reading<S, I, O> {
   /** Number of operations added at the time of reading. */
   readonly length: number;
   readonly partitions: readonly Part<I, O>[];
-  /** Rows of the first partitions. */
-  readonly rows: readonly Rows<S, I, O>[];
+  /** By partition: its rows, if they were written in advance. */
+  readonly rows: readonly (Rows<S, I, O> | undefined)[];
+  readonly replay: Replay<S, I, O> | undefined;
 }
 
 export class Recording<S = unknown, I = unknown, O = unknown> {
   readonly model: Model<S, I, O>;
   readonly #operations: Operations<I, O>;
   readonly #own: Operation<I, O>[] | undefined;
-  readonly #written: number;
+  /** Number of further partitions that may get rows. */
+  #written: number;
+  readonly #replay: Replay<S, I, O> | undefined;
   readonly #hash: (state: S) => number;
   readonly #validator: Validator;
   readonly #numbers = new Map<string, number>();
   readonly #labels: string[] = [];
-  readonly #rows: Rows<S, I, O>[] = [];
-  #partitionOf = new Int32Array(FIRST_SLAB);
+  readonly #rows: (Rows<S, I, O> | undefined)[] = [];
+  /** While a partition is replayed: the position of its latest operation, and by position that of the one before. */
+  readonly #latest: number[] = [];
+  #previous: Int32Array = new Int32Array(FIRST_SLAB);
+  #partitionOf: Int32Array = new Int32Array(FIRST_SLAB);
   #length = 0;
   #read: Reading<S, I, O> | undefined;
   #slab: Float64Array = new Float64Array();
@@ -52,12 +64,13 @@ export class Recording<S = unknown, I = unknown, O = unknown> {
   #lastLabel: string | undefined;
   #last = 0;
 
-  constructor(model: Model<S, I, O>, { operations, written = WRITTEN }: RecordingOptions<I, O> = {}) {
+  constructor(model: Model<S, I, O>, { operations, written = WRITTEN, replay }: RecordingOptions<I, O> = {}) {
     this.model = model;
     this.#hash = hashing(model);
     this.#own = operations ? undefined : [];
     this.#written = written;
     this.#operations = operations ?? this.#own!;
+    this.#replay = replay && model.collection === undefined ? new Replay(model, this.#operations) : undefined;
     this.#validator = new Validator(this.#operations);
   }
 
@@ -72,13 +85,35 @@ export class Recording<S = unknown, I = unknown, O = unknown> {
    * times, and `TypeError` if the label is required but the model has no `keyOf`. The recording is unusable after an
    * error.
    */
-  add(operation: Operation<I, O>, label = this.#labelOf(operation)): void {
+  add(operation: Operation<I, O>, label = this.#keyOf(operation)): void {
+    this.addTo(this.partitionNamed(label), operation);
+  }
+
+  /** Returns the number of a partition, and creates the partition if it is new. The caller must then add an operation to it. */
+  partitionNamed(label: string): number {
+    return label === this.#lastLabel ? this.#last : this.#partition(label);
+  }
+
+  labelOf(partition: number): string {
+    return this.#labels[partition]!;
+  }
+
+  /** Like `add`, for a caller that stores the numbers of partitions instead of their labels. */
+  addTo(partition: number, operation: Operation<I, O>): void {
     this.#validator.look(operation);
-    const partition = label === this.#lastLabel ? this.#last : this.#partition(label);
     this.#own?.push(operation);
-    if (this.#length === this.#partitionOf.length) this.#grow();
-    this.#partitionOf[this.#length++] = partition;
-    if (partition < this.#rows.length) this.#rows[partition]!.write(operation);
+    if (this.#length === this.#partitionOf.length) {
+      this.#partitionOf = doubled(this.#partitionOf);
+      this.#previous = doubled(this.#previous);
+    }
+    const position = this.#length++;
+    this.#partitionOf[position] = partition;
+    const rows = this.#rows[partition];
+    if (rows !== undefined) rows.write(operation);
+    else if (this.#replay?.add(partition, operation, position)) {
+      this.#previous[position] = this.#latest[partition]!;
+      this.#latest[partition] = position;
+    } else if (this.#written > 0) this.#startRows(partition).write(operation);
   }
 
   /** The partitions, each of which collects its operations on first access. Throws `MalformedHistory`, like `read`. */
@@ -92,10 +127,10 @@ export class Recording<S = unknown, I = unknown, O = unknown> {
     this.#validator.finish();
     const partitionOf = this.#partitionOf.subarray(0, this.#length);
     const { partitions } = partsOf(this.#operations, this.#labels, partitionOf);
-    return (this.#read = { length: this.#length, partitions, rows: this.#rows });
+    return (this.#read = { length: this.#length, partitions, rows: this.#rows, replay: this.#replay });
   }
 
-  #labelOf({ input }: Operation<I, O>): string {
+  #keyOf({ input }: Operation<I, O>): string {
     const { keyOf, partition, name } = this.model;
     if (keyOf) return keyOf.call(this.model, input);
     if (partition) throw new TypeError(`the model ${name} has no keyOf: pass the partition explicitly`);
@@ -107,12 +142,22 @@ export class Recording<S = unknown, I = unknown, O = unknown> {
     if (partition === undefined) {
       partition = this.#labels.push(label) - 1;
       this.#numbers.set(label, partition);
-      if (partition < this.#written)
-        this.#rows.push(new Rows(this.model, { makeChunk: this.#makeChunk, hash: this.#hash }));
+      this.#rows.push(undefined);
+      this.#latest.push(-1);
     }
     this.#lastLabel = label;
     this.#last = partition;
     return partition;
+  }
+
+  /** Creates the rows of a partition, with those of the operations that were replayed. */
+  #startRows(partition: number): Rows<S, I, O> {
+    this.#written--;
+    const rows = new Rows(this.model, { makeChunk: this.#makeChunk, hash: this.#hash });
+    const replayed: number[] = [];
+    for (let at = this.#latest[partition]!; at >= 0; at = this.#previous[at]!) replayed.push(at);
+    for (const at of replayed.reverse()) rows.write(this.#operations.at(at)!);
+    return (this.#rows[partition] = rows);
   }
 
   /** Allocates a chunk from a shared slab. With thousands of keys, separate buffers would cost more than the rows. */
@@ -127,10 +172,10 @@ export class Recording<S = unknown, I = unknown, O = unknown> {
     this.#slabUsed += floats;
     return chunkOf(this.#slab.subarray(begin, begin + floats));
   };
+}
 
-  #grow(): void {
-    const before = this.#partitionOf;
-    this.#partitionOf = new Int32Array(2 * before.length);
-    this.#partitionOf.set(before);
-  }
+function doubled(before: Int32Array): Int32Array {
+  const after = new Int32Array(2 * before.length);
+  after.set(before);
+  return after;
 }

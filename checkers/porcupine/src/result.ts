@@ -54,7 +54,8 @@ export interface CheckedHistory {
 }
 
 export interface ChosenAlgorithm {
-  readonly name: AlgorithmName;
+  /** `replay` means that a `Recording` needed no algorithm; see its option of that name. */
+  readonly name: AlgorithmName | 'replay';
   /** Why the algorithm was chosen, including why earlier algorithms could not decide. */
   readonly why: string;
 }

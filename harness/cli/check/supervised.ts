@@ -65,7 +65,7 @@ export class SupervisedChecks implements HistoryChecks {
     const worker = (this.#worker ??= await this.#start());
     const deadline = wishes.isTimeoutDefault ? undefined : performance.now() + wishes.timeout - spent;
     const abort = new AbortController();
-    const known: Known = { partial: undefined, bytes: 0 };
+    const known: Known = { partial: undefined, bytes: 0, lastRead: 0 };
     const work = async (): Promise<Report | undefined> => {
       const isStream = isReadOnce(history) && !statSync(history).isDirectory();
       const copy = isStream ? { path: history, fd: await keptCopy(history, abort.signal) } : undefined;
@@ -74,7 +74,7 @@ export class SupervisedChecks implements HistoryChecks {
       return this.#answer(worker, history, known);
     };
     try {
-      const outcome = await Promise.race([work(), this.#limit(deadline, abort.signal)]);
+      const outcome = await Promise.race([work(), this.#limit(deadline ?? Infinity, known, abort.signal)]);
       if (typeof outcome !== 'string') return outcome;
       await this.close();
       return reportAtLimit(history, { limit: outcome, ...known }, wishes);
@@ -110,6 +110,7 @@ export class SupervisedChecks implements HistoryChecks {
     const { progress, onPartial } = this.#options;
     return new Promise((resolve, reject) => {
       worker.on('error', reject).on('message', (message: WorkerMessage) => {
+        if (message.kind === 'read') known.lastRead = performance.now();
         if (message.kind === 'read') progress.read(history, (known.bytes = message.bytes));
         else if (message.kind === 'checked') progress.checked(history, message.decided, message.keys);
         else if (message.kind === 'partial') onPartial(history, (known.partial = message.partial));
@@ -120,12 +121,15 @@ export class SupervisedChecks implements HistoryChecks {
   }
 
   /** Resolves when a limit is reached. */
-  #limit(deadline: number | undefined, signal: AbortSignal): Promise<CutShort['limit']> {
-    const end = (deadline ?? Infinity) + Math.max(GRACE_MS, GRACE_SHARE * this.#options.wishes.timeout);
+  #limit(deadline: number, known: Known, signal: AbortSignal): Promise<CutShort['limit']> {
+    const end = deadline + Math.max(GRACE_MS, GRACE_SHARE * this.#options.wishes.timeout);
     const memory = this.#memory;
     return new Promise((resolve) => {
       const poll = (): void => {
-        if (performance.now() > end) resolve('timeout');
+        // Waiting helps only once the search has begun. A small file is read in one piece.
+        const isReading =
+          known.lastRead > deadline && known.bytes > MB && known.partial?.judged === undefined;
+        if (isReading || performance.now() > end) resolve('timeout');
         else if (memory !== undefined && process.memoryUsage.rss() > memory) resolve('memory');
       };
       const timer = setInterval(poll, memory === undefined ? 10 * POLL_MS : POLL_MS);
@@ -134,4 +138,9 @@ export class SupervisedChecks implements HistoryChecks {
   }
 }
 
-type Known = { -readonly [Name in 'partial' | 'bytes']: CutShort[Name] };
+interface Known {
+  partial: CutShort['partial'];
+  bytes: number;
+  /** When the worker last reported that it was reading. */
+  lastRead: number;
+}

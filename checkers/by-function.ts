@@ -1,0 +1,31 @@
+/** A map keyed by function name, used for every op. A history has few functions, for which a list beats a Map. */
+const LISTED = 8;
+
+export class ByFunction<T> {
+  /** All entries, in insertion order. */
+  readonly entries = new Map<string, T>();
+  readonly #names: string[] = [];
+  readonly #values: T[] = [];
+  readonly #make: (f: string) => T;
+
+  constructor(make: (f: string) => T) {
+    this.#make = make;
+  }
+
+  /** Returns the value of `f`, and makes it on first use. */
+  of(f: string): T {
+    const names = this.#names;
+    for (let at = 0; at < names.length; at++) if (names[at] === f) return this.#values[at]!;
+    return this.entries.get(f) ?? this.#add(f);
+  }
+
+  #add(f: string): T {
+    const value = this.#make(f);
+    this.entries.set(f, value);
+    if (this.#names.length < LISTED) {
+      this.#names.push(f);
+      this.#values.push(value);
+    }
+    return value;
+  }
+}

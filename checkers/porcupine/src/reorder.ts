@@ -1,0 +1,37 @@
+/** A depth-first search for a linearization of a few operations, for `replay.ts`. */
+import { ILLEGAL, type Model, type Operation } from './model.ts';
+
+/** The steps of the model that searches may still try. */
+export interface Credit {
+  left: number;
+}
+
+/**
+ * Returns a linearization that starts in `initial`, as positions in `operations`, of which there are at most 30.
+ * Operations of unknown outcome may be left out. Returns undefined if there is none, or the credit runs out.
+ */
+export function reorder<S, I, O>(
+  model: Model<S, I, O>,
+  initial: S,
+  operations: readonly Operation<I, O>[],
+  credit: Credit,
+): readonly number[] | undefined {
+  const order: number[] = [];
+  const extend = (state: S, placed: number): boolean => {
+    let firstReturn = Infinity;
+    for (let at = 0; at < operations.length; at++)
+      if ((placed & (1 << at)) === 0) firstReturn = Math.min(firstReturn, operations[at]!.return);
+    for (let at = 0; at < operations.length && credit.left > 0; at++) {
+      const { input, output, call } = operations[at]!;
+      if ((placed & (1 << at)) !== 0 || call > firstReturn) continue;
+      credit.left--;
+      const after = model.step(state, input, output);
+      if (after === ILLEGAL) continue;
+      order.push(at);
+      if (extend(after, placed | (1 << at))) return true;
+      order.pop();
+    }
+    return firstReturn === Infinity;
+  };
+  return extend(initial, 0) ? order : undefined;
+}

@@ -1,0 +1,133 @@
+/**
+ * Builds a linearization of each partition while its operations are recorded. An operation is appended if its step is
+ * legal. Otherwise the last few operations are reordered (`reorder.ts`), or the operation waits for a write that has not
+ * returned yet. That succeeds if few operations overlap on one key, and the partition then needs neither rows nor a
+ * search. A failure proves nothing.
+ *
+ * Every operation enters a linearization through `#append`, which checks it against the model and against real time.
+ */
+import { ILLEGAL, type Illegal, type Model, type Operation, type Operations } from './model.ts';
+import { reorder, type Credit } from './reorder.ts';
+
+/** The most operations that are reordered, and that wait. `WINDOW` is a power of two. */
+const WINDOW = 8;
+const MOST_WAITING = 6;
+/** Reordering may call the model this often per operation, plus an initial allowance. */
+const CREDIT_PER_OPERATION = 4;
+const FIRST_CREDIT = 2000;
+
+/** The end of one partition's linearization. */
+class Tail<S> {
+  state: S;
+  /** Ring buffers of the last `depth` operations: their positions, and the states before them. `next` is the free slot. */
+  readonly positions = new Array<number>(WINDOW);
+  readonly before = new Array<S>(WINDOW);
+  next = 0;
+  depth = 0;
+  /** The latest call of all operations that have arrived. */
+  lastCall = -Infinity;
+  /** The positions of operations that have no place yet. */
+  waiting: readonly number[] | undefined = undefined;
+
+  constructor(state: S) {
+    this.state = state;
+  }
+}
+
+export class Replay<S, I, O> {
+  readonly #model: Model<S, I, O>;
+  readonly #operations: Operations<I, O>;
+  /** By partition. Undefined after a failure. */
+  readonly #tails: (Tail<S> | undefined)[] = [];
+  readonly #credit: Credit = { left: FIRST_CREDIT };
+
+  constructor(model: Model<S, I, O>, operations: Operations<I, O>) {
+    this.#model = model;
+    this.#operations = operations;
+  }
+
+  /** Whether the partition's operations so far have a linearization. */
+  holds(partition: number): boolean {
+    const tail = this.#tails[partition];
+    return tail !== undefined && tail.waiting === undefined;
+  }
+
+  /** Partitions must first appear in the order of their numbers. Returns false once the partition has failed. */
+  add(partition: number, operation: Operation<I, O>, position: number): boolean {
+    try {
+      if (partition === this.#tails.length) this.#tails.push(new Tail(this.#model.init()));
+      const tail = this.#tails[partition];
+      if (tail === undefined || this.#add(tail, operation, position)) return tail !== undefined;
+    } catch {
+      // The search calls the model again, and reports the error.
+    }
+    this.#tails[partition] = undefined;
+    return false;
+  }
+
+  #add(tail: Tail<S>, operation: Operation<I, O>, position: number): boolean {
+    this.#credit.left += CREDIT_PER_OPERATION;
+    // So real time allows an operation to follow all that arrived before it.
+    if (operation.return < tail.lastCall) return false;
+    if (operation.call > tail.lastCall) tail.lastCall = operation.call;
+    if (tail.waiting === undefined && this.#append(tail, operation, position, -Infinity)) return true;
+    const waiting = [...(tail.waiting ?? []), position];
+    tail.waiting = waiting;
+    return waiting.length <= MOST_WAITING && this.#place(tail, waiting);
+  }
+
+  /** Tries to place the waiting operations among ever more of the last ones. Returns false to give up. */
+  #place(tail: Tail<S>, waiting: readonly number[]): boolean {
+    const positions = [...waiting];
+    const operations = positions.map((position) => this.#operations.at(position)!);
+    for (let back = 0; back <= tail.depth && this.#credit.left > 0; back++) {
+      const slot = (tail.next - back) & (WINDOW - 1);
+      if (back > 0) {
+        positions.unshift(tail.positions[slot]!);
+        operations.unshift(this.#operations.at(positions[0]!)!);
+      }
+      // Each attempt covers the shorter ones, so only a few lengths are worth trying.
+      if (back > 2 && back < tail.depth) continue;
+      const state = back === 0 ? tail.state : tail.before[slot]!;
+      const order = reorder(this.#model, state, operations, this.#credit);
+      if (order === undefined) continue;
+      tail.state = state;
+      tail.next = slot;
+      tail.depth -= back;
+      tail.waiting = undefined;
+      return this.#appendAll(tail, operations, positions, order);
+    }
+    return this.#credit.left > 0;
+  }
+
+  /** Verifies `order`, independently of the search that found it. */
+  #appendAll(
+    tail: Tail<S>,
+    operations: readonly Operation<I, O>[],
+    positions: readonly number[],
+    order: readonly number[],
+  ): boolean {
+    let lastCall = -Infinity;
+    let placed = 0;
+    for (const at of order) {
+      if ((placed & (1 << at)) !== 0 || !this.#append(tail, operations[at]!, positions[at]!, lastCall))
+        return false;
+      placed |= 1 << at;
+      lastCall = Math.max(lastCall, operations[at]!.call);
+    }
+    return operations.every((operation, at) => (placed & (1 << at)) !== 0 || operation.return === Infinity);
+  }
+
+  /** `lastCall` is the latest call among the operations that arrived later but precede this one. */
+  #append(tail: Tail<S>, operation: Operation<I, O>, position: number, lastCall: number): boolean {
+    const after: S | Illegal = this.#model.step(tail.state, operation.input, operation.output);
+    if (after === ILLEGAL || operation.return < lastCall) return false;
+    const { next } = tail;
+    tail.positions[next] = position;
+    tail.before[next] = tail.state;
+    tail.state = after;
+    tail.next = (next + 1) & (WINDOW - 1);
+    if (tail.depth < WINDOW) tail.depth++;
+    return true;
+  }
+}
