@@ -2,6 +2,7 @@
 import type { CheckerName } from '../../checkers/catalogue.ts';
 import type { RequestedLevel } from '../../checkers/transactions/levels.ts';
 import type { FoundViolation, OnlineProgress } from '../../checkers/linearizable/online.ts';
+import type { Appended } from '../../history/history-file.ts';
 import type { OwnWorkload } from '../../workloads/own.ts';
 import type { Explanation } from '../explain/index.ts';
 
@@ -24,9 +25,16 @@ export interface WatchOptions {
 export type { FoundViolation as SeenViolation } from '../../checkers/linearizable/online.ts';
 export type { OnlineProgress as WatchProgress } from '../../checkers/linearizable/online.ts';
 
-export type WatchNews =
-  | { readonly kind: 'violation'; readonly violation: FoundViolation }
-  /** Sent at most a few times per second. */
-  | { readonly kind: 'progress'; readonly progress: OnlineProgress }
-  /** An explanation of the violation based on the history so far. Sent only if one is available. */
-  | { readonly kind: 'explained'; readonly explanation: Explanation };
+export interface WatchApi {
+  readonly events: { grown(appended: Appended): void };
+}
+
+export interface WatchOwner {
+  readonly events: {
+    violation(violation: FoundViolation): void;
+    /** Sent at most a few times per second. */
+    progress(progress: OnlineProgress): void;
+    /** An explanation of the violation based on the history so far. Sent only if one is available. */
+    explained(explanation: Explanation): void;
+  };
+}

@@ -6,14 +6,14 @@ import { AppendedLines, type Appended } from '../../history/history-file.ts';
 import type { Op } from '../../history/op.ts';
 import { systemNamed } from '../hosts/system.ts';
 import { workloadNamed } from '../plan/workload-named.ts';
+import { connect } from '../rpc.ts';
 import { explainSoFar } from './explain-so-far.ts';
-import type { SeenViolation, WatchNews, WatchOptions } from './watch-protocol.ts';
+import type { SeenViolation, WatchApi, WatchOptions, WatchOwner } from './watch-protocol.ts';
 
 /** The interval between progress messages, in ms. */
 const TELL_EVERY = 200;
 
 if (parentPort === null) throw new Error('the online checker must run in a worker thread');
-const port = parentPort;
 const { file, workload, system, checks, isolation, tells = false, leaderRole } = workerData as WatchOptions;
 const { model } = await workloadNamed(workload);
 const invariants = checks.includes('invariants') ? (await systemNamed(system)).invariants : undefined;
@@ -23,25 +23,22 @@ const history = new AppendedLines(file);
 let found = false;
 let told = -Infinity;
 
-port.on('message', (appended: Appended) => {
+const grown = (appended: Appended): void => {
   if (found) return;
   for (const line of history.read(appended)) {
     // This process wrote the line in full, so it needs no validation.
     const violation = checker.push(JSON.parse(line) as Op);
     if (violation === undefined) continue;
     found = true;
-    tell({ kind: 'violation', violation });
+    void run.emit('violation', violation);
     if (tells) void explain(violation);
     break;
   }
   if (!tells || (!found && performance.now() - told < TELL_EVERY)) return;
   told = performance.now();
-  tell({ kind: 'progress', progress: checker.progress() });
-});
-
-function tell(news: WatchNews): void {
-  port.postMessage(news);
-}
+  void run.emit('progress', checker.progress());
+};
+const run = connect<WatchOwner, WatchApi>(parentPort, { events: { grown } });
 
 /** Checking stops at the first violation, so the thread is free to compute an explanation. */
 async function explain(violation: SeenViolation): Promise<void> {
@@ -49,5 +46,5 @@ async function explain(violation: SeenViolation): Promise<void> {
   if (violation.explanation === undefined && !existsSync(file)) return;
   const explanation =
     violation.explanation ?? (await explainSoFar(file, violation, { model, system, leaderRole }));
-  if (explanation !== undefined) tell({ kind: 'explained', explanation });
+  if (explanation !== undefined) void run.emit('explained', explanation);
 }

@@ -9,7 +9,8 @@ import { Worker } from 'node:worker_threads';
 import type { Appended } from '../../history/history-file.ts';
 import { builtModule } from '../built.ts';
 import type { Explanation } from '../explain/index.ts';
-import type { SeenViolation, WatchNews, WatchOptions, WatchProgress } from './watch-protocol.ts';
+import { connect, type Peer } from '../rpc.ts';
+import type { SeenViolation, WatchApi, WatchOptions, WatchOwner, WatchProgress } from './watch-protocol.ts';
 
 /** If the worker exceeds this heap size, the run continues without online checking. */
 const MAX_HEAP_MB = 1024;
@@ -27,6 +28,7 @@ export interface WatchListener {
 
 export class Watch {
   readonly #worker: Worker;
+  readonly #peer: Peer<WatchApi>;
   #closed = false;
 
   constructor(
@@ -38,11 +40,12 @@ export class Watch {
       execArgv: [],
       resourceLimits: { maxOldGenerationSizeMb: MAX_HEAP_MB },
     });
-    this.#worker.on('message', (news: WatchNews) => {
-      if (this.#closed) return;
-      if (news.kind === 'violation') onViolation(news.violation);
-      else if (news.kind === 'progress') onProgress?.(news.progress);
-      else onExplained?.(news.explanation);
+    this.#peer = connect<WatchApi, WatchOwner>(this.#worker, {
+      events: {
+        violation: onViolation,
+        progress: (progress) => onProgress?.(progress),
+        explained: (explanation) => onExplained?.(explanation),
+      },
     });
     this.#worker.on('error', (error: NodeJS.ErrnoException) => {
       if (this.#closed) return;
@@ -53,11 +56,12 @@ export class Watch {
   }
 
   grown(appended: Appended): void {
-    this.#worker.postMessage(appended);
+    void this.#peer.emit('grown', appended);
   }
 
   async close(): Promise<void> {
     this.#closed = true;
+    this.#peer.close(new Error('the online check has ended'));
     await this.#worker.terminate();
   }
 }

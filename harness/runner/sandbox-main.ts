@@ -7,17 +7,24 @@ import { startProgramHost } from '../hosts/program/host.ts';
 import type { SandboxRun } from '../hosts/definition.ts';
 import type { HostOptions } from '../hosts/host.ts';
 import type { Plan } from '../plan/index.ts';
+import { connect, serializeError } from '../rpc.ts';
 import { RunFolder } from '../store/run-folder.ts';
 import type { Live, RunHandle } from './live.ts';
 import { realRun } from './process-run.ts';
-import type { FromSandbox, ToSandbox } from './sandbox-protocol.ts';
+import type { RunRequest, SandboxApi, SandboxOwner } from './sandbox-protocol.ts';
 import { sandboxRunOf, sandboxStartOf } from './sandbox-run-of.ts';
 
 const stop = new AbortController();
 let handle: RunHandle | undefined;
-let decide: ((ends: boolean) => void) | undefined;
 
-const tell = (message: FromSandbox, sent = (): void => {}): void => void process.send?.(message, sent);
+const harness = connect<SandboxOwner, SandboxApi>(process, {
+  calls: { startFault: (entry) => handle?.startFault(entry) ?? false },
+  events: {
+    run: (request) => void execute(request),
+    interrupt: () => stop.abort(),
+    command: (name) => handle?.[name](),
+  },
+});
 
 async function startHost(
   system: SystemTraits,
@@ -41,37 +48,13 @@ async function startHost(
   });
 }
 
-process.on('message', (raw) => {
-  const message = raw as ToSandbox;
-  switch (message.kind) {
-    case 'run':
-      return void make(message);
-    case 'end':
-      return stop.abort();
-    case 'may-end':
-      return decide?.(message.ends);
-    case 'start-fault':
-      return void Promise.resolve(handle?.startFault(message.entry) ?? false).then((isStarted) =>
-        tell({ kind: 'fault-started', id: message.id, isStarted }),
-      );
-    case 'call':
-      return handle?.[message.call]();
-  }
-});
-
-async function make({ plan, folder, schedule, looksOn, asks }: Extract<ToSandbox, { kind: 'run' }>) {
+async function execute({ plan, folder, schedule, isLive, asks }: RunRequest): Promise<void> {
   const live: Live = {
     onHandle: (given) => {
       handle = given;
-      tell({ kind: 'handle' });
+      void harness.emit('controllable');
     },
-    ...(asks && {
-      mayEnd: (violation) =>
-        new Promise<boolean>((resolve) => {
-          decide = resolve;
-          tell({ kind: 'may-end', violation });
-        }),
-    }),
+    ...(asks && { mayEnd: (violation) => harness.call('mayEnd', violation) }),
   };
   try {
     const run = sandboxRunOf(plan, folder, schedule);
@@ -82,28 +65,16 @@ async function make({ plan, folder, schedule, looksOn, asks }: Extract<ToSandbox
       {
         out: folder,
         signal: stop.signal,
-        onEvent: (event) => tell({ kind: 'event', event }),
+        onEvent: (event) => void harness.emit('event', event),
         reproduce: () => [],
         ...(schedule && { schedule }),
-        ...(looksOn && { live }),
+        ...(isLive && { live }),
       },
     );
-    tell({ kind: 'over', ending }, end);
+    await harness.emit('over', ending);
   } catch (error) {
-    const { name, message, stack } = error instanceof Error ? error : new Error(String(error));
-    tell({ kind: 'failed', failure: { name, message, stack, code: codeOf(error) } }, end);
+    await harness.emit('failed', serializeError(error));
   }
-}
-
-/** Exits the sandbox process, which also ends any remaining client programs and connections. */
-function end(): void {
+  // Also ends any remaining client programs and connections.
   process.exit();
-}
-
-/** Returns the first system error code in the error's chain of causes. */
-function codeOf(error: unknown): string | undefined {
-  for (let at = error; at instanceof Error; at = at.cause) {
-    if ('code' in at && typeof at.code === 'string') return at.code;
-  }
-  return undefined;
 }

@@ -12,10 +12,11 @@ import { MAX_OUTPUT } from '../hosts/os/output-limit.ts';
 import { hosts } from '../hosts/registry.ts';
 import { Unprepared } from '../hosts/prepare.ts';
 import { isSystemPath } from '../hosts/system.ts';
+import { connect, errorFrom, type Peer, type SerializedError } from '../rpc.ts';
 import { describeFailure } from '../words/failure-cause.ts';
 import type { RunHandle } from './live.ts';
 import type { Ending, Running } from './running.ts';
-import type { Failure, FromSandbox, ToSandbox } from './sandbox-protocol.ts';
+import type { SandboxApi, SandboxOwner } from './sandbox-protocol.ts';
 import { sandboxRunOf, sandboxStartOf } from './sandbox-run-of.ts';
 
 const MAIN = fileURLToPath(builtModule(import.meta.url, 'sandbox-main'));
@@ -37,47 +38,32 @@ export const inSandbox: Running = async (plan, folder, options) => {
     serialization: 'advanced',
     env: { ...withoutRedirections(sandboxEnvironment(), { isShipped }), ...launch.env },
   });
-  const tell = (message: ToSandbox): void => {
-    if (sandbox.connected) sandbox.send(message, () => undefined);
-  };
   const output = captureOutput(sandbox, folder.clientLog);
-  const handle = new Handle(tell);
   let ending: Ending | undefined;
-  let failure: Failure | undefined;
-  sandbox.on('message', (raw) => {
-    const message = raw as FromSandbox;
-    switch (message.kind) {
-      case 'event':
-        return onEvent(message.event);
-      case 'handle':
-        return live?.onHandle(handle);
-      case 'may-end':
-        return void live?.mayEnd?.(message.violation).then((ends) => tell({ kind: 'may-end', ends }));
-      case 'fault-started':
-        return handle.answered(message.id, message.isStarted);
-      case 'over':
-        ending = message.ending;
-        return;
-      case 'failed':
-        failure = message.failure;
-        return;
-    }
+  let failure: SerializedError | undefined;
+  const peer: Peer<SandboxApi> = connect<SandboxApi, SandboxOwner>(sandbox, {
+    calls: { mayEnd: (violation) => live?.mayEnd?.(violation) ?? true },
+    events: {
+      event: onEvent,
+      controllable: () => live?.onHandle(handleOf(peer)),
+      over: (result) => void (ending = result),
+      failed: (error) => void (failure = error),
+    },
   });
   let endTimer: NodeJS.Timeout | undefined;
   const end = (): void => {
-    tell({ kind: 'end' });
+    void peer.emit('interrupt');
     endTimer = setTimeout(() => {
       ending ??= { interrupted: true, seen: undefined };
       sandbox.stdio[LIFELINE]?.destroy();
     }, END_TIMEOUT);
   };
   signal.addEventListener('abort', end, { once: true });
-  tell({
-    kind: 'run',
+  void peer.emit('run', {
     plan,
     schedule,
     folder: folder.path,
-    looksOn: live !== undefined,
+    isLive: live !== undefined,
     asks: live?.mayEnd !== undefined,
   });
   if (signal.aborted) end();
@@ -88,7 +74,9 @@ export const inSandbox: Running = async (plan, folder, options) => {
   });
   signal.removeEventListener('abort', end);
   clearTimeout(endTimer);
-  if (failure !== undefined) throw errorFrom(failure);
+  peer.close(new Error('the sandbox has ended'));
+  if (failure !== undefined)
+    throw failure.name === 'Unprepared' ? new Unprepared(failure.message) : errorFrom(failure);
   if (ending !== undefined) return { ...ending, interrupted: signal.aborted };
   const availability = await hosts[plan.host].available?.();
   if (availability?.available === false)
@@ -96,33 +84,16 @@ export const inSandbox: Running = async (plan, folder, options) => {
   throw new Error(describeFailure(`the sandbox ended unexpectedly (${how})`, output()));
 };
 
-/** Proxy that forwards dashboard commands to the sandbox. */
-class Handle implements RunHandle {
-  readonly #tell: (message: ToSandbox) => void;
-  readonly #starting = new Map<number, (isStarted: boolean) => void>();
-  #last = 0;
-
-  constructor(tell: (message: ToSandbox) => void) {
-    this.#tell = tell;
-  }
-
-  readonly pauseWorkload = (): void => this.#tell({ kind: 'call', call: 'pauseWorkload' });
-  readonly resumeWorkload = (): void => this.#tell({ kind: 'call', call: 'resumeWorkload' });
-  readonly healFault = (): void => this.#tell({ kind: 'call', call: 'healFault' });
-  readonly end = (): void => this.#tell({ kind: 'call', call: 'end' });
-
-  startFault(entry: Parameters<RunHandle['startFault']>[0]): Promise<boolean> {
-    return new Promise((resolve) => {
-      const id = ++this.#last;
-      this.#starting.set(id, resolve);
-      this.#tell({ kind: 'start-fault', id, entry });
-    });
-  }
-
-  answered(id: number, isStarted: boolean): void {
-    this.#starting.get(id)?.(isStarted);
-    this.#starting.delete(id);
-  }
+/** Returns a handle that forwards dashboard commands to the sandbox. */
+function handleOf(sandbox: Peer<SandboxApi>): RunHandle {
+  return {
+    pauseWorkload: () => void sandbox.emit('command', 'pauseWorkload'),
+    resumeWorkload: () => void sandbox.emit('command', 'resumeWorkload'),
+    healFault: () => void sandbox.emit('command', 'healFault'),
+    end: () => void sandbox.emit('command', 'end'),
+    // No fault starts in a sandbox that has ended.
+    startFault: (entry) => sandbox.call('startFault', entry).catch(() => false),
+  };
 }
 
 /** Appends the sandbox's output, mostly that of client programs, to `file`. Returns a function that gives its last lines. */
@@ -138,9 +109,4 @@ function captureOutput({ stdout, stderr }: ChildProcess, file: string): () => re
     });
   }
   return () => tail.split('\n');
-}
-
-function errorFrom({ name, message, stack, code }: Failure): Error {
-  if (name === 'Unprepared') return new Unprepared(message);
-  return Object.assign(new Error(message), { name, stack, code });
 }

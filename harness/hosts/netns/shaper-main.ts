@@ -7,9 +7,9 @@
 import { read, writeSync } from 'node:fs';
 import { constants } from 'node:os';
 import { errnoOf } from '../program/disk/errno.ts';
-import { answerQuestions, ready } from '../program/helper-protocol.ts';
+import { serveHost } from '../program/helper-side.ts';
 import { PacketLink } from './packet-link.ts';
-import type { Addresses, ShaperQuestions } from './shaper-protocol.ts';
+import type { Addresses, ShaperCalls } from './shaper-protocol.ts';
 
 const [json = '{}', device = ''] = process.argv.slice(2);
 const file = Number(device);
@@ -18,10 +18,9 @@ const endpoints = new Map(
 );
 const links = new Map<string, PacketLink>();
 
-answerQuestions<ShaperQuestions>({
-  shape({ links, shape }) {
+const { ready } = serveHost<ShaperCalls>({
+  shape(links, shape) {
     for (const { from, to } of links) linkOf(from, to).shape(shape);
-    return null;
   },
   mangled: (links) => links.map(({ from, to }) => linkOf(from, to).mangled),
 });

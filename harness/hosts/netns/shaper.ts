@@ -11,7 +11,7 @@ import { errorText } from '../../../nemesis/holds.ts';
 import type { Endpoint, Link, Shape } from '../../../nemesis/host.ts';
 import { builtModule } from '../../built.ts';
 import { Helper } from '../program/helper.ts';
-import type { Addresses, ShaperQuestions } from './shaper-protocol.ts';
+import type { Addresses, ShaperCalls } from './shaper-protocol.ts';
 
 const TUN = '/dev/net/tun';
 /** Name of the device that packets of shaped links are sent to, and come back from. */
@@ -52,12 +52,12 @@ const ROUTES = `
 END`;
 
 export class Shaper {
-  readonly #helper: Helper<ShaperQuestions>;
+  readonly #helper: Helper<ShaperCalls>;
   readonly #addresses: Addresses;
   readonly #within: readonly string[];
   readonly #shaped = new Set<string>();
 
-  private constructor(helper: Helper<ShaperQuestions>, addresses: Addresses, within: readonly string[]) {
+  private constructor(helper: Helper<ShaperCalls>, addresses: Addresses, within: readonly string[]) {
     this.#helper = helper;
     this.#addresses = addresses;
     this.#within = within;
@@ -68,10 +68,10 @@ export class Shaper {
     const main = fileURLToPath(builtModule(import.meta.url, 'shaper-main'));
     const program = [process.execPath, main, JSON.stringify(addresses)];
     const command = [...within, 'perl', '-e', OPEN_DEVICE, ...program];
-    let helper: Helper<ShaperQuestions>;
+    let helper: Helper<ShaperCalls>;
     try {
       closeSync(openSync(TUN, 'r+')); // check here, because Perl's error message would not be shown
-      helper = await Helper.start<ShaperQuestions>('the process for slow links', command);
+      helper = await Helper.start<ShaperCalls>('the process for slow links', command);
     } catch (error) {
       const why = `\`delay\` and \`packet\` need ${TUN} and perl on this host: ${errorText(error)}`;
       throw new Error(`${why}; host proxies can do \`delay\` without`, { cause: error });
@@ -82,7 +82,7 @@ export class Shaper {
   }
 
   async shape(links: readonly Link[], shape: Shape | null): Promise<void> {
-    if (shape !== null) await this.#helper.ask('shape', { links, shape });
+    if (shape !== null) await this.#helper.call('shape', links, shape);
     const changed = links
       .map((link) => this.#element(link))
       .filter((link) => this.#shaped.has(link) === (shape === null));
@@ -93,12 +93,12 @@ export class Shaper {
     for (const link of changed)
       if (shape === null) this.#shaped.delete(link);
       else this.#shaped.add(link);
-    if (shape === null) await this.#helper.ask('shape', { links, shape });
+    if (shape === null) await this.#helper.call('shape', links, shape);
   }
 
   /** How many packets of each link were lost, doubled or held back so far. */
   mangled(links: readonly Link[]): Promise<readonly number[]> {
-    return this.#helper.ask('mangled', links);
+    return this.#helper.call('mangled', links);
   }
 
   async stop(): Promise<void> {

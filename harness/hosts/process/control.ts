@@ -3,6 +3,7 @@ import type { DiskCounters, DiskTrouble, Skew } from '../../../nemesis/host.ts';
 import type { NodeId, NodeStatus, OptionValues } from '../../../systems/contract.ts';
 import type { Address } from '../../../systems/program.ts';
 import type { Watch } from '../mark-waiters.ts';
+import type { NodeEnd } from '../node-lifecycle.ts';
 
 /** Configuration passed to a node's process as one JSON argument. */
 export interface NodeConfig {
@@ -28,40 +29,44 @@ export interface NodeConditions {
   readonly trouble: DiskTrouble | null;
 }
 
-export type ToNode =
-  | {
-      readonly kind: 'start';
-      readonly peers: { readonly [id: NodeId]: Address };
-      readonly watches: readonly Watch[];
-      readonly conditions: NodeConditions;
-    }
-  | { readonly kind: 'conditions'; readonly id: number; readonly conditions: NodeConditions }
-  | { readonly kind: 'status'; readonly id: number }
-  | { readonly kind: 'watch'; readonly watch: Watch }
-  | { readonly kind: 'unwatch'; readonly watch: Watch };
+export interface NodeStart {
+  readonly peers: { readonly [id: NodeId]: Address };
+  readonly watches: readonly Watch[];
+  readonly conditions: NodeConditions;
+}
 
-export type FromNode =
-  | { readonly kind: 'listening'; readonly address: Address }
-  | { readonly kind: 'started' }
-  | {
-      readonly kind: 'status';
-      readonly id: number;
-      readonly status: NodeStatus;
-      /** How often each mark was reached since this process started. */
-      readonly marks: { readonly [mark: string]: number };
-      /** How far the node's clock is ahead of the machine's, ms. */
-      readonly clockError: number;
-      readonly disk: DiskCounters;
-    }
-  /** Acknowledges new conditions. All failures caused by the previous ones have been delivered to the node. */
-  | { readonly kind: 'conditioned'; readonly id: number }
-  /** Sent as soon as a disk operation is delayed or fails, because the node may die before it is polled. */
-  | { readonly kind: 'disk'; readonly disk: DiskCounters }
-  | { readonly kind: 'reached'; readonly watches: readonly number[] }
-  /** A connection without the run's secret was closed. */
-  | { readonly kind: 'stranger' }
-  | { readonly kind: 'halted'; readonly reason: string }
-  | { readonly kind: 'failed'; readonly reason: string };
+export interface NodeReport {
+  readonly status: NodeStatus;
+  /** How often each mark was reached since this process started. */
+  readonly marks: { readonly [mark: string]: number };
+  /** How far the node's clock is ahead of the machine's, ms. */
+  readonly clockError: number;
+  readonly disk: DiskCounters;
+}
+
+/** A node that has ended answers no call, so that the host learns of the end from the exit of the process. */
+export interface NodeApi {
+  readonly calls: {
+    listen(): Promise<Address>;
+    start(start: NodeStart): Promise<void>;
+    /** Resolves when all failures caused by the previous conditions have been delivered to the node. */
+    setConditions(conditions: NodeConditions): Promise<void>;
+    /** Waits until the node has started. */
+    report(): Promise<NodeReport>;
+  };
+  readonly events: { watch(watch: Watch): void; unwatch(watch: Watch): void };
+}
+
+export interface NodeOwner {
+  readonly events: {
+    /** Sent as soon as a disk operation is delayed or fails, because the node may die before it is polled. */
+    disk(counters: DiskCounters): void;
+    reached(watches: readonly number[]): void;
+    /** A connection without the run's secret was closed. */
+    stranger(): void;
+    ending(end: NodeEnd): void;
+  };
+}
 
 /** Exit codes of a node's process. */
 export const EXIT = { abandoned: 0, failed: 1, halted: 3 } as const;

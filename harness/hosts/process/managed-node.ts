@@ -2,9 +2,10 @@
 import type { DiskCounters, DiskTrouble, NodeState, Skew } from '../../../nemesis/host.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Address } from '../../../systems/program.ts';
+import { within } from '../../../systems/programs/wire/within.ts';
 import type { Watch } from '../mark-waiters.ts';
 import { NodeLifecycle, type NodeEnd } from '../node-lifecycle.ts';
-import type { NodeConditions, FromNode, NodeConfig } from './control.ts';
+import type { NodeConditions, NodeConfig, NodeReport } from './control.ts';
 import { machineTime } from './machine-clock.ts';
 import { flipBit, type Flipped } from '../os/flip-bit.ts';
 import { NodeProcess } from './node-process.ts';
@@ -26,21 +27,15 @@ export interface ManagedNodeOptions {
 
 const NONE: DiskCounters = { syncs: 0, slowed: 0, failed: 0 };
 
-type Reported = Extract<FromNode, { kind: 'status' }>;
-
 export class ManagedNode {
   readonly id: NodeId;
   readonly #options: ManagedNodeOptions;
   readonly #life: NodeLifecycle<NodeProcess>;
-  #lastQuestion = 0;
-  /** Callbacks waiting for the pending status request. Only one request is sent while any are waiting. */
-  readonly #asking = new Set<(reported: Reported | undefined) => void>();
+  /** The pending request for a report, which all callers share so that none pile up at a busy node. */
+  #reporting: Promise<NodeReport | undefined> | undefined;
   #conditions: NodeConditions = { skew: null, trouble: null };
-  #lastConditions = 0;
   /** True if the conditions changed while the process was paused and it has not resumed since. */
   #conditionsPending = false;
-  /** Callbacks waiting for the latest conditions to take effect. */
-  readonly #waitingForConditions = new Set<() => void>();
   /** Latest disk counters of the current process; `#diskBefore` sums those of earlier processes. */
   #disk: DiskCounters = NONE;
   #diskBefore: DiskCounters = NONE;
@@ -57,35 +52,31 @@ export class ManagedNode {
 
   /** Spawns the process and waits until it listens; the node in it is not started yet. */
   async launch(): Promise<Address> {
-    const { config, secret, supervisor } = this.#options;
+    const { config, secret, supervisor, onReached, onStranger } = this.#options;
     const launched = this.#life.start(
       (incarnation, ended) =>
         new NodeProcess({
           config: { ...config, incarnation },
           secret,
           supervisor,
-          onMessage: (message) => this.#hear(message),
+          events: {
+            disk: (counters) => void (this.#disk = counters),
+            reached: (watches) => watches.forEach((watch) => onReached(watch)),
+            stranger: onStranger,
+          },
           onEnd: (end) => {
             this.#forgetProcess();
             ended(end);
           },
         }),
     );
-    return await launched.listening;
+    return await launched.peer.call('listen');
   }
 
   /** Starts the node in a launched process. Resolves when the node accepts connections. */
   async begin(address: Address): Promise<void> {
     const { peers, watches, publish } = this.#options;
-    this.#life.process?.tell({
-      kind: 'start',
-      peers: peers(),
-      watches: watches(),
-      conditions: this.#conditions,
-    });
-    await this.#life.process?.started;
-    // Repeat a pending status request, which the node could not answer before it started.
-    if (this.#asking.size > 0) this.#ask();
+    await this.#life.process?.start({ peers: peers(), watches: watches(), conditions: this.#conditions });
     await publish(address);
   }
 
@@ -141,29 +132,22 @@ export class ManagedNode {
   }
 
   /** Requests the node's status. Returns undefined if there is no answer within `timeout` ms. */
-  report(timeout: number): Promise<Reported | undefined> {
-    return new Promise((resolve) => {
-      if (this.#life.process === undefined || this.#life.isPaused) {
-        resolve(undefined);
-        return;
-      }
-      const answer = (reported: Reported | undefined) => {
-        clearTimeout(late);
-        this.#asking.delete(answer);
-        resolve(reported);
-      };
-      const late = setTimeout(() => answer(undefined), timeout);
-      if (this.#asking.size === 0) this.#ask();
-      this.#asking.add(answer);
-    });
+  async report(timeout: number): Promise<NodeReport | undefined> {
+    const running = this.#life.process;
+    if (running === undefined || this.#life.isPaused) return undefined;
+    return within(timeout, (this.#reporting ??= this.#requestReport(running)));
   }
 
-  #ask(): void {
-    this.#life.process?.tell({ kind: 'status', id: ++this.#lastQuestion });
+  async #requestReport(running: NodeProcess): Promise<NodeReport | undefined> {
+    const report = await running.peer.call('report').catch(() => undefined);
+    if (running !== this.#life.process) return undefined;
+    this.#reporting = undefined;
+    if (report !== undefined) this.#disk = latest(this.#disk, report.disk);
+    return report;
   }
 
   watch(kind: 'watch' | 'unwatch', watch: Watch): void {
-    this.#life.process?.tell({ kind, watch });
+    void this.#life.process?.peer.emit(kind, watch);
   }
 
   /** Kills the process without waiting. Used when the harness exits. */
@@ -184,38 +168,22 @@ export class ManagedNode {
     const running = this.#life.process;
     this.#conditionsPending = running !== undefined && this.state === 'paused';
     if (running === undefined || this.#conditionsPending) return;
-    const id = ++this.#lastConditions;
-    await new Promise<void>((resolve) => {
-      const inEffect = (): void => {
-        this.#waitingForConditions.delete(inEffect);
-        resolve();
-      };
-      this.#waitingForConditions.add(inEffect);
-      running.tell({ kind: 'conditions', id, conditions: this.#conditions });
-    });
-  }
-
-  #hear(message: FromNode): void {
-    if (message.kind === 'status' || message.kind === 'disk') this.#disk = message.disk;
-    if (message.kind === 'conditioned') {
-      if (message.id === this.#lastConditions)
-        for (const inEffect of [...this.#waitingForConditions]) inEffect();
-    } else if (message.kind === 'status') {
-      if (message.id === this.#lastQuestion) for (const answer of [...this.#asking]) answer(message);
-    } else if (message.kind === 'stranger') this.#options.onStranger();
-    else if (message.kind === 'reached') {
-      for (const watch of message.watches) this.#options.onReached(watch);
-    }
+    await running.peer.call('setConditions', this.#conditions).catch(() => undefined);
   }
 
   #forgetProcess(): void {
     this.#diskBefore = sum(this.#diskBefore, this.#disk);
     this.#disk = NONE;
-    for (const answer of [...this.#asking]) answer(undefined);
-    for (const inEffect of [...this.#waitingForConditions]) inEffect();
+    this.#reporting = undefined;
     if (this.#life.isStopped) return;
     this.#options.publish(null).catch(() => undefined); // a proxy failure is reported elsewhere
   }
+}
+
+/** An event may be handled before a report that was sent earlier. Counters only grow. */
+function latest(one: DiskCounters, other: DiskCounters): DiskCounters {
+  const total = ({ syncs, slowed, failed }: DiskCounters): number => syncs + slowed + failed;
+  return total(one) > total(other) ? one : other;
 }
 
 function sum(one: DiskCounters, other: DiskCounters): DiskCounters {

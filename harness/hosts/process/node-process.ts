@@ -7,11 +7,11 @@ import { createWriteStream, mkdirSync, openSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { builtModule } from '../../built.ts';
+import { connect, type Peer } from '../../rpc.ts';
 import { describeFailure } from '../../words/failure-cause.ts';
 import type { Incarnation, NodeEnd } from '../node-lifecycle.ts';
 import { limitOutput, readOutputTail } from '../os/output-limit.ts';
-import type { Address } from '../../../systems/program.ts';
-import type { FromNode, NodeConfig, ToNode } from './control.ts';
+import type { NodeApi, NodeConfig, NodeOwner, NodeStart } from './control.ts';
 import { deferred } from '../os/deferred.ts';
 import { ProcessGroup } from '../os/process-group.ts';
 import { secretAsEnvironment } from '../proxy/secret.ts';
@@ -21,7 +21,7 @@ export interface NodeProcessOptions {
   readonly config: NodeConfig;
   readonly secret: string;
   readonly supervisor: Supervisor;
-  readonly onMessage: (message: FromNode) => void;
+  readonly events: Omit<NodeOwner['events'], 'ending'>;
   /** Called once. `end` is undefined if the host killed the process. */
   readonly onEnd: (end: NodeEnd | undefined) => void;
 }
@@ -33,25 +33,19 @@ const LAST_WORDS = 200;
 const LIMIT_INTERVAL = 500;
 
 export class NodeProcess implements Incarnation {
-  /** Resolves with the listening address. Rejects if the process ends first. */
-  readonly listening: Promise<Address>;
-  /** Resolves when the node has started. Rejects if the process ends first. */
-  readonly started: Promise<unknown>;
+  /** Calls reject when the process ends. */
+  readonly peer: Peer<NodeApi>;
   /** Resolves when the process has exited. */
   readonly gone: Promise<unknown>;
   readonly #child: ReturnType<typeof launch>;
   readonly #group: ProcessGroup;
   #killed = false;
-  #ended = false;
+  readonly #startTimer: NodeJS.Timeout;
   /** Exit reason reported by the process, or set by the startup timeout. */
   #lastWord: NodeEnd | undefined;
 
-  constructor({ config, secret, supervisor, onMessage, onEnd }: NodeProcessOptions) {
-    const listening = deferred<Address>();
-    const started = deferred<true>();
+  constructor({ config, secret, supervisor, events, onEnd }: NodeProcessOptions) {
     const gone = deferred<true>();
-    this.listening = listening.promise;
-    this.started = started.promise;
     this.gone = gone.promise;
 
     const child = launch(config, secret);
@@ -61,23 +55,18 @@ export class NodeProcess implements Incarnation {
     this.#group = new ProcessGroup(pid);
     supervisor.register(pid);
 
-    const late = setTimeout(() => this.#abandon(`it was not up after ${START_TIMEOUT} ms`), START_TIMEOUT);
-    this.started.catch(() => undefined).finally(() => clearTimeout(late));
-    this.listening.catch(() => undefined);
-
-    child.on('message', (raw) => {
-      const message = raw as FromNode;
-      if (message.kind === 'listening') listening.resolve(message.address);
-      else if (message.kind === 'started') started.resolve(true);
-      else if (message.kind === 'halted') this.#lastWord = { state: 'halted', reason: message.reason };
-      else if (message.kind === 'failed') this.#lastWord = { state: 'exited', reason: message.reason };
-      else onMessage(message);
+    this.#startTimer = setTimeout(
+      () => this.#abandon(`it was not up after ${START_TIMEOUT} ms`),
+      START_TIMEOUT,
+    );
+    this.peer = connect<NodeApi, NodeOwner>(child, {
+      events: { ...events, ending: (end) => void (this.#lastWord = end) },
     });
     const output = outputFile(config);
     const limiter = setInterval(() => limitOutput(output), LIMIT_INTERVAL).unref();
     const heard = new Promise((resolve) => child.once('disconnect', resolve));
     child.once('exit', async (code, signal) => {
-      this.#ended = true;
+      clearTimeout(this.#startTimer);
       clearInterval(limiter);
       this.#group.ended();
       supervisor.unregister(pid);
@@ -88,17 +77,17 @@ export class NodeProcess implements Incarnation {
       const end = killed
         ? undefined
         : (this.#lastWord ?? { state: 'exited', reason: describeFailure(ended, readOutputTail(output)) });
-      const error = new Error(`${config.id} ended at its start: ${end?.reason ?? 'it was killed'}`);
-      listening.reject(error);
-      started.reject(error);
+      // Only the calls of a start pass this error on.
+      this.peer.close(new Error(`${config.id} ended at its start: ${end?.reason ?? 'it was killed'}`));
       onEnd(end);
       gone.resolve(true);
     });
   }
 
-  /** Sends an IPC message, unless the process has ended. */
-  tell(message: ToNode): void {
-    if (!this.#ended && this.#child.connected) this.#child.send(message, () => undefined);
+  /** Starts the node in the process. Rejects if the process ends first. */
+  async start(start: NodeStart): Promise<void> {
+    await this.peer.call('start', start);
+    clearTimeout(this.#startTimer);
   }
 
   /** Sends SIGKILL to the process group. */

@@ -1,19 +1,17 @@
 /** A helper process that holds a device, such as a FUSE disk or the traffic shaper's TUN. Ends with the host. */
 import { spawn, type ChildProcess } from 'node:child_process';
-import type { Answer, Question, Questions } from './helper-protocol.ts';
+import { errorText } from '../../../nemesis/holds.ts';
+import { connect, type Peer } from '../../rpc.ts';
+import { deferred } from '../os/deferred.ts';
+import type { HelperOwner } from './helper-side.ts';
 
-interface Waiting {
-  readonly resolve: (answer: unknown) => void;
-  readonly reject: (error: Error) => void;
-}
-
-export class Helper<Q extends Questions<Q>> {
+/** Arguments and results of `Calls` are serialised as JSON. */
+export class Helper<Calls extends object> {
   readonly #name: string;
   readonly #child: ChildProcess;
-  readonly #waiting = new Map<number, Waiting>();
+  readonly #peer: Peer<{ calls: Calls }>;
+  readonly #ready = deferred<true>();
   readonly #gone: Promise<void>;
-  #next = 1;
-  #ended: string | undefined;
 
   private constructor(name: string, command: readonly string[]) {
     this.#name = name;
@@ -23,11 +21,14 @@ export class Helper<Q extends Questions<Q>> {
       // Helpers must not inherit a debugger port or a test runner's hooks.
       env: { ...process.env, NODE_OPTIONS: '' },
     });
-    this.#child.on('message', (raw) => this.#heard(raw as Answer));
+    const failed = (reason: string): void => this.#ready.reject(new Error(`${name}: ${reason}`));
+    this.#peer = connect<{ calls: Calls }, HelperOwner>(this.#child, {
+      events: { ready: () => this.#ready.resolve(true), failed },
+    });
     this.#gone = new Promise((resolve) => {
       const ended = (reason: string): void => {
-        this.#ended = reason;
-        for (const id of [...this.#waiting.keys()]) this.#heard({ id, error: reason });
+        failed(reason);
+        this.#peer.close(new Error(reason));
         resolve();
       };
       this.#child.once('error', (error) => ended(error.message));
@@ -36,36 +37,20 @@ export class Helper<Q extends Questions<Q>> {
   }
 
   /** Starts a helper with `command`. Resolves when it is ready, or rejects with the reason for its failure. */
-  static async start<Q extends Questions<Q>>(name: string, command: readonly string[]): Promise<Helper<Q>> {
-    const helper = new Helper<Q>(name, command);
-    await helper.#answer(0);
+  static async start<Calls extends object>(name: string, command: readonly string[]): Promise<Helper<Calls>> {
+    const helper = new Helper<Calls>(name, command);
+    await helper.#ready.promise;
     return helper;
   }
 
-  async ask<K extends keyof Q & string>(name: K, ask: Q[K]['ask']): Promise<Q[K]['answer']> {
-    const question: Question = { id: this.#next++, name, ask };
-    const answer = this.#answer(question.id);
-    if (this.#child.connected) this.#child.send(question, () => undefined);
-    return answer;
-  }
+  readonly call: Peer<{ calls: Calls }>['call'] = (name, ...args) =>
+    this.#peer.call(name, ...args).catch((error: unknown) => {
+      throw new Error(`${this.#name}: ${errorText(error)}`);
+    });
 
   /** Kills the helper and waits for its exit. */
   async stop(): Promise<void> {
     this.#child.kill('SIGKILL');
     await this.#gone;
-  }
-
-  #answer(id: number): Promise<unknown> {
-    return new Promise((resolve, reject) => {
-      this.#waiting.set(id, { resolve, reject });
-      if (this.#ended !== undefined) this.#heard({ id, error: this.#ended });
-    });
-  }
-
-  #heard(answer: Answer): void {
-    const waiting = this.#waiting.get(answer.id);
-    this.#waiting.delete(answer.id);
-    if ('error' in answer) waiting?.reject(new Error(`${this.#name}: ${answer.error}`));
-    else waiting?.resolve(answer.answer);
   }
 }

@@ -38,11 +38,6 @@ export type ProxyCommand =
   /** Registers the main process of a node that runs an external program. */
   | { readonly kind: 'began'; readonly node: NodeId; readonly pid: number };
 
-export interface ProxyRequest {
-  readonly id: number;
-  readonly command: ProxyCommand | { readonly kind: 'messages' };
-}
-
 /** The proxy address that `from` connects to in order to reach `to`. */
 export interface Entrance {
   readonly from: Endpoint;
@@ -50,10 +45,18 @@ export interface Entrance {
   readonly address: Address;
 }
 
-export type ProxyMessage =
-  | { readonly kind: 'ready'; readonly entrances: readonly Entrance[] }
-  /** A connection to `node` from outside the run was closed. */
-  | { readonly kind: 'stranger'; readonly node: NodeId }
-  | { readonly kind: 'done'; readonly id: number; readonly counters: readonly LinkCounters[] }
-  | { readonly kind: 'messages'; readonly id: number; readonly kept: KeptBytes }
-  | { readonly kind: 'refused'; readonly id: number; readonly reason: string };
+export interface ProxyApi {
+  readonly calls: {
+    listen(): Promise<readonly Entrance[]>;
+    /** Returns counters only for the command `counters`. */
+    apply(command: ProxyCommand): readonly LinkCounters[];
+    takeMessages(): KeptBytes;
+  };
+}
+
+export interface ProxyOwner {
+  readonly events: {
+    /** A connection to `node` from outside the run was closed. */
+    stranger(node: NodeId): void;
+  };
+}

@@ -153,6 +153,7 @@ export class SimDisk implements Disk {
     this.#counters.syncs++;
     const error = this.#errorOf(kind, file);
     if (error !== undefined) {
+      // A failed replace stays pending. Dropping it would change the histories of systems that continue after an error.
       this.#counters.failed++;
       fail({ token, error });
       return token;

@@ -4,20 +4,20 @@ import type { FileTrace } from '../../../../nemesis/moments/file-trace.ts';
 import type { FileOperation, Moment } from '../../../../nemesis/moments/moment.ts';
 import type { Flipped } from './flip.ts';
 
-export interface DiskQuestions {
+export interface DiskCalls {
   /** Sets the disk fault. All earlier failures have been returned to the program by the time of the answer. */
-  trouble: { ask: DiskTrouble | null; answer: null };
-  counters: { ask: null; answer: DiskCounters };
+  trouble(trouble: DiskTrouble | null): void;
+  counters(): DiskCounters;
   /** Makes all current data durable. Used at the end of setup. */
-  settle: { ask: null; answer: null };
+  settle(): void;
   /** Undoes unsynced changes. Every request then fails until `powerOn`. */
-  powerOff: { ask: { loses: Losses; seed: number }; answer: DataLoss };
-  failWaitingSyncs: { ask: null; answer: null };
-  powerOn: { ask: null; answer: null };
-  /** Answered when the disk is held at the moment, or with null when the watch is released before then. */
-  watch: { ask: { id: number; moment: Moment }; answer: FileOperation | null };
+  powerOff(loses: Losses, seed: number): DataLoss;
+  failWaitingSyncs(): void;
+  powerOn(): void;
+  /** Resolves when the disk is held at the moment, or with null when the watch is released before then. */
+  watch(id: number, moment: Moment): Promise<FileOperation | null>;
   /** Ends one watch and its hold, or with null, all current holds. */
-  release: { ask: number | null; answer: null };
-  trace: { ask: null; answer: FileTrace };
-  flip: { ask: number; answer: Flipped | null };
+  release(id: number | null): void;
+  trace(): FileTrace;
+  flip(where: number): Flipped | undefined;
 }

@@ -7,8 +7,8 @@
 import { spawn } from 'node:child_process';
 import { openSync, read, writevSync } from 'node:fs';
 import { constants } from 'node:os';
-import { answerQuestions, ready, refuse } from '../helper-protocol.ts';
-import type { DiskQuestions } from './control.ts';
+import { serveHost } from '../helper-side.ts';
+import type { DiskCalls } from './control.ts';
 import { errnoOf } from './errno.ts';
 import { Files } from './files.ts';
 import { flipStored } from './flip.ts';
@@ -31,26 +31,31 @@ const files = new Files('.', { logsNames: flag === '--log-names' });
 const gate = new Gate();
 const requests = new Requests({ files, health, gate, root: '.', send });
 
-answerQuestions<DiskQuestions>({
-  trouble: (trouble) => (health.set(trouble), null),
+const { ready, refuse } = serveHost<DiskCalls>({
+  trouble: (trouble) => health.set(trouble),
   counters: () => health.counters,
-  settle: () => (files.settle(), gate.restartTrace(), null),
-  powerOff({ loses, seed }) {
+  settle() {
+    files.settle();
+    gate.restartTrace();
+  },
+  powerOff(loses, seed) {
     health.power(false);
     gate.open(true);
     return dataLoss(loses, files.lose(loses, seed), !requests.seesSyncfs);
   },
-  failWaitingSyncs: () => (gate.open(true), health.failWaiting(), null),
+  failWaitingSyncs() {
+    gate.open(true);
+    health.failWaiting();
+  },
   powerOn() {
     files.refresh();
     requests.seesSyncfs = false;
     health.power(true);
-    return null;
   },
-  watch: ({ id, moment }) => gate.watch(id, moment),
-  release: (id) => (id === null ? gate.open(false) : gate.release(id), null),
+  watch: (id, moment) => gate.watch(id, moment),
+  release: (id) => (id === null ? gate.open(false) : gate.release(id)),
   trace: () => gate.trace,
-  flip: (where) => flipStored('.', where) ?? null,
+  flip: (where) => flipStored('.', where),
 });
 
 const owner = `user_id=${process.getuid?.()},group_id=${process.getgid?.()}`;

@@ -11,7 +11,7 @@ import type { FileOperation, Moment } from '../../../../nemesis/moments/moment.t
 import { builtModule } from '../../../built.ts';
 import { findExecutable } from '../../executables.ts';
 import { Helper } from '../helper.ts';
-import type { DiskQuestions } from './control.ts';
+import type { DiskCalls } from './control.ts';
 import type { Flipped } from './flip.ts';
 import { syncFilter } from './sync-filter.ts';
 
@@ -36,10 +36,10 @@ interface Watch {
 export class Disk {
   /** Arguments to put before a program, so that the disk sees its `sync` and `syncfs` calls. */
   readonly wrapper: readonly string[];
-  readonly #helper: Helper<DiskQuestions>;
+  readonly #helper: Helper<DiskCalls>;
   #nextWatch = 0;
 
-  private constructor(helper: Helper<DiskQuestions>, folder: string) {
+  private constructor(helper: Helper<DiskCalls>, folder: string) {
     this.wrapper = syncFilter(folder, findExecutable('perl', process.env['PATH'] ?? ''));
     this.#helper = helper;
   }
@@ -66,21 +66,21 @@ export class Disk {
       String(syncLatency),
       ...(logsNames ? ['--log-names'] : []),
     ];
-    return new Disk(await Helper.start<DiskQuestions>(`the disk at ${folder}`, command), folder);
+    return new Disk(await Helper.start<DiskCalls>(`the disk at ${folder}`, command), folder);
   }
 
   /** Sets the disk fault. Resolves when all earlier failures have been returned to the program. */
   async trouble(trouble: DiskTrouble | null): Promise<void> {
-    await this.#helper.ask('trouble', trouble);
+    await this.#helper.call('trouble', trouble);
   }
 
   counters(): Promise<DiskCounters> {
-    return this.#helper.ask('counters', null);
+    return this.#helper.call('counters');
   }
 
   /** Makes all current data durable. Used after setup, whose programs rarely sync. */
   async settle(): Promise<void> {
-    await this.#helper.ask('settle', null);
+    await this.#helper.call('settle');
   }
 
   /**
@@ -88,41 +88,41 @@ export class Disk {
    * nothing more. Call after sending SIGKILL.
    */
   powerOff(loses: Losses = 'unsynced', seed = 0): Promise<DataLoss> {
-    return this.#helper.ask('powerOff', { loses, seed });
+    return this.#helper.call('powerOff', loses, seed);
   }
 
   /** Lets a killed program end even if it waits for a slow sync or is held at a moment. */
   async failWaitingSyncs(): Promise<void> {
-    await this.#helper.ask('failWaitingSyncs', null);
+    await this.#helper.call('failWaitingSyncs');
   }
 
   /** Restores power and invalidates the kernel's caches. Call before every start, even without a power loss. */
   async powerOn(): Promise<void> {
-    await this.#helper.ask('powerOn', null);
+    await this.#helper.call('powerOn');
   }
 
   /** The program must be down; it sees the flipped bit after `powerOn`. */
-  async flip(where: number): Promise<Flipped | undefined> {
-    return (await this.#helper.ask('flip', where)) ?? undefined;
+  flip(where: number): Promise<Flipped | undefined> {
+    return this.#helper.call('flip', where);
   }
 
   /** Waits for a moment. The disk then holds that request and all later changes until the watch is released. */
   watch(moment: Moment): Watch {
     const id = this.#nextWatch++;
     return {
-      reached: this.#helper.ask('watch', { id, moment }).catch(() => null),
-      release: async () => void (await this.#helper.ask('release', id).catch(() => null)),
+      reached: this.#helper.call('watch', id, moment).catch(() => null),
+      release: async () => void (await this.#helper.call('release', id).catch(() => null)),
     };
   }
 
   /** Ends all current holds. A thread that waits for the disk cannot be stopped by a signal. */
   async releaseHolds(): Promise<void> {
-    await this.#helper.ask('release', null);
+    await this.#helper.call('release', null);
   }
 
   /** Returns the file operations since `settle`. */
   trace(): Promise<FileTrace> {
-    return this.#helper.ask('trace', null);
+    return this.#helper.call('trace');
   }
 
   async stop(): Promise<void> {

@@ -1,0 +1,25 @@
+/** The helper process's end of its connection to the host (`helper.ts`). */
+import { connect } from '../../rpc.ts';
+
+export interface HelperOwner {
+  readonly events: { ready(): void; failed(reason: string): void };
+}
+
+export interface Startup {
+  ready(): void;
+  /** Reports why the helper cannot start, and kills the process. */
+  refuse(reason: string): void;
+}
+
+/** A device read that blocks another thread would prevent an orderly exit. */
+const die = (): void => void process.kill(process.pid, 'SIGKILL');
+
+/** Handles the host's calls, and kills the process when the host's end of the channel closes. */
+export function serveHost<Calls extends object>(calls: Calls): Startup {
+  const host = connect<HelperOwner>(process, { calls });
+  process.on('disconnect', die);
+  return {
+    ready: () => void host.emit('ready'),
+    refuse: (reason) => void host.emit('failed', reason).then(die),
+  };
+}

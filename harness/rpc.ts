@@ -1,0 +1,121 @@
+/** Typed calls and events between two processes or threads, on `birpc`. */
+import { createBirpc } from 'birpc';
+
+/** What one side offers. A call has a result; an event has none, and an error in its handler is uncaught. */
+export interface Api {
+  readonly calls?: object;
+  readonly events?: object;
+}
+
+type ArgumentsOf<F> = F extends (...args: infer A) => unknown ? A : never;
+type ResultOf<F> = F extends (...args: never[]) => infer R ? Awaited<R> : never;
+
+/** The other side. Calls and events are handled in the order in which they were sent. */
+export interface Peer<Remote extends Api> {
+  /** Has no timeout. Rejects with the handler's error, or with the error given to `close`. */
+  call<K extends keyof Remote['calls'] & string>(
+    name: K,
+    ...args: ArgumentsOf<Remote['calls'][K]>
+  ): Promise<ResultOf<Remote['calls'][K]>>;
+  /** Resolves when the event has been written. Never rejects: an event for a peer that is gone is dropped. */
+  emit<K extends keyof Remote['events'] & string>(
+    name: K,
+    ...args: ArgumentsOf<Remote['events'][K]>
+  ): Promise<void>;
+  /** Rejects pending and later calls with `error`, and stops handling messages. */
+  close(error: Error): void;
+}
+
+interface Listenable {
+  on(event: 'message', listener: (message: unknown) => void): unknown;
+  off(event: 'message', listener: (message: unknown) => void): unknown;
+}
+
+/** A `Worker` or `MessagePort`; or a `ChildProcess` or `process` with an IPC channel. */
+export type Channel = Listenable &
+  (
+    | { postMessage(message: unknown): void }
+    | { readonly connected: boolean; send?(message: object, callback: () => void): boolean }
+  );
+
+export function connect<Remote extends Api, Local extends Api = Api>(
+  channel: Channel,
+  local: Local,
+): Peer<Remote> {
+  let closed: Error | undefined;
+  const rpc = createBirpc<Record<string, (...args: unknown[]) => unknown>, object, false>(handlersOf(local), {
+    post: (message: object) => post(channel, message),
+    on: (listener) => void channel.on('message', listener),
+    off: (listener) => void channel.off('message', listener),
+    timeout: -1,
+    proxify: false,
+  });
+  return {
+    async call(name, ...args) {
+      try {
+        return (await rpc.$call(name, ...args)) as never;
+      } catch (error) {
+        throw error instanceof Error ? (closed ?? error) : errorFrom(error as SerializedError);
+      }
+    },
+    emit: (name, ...args) => (closed === undefined ? rpc.$callEvent(name, ...args) : Promise.resolve()),
+    close(error) {
+      closed ??= error;
+      rpc.$close();
+    },
+  };
+}
+
+function post(channel: Channel, message: object): Promise<void> | undefined {
+  if ('postMessage' in channel) return void channel.postMessage(message);
+  if (!channel.connected) return undefined;
+  // With a callback, a closed channel is no `error` event. The owner of the process sees its exit.
+  let written = (): void => {};
+  const writing = new Promise<void>((resolve) => (written = resolve));
+  channel.send?.(message, () => written());
+  return writing;
+}
+
+function handlersOf({ calls = {}, events = {} }: Api): object {
+  type Handler = (...args: unknown[]) => unknown;
+  const guarded = (handlers: object, onError: (error: unknown) => void) =>
+    Object.entries(handlers as Record<string, Handler>).map(([name, handler]) => [
+      name,
+      async (...args: unknown[]) => {
+        try {
+          return await handler(...args);
+        } catch (error) {
+          return onError(error);
+        }
+      },
+    ]);
+  return Object.fromEntries([
+    ...guarded(calls, (error) => Promise.reject(serializeError(error))),
+    // `birpc` would ignore the error.
+    ...guarded(events, (error) =>
+      queueMicrotask(() => {
+        throw error;
+      }),
+    ),
+  ]);
+}
+
+/** An error in a form that survives JSON and structured cloning. */
+export interface SerializedError {
+  readonly name: string;
+  readonly message: string;
+  readonly stack: string | undefined;
+  /** The first system error code in the error's chain of causes. */
+  readonly code: string | undefined;
+}
+
+export function serializeError(error: unknown): SerializedError {
+  const { name, message, stack } = error instanceof Error ? error : new Error(String(error));
+  for (let cause = error; cause instanceof Error; cause = cause.cause)
+    if ('code' in cause && typeof cause.code === 'string') return { name, message, stack, code: cause.code };
+  return { name, message, stack, code: undefined };
+}
+
+export function errorFrom({ message, ...rest }: SerializedError): Error {
+  return Object.assign(new Error(message), rest);
+}
