@@ -17,13 +17,14 @@ for signal in INT TERM KILL; do
     [ "$paused" -gt 0 ] && break
     sleep 0.05
   done
-  ports=$(for pid in $nodes $harness; do ss -Hltnp 2>/dev/null | grep "pid=$pid," | awk '{ print $4 }'; done | sort -u)
+  # Sockets are identified by inode, because another program may take a port as soon as it is free.
+  ports=$(for pid in $nodes $harness; do ss -Hltnpe 2>/dev/null | grep "pid=$pid," | grep -o 'ino:[0-9]*'; done | sort -u)
   kill -s "$signal" "$harness"
   wait "$harness" 2>/dev/null
   code=$?
   sleep 2
   left=$(for pid in $nodes $harness; do [ -d "/proc/$pid" ] && ! grep -q '^State:.Z' "/proc/$pid/status" && echo "$pid"; done | wc -l)
-  open=$(for port in $ports; do ss -Hltn | awk '{ print $4 }' | grep -Fx "$port"; done | wc -l)
+  open=$(for port in $ports; do ss -Hltne | grep -Fw "$port"; done | wc -l)
   node dist/harness/cli/main.js check "$out/latest" >"$scratch/check.log" 2>&1
   checked=$?
   echo "SIG$signal with $paused paused, $(wc -w <<<"$ports") ports: exit $code, left: $left processes, $open ports; check of its history: exit $checked"
