@@ -12,9 +12,9 @@ const { fileURLToPath } = process.getBuiltinModule('node:url');
 const root = new URL('../', import.meta.url);
 const dist = import.meta.url.endsWith('.js') ? root : new URL('dist/', root);
 
-/** `name` is a module in the folder of `beside`, the caller's `import.meta.url`. */
+/** `name` is a module's path from the folder of `beside`, the caller's `import.meta.url`. */
 export function builtModule(beside: string, name: string, extension = '.js'): URL {
-  const bundle = new URL(`bundled/${name}${extension}`, dist);
+  const bundle = new URL(`bundled/${name.split('/').at(-1)}${extension}`, dist);
   if (isCurrent(bundle)) return bundle;
   if (beside.endsWith('.js')) return new URL(`./${name}${extension}`, beside);
   const place = beside.slice(root.href.length);

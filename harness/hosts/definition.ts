@@ -62,6 +62,8 @@ export interface SandboxLaunch {
   readonly argv: readonly string[];
   /** Added to the environment of the sandbox process. */
   readonly env?: { readonly [name: string]: string };
+  /** Called once after the command has exited. Returns the reason if the host could not continue the run. */
+  finish?(): string | undefined;
 }
 
 /** The parts of a plan that a host needs to set up a sandbox. */

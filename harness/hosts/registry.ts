@@ -1,5 +1,6 @@
 /** The hosts on which nodes can run. Other code asks a host's definition what it can do, and never compares names. */
 import type { HostDefinition } from './definition.ts';
+import { lockstep } from './lockstep/definition.ts';
 import { netns } from './netns/definition.ts';
 import { processes } from './process/definition.ts';
 import { proxies } from './proxies/definition.ts';
@@ -12,6 +13,7 @@ const registry = {
   sim,
   netns,
   proxies,
+  lockstep,
   stdio,
 };
 

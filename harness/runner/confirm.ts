@@ -14,12 +14,17 @@ export function confirming<T extends Pick<RunVerdict, 'verdict' | 'checks'>>(
 ): T {
   const whole = judged.checks.find(({ checker }) => checker === seen?.checker);
   if (seen === undefined || whole?.verdict !== 'valid') return judged;
-  const doubt = {
-    checker: 'online',
-    verdict: 'unknown' as const,
-    summary: `op ${seen.index}, ${seen.description}, was reported as a violation during the run, but the full check does not confirm it; this is a bug in Faultline, please report it`,
-    details: null,
-  };
-  const checks = [...judged.checks, doubt];
+  const summary = `op ${seen.index}, ${seen.description}, was reported as a violation during the run, but the full check does not confirm it; this is a bug in Faultline, please report it`;
+  return withUnknown(judged, 'online', summary);
+}
+
+/** Adds an `unknown` check result if there is a `summary`. */
+export function withUnknown<T extends Pick<RunVerdict, 'verdict' | 'checks'>>(
+  judged: T,
+  checker: string,
+  summary: string | undefined,
+): T {
+  if (summary === undefined) return judged;
+  const checks = [...judged.checks, { checker, verdict: 'unknown' as const, summary, details: null }];
   return { ...judged, verdict: composeVerdicts(checks.map(({ verdict }) => verdict)), checks };
 }

@@ -5,6 +5,7 @@ import { isProgram } from '../../systems/program.ts';
 import { HistoryWriter } from '../../history/writer.ts';
 import type { Host, HostOptions } from '../hosts/host.ts';
 import { prepareSystem } from '../hosts/prepare.ts';
+import { hosts } from '../hosts/registry.ts';
 import { systemOf } from '../programs/system-of.ts';
 import { attributed, catchUncaught, userCodeOf } from '../programs/user-code.ts';
 import { nodeNames, workloadNamed, type Plan } from '../plan/index.ts';
@@ -122,7 +123,8 @@ export async function realRun(
         { system, workload, host, timeline, history, statements },
         { signal, onEvent, schedule, live, onFailure: (error) => fail(attributed(userCode, error)) },
       );
-      history.record(machine());
+      // In virtual time the load has no effect, and recording it would make every history different.
+      if (!hosts[plan.host].isVirtual) history.record(machine());
       folder.write(folder.schedule, `${JSON.stringify(happened, null, 2)}\n`);
       writeFileOperations(folder, (await host.fileTraces?.()) ?? {});
     }

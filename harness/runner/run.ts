@@ -16,7 +16,7 @@ import { createRunFolder } from '../store/run-folder.ts';
 import { seeAgain } from '../store/see-again.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 import { environment, version } from './environment.ts';
-import { confirming } from './confirm.ts';
+import { confirming, withUnknown } from './confirm.ts';
 import type { Running, RunOptions } from './running.ts';
 import type { SeenViolation } from '../judge/watch-protocol.ts';
 import { withStatements } from './statement-log.ts';
@@ -63,22 +63,20 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
     if (event.kind === 'programs') programs.push(...event.programs);
     options.onEvent(event);
   };
-  const { interrupted, seen } = await running(plan, folder, { ...options, onEvent });
+  const { interrupted, seen, abandoned } = await running(plan, folder, { ...options, onEvent });
   options.onEvent({ kind: 'judging', ops: 0 });
   // Loaded only now, so that the first operation doesn't wait for it.
   const { judge } = await import('../judge/judge.ts');
   const { questionOf } = await import('../judge/plan-question.ts');
   const { explainFile } = await import('../explain/index.ts');
   const system = await systemOf(plan.system);
+  const checked = await judge(folder.history, questionOf(plan, system, await workloadNamed(plan.workload)));
   const {
     torn: _,
     format: __,
     changes: ___,
     ...judged
-  } = confirming(
-    seen,
-    await judge(folder.history, questionOf(plan, system, await workloadNamed(plan.workload))),
-  );
+  } = withUnknown(confirming(seen, checked), plan.host, abandoned);
   const explanation = await explainFile(
     folder.history,
     judged.checks as readonly CheckResult[],

@@ -35,6 +35,8 @@ export interface Ending {
   readonly interrupted: boolean;
   /** The violation that an online check found, if any. */
   readonly seen: SeenViolation | undefined;
+  /** The reason, if the host could not continue the run. */
+  readonly abandoned?: string;
 }
 
 /** Executes and records a run on one kind of host. */

@@ -26,7 +26,9 @@ const OUTPUT_TAIL = 20_000;
 const END_TIMEOUT = 15_000;
 
 export const inSandbox: Running = async (plan, folder, options) => {
-  const { live, signal, schedule, onEvent } = options;
+  const { signal, schedule, onEvent } = options;
+  // Commands from the dashboard arrive in real time, so the run could not be repeated.
+  const live = hosts[plan.host].isDeterministic ? undefined : options.live;
   const run = sandboxRunOf(plan, folder.path, schedule);
   const launch = await sandboxStartOf(plan).launch([process.execPath, MAIN], run);
   const [program = '', ...args] = launch.argv;
@@ -75,6 +77,8 @@ export const inSandbox: Running = async (plan, folder, options) => {
   signal.removeEventListener('abort', end);
   clearTimeout(endTimer);
   peer.close(new Error('the sandbox has ended'));
+  const abandoned = launch.finish?.();
+  if (abandoned !== undefined) return { interrupted: signal.aborted, seen: undefined, abandoned };
   if (failure !== undefined)
     throw failure.name === 'Unprepared' ? new Unprepared(failure.message) : errorFrom(failure);
   if (ending !== undefined) return { ...ending, interrupted: signal.aborted };

@@ -5,6 +5,8 @@ import type { NodeId } from '../../../systems/contract.ts';
 export const CLIENTS_ADDRESS = '10.9.0.254';
 /** Source address of the harness's status requests, so that they bypass cuts between clients and nodes. */
 export const WATCH_ADDRESS = '10.9.0.253';
+/** Packets to this address vanish. */
+export const BLACKHOLE_ADDRESS = '10.9.0.252';
 /** Address of the sandbox's end of each node's veth pair. Used only in the nodes' routes. */
 export const GATEWAY = '169.254.1.1';
 /** Keeps node addresses below `WATCH_ADDRESS` and `CLIENTS_ADDRESS`. */

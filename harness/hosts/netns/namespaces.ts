@@ -1,100 +1,54 @@
-/**
- * Namespace backend for programs. Each node has its own network namespace, address and host name inside the sandbox
- * (`enter.ts`) that the harness is already in. Everything created here disappears with the sandbox.
- */
-import { mkdirSync } from 'node:fs';
-import { join } from 'node:path';
+/** The backend of host `netns`: nftables cuts links, a helper process delays packets, and FUSE provides the disks. */
 import { CLIENTS, type CutMode, type Link, type LinkCounters, type Shape } from '../../../nemesis/host.ts';
-import type { NodeId } from '../../../systems/contract.ts';
-import type { Address } from '../../../systems/program.ts';
 import { locate } from '../executables.ts';
-import { addressOf, MAX_NODES, WATCH_ADDRESS } from './addresses.ts';
+import type { Backend } from '../program/backend.ts';
 import { Disk, type DiskOptions } from '../program/disk/disk.ts';
-import { isInSandbox, sandboxEnvironment } from '../sandbox/enter.ts';
-import type { Backend, NodeSandbox } from '../program/backend.ts';
+import { sandboxEnvironment } from '../sandbox/enter.ts';
+import { addressOf } from './addresses.ts';
 import { Network } from './network.ts';
-import { Processes, processesIn } from '../os/processes.ts';
+import { NodeNamespaces, type NodeNamespacesOptions } from './node-namespaces.ts';
 import { Shaper } from './shaper.ts';
-import { bind, nameNodes, ownFolder, ownSharedMemory } from './mounts.ts';
+import type { Tuning } from './wiring.ts';
 
-/** Required executables. */
-const TOOLS = [
-  { name: 'ip', package: 'iproute2' },
-  { name: 'nft', package: 'nftables' },
-];
+/**
+ * Caps TCP's retransmission timeout, on kernels that support this. Otherwise exponential backoff can delay recovery by
+ * as long as the cut lasted.
+ */
+const TUNING: Tuning = { settings: { 'ipv4/tcp_rto_max_ms': '1000' }, routeOptions: '' };
 
-export interface NamespacesOptions {
-  readonly nodes: readonly NodeId[];
-  /** Paths that a program or client may use, which the sandbox must not hide. */
-  readonly needed: readonly string[];
+export interface NamespacesOptions extends NodeNamespacesOptions {
   /** Whether the run uses slow or lossy links. */
   readonly isShaped: boolean;
 }
 
-export class Namespaces implements Backend {
-  readonly #options: NamespacesOptions;
-  #folder = '';
-  #network: Network | undefined;
+export class Namespaces extends NodeNamespaces implements Backend {
+  readonly #isShaped: boolean;
+  readonly #network: Network;
   #shaper: Promise<Shaper> | undefined;
 
   constructor(options: NamespacesOptions) {
-    this.#options = options;
+    super(options, TUNING);
+    this.#isShaped = options.isShaped;
+    this.#network = new Network(options.nodes);
   }
 
-  async up(): Promise<void> {
-    const { nodes, needed, isShaped } = this.#options;
-    if (!isInSandbox()) throw new Error('networks are made in a sandbox, never on the machine itself');
-    if (nodes.length > MAX_NODES) throw new Error(`there are addresses for ${MAX_NODES} nodes`);
-    locate(TOOLS, sandboxEnvironment()['PATH'] ?? '');
-    this.#folder = await ownFolder(needed);
-    this.#network = new Network(nodes, this.#folder);
-    await Promise.all([nameNodes(nodes, this.#folder), ownSharedMemory(needed), this.#network.up()]);
-    if (isShaped) await this.#startShaper();
-  }
-
-  async shown(folder: string, node: NodeId): Promise<string> {
-    const path = join(this.#folder, node);
-    mkdirSync(path);
-    await bind(folder, path);
-    return path;
+  override async up(): Promise<void> {
+    locate([{ name: 'nft', package: 'nftables' }], sandboxEnvironment()['PATH'] ?? '');
+    await super.up();
+    await this.#network.up();
+    if (this.#isShaped) await this.#startShaper();
   }
 
   disk(folder: string, options: DiskOptions): Promise<Disk> {
     return Disk.mount(folder, options);
   }
 
-  place(node: NodeId): NodeSandbox {
-    const network = this.#up.file(node);
-    // Give the node its own host name. Each wrapper execs the next, so the PID is the program's.
-    const named = ['unshare', '--uts', 'sh', '-c', 'hostname "$0" 2>/dev/null; exec "$@"', node];
-    return {
-      processes: new Processes(processesIn(network)),
-      within: ['nsenter', `--net=${network}`, ...named],
-      env: {},
-      began: () => undefined,
-    };
-  }
-
-  addresses(node: NodeId): ReturnType<Backend['addresses']> {
-    const { nodes } = this.#options;
-    return {
-      at: (other, port) => `${other}:${port}`,
-      address: addressOf(node, nodes),
-      addressOf: (other) => addressOf(other, nodes),
-    };
-  }
-
-  reach(node: NodeId, port: number, by: 'clients' | 'harness'): Address {
-    const host = addressOf(node, this.#options.nodes);
-    return by === 'clients' ? { host, port } : { host, port, localAddress: WATCH_ADDRESS };
-  }
-
   cut(links: readonly Link[], mode: CutMode): Promise<void> {
-    return this.#up.cut(links, mode);
+    return this.#network.cut(links, mode);
   }
 
   heal(links: readonly Link[]): Promise<void> {
-    return this.#up.heal(links);
+    return this.#network.heal(links);
   }
 
   async shape(links: readonly Link[], shape: Shape | null): Promise<void> {
@@ -103,24 +57,15 @@ export class Namespaces implements Backend {
   }
 
   async counters(links: readonly Link[]): Promise<readonly LinkCounters[]> {
-    const counters = await this.#up.counters(links);
+    const counters = await this.#network.counters(links);
     const mangled = await (await this.#shaper)?.mangled(links);
     return counters.map((counter, index) => ({ ...counter, mangled: mangled?.[index] ?? 0 }));
   }
 
-  async down(): Promise<void> {
-    // Nothing to do: everything disappears with the sandbox.
-  }
-
   #startShaper(): Promise<Shaper> {
-    const { nodes } = this.#options;
+    const { nodes } = this;
     const ends = [...nodes, CLIENTS].map((end) => [end, addressOf(end, nodes)]);
     this.#shaper = Shaper.start(Object.fromEntries(ends));
     return this.#shaper;
-  }
-
-  get #up(): Network {
-    if (this.#network === undefined) throw new Error('the network is not up');
-    return this.#network;
   }
 }

@@ -1,23 +1,9 @@
-/**
- * The sandbox's network: a network namespace per node, a veth pair from each to the sandbox, and routes between them.
- * Routing is used instead of bridging so that all packets pass one nftables table, which can also reply with a reset.
- *
- * Everything is created inside the sandbox and disappears with it.
- */
-import { existsSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+/** Cuts and counts the links between nodes with one nftables table, through which all packets are routed (`wiring.ts`). */
 import type { CutMode, Link, LinkCounters } from '../../../nemesis/host.ts';
 import type { NodeId } from '../../../systems/contract.ts';
-import { addressOf, CLIENTS_ADDRESS, GATEWAY, WATCH_ADDRESS } from './addresses.ts';
+import { addressOf } from './addresses.ts';
 import { runCommand } from '../sandbox/run-command.ts';
 import { MARK, SHAPER_DEVICE } from './shaper.ts';
-
-/**
- * Caps TCP's retransmission timeout, on kernels that support this. Otherwise exponential backoff can delay recovery by
- * as long as the cut lasted.
- */
-const LONGEST_WAIT = '/proc/sys/net/ipv4/tcp_rto_max_ms';
-const WAIT_MS = '1000';
 
 const TABLE = 'ip faultline';
 /** Name of the nftables set that holds the cut links of each mode. */
@@ -75,61 +61,14 @@ interface Listed {
 
 export class Network {
   readonly #nodes: readonly NodeId[];
-  readonly #folder: string;
   readonly #cuts = new Map<string, SetOf>();
 
-  /** `folder` holds the namespace files. */
-  constructor(nodes: readonly NodeId[], folder: string) {
+  constructor(nodes: readonly NodeId[]) {
     this.#nodes = nodes;
-    this.#folder = folder;
-  }
-
-  /** Returns the file of a node's network namespace, for `nsenter --net=FILE`. */
-  file(node: NodeId): string {
-    return join(this.#folder, `${node}.net`);
   }
 
   async up(): Promise<void> {
-    writeFileSync('/proc/sys/net/ipv4/ip_forward', '1');
-    if (existsSync(LONGEST_WAIT)) writeFileSync(LONGEST_WAIT, WAIT_MS);
-    const own = `link set lo up\naddr add ${CLIENTS_ADDRESS}/32 dev lo\naddr add ${WATCH_ADDRESS}/32 dev lo\n`;
-    await Promise.all([
-      runCommand(['ip', '-batch', '-'], { input: own }),
-      runCommand(['nft', '-f', '-'], { input: RULES }),
-      ...this.#nodes.map((node) => this.#namespace(node)),
-    ]);
-    await runCommand(['ip', '-batch', '-'], { input: this.#nodes.map((node) => this.#cable(node)).join('') });
-    await Promise.all(this.#nodes.map((node) => this.#connect(node)));
-  }
-
-  async #namespace(node: NodeId): Promise<void> {
-    const file = this.file(node);
-    writeFileSync(file, '');
-    await runCommand(['unshare', `--net=${file}`, 'ip', 'link', 'set', 'lo', 'up']);
-  }
-
-  /** Returns the `ip` commands that create a node's veth pair and configure the sandbox's end. */
-  #cable(node: NodeId): string {
-    const name = `to-${this.#nodes.indexOf(node) + 1}`;
-    return [
-      `link add ${name} type veth peer name eth0 netns ${this.file(node)}`,
-      `link set ${name} up`,
-      `addr add ${GATEWAY}/32 dev ${name}`,
-      `route add ${addressOf(node, this.#nodes)} dev ${name} src ${CLIENTS_ADDRESS}\n`,
-    ].join('\n');
-  }
-
-  /** Configures the node's end of its veth pair. */
-  async #connect(node: NodeId): Promise<void> {
-    const address = addressOf(node, this.#nodes);
-    const input = [
-      `addr add ${address}/32 dev eth0`,
-      'link set eth0 up',
-      `route add ${GATEWAY} dev eth0 scope link`,
-      `route add default via ${GATEWAY} src ${address}\n`,
-    ].join('\n');
-    const connect = `ip -batch - || exit 1; [ ! -e ${LONGEST_WAIT} ] || echo ${WAIT_MS} >${LONGEST_WAIT}`;
-    await runCommand(['nsenter', `--net=${this.file(node)}`, 'sh', '-c', connect], { input });
+    await runCommand(['nft', '-f', '-'], { input: RULES });
   }
 
   async cut(links: readonly Link[], mode: CutMode): Promise<void> {

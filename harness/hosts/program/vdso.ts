@@ -6,6 +6,7 @@
 import { closeSync, openSync, readFileSync, readSync, readdirSync, writeSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CODE, ENTRIES } from './vdso-code.ts';
+import { ownVdso, vdsoOf, vdsoSymbols } from './vdso-image.ts';
 
 /** A clock skew: `offset` in ns, `since` in ns since 1970, and `gain` (rate - 1) in units of 2^-32. */
 export interface Shown {
@@ -160,16 +161,10 @@ function image(): Image {
 }
 
 function readImage(): Image {
-  const place = process.arch === 'x64' ? vdsoOf(process.pid) : undefined;
-  if (place === undefined) throw new Error('clocks of programs can be set on Linux and x86-64 only');
-  const bytes = Buffer.alloc(place.size);
-  const memory = openSync('/proc/self/mem', 'r');
-  readSync(memory, bytes, 0, bytes.length, place.start);
-  closeSync(memory);
-
+  const bytes = ownVdso();
   const code = (bytes.length - CODE.length) & ~63;
   if (code < endOfUse(bytes)) throw new Error('this kernel leaves no room for another clock in its vDSO');
-  const symbols = symbolsOf(bytes);
+  const symbols = vdsoSymbols();
   const functions = Object.entries(ENTRIES).flatMap(([name, entry]) => {
     const at = symbols.get(name);
     if (at === undefined) return [];
@@ -193,31 +188,6 @@ function endOfUse(elf: Buffer): number {
     return isLoaded ? Number(elf.readBigUInt64LE(at + 0x08) + elf.readBigUInt64LE(at + 0x20)) : 0;
   });
   return Math.max(...ends);
-}
-
-/** Returns the dynamic symbols of an ELF file and their addresses. */
-function symbolsOf(elf: Buffer): ReadonlyMap<string, number> {
-  const word = (at: number): number => Number(elf.readBigUInt64LE(at));
-  const [sections, size, count] = [word(0x28), elf.readUInt16LE(0x3a), elf.readUInt16LE(0x3c)];
-  const symbols = new Map<string, number>();
-  for (let section = sections; section < sections + size * count; section += size) {
-    const isDynamicSymbols = elf.readUInt32LE(section + 4) === 11;
-    if (!isDynamicSymbols) continue;
-    const names = word(sections + size * elf.readUInt32LE(section + 0x28) + 0x18);
-    const from = word(section + 0x18);
-    for (let symbol = from; symbol < from + word(section + 0x20); symbol += 24) {
-      const name = names + elf.readUInt32LE(symbol);
-      symbols.set(elf.toString('latin1', name, elf.indexOf(0, name)), word(symbol + 8));
-    }
-  }
-  return symbols;
-}
-
-function vdsoOf(pid: number): { readonly start: number; readonly size: number } | undefined {
-  const line = /^([0-9a-f]+)-([0-9a-f]+) .*\[vdso\]$/m.exec(readFileSync(`/proc/${pid}/maps`, 'utf8'));
-  if (line === null) return undefined;
-  const [start, end] = [parseInt(line[1]!, 16), parseInt(line[2]!, 16)];
-  return { start, size: end - start };
 }
 
 function hasEnded(pid: number): boolean {

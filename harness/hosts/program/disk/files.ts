@@ -142,19 +142,31 @@ export class Files {
   link(id: number, folder: number, name: string): Entry {
     const to = this.#inodes.pathOf(this.#inodes.get(folder), name);
     linkSync(this.#inodes.path(this.#inodes.get(id)), to);
-    this.#names?.created({ folder: this.#inodes.get(folder), name });
+    this.created(folder, name);
     return this.lookup(folder, name);
   }
 
-  unlink(folder: number, name: string): void {
-    this.#remove(this.#inodes.get(folder), name, unlinkSync);
+  /** Records a name that has just been created. */
+  created(folder: number, name: string): void {
+    this.#names?.created({ folder: this.#inodes.get(folder), name });
+  }
+
+  unlink(folder: number, name: string, remove: (path: string) => void = unlinkSync): void {
+    this.#remove(this.#inodes.get(folder), name, remove);
   }
 
   rmdir(folder: number, name: string): void {
     this.#remove(this.#inodes.get(folder), name, rmdirSync);
   }
 
-  rename(folder: number, name: string, toFolder: number, toName: string, mayReplace: boolean): void {
+  rename(
+    folder: number,
+    name: string,
+    toFolder: number,
+    toName: string,
+    mayReplace: boolean,
+    move = renameSync,
+  ): void {
     const [from, to] = [this.#inodes.get(folder), this.#inodes.get(toFolder)];
     const { inode } = this.#inodes.named(from, name);
     const replaced = this.#find(to, toName);
@@ -162,7 +174,7 @@ export class Files {
     if (replaced?.inode === inode) return; // hard links to the same file: both stay
     const target = { folder: to, name: toName };
     const removal = this.#removing(replaced && target, () =>
-      renameSync(this.#inodes.pathOf(from, name), this.#inodes.pathOf(to, toName)),
+      move(this.#inodes.pathOf(from, name), this.#inodes.pathOf(to, toName)),
     );
     this.#names?.renamed({ folder: from, name }, target, removal);
     if (replaced !== undefined) this.#unname(replaced.inode, to, toName, replaced.stat);
@@ -195,7 +207,7 @@ export class Files {
     const file = openSync(path, O_CREAT | O_RDWR | (isNew ? O_EXCL : 0), mode);
     if (!exists) {
       own(path, owner);
-      this.#names?.created({ folder: this.#inodes.get(folder), name });
+      this.created(folder, name);
     }
     const { inode, stat } = this.#inodes.named(this.#inodes.get(folder), name);
     return { id: inode.id, stat, handle: this.#opened(inode, file) };
@@ -212,9 +224,18 @@ export class Files {
   }
 
   write(handle: number, offset: number, bytes: Uint8Array): number {
-    const inode = this.#ofHandle(handle);
-    this.#undoLog(inode)?.beforeWrite(handle, offset, offset + bytes.length);
+    this.beforeWrite(handle, offset, offset + bytes.length);
     return writeSync(handle, bytes, 0, bytes.length, offset);
+  }
+
+  /** Call before the bytes in [from, to) are written through another descriptor. */
+  beforeWrite(handle: number, from: number, to: number): void {
+    this.#undoLog(this.#ofHandle(handle))?.beforeWrite(handle, from, to);
+  }
+
+  /** Call before the file is resized through another descriptor. */
+  beforeResize(handle: number, size: number): void {
+    this.#undoLog(this.#ofHandle(handle))?.beforeResize(handle, size);
   }
 
   /** Extends a file to at least `size` bytes. */
@@ -292,7 +313,7 @@ export class Files {
     const path = this.#inodes.pathOf(this.#inodes.get(folder), name);
     make(path);
     own(path, owner);
-    this.#names?.created({ folder: this.#inodes.get(folder), name });
+    this.created(folder, name);
     return this.lookup(folder, name);
   }
 

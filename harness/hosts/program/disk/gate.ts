@@ -2,6 +2,7 @@
 import { FileTracer, type FileTrace } from '../../../../nemesis/moments/file-trace.ts';
 import { MomentMatcher } from '../../../../nemesis/moments/matcher.ts';
 import type { FileOperation, Moment } from '../../../../nemesis/moments/moment.ts';
+import { REAL_TIME, type DiskTime } from './time.ts';
 
 /** Longest hold in ms. Prevents a deadlock if starting the fault needs the disk. */
 const HOLD_LIMIT = 10_000;
@@ -19,9 +20,15 @@ export class Gate {
   /** The watches whose moment has come. Requests wait while there is one. */
   readonly #holders = new Set<number>();
   #queue: Continuation[] = [];
-  #timer: NodeJS.Timeout | undefined;
+  readonly #time: DiskTime;
+  #cancelLimit: (() => void) | undefined;
   #tracer = new FileTracer();
-  #since = performance.now();
+  #since: number;
+
+  constructor(time = REAL_TIME) {
+    this.#time = time;
+    this.#since = time.now();
+  }
 
   get trace(): FileTrace {
     return this.#tracer.trace;
@@ -33,12 +40,17 @@ export class Gate {
 
   restartTrace(): void {
     this.#tracer = new FileTracer();
-    this.#since = performance.now();
+    this.#since = this.#time.now();
   }
 
   /** Resolves with the operation at which the disk is held, or with null if the watch is released first. */
   watch(id: number, moment: Moment): Promise<FileOperation | null> {
-    return new Promise((resolve) => this.#watches.set(id, { matcher: new MomentMatcher(moment), resolve }));
+    return new Promise((resolve) => this.observe(id, moment, resolve));
+  }
+
+  /** Like `watch`, with a callback. */
+  observe(id: number, moment: Moment, resolve: Watch['resolve']): void {
+    this.#watches.set(id, { matcher: new MomentMatcher(moment), resolve });
   }
 
   /** Ends a watch and its hold, if any. */
@@ -50,7 +62,7 @@ export class Gate {
 
   /** Ends all holds. If the program was killed, the operation that was held before its start is cancelled. */
   open(isKilled: boolean): void {
-    clearTimeout(this.#timer);
+    this.#cancelLimit?.();
     this.#holders.clear();
     const queue = this.#queue;
     this.#queue = [];
@@ -64,7 +76,7 @@ export class Gate {
 
   /** Reports that an operation is about to start or has succeeded. Calls `proceed` now, or after the hold. */
   pass(when: Moment['when'], operation: FileOperation, proceed: Continuation): void {
-    if (when === 'before') this.#tracer.add(operation, performance.now() - this.#since);
+    if (when === 'before') this.#tracer.add(operation, this.#time.now() - this.#since);
     const reached = [...this.#watches].filter(([, { matcher }]) => matcher.see(when, operation));
     if (reached.length === 0) return proceed(false);
     for (const [id, { resolve }] of reached) {
@@ -73,7 +85,7 @@ export class Gate {
       resolve(operation);
     }
     this.#queue.push(proceed);
-    clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => this.open(false), HOLD_LIMIT);
+    this.#cancelLimit?.();
+    this.#cancelLimit = this.#time.after(HOLD_LIMIT, () => this.open(false));
   }
 }

@@ -4,6 +4,7 @@
  */
 import type { DiskCounters, DiskTrouble } from '../../../../nemesis/host.ts';
 import { SystemError, failure } from './errno.ts';
+import { REAL_TIME, type DiskTime } from './time.ts';
 
 export class Health {
   #trouble: DiskTrouble | null = null;
@@ -12,9 +13,11 @@ export class Health {
   readonly #waiting = new Set<(isLost: boolean) => void>();
   #hasPower = true;
   readonly #latency: number;
+  readonly #time: DiskTime;
 
   /** `latency` is the duration of a sync on a healthy disk, in ms. */
-  constructor(latency = 0) {
+  constructor(latency = 0, time = REAL_TIME) {
+    this.#time = time;
     this.#latency = latency;
   }
 
@@ -68,12 +71,12 @@ export class Health {
     const delay = this.#latency + (trouble?.kind === 'slow' ? trouble.delay : 0);
     if (delay === 0) return done();
     const wake = (isLost: boolean): void => {
-      clearTimeout(timer);
+      cancel();
       this.#waiting.delete(wake);
       if (isLost) fail(new SystemError('EIO'));
       else done();
     };
-    const timer = setTimeout(wake, delay, false);
+    const cancel = this.#time.after(delay, () => wake(false));
     this.#waiting.add(wake);
   }
 

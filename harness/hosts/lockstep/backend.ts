@@ -1,0 +1,79 @@
+/** The backend of host `lockstep`. Nodes live in the same namespaces as on `netns`; the tracer injects the faults. */
+import { CLIENTS, type CutMode, type Link, type LinkCounters, type Shape } from '../../../nemesis/host.ts';
+import type { NodeId } from '../../../systems/contract.ts';
+import { addressOf, BLACKHOLE_ADDRESS } from '../netns/addresses.ts';
+import { NodeNamespaces, type NodeNamespacesOptions } from '../netns/node-namespaces.ts';
+import type { Backend, NodeDisk, NodeSandbox } from '../program/backend.ts';
+import type { DiskOptions } from '../program/disk/disk.ts';
+import { NODE_VARIABLE } from './protocol.ts';
+import { MomentWatches, request } from './requests.ts';
+import { TUNING } from './tuning.ts';
+
+export class LockstepBackend extends NodeNamespaces implements Backend {
+  readonly #moments = new MomentWatches();
+
+  constructor(options: NodeNamespacesOptions) {
+    super(options, TUNING);
+  }
+
+  override async up(): Promise<void> {
+    await super.up();
+    const endpoints = [...this.nodes, CLIENTS].map((end) => [addressOf(end, this.nodes), end] as const);
+    request('setNetwork', { endpoints: Object.fromEntries(endpoints), blackhole: BLACKHOLE_ADDRESS });
+  }
+
+  override shown(folder: string, node: NodeId): Promise<string> {
+    request('keepInMemory', folder);
+    return super.shown(folder, node);
+  }
+
+  override place(node: NodeId): NodeSandbox {
+    return {
+      ...super.place(node),
+      env: { [NODE_VARIABLE]: node },
+      clock: {
+        set: async (skew) => request('skew', node, skew),
+        error: async () => request('clockError', node) ?? undefined,
+        stop: () => undefined,
+      },
+    };
+  }
+
+  async disk(
+    folder: string,
+    { logsNames = false, syncLatency = 0 }: DiskOptions,
+    node: NodeId,
+  ): Promise<NodeDisk> {
+    request('addDisk', node, folder, { logsNames, syncLatency });
+    return {
+      wrapper: [],
+      trouble: async (trouble) => request('trouble', node, trouble),
+      counters: async () => request('diskCounters', node),
+      settle: async () => request('settle', node),
+      powerOff: async (loses = 'unsynced', seed = 0) => request('powerOff', node, loses, seed),
+      failWaitingSyncs: async () => request('failWaitingSyncs', node),
+      powerOn: async () => request('powerOn', node),
+      flip: async (where) => request('flip', node, where) ?? undefined,
+      watch: (moment) => this.#moments.watch(node, moment),
+      releaseHolds: async () => request('release', node, null),
+      trace: async () => request('fileTrace', node),
+      stop: async () => request('failWaitingSyncs', node),
+    };
+  }
+
+  async cut(links: readonly Link[], mode: CutMode): Promise<void> {
+    request('cut', links, mode);
+  }
+
+  async heal(links: readonly Link[]): Promise<void> {
+    request('heal', links);
+  }
+
+  async shape(links: readonly Link[], shape: Shape | null): Promise<void> {
+    request('shape', links, shape);
+  }
+
+  async counters(links: readonly Link[]): Promise<readonly LinkCounters[]> {
+    return request('linkCounters', links);
+  }
+}

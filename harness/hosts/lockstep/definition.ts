@@ -1,0 +1,21 @@
+/** Host `lockstep`: unchanged programs run one thread at a time, in virtual time, in an order that the seed decides. */
+import type { HostDefinition } from '../definition.ts';
+import { netns } from '../netns/definition.ts';
+
+export const lockstep: HostDefinition = {
+  runs: 'programs',
+  faults: netns.faults,
+  cutModes: netns.cutModes,
+  isVirtual: true,
+  isDeterministic: true,
+  available: async () => (await import('./support.ts')).lockstepAvailability(),
+  diagnose: async () => (await import('./support.ts')).diagnose(),
+  start: {
+    driver: 'sandbox',
+    launch: async (argv, run) => (await import('./launch.ts')).launchDriver(argv, run),
+    async backend({ nodes, visiblePaths }) {
+      const { LockstepBackend } = await import('./backend.ts');
+      return new LockstepBackend({ nodes, needed: visiblePaths });
+    },
+  },
+};

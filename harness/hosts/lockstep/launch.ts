@@ -1,0 +1,74 @@
+/** Builds the command that runs a program under the tracer, in a sandbox. */
+import { existsSync, readFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { builtModule } from '../../built.ts';
+import type { SandboxLaunch, SandboxRun } from '../definition.ts';
+import { setupScript } from '../netns/wiring.ts';
+import { intoSandbox, LIFELINE } from '../sandbox/enter.ts';
+import { claimProcessor } from './processor.ts';
+import { SUMMARY_FILE, type TracerOptions, type TracerSummary } from './protocol.ts';
+import { TUNING } from './tuning.ts';
+
+/** In seconds of CPU time. */
+export const SPIN_LIMIT = 10;
+/** The sandbox's IPC channel follows its lifeline. */
+const CHANNEL = LIFELINE + 1;
+
+export interface TracerLaunch {
+  /** Start with `SANDBOX_STDIO`. */
+  readonly argv: readonly string[];
+  /** Call once after the command has exited. Returns undefined if the tracer failed or was killed. */
+  finish(): TracerSummary | undefined;
+}
+
+export async function launchTracer(options: Omit<TracerOptions, 'cpu'>): Promise<TracerLaunch> {
+  const main = fileURLToPath(builtModule(import.meta.url, 'tracer/tracer-main'));
+  const { cpu, release } = await claimProcessor();
+  const folder = resolve(options.folder);
+  const given: TracerOptions = {
+    ...options,
+    folder,
+    cpu,
+    visiblePaths: [...options.visiblePaths, folder, main],
+  };
+  // The IPC channel belongs to the driver, so the tracer's Node.js must not open it.
+  const script = `${setupScript(TUNING)}unset NODE_CHANNEL_FD; exec "$@"`;
+  return {
+    argv: intoSandbox(['sh', '-c', script, 'faultline', process.execPath, main, JSON.stringify(given)]),
+    finish() {
+      release();
+      return readSummary(folder);
+    },
+  };
+}
+
+export async function launchDriver(argv: readonly string[], run: SandboxRun): Promise<SandboxLaunch> {
+  const { folder, visiblePaths, seeds } = run;
+  const tracer = await launchTracer({
+    argv,
+    seed: seeds.network,
+    channel: CHANNEL,
+    folder,
+    visiblePaths,
+    spinLimit: SPIN_LIMIT,
+  });
+  return {
+    argv: tracer.argv,
+    finish() {
+      const end = tracer.finish()?.end;
+      if (end?.kind !== 'unsupported') return undefined;
+      return `${end.reason}. Host lockstep cannot run this program; use --host netns`;
+    },
+  };
+}
+
+/** Returns undefined if `folder` holds no complete run of the tracer. */
+export function readSummary(folder: string): TracerSummary | undefined {
+  const file = join(folder, SUMMARY_FILE);
+  try {
+    return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as TracerSummary) : undefined;
+  } catch {
+    return undefined;
+  }
+}

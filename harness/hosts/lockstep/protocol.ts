@@ -1,0 +1,110 @@
+/** What the harness, the tracer and the driver exchange. The driver is the traced process that runs the experiment. */
+import type {
+  CutMode,
+  DataLoss,
+  DiskCounters,
+  DiskTrouble,
+  Link,
+  LinkCounters,
+  Losses,
+  Shape,
+  Skew,
+} from '../../../nemesis/host.ts';
+import type { FileTrace } from '../../../nemesis/moments/file-trace.ts';
+import type { FileOperation, Moment } from '../../../nemesis/moments/moment.ts';
+import type { Flipped } from '../program/disk/flip.ts';
+
+/** The wall clock at the start of every run, in seconds since 1970: 2030-01-01T00:00:00Z. */
+export const EPOCH = 1_893_456_000;
+/** Names the node that a process belongs to, from its `exec` on. */
+export const NODE_VARIABLE = 'FAULTLINE_NODE';
+/** The driver writes a request to this descriptor, which does not exist, and then reads the answer's length and the answer. */
+export const CONTROL_FD = 1_000_000;
+/** Tells the driver that `takeMoments` has results. */
+export const MOMENT_SIGNAL = 'SIGUSR2';
+
+export const SUMMARY_FILE = 'lockstep.json';
+export const STEPS_FILE = 'lockstep.steps';
+
+/** The tracer's first argument, as JSON. */
+export interface TracerOptions {
+  readonly argv: readonly string[];
+  readonly seed: number;
+  /** Set if `argv` is the driver: the descriptor of its IPC channel. */
+  readonly channel?: number;
+  /** The folder that receives the summary and the step log. */
+  readonly folder: string;
+  /** Paths that must stay visible. */
+  readonly visiblePaths: readonly string[];
+  /** The processor to run on. */
+  readonly cpu: number;
+  /** The limit of virtual time, in ms. Defaults to none. */
+  readonly timeout?: number;
+  /** How long a thread may run without a system call, in seconds of CPU time. */
+  readonly spinLimit: number;
+}
+
+export type TracerEnd =
+  | { readonly kind: 'exited'; readonly code: number }
+  | { readonly kind: 'killed'; readonly signal: string }
+  /** Every thread waits, and no timer is pending. */
+  | { readonly kind: 'deadlock'; readonly reason: string }
+  | { readonly kind: 'timeout' }
+  /** A program did something that the tracer cannot repeat. */
+  | { readonly kind: 'unsupported'; readonly reason: string };
+
+/** The contents of `SUMMARY_FILE`. */
+export interface TracerSummary {
+  readonly end: TracerEnd;
+  readonly steps: number;
+  /** Covers the order and time of all steps, and all bytes written. */
+  readonly hash: string;
+  readonly virtualMs: number;
+  /** CPU time of the tracer and all programs. */
+  readonly cpuMs: number;
+  /** The names of the groups of processes that the step log refers to. */
+  readonly groups: readonly string[];
+  /** A 16-bit checksum of each environment variable, which shows the changed ones without storing a secret. */
+  readonly environment: Readonly<Record<string, number>>;
+}
+
+export interface NetworkLayout {
+  /** Nodes and clients by IPv4 address. */
+  readonly endpoints: Readonly<Record<string, string>>;
+  /** An address at which packets vanish. */
+  readonly blackhole: string;
+}
+
+export interface DiskSettings {
+  readonly logsNames: boolean;
+  /** In ms. */
+  readonly syncLatency: number;
+}
+
+/** The driver's requests. They take effect at once, because nothing else runs meanwhile. */
+export interface TracerControl {
+  setNetwork(layout: NetworkLayout): void;
+  cut(links: readonly Link[], mode: CutMode): void;
+  heal(links: readonly Link[]): void;
+  shape(links: readonly Link[], shape: Shape | null): void;
+  linkCounters(links: readonly Link[]): readonly LinkCounters[];
+  skew(node: string, skew: Skew | null): void;
+  /** Returns null if the node has no processes. */
+  clockError(node: string): number | null;
+  /** Covers a folder with a copy in memory, which is written back at the end of the run. */
+  keepInMemory(folder: string): void;
+  addDisk(node: string, folder: string, settings: DiskSettings): void;
+  trouble(node: string, trouble: DiskTrouble | null): void;
+  diskCounters(node: string): DiskCounters;
+  settle(node: string): void;
+  powerOff(node: string, loses: Losses, seed: number): DataLoss;
+  powerOn(node: string): void;
+  failWaitingSyncs(node: string): void;
+  flip(node: string, where: number): Flipped | null;
+  watch(node: string, id: number, moment: Moment): void;
+  /** Ends one watch and its hold, or with null, all of the node's holds. */
+  release(node: string, id: number | null): void;
+  /** Returns the watches that have ended since the last call. */
+  takeMoments(): readonly (readonly [id: number, operation: FileOperation | null])[];
+  fileTrace(node: string): FileTrace;
+}

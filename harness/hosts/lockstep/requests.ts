@@ -1,0 +1,47 @@
+/** The driver's end of `TracerControl`. */
+import { readSync, writeSync } from 'node:fs';
+import type { FileOperation, Moment } from '../../../nemesis/moments/moment.ts';
+import { CONTROL_FD, MOMENT_SIGNAL, type TracerControl } from './protocol.ts';
+
+/** Sends a request to the tracer. Throws in a process that is not the driver. */
+export function request<Name extends keyof TracerControl>(
+  name: Name,
+  ...args: Parameters<TracerControl[Name]>
+): ReturnType<TracerControl[Name]> {
+  writeSync(CONTROL_FD, JSON.stringify([name, ...args]));
+  const length = Buffer.alloc(4);
+  readSync(CONTROL_FD, length);
+  const answer = Buffer.alloc(length.readUInt32LE());
+  readSync(CONTROL_FD, answer);
+  const { result, error } = JSON.parse(answer.toString()) as {
+    result: ReturnType<TracerControl[Name]>;
+    error?: string;
+  };
+  if (error !== undefined) throw new Error(error);
+  return result;
+}
+
+/** Watches for moments on all disks of a run. */
+export class MomentWatches {
+  readonly #pending = new Map<number, (operation: FileOperation | null) => void>();
+  #next = 0;
+
+  constructor() {
+    process.on(MOMENT_SIGNAL, () => {
+      for (const [id, operation] of request('takeMoments')) {
+        this.#pending.get(id)?.(operation);
+        this.#pending.delete(id);
+      }
+    });
+  }
+
+  watch(
+    node: string,
+    moment: Moment,
+  ): { reached: Promise<FileOperation | null>; release: () => Promise<void> } {
+    const id = this.#next++;
+    const reached = new Promise<FileOperation | null>((resolve) => this.#pending.set(id, resolve));
+    request('watch', node, id, moment);
+    return { reached, release: async () => request('release', node, id) };
+  }
+}

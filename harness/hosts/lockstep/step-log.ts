@@ -1,0 +1,114 @@
+/**
+ * The step log of a run: one record per step, with a rolling hash of the schedule and of all bytes written so far.
+ * Comparing two logs shows the first step at which a replay differs.
+ */
+import { closeSync, openSync, readFileSync, writeSync } from 'node:fs';
+import { crc32 } from 'node:zlib';
+import { syscallName } from './syscall-names.ts';
+
+/** 16 bits of the hash, 9 bits of system call and 7 of group, and the time in ms. */
+const RECORD = 8;
+const BUFFERED = 8192;
+/** Later steps only count towards the final hash, which limits the file to 64 MiB. */
+const MAX_RECORDS = 8 * 1024 * 1024;
+const NO_CALL = 511;
+const MAX_GROUP = 127;
+
+export class StepLog {
+  steps = 0;
+  readonly #file: number;
+  readonly #buffer = Buffer.alloc(BUFFERED * RECORD);
+  #used = 0;
+  #low = 0x811c9dc5;
+  #high = 0x9e3779b9;
+
+  constructor(path: string) {
+    this.#file = openSync(path, 'w');
+  }
+
+  get hash(): string {
+    return [this.#high, this.#low].map((half) => (half >>> 0).toString(16).padStart(8, '0')).join('');
+  }
+
+  wrote(bytes: Uint8Array): void {
+    this.#mix(crc32(bytes));
+  }
+
+  /** Call after each step. `syscall` is the call that began the step, or -1. `now` is in ns. */
+  step(tid: number, group: number, syscall: number, now: number): void {
+    this.#mix(tid);
+    this.#mix(syscall);
+    this.#mix(now >>> 0);
+    if (this.steps++ >= MAX_RECORDS) return;
+    this.#buffer.writeUInt16LE(this.#low >>> 16, this.#used);
+    this.#buffer.writeUInt16LE((Math.min(group, MAX_GROUP) << 9) | (syscall & NO_CALL), this.#used + 2);
+    this.#buffer.writeUInt32LE((now / 1e6) >>> 0, this.#used + 4);
+    this.#used += RECORD;
+    if (this.#used === this.#buffer.length) this.#flush();
+  }
+
+  close(): void {
+    this.#flush();
+    closeSync(this.#file);
+  }
+
+  #flush(): void {
+    writeSync(this.#file, this.#buffer, 0, this.#used);
+    this.#used = 0;
+  }
+
+  #mix(value: number): void {
+    this.#low = Math.imul(this.#low ^ value, 0x85ebca6b);
+    this.#low ^= this.#low >>> 15;
+    this.#high = Math.imul(this.#high ^ this.#low, 0xc2b2ae35);
+    this.#high ^= this.#high >>> 13;
+  }
+}
+
+export interface Step {
+  /** The node, or `clients`. */
+  readonly group: string;
+  readonly syscall: string | null;
+  readonly ms: number;
+}
+
+export interface StoredSteps {
+  readonly file: string;
+  readonly groups: readonly string[];
+}
+
+export interface StepDifference {
+  /** 1-based. */
+  readonly step: number;
+  /** Null if that log has ended. */
+  readonly recorded: Step | null;
+  readonly now: Step | null;
+}
+
+/** Returns undefined if both logs have the same records. */
+export function firstDifferentStep(recorded: StoredSteps, now: StoredSteps): StepDifference | undefined {
+  const [one, other] = [readFileSync(recorded.file), readFileSync(now.file)];
+  if (one.equals(other)) return undefined;
+  const index = Math.floor(firstDifferentByte(one, other) / RECORD);
+  return {
+    step: index + 1,
+    recorded: stepAt(one, index, recorded.groups),
+    now: stepAt(other, index, now.groups),
+  };
+}
+
+function firstDifferentByte(one: Buffer, other: Buffer): number {
+  const at = one.findIndex((byte, index) => byte !== other[index]);
+  return at < 0 ? one.length : at;
+}
+
+function stepAt(log: Buffer, index: number, groups: readonly string[]): Step | null {
+  if ((index + 1) * RECORD > log.length) return null;
+  const place = log.readUInt16LE(index * RECORD + 2);
+  const syscall = place & NO_CALL;
+  return {
+    group: groups[place >> 9] ?? 'a node',
+    syscall: syscall === NO_CALL ? null : syscallName(syscall),
+    ms: log.readUInt32LE(index * RECORD + 4),
+  };
+}

@@ -1,0 +1,63 @@
+/** Checks whether this machine can run the tracer. */
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Availability, Diagnosis } from '../definition.ts';
+import { sandboxAvailability } from '../sandbox/support.ts';
+import { OUTPUT_FILE, runInLockstep } from './command.ts';
+
+interface Problem {
+  readonly why: string;
+  readonly hint: string;
+}
+
+/** Takes no real time, unless the virtual clock does not work. */
+const TRIAL = ['sh', '-c', 'sleep 3600'];
+const TRIAL_LIMIT = 60_000;
+
+/** Does not start the tracer, because this runs for every plan with a program. */
+export async function lockstepAvailability(): Promise<Availability> {
+  const problem = missingRequirement();
+  return problem === undefined
+    ? sandboxAvailability()
+    : { available: false, why: `${problem.why} (${problem.hint})` };
+}
+
+export async function diagnose(): Promise<Diagnosis> {
+  const problem = missingRequirement() ?? (await tryTracer());
+  return problem === undefined
+    ? { state: 'ok', found: 'programs can run deterministically, in virtual time' }
+    : { state: 'poor', found: problem.why, hint: problem.hint };
+}
+
+function missingRequirement(): Problem | undefined {
+  if (process.platform !== 'linux' || process.arch !== 'x64') {
+    const why = `deterministic runs of programs need Linux on x86-64, and this is ${process.platform} on ${process.arch}`;
+    return { why, hint: 'use an x86-64 Linux machine, or run in real time with --host netns' };
+  }
+  try {
+    createRequire(import.meta.url).resolve('koffi');
+  } catch {
+    return { why: 'the optional package koffi is not installed', hint: 'npm install --include=optional' };
+  }
+  return undefined;
+}
+
+async function tryTracer(): Promise<Problem | undefined> {
+  const folder = mkdtempSync(join(tmpdir(), 'faultline-lockstep-'));
+  try {
+    const summary = await runInLockstep(TRIAL, { seed: 1, folder, signal: AbortSignal.timeout(TRIAL_LIMIT) });
+    const end = summary?.end;
+    if (end?.kind === 'exited' && end.code === 0) return undefined;
+    const lines = readFileSync(join(folder, OUTPUT_FILE), 'utf8').trim().split('\n');
+    const why =
+      end?.kind === 'unsupported' ? end.reason : (lines.find((line) => /^\w*Error\b/.test(line)) ?? lines[0]);
+    return {
+      why: `the tracer does not work here: ${why || 'it did not finish'}`,
+      hint: 'it needs Linux 5.9 or later, iproute2, namespaces and ptrace; in a container, use --privileged',
+    };
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}

@@ -1,0 +1,147 @@
+/** Changing and syncing the contents of files. A sync takes virtual time and never reaches the machine's disk. */
+import { constants, fstatSync, ftruncateSync } from 'node:fs';
+import type { FileOperation } from '../../../../../nemesis/moments/moment.ts';
+import { MILLISECOND } from '../clock.ts';
+import type { Descriptor } from '../descriptors.ts';
+import type { OpenFile } from '../disk.ts';
+import type { Place } from '../disks.ts';
+import { sharedMappingAt } from '../futexes.ts';
+import { errno, sys } from '../libc.ts';
+import { PASS, type Outcome, type Task, type Thread } from '../thread.ts';
+import type { World } from '../world.ts';
+import { quiet, step, type Family } from './handler.ts';
+import { placeOf } from './paths.ts';
+
+/** A sync takes up to this long, so that a reply can overtake it. */
+const MAX_SYNC = 2 * MILLISECOND;
+const SEEK_CUR = 1;
+const MS_SYNC = 4;
+const PROT_WRITE = 2;
+const FALLOCATE = { keepSize: 1, punchHole: 2 } as const;
+
+export const durabilityCalls: Family = {
+  'fsync fdatasync': step((thread, world) => {
+    const descriptor = thread.descriptor(0);
+    if (thread.isDriver || (descriptor?.kind !== 'file' && descriptor?.kind !== 'folder')) return PASS;
+    return sync(world, world.disks.opened(descriptor));
+  }),
+  'sync syncfs': step((thread, world) => {
+    const disk = world.disks.find(thread.process.group.name);
+    return disk?.operate({ operation: 'sync', file: '.' }, () => disk.sync(undefined, syncEnd(world))) ?? 0;
+  }),
+  // Starts writeback, but makes nothing durable.
+  sync_file_range: step(() => 0),
+  msync: step(function* (thread, world) {
+    const mapping =
+      (thread.int(2) & MS_SYNC) === 0 ? undefined : sharedMappingAt(thread.process, thread.arg(0));
+    if (mapping === undefined) return 0;
+    const place = world.disks.at(mapping.path);
+    const file = place?.disk.open(place.file);
+    try {
+      return yield* sync(world, file);
+    } finally {
+      file?.disk.close(file);
+    }
+  }),
+  // The filter reports only shared mappings.
+  mmap: quiet((thread, { disks }) => {
+    const descriptor =
+      (thread.int(2) & PROT_WRITE) === 0 || thread.isDriver ? undefined : thread.descriptor(4);
+    const file = descriptor && disks.opened(descriptor);
+    if (file?.handle !== undefined) file.disk.mapped.add(file.id);
+    return PASS;
+  }),
+  truncate: step((thread, world) => {
+    const place = placeOf(thread, world, { path: 0 });
+    return place === undefined ? PASS : resize(place, thread.arg(1), () => thread.execute());
+  }),
+  ftruncate: step((thread, { disks }) => {
+    const descriptor = thread.isDriver ? undefined : thread.descriptor(0);
+    const file = descriptor && disks.opened(descriptor);
+    return file === undefined ? PASS : resizeOpen(file, thread.arg(1), () => thread.execute());
+  }),
+  fallocate: step(allocate),
+};
+
+export function writeFile(
+  thread: Thread,
+  world: World,
+  descriptor: Descriptor,
+  length: number,
+  { offset, isSynced = false }: { readonly offset?: number; readonly isSynced?: boolean },
+): Outcome | Task {
+  world.fileStatus.written(descriptor.inode);
+  const file = world.disks.opened(descriptor);
+  const handle = file?.handle;
+  if (file === undefined || handle === undefined || length === 0) return PASS;
+  const { disk } = file;
+  return (function* (): Task {
+    const { flags } = descriptor;
+    const written = yield* disk.operate(operationOn(file, 'write'), () => {
+      const { size } = fstatSync(handle);
+      const from =
+        (flags & constants.O_APPEND) === 0 ? (offset ?? sys.lseek(descriptor.fd, 0, SEEK_CUR)) : size;
+      if (from + length > size) disk.health.grow();
+      disk.files.beforeWrite(handle, from, from + length);
+      return thread.execute();
+    });
+    if (written < 0 || !(isSynced || (flags & constants.O_DSYNC) !== 0)) return written;
+    return (yield* sync(world, file)) || written;
+  })();
+}
+
+export function* resize({ disk, file }: Place, size: number, execute: () => number): Task {
+  const opened = disk.open(file);
+  if (opened === undefined) return execute();
+  try {
+    return yield* resizeOpen(opened, size, execute);
+  } finally {
+    disk.close(opened);
+  }
+}
+
+function resizeOpen(file: OpenFile, size: number, execute: () => number): Task<number> {
+  return file.disk.operate(operationOn(file, 'write'), () => {
+    if (file.handle !== undefined && size >= 0) file.disk.files.beforeResize(file.handle, size);
+    return execute();
+  });
+}
+
+/** Leaves a hole where the kernel would reserve space, because data folders are in memory. */
+function allocate(thread: Thread, { disks }: World): Outcome | Task {
+  const descriptor = thread.descriptor(0);
+  const [mode, from, to] = [thread.int(1), thread.arg(2), thread.arg(2) + thread.arg(3)];
+  const isWritable = ((descriptor?.flags ?? 0) & (constants.O_WRONLY | constants.O_RDWR)) !== 0;
+  if (descriptor?.kind !== 'file' || !isWritable || to <= from || thread.isDriver) return PASS;
+  if ((mode & ~(FALLOCATE.keepSize | FALLOCATE.punchHole)) !== 0) return -errno.EOPNOTSUPP;
+  const file = disks.opened(descriptor);
+  const handle = file?.handle;
+  const perform = (): number => {
+    if ((mode & FALLOCATE.punchHole) !== 0) {
+      if (handle !== undefined) file?.disk.files.beforeWrite(handle, from, to);
+      return thread.execute();
+    }
+    file?.disk.health.grow();
+    if ((mode & FALLOCATE.keepSize) !== 0 || fstatSync(descriptor.fd).size >= to) return 0;
+    if (handle !== undefined) file?.disk.files.beforeResize(handle, to);
+    ftruncateSync(descriptor.fd, to);
+    return 0;
+  };
+  return file === undefined ? perform() : file.disk.operate(operationOn(file, 'write'), perform);
+}
+
+function* sync(world: World, file: OpenFile | undefined): Task<number> {
+  if (file !== undefined)
+    return yield* file.disk.operate(operationOn(file, 'sync'), () => file.disk.sync(file, syncEnd(world)));
+  yield { until: syncEnd(world), ignoresSignals: true };
+  return 0;
+}
+
+function syncEnd({ clock, random }: World): number {
+  return clock.after(random.int(MAX_SYNC));
+}
+
+function operationOn({ disk, id }: OpenFile, operation: 'write' | 'sync'): FileOperation | undefined {
+  const file = disk.files.pathOf(id);
+  return file === undefined ? undefined : { operation, file };
+}

@@ -1,0 +1,26 @@
+/** Resolves the path arguments of system calls. */
+import type { Place } from '../disks.ts';
+import type { Thread } from '../thread.ts';
+import type { World } from '../world.ts';
+
+const AT_FDCWD = -100;
+
+/** The positions of a path argument and of the folder descriptor that it is relative to. */
+export interface PathArgument {
+  readonly path: 0 | 1 | 2 | 3;
+  readonly folder?: number;
+}
+
+/** Returns a path through which the tracer reaches the same file. */
+export function pathOf(thread: Thread, { path, folder }: PathArgument): string {
+  const given = thread.memory.string(thread.arg(path));
+  if (given.startsWith('/')) return given;
+  const fd = folder === undefined ? AT_FDCWD : thread.int(folder);
+  const start = fd === AT_FDCWD ? undefined : thread.process.descriptors.get(fd)?.path;
+  return `${start ?? `/proc/${thread.tid}/cwd`}/${given}`;
+}
+
+/** The driver's own changes bypass the disks. */
+export function placeOf(thread: Thread, { disks }: World, argument: PathArgument): Place | undefined {
+  return thread.isDriver ? undefined : disks.at(pathOf(thread, argument));
+}

@@ -1,0 +1,122 @@
+/** Waiting for descriptors. The tracer waits; the kernel then runs the call with a timeout of zero. */
+import { MILLISECOND } from '../clock.ts';
+import type { Descriptor } from '../descriptors.ts';
+import { POLLIN, POLLOUT, POLLPRI } from '../libc.ts';
+import { readLong, timespec } from '../memory.ts';
+import { PASS, type Task, type Thread } from '../thread.ts';
+import type { World } from '../world.ts';
+import { step, untilReady, type Family } from './handler.ts';
+import { remainingOf } from './time.ts';
+
+type Watched = [Descriptor, number][];
+
+const MAX_DESCRIPTORS = 65_536;
+/** An event loop of the driver that never waits would stop time, so it sleeps after this many rounds. */
+const MAX_BUSY_ROUNDS = 1000;
+const busy = { since: -1, rounds: 0 };
+
+export const pollCalls: Family = {
+  epoll_wait: step((thread, world) => epoll(thread, world, inMilliseconds(thread, world, 3), 0)),
+  epoll_pwait: step((thread, world) => epoll(thread, world, inMilliseconds(thread, world, 3), thread.arg(4))),
+  epoll_pwait2: step((thread, world) => epoll(thread, world, inTimespec(thread, world, 3), thread.arg(4))),
+  poll: step(function* (thread, world) {
+    const descriptors = thread.int(2) === 0 ? undefined : polled(thread);
+    if (descriptors === undefined) return PASS;
+    const wakeup = yield* untilReady({ descriptors, until: inMilliseconds(thread, world, 2) });
+    return wakeup === 'timeout' ? thread.execute({ 2: 0 }) : PASS;
+  }),
+  ppoll: step((thread, world) => waitAndCollect(thread, world, polled(thread), 2, 1, thread.arg(3))),
+  select: step((thread, world) => waitAndCollect(thread, world, selected(thread), 4, 1000, 0)),
+  pselect6: step((thread, world) => {
+    const mask = thread.arg(5) === 0 ? 0 : readLong(thread.memory.struct(thread.arg(5), 8));
+    return waitAndCollect(thread, world, selected(thread), 4, 1, mask);
+  }),
+};
+
+export function signalMaskAt({ memory }: Thread, address: number): bigint | undefined {
+  return address === 0 ? undefined : memory.struct(address, 8).readBigUInt64LE();
+}
+
+function inMilliseconds(thread: Thread, { clock }: World, index: number): number {
+  const ms = thread.int(index);
+  if (ms < 0) return Infinity;
+  // The driver's timers count whole ms. Rounding keeps them independent of when it last woke up.
+  const start = thread.isDriver && ms > 0 ? clock.now - (clock.now % MILLISECOND) : clock.now;
+  return start + ms * MILLISECOND;
+}
+
+function inTimespec(thread: Thread, { clock }: World, index: number, unit = 1): number {
+  return thread.arg(index) === 0 ? Infinity : clock.after(thread.memory.duration(thread.arg(index), unit));
+}
+
+function* epoll(thread: Thread, { clock }: World, until: number, mask: number): Task {
+  const descriptor = thread.descriptor(0);
+  if (descriptor === undefined) return PASS;
+  descriptor.isEpoll = true;
+  if (until <= clock.now) {
+    if (thread.isDriver && isBusy(clock.now)) yield { until: clock.after(MILLISECOND), ignoresSignals: true };
+    return PASS;
+  }
+  const wakeup = yield* untilReady({
+    descriptors: [[descriptor, POLLIN]],
+    until,
+    blocked: signalMaskAt(thread, mask),
+  });
+  return wakeup === 'timeout' ? 0 : PASS;
+}
+
+function isBusy(now: number): boolean {
+  if (busy.since !== now) Object.assign(busy, { since: now, rounds: 0 });
+  return ++busy.rounds > MAX_BUSY_ROUNDS;
+}
+
+/** For the calls that write the remaining time back to their timeout, which is argument `index`. */
+function* waitAndCollect(
+  thread: Thread,
+  world: World,
+  descriptors: Watched | undefined,
+  index: 2 | 4,
+  unit: number,
+  mask: number,
+): Task {
+  const { clock } = world;
+  const until = inTimespec(thread, world, index, unit);
+  if (descriptors === undefined || until <= clock.now) return PASS;
+  yield* untilReady({ descriptors, until, blocked: signalMaskAt(thread, mask) });
+  if (thread.arg(index) === 0) return PASS;
+  thread.memory.write(thread.arg(index), timespec(remainingOf(until, clock.now), unit));
+  return thread.execute({ [index]: clock.noTimeout });
+}
+
+/** Returns undefined if a descriptor is invalid, which the kernel reports without waiting. */
+function polled(thread: Thread): Watched | undefined {
+  const count = thread.int(1);
+  if (count < 0 || count > MAX_DESCRIPTORS) return undefined;
+  const entries = thread.memory.struct(thread.arg(0), count * 8);
+  const wanted: [number, number][] = [];
+  for (let at = 0; at < entries.length; at += 8)
+    if (entries.readInt32LE(at) >= 0) wanted.push([entries.readInt32LE(at), entries.readUInt16LE(at + 4)]);
+  return copiesOf(thread, wanted);
+}
+
+function selected(thread: Thread): Watched | undefined {
+  const count = Math.min(thread.int(0), MAX_DESCRIPTORS);
+  if (count < 0) return undefined;
+  const wanted: [number, number][] = [];
+  [POLLIN, POLLOUT, POLLPRI].forEach((events, index) => {
+    if (thread.arg(index + 1) === 0) return;
+    const set = thread.memory.struct(thread.arg(index + 1), Math.ceil(count / 8));
+    for (let fd = 0; fd < count; fd++) if ((set[fd >> 3]! & (1 << (fd & 7))) !== 0) wanted.push([fd, events]);
+  });
+  return copiesOf(thread, wanted);
+}
+
+function copiesOf({ process }: Thread, wanted: readonly [number, number][]): Watched | undefined {
+  const watched: Watched = [];
+  for (const [fd, events] of wanted) {
+    const descriptor = process.descriptors.get(fd);
+    if (descriptor === undefined) return undefined;
+    watched.push([descriptor, events]);
+  }
+  return watched;
+}

@@ -1,0 +1,104 @@
+/**
+ * x86-64 machine code that replaces the vDSO's functions, and the layout of the two pages that the tracer shares with
+ * every process. The first page holds data, the second holds the code.
+ */
+
+/** Free in ordinary programs and under the sanitizers, and low enough for a 7-byte jump. */
+export const SHARED_ADDRESS = 0x70000000;
+export const SHARED_SIZE = 8192;
+export const CODE_OFFSET = 4096;
+
+/** Byte offsets in the data page. Times are 64-bit counts of ns. */
+export const DATA = {
+  now: 0,
+  /** Added to `now` by each reading, so that a loop that watches the clock ends. */
+  tick: 8,
+  /** A thread that reads this time or later yields its turn. */
+  limit: 16,
+  /** Sixteen offsets from `now`, by clock id. */
+  offsets: 64,
+  /** Sixteen bytes that stay zero, used as an expired timeout. */
+  zero: 256,
+  /** Space for arguments that the tracer substitutes. */
+  scratch: 512,
+} as const;
+
+const FUNCTIONS = {
+  // Returns the time of clock r8 as seconds in rax and ns in rdx.
+  now: [
+    '488b042500000070', // mov rax, [now]
+    '4803042508000070', // add rax, [tick]
+    '4889042500000070', // mov [now], rax
+    '483b042510000070', // cmp rax, [limit]
+    '720f', // jb 1f
+    'b818000000', // mov eax, 24; sched_yield
+    '0f05', // syscall
+    '488b042500000070', // mov rax, [now]
+    '4a0304c540000070', // 1: add rax, [offsets + r8 * 8]
+    '31d2', // xor edx, edx
+    'b900ca9a3b', // mov ecx, 1000000000
+    '48f7f1', // div rcx
+    'c3', // ret
+  ],
+  __vdso_clock_gettime: [
+    '41b802000000', // mov r8d, 2; other ids are CPU clocks
+    '83ff10', // cmp edi, 16
+    '440f42c7', // cmovb r8d, edi
+    'e8aaffffff', // call now
+    '488906', // mov [rsi], rax
+    '48895608', // mov [rsi + 8], rdx
+    '31c0', // xor eax, eax
+    'c3', // ret
+  ],
+  __vdso_gettimeofday: [
+    '4885ff', // test rdi, rdi
+    '741a', // jz 1f
+    '4531c0', // xor r8d, r8d
+    'e893ffffff', // call now
+    '488907', // mov [rdi], rax
+    '89d0', // mov eax, edx
+    '31d2', // xor edx, edx
+    'b9e8030000', // mov ecx, 1000
+    'f7f1', // div ecx
+    '48894708', // mov [rdi + 8], rax
+    '31c0', // 1: xor eax, eax
+    'c3', // ret
+  ],
+  __vdso_time: [
+    '4531c0', // xor r8d, r8d
+    'e876ffffff', // call now
+    '4885ff', // test rdi, rdi
+    '7403', // jz 1f
+    '488907', // mov [rdi], rax
+    'c3', // 1: ret
+  ],
+  __vdso_getcpu: [
+    '31c0', // xor eax, eax
+    '4885ff', // test rdi, rdi
+    '7402', // jz 1f
+    '8907', // mov [rdi], eax
+    '4885f6', // 1: test rsi, rsi
+    '7402', // jz 2f
+    '8906', // mov [rsi], eax
+    'c3', // 2: ret
+  ],
+  __vdso_getrandom: [
+    '48c7c0daffffff', // mov rax, -ENOSYS; the C library then makes the system call
+    'c3', // ret
+  ],
+};
+
+export const CODE = Buffer.from(Object.values(FUNCTIONS).flat().join(''), 'hex');
+
+/** Returns the instructions that redirect each vDSO function, by symbol name. */
+export function jumps(): ReadonlyMap<string, Buffer> {
+  let address = SHARED_ADDRESS + CODE_OFFSET;
+  return new Map(
+    Object.entries(FUNCTIONS).map(([name, instructions]) => {
+      const jump = Buffer.from('b800000000ffe0', 'hex'); // mov eax, address; jmp rax
+      jump.writeUInt32LE(address, 1);
+      address += instructions.join('').length / 2;
+      return [name, jump];
+    }),
+  );
+}

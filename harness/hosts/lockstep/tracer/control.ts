@@ -1,0 +1,70 @@
+/** Answers the driver's requests (`TracerControl`). */
+import type { FileOperation } from '../../../../nemesis/moments/moment.ts';
+import { flipStored } from '../../program/disk/flip.ts';
+import { MOMENT_SIGNAL, type TracerControl } from '../protocol.ts';
+import { MILLISECOND } from './clock.ts';
+import { signals, sys } from './libc.ts';
+import type { MemoryFolders } from './memory-folders.ts';
+import { signalSent } from './signals.ts';
+import type { World } from './world.ts';
+
+export function controlOf(world: World, memoryFolders: MemoryFolders): NonNullable<World['control']> {
+  const methods = methodsOf(world, memoryFolders);
+  let unread: Buffer[] = [];
+  return {
+    request(bytes) {
+      const [name, ...args] = JSON.parse(bytes.toString()) as [keyof TracerControl, ...unknown[]];
+      let answer: Buffer;
+      try {
+        answer = Buffer.from(
+          JSON.stringify({ result: Reflect.apply(methods[name], methods, args) as unknown }),
+        );
+      } catch (error) {
+        answer = Buffer.from(
+          JSON.stringify({ error: error instanceof Error ? error.message : String(error) }),
+        );
+      }
+      unread = [Buffer.from(Uint32Array.of(answer.length).buffer), answer];
+      return bytes.length;
+    },
+    answer: () => unread.shift() ?? Buffer.alloc(0),
+  };
+}
+
+function methodsOf(world: World, memoryFolders: MemoryFolders): TracerControl {
+  const { network, disks, threads, clock } = world;
+  const moments: [number, FileOperation | null][] = [];
+  return {
+    setNetwork: (layout) => network.configure(layout),
+    cut: (links, mode) => network.cut(links, mode),
+    heal: (links) => network.heal(links),
+    shape: (links, shape) => network.shape(links, shape),
+    linkCounters: (links) => network.counters(links),
+    skew(node, skew) {
+      threads.group(node).skew = skew === null ? undefined : { ...skew, since: clock.now };
+    },
+    clockError(node) {
+      const group = threads.group(node);
+      const isRunning = threads.all.some(({ process }) => process.group === group);
+      return isRunning ? clock.skewOf(group) / MILLISECOND : null;
+    },
+    keepInMemory: (folder) => memoryFolders.add(folder),
+    addDisk: (node, folder, settings) => disks.add(node, folder, settings),
+    trouble: (node, trouble) => disks.of(node).health.set(trouble),
+    diskCounters: (node) => disks.of(node).health.counters,
+    settle: (node) => disks.of(node).settle(),
+    powerOff: (node, loses, seed) => disks.of(node).powerOff(loses, seed),
+    powerOn: (node) => disks.of(node).health.power(true),
+    failWaitingSyncs: (node) => disks.of(node).abortRequests(),
+    flip: (node, where) => flipStored(disks.of(node).folder, where) ?? null,
+    watch: (node, id, moment) =>
+      disks.of(node).gate.observe(id, moment, (operation) => {
+        moments.push([id, operation]);
+        sys.kill(world.root!.pid, signals[MOMENT_SIGNAL]);
+        signalSent(world.root!);
+      }),
+    release: (node, id) => (id === null ? disks.of(node).gate.open(false) : disks.of(node).gate.release(id)),
+    takeMoments: () => moments.splice(0),
+    fileTrace: (node) => disks.of(node).gate.trace,
+  };
+}

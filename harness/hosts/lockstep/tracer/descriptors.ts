@@ -1,0 +1,133 @@
+/**
+ * The tracer's copies of a process's file descriptors. A copy refers to the same open file, so the tracer can poll it
+ * and write to it. A copy must be closed whenever the original is, or the file would stay open.
+ */
+import { constants, fstatSync, readlinkSync } from 'node:fs';
+import { POLLIN, sys } from './libc.ts';
+
+const F_GETFL = 3;
+const F_DUPFD_CLOEXEC = 1030;
+/** Device numbers of `/dev/random` and `/dev/urandom`. */
+const RANDOM_DEVICES = [0x108, 0x109];
+const KINDS: Readonly<Record<number, Kind>> = {
+  [constants.S_IFREG]: 'file',
+  [constants.S_IFDIR]: 'folder',
+  [constants.S_IFIFO]: 'pipe',
+  [constants.S_IFSOCK]: 'socket',
+};
+
+type Kind = 'file' | 'folder' | 'pipe' | 'socket' | 'random' | 'other';
+
+/** A timer or signal descriptor. The process holds an eventfd in its place, which the tracer makes readable. */
+export interface Substitute {
+  /** The number of descriptors that refer to the substitute, in all processes. */
+  users: number;
+  dispose(): void;
+}
+
+const pollSet = new Int32Array(2);
+
+export class Descriptor {
+  /** The tracer's descriptor, or -1 once closed. */
+  fd: number;
+  readonly kind: Kind;
+  /** Identifies the file, pipe or socket. */
+  readonly inode: string;
+  substitute: Substitute | undefined;
+  /** Whether the process has waited on this descriptor with `epoll_wait`. */
+  isEpoll = false;
+  /** Releases what other parts of the tracer keep for this descriptor. */
+  onClose: (() => void) | undefined;
+
+  constructor(fd: number) {
+    this.fd = fd;
+    const { mode, rdev, dev, ino } = fstatSync(fd);
+    const type = mode & constants.S_IFMT;
+    this.kind =
+      type === constants.S_IFCHR && RANDOM_DEVICES.includes(rdev) ? 'random' : (KINDS[type] ?? 'other');
+    this.inode = `${dev}:${ino}`;
+  }
+
+  /** The flags given to `open`, as they are now. */
+  get flags(): number {
+    return sys.fcntl(this.fd, F_GETFL, 0);
+  }
+
+  get isBlocking(): boolean {
+    return (this.flags & constants.O_NONBLOCK) === 0;
+  }
+
+  get path(): string {
+    return readlinkSync(`/proc/self/fd/${this.fd}`);
+  }
+
+  /** Returns whether one of `events`, an error or a hang-up is pending. `timeout` is in real ms. */
+  isReady(events = POLLIN, timeout = 0): boolean {
+    pollSet[0] = this.fd;
+    pollSet[1] = events;
+    return sys.poll(pollSet, 1, timeout) > 0;
+  }
+
+  duplicate(): Descriptor {
+    return new Descriptor(sys.fcntl(this.fd, F_DUPFD_CLOEXEC, 0));
+  }
+
+  close(): void {
+    sys.close(this.fd);
+    this.fd = -1;
+    this.onClose?.();
+    if (this.substitute !== undefined && --this.substitute.users === 0) this.substitute.dispose();
+  }
+}
+
+export class Descriptors {
+  readonly #pidfd: number;
+  readonly #copies = new Map<number, Descriptor>();
+
+  constructor(pid: number, parent?: Descriptors) {
+    this.#pidfd = sys.pidfdOpen(pid, 0);
+    for (const [number, { substitute }] of parent?.known ?? []) this.attach(number, substitute);
+  }
+
+  /** The descriptors that the tracer has copied, by their number in the process. */
+  get known(): ReadonlyMap<number, Descriptor> {
+    return this.#copies;
+  }
+
+  /** Returns undefined if the process has no such descriptor. */
+  get(number: number): Descriptor | undefined {
+    const known = this.#copies.get(number);
+    if (known !== undefined) return known;
+    const fd = sys.pidfdGetfd(this.#pidfd, number, 0);
+    if (fd < 0) return undefined;
+    const descriptor = new Descriptor(fd);
+    this.#copies.set(number, descriptor);
+    return descriptor;
+  }
+
+  attach(number: number, substitute: Substitute | undefined): void {
+    const descriptor = substitute && this.get(number);
+    if (descriptor === undefined || substitute === undefined) return;
+    descriptor.substitute = substitute;
+    substitute.users++;
+  }
+
+  forget(number: number): void {
+    this.#copies.get(number)?.close();
+    this.#copies.delete(number);
+  }
+
+  /** Drops the copies after `exec`, which may have closed the originals. Substitutes that stayed open are kept. */
+  afterExec(): void {
+    for (const [number, descriptor] of [...this.#copies]) {
+      this.#copies.delete(number);
+      this.attach(number, descriptor.substitute);
+      descriptor.close();
+    }
+  }
+
+  close(): void {
+    for (const number of [...this.#copies.keys()]) this.forget(number);
+    sys.close(this.#pidfd);
+  }
+}

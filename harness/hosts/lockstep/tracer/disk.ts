@@ -1,0 +1,174 @@
+/**
+ * One node's disk. The kernel executes the file operations; this class records what is not yet durable, injects disk
+ * faults and holds operations at moments, with the same parts as the FUSE disk of other hosts.
+ */
+import { lstatSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import type { DataLoss, Losses } from '../../../../nemesis/host.ts';
+import type { FileOperation } from '../../../../nemesis/moments/moment.ts';
+import { errnoOf } from '../../program/disk/errno.ts';
+import { Files } from '../../program/disk/files.ts';
+import { Gate } from '../../program/disk/gate.ts';
+import { Health } from '../../program/disk/health.ts';
+import { ROOT } from '../../program/disk/inodes.ts';
+import { dataLoss } from '../../program/disk/losses.ts';
+import type { DiskTime } from '../../program/disk/time.ts';
+import type { DiskSettings } from '../protocol.ts';
+import { errno } from './libc.ts';
+import { MappedFiles } from './mapped-files.ts';
+import type { Task } from './thread.ts';
+import type { Threads } from './threads.ts';
+
+export interface OpenFile {
+  readonly disk: TracedDisk;
+  readonly id: number;
+  /** Undefined for a folder. */
+  readonly handle: number | undefined;
+}
+
+/** A failed system call, thrown through `Files` so that it records nothing. */
+class Failed extends Error {
+  readonly result: number;
+
+  constructor(result: number) {
+    super('the system call failed');
+    this.result = result;
+  }
+}
+
+export class TracedDisk {
+  readonly folder: string;
+  readonly files: Files;
+  readonly health: Health;
+  readonly gate: Gate;
+  readonly mapped: MappedFiles;
+  readonly #threads: Threads;
+
+  constructor(folder: string, { logsNames, syncLatency }: DiskSettings, threads: Threads, time: DiskTime) {
+    this.folder = folder;
+    this.files = new Files(folder, { logsNames });
+    this.health = new Health(syncLatency, time);
+    this.gate = new Gate(time);
+    this.mapped = new MappedFiles(this.files);
+    this.#threads = threads;
+  }
+
+  settle(): void {
+    this.files.settle();
+    this.mapped.synced();
+    this.gate.restartTrace();
+  }
+
+  powerOff(loses: Losses, seed: number): DataLoss {
+    this.health.power(false);
+    this.gate.open(true);
+    this.mapped.recordChanges();
+    return dataLoss(loses, this.files.lose(loses, seed), false);
+  }
+
+  /** Fails the requests of a program that was killed. */
+  abortRequests(): void {
+    this.gate.open(true);
+    this.health.failWaiting();
+  }
+
+  /** Returns undefined if the path names neither a regular file nor a folder. */
+  open(file: string): OpenFile | undefined {
+    const stat = this.stat(file);
+    if (stat === undefined || !(stat.isFile() || stat.isDirectory())) return undefined;
+    const id = this.#idOf(file);
+    return { disk: this, id, handle: stat.isFile() ? this.files.open(id, true) : undefined };
+  }
+
+  close({ handle }: OpenFile): void {
+    if (handle !== undefined) this.files.close(handle);
+  }
+
+  stat(file: string): ReturnType<typeof lstatSync> {
+    return lstatSync(join(this.folder, file), { throwIfNoEntry: false });
+  }
+
+  /**
+   * Runs an operation between its two moments. `perform` returns the system call's result, and may throw the errors
+   * of `Health`. An undefined operation concerns a removed file, which has no moments.
+   */
+  *operate(operation: FileOperation | undefined, perform: () => number | Task<number>): Task<number> {
+    const { gate } = this;
+    while (gate.isHolding) yield* this.#until((done) => gate.defer(() => done(null)));
+    if (
+      operation !== undefined &&
+      (yield* this.#until<boolean>((done) => gate.pass('before', operation, done)))
+    )
+      return -errno.EIO;
+    let result: number;
+    try {
+      this.health.check();
+      const started = perform();
+      result = typeof started === 'number' ? started : yield* started;
+    } catch (error) {
+      if (error instanceof Failed) return error.result;
+      if (error instanceof Error && 'errno' in error) return -errnoOf(error);
+      throw error;
+    }
+    if (operation !== undefined && result >= 0)
+      yield* this.#until((done) => gate.pass('after', operation, done));
+    return result;
+  }
+
+  /** Makes a file, a folder or everything durable once the virtual time `until` and the disk's delay have passed. */
+  *sync(file: OpenFile | undefined, until: number): Task<number> {
+    const { files } = this;
+    const handle = file?.handle;
+    const isSynced = (file !== undefined && handle === undefined) || files.isSynced(handle);
+    const commit =
+      file === undefined
+        ? files.syncAll()
+        : handle === undefined
+          ? files.syncFolder(file.id)
+          : files.sync(handle);
+    yield { until, ignoresSignals: true };
+    const error = yield* this.#until<unknown>((done) => this.health.sync(isSynced, () => done(null), done));
+    if (error !== null) throw error;
+    commit();
+    this.mapped.synced(file?.id);
+    return 0;
+  }
+
+  create(file: string, execute: () => number): number {
+    this.health.grow();
+    const result = execute();
+    if (result >= 0) this.files.created(this.#idOf(dirname(file)), basename(file));
+    return result;
+  }
+
+  remove(file: string, execute: () => number): number {
+    this.files.unlink(this.#idOf(dirname(file)), basename(file), () => succeed(execute));
+    return 0;
+  }
+
+  rename(file: string, to: string, execute: () => number): number {
+    const [source, target] = [this.#idOf(dirname(file)), this.#idOf(dirname(to))];
+    this.files.rename(source, basename(file), target, basename(to), true, () => succeed(execute));
+    return 0;
+  }
+
+  #idOf(file: string): number {
+    return file === '.' ? ROOT : this.files.lookup(this.#idOf(dirname(file)), basename(file)).id;
+  }
+
+  /** Parks the thread until `start` has called its callback, and returns the callback's argument. */
+  *#until<T>(start: (done: (value: T) => void) => void): Task<T> {
+    const results: T[] = [];
+    start((value) => {
+      results.push(value);
+      this.#threads.notify(results);
+    });
+    while (results.length === 0) yield { channel: results, ignoresSignals: true };
+    return results[0]!;
+  }
+}
+
+function succeed(execute: () => number): void {
+  const result = execute();
+  if (result < 0) throw new Failed(result);
+}

@@ -1,0 +1,80 @@
+/** Prepares a program before its first instruction: the virtual clock, its first random bytes, and its group. */
+import { constants, readFileSync } from 'node:fs';
+import { CLIENTS } from '../../../../nemesis/host.ts';
+import { vdsoSymbols } from '../../program/vdso-image.ts';
+import { NODE_VARIABLE } from '../protocol.ts';
+import { syscallNumber } from '../syscall-names.ts';
+import { jumps, SHARED_ADDRESS, SHARED_SIZE } from './clock-code.ts';
+import { readLong } from './memory.ts';
+import type { Thread } from './thread.ts';
+import { REGISTER } from './tracee.ts';
+import { Unsupported, type World } from './world.ts';
+
+const AT_RANDOM = 25;
+const AT_SYSINFO_EHDR = 33;
+const CODE_SEGMENT_64 = 0x33;
+const READ_WRITE_EXECUTE = 7;
+const MAP_SHARED_FIXED_NOREPLACE = 0x100001;
+const SYSCALL_INSTRUCTION = Buffer.from('0f05', 'hex');
+
+/** Runs a system call in the new program, and returns the result. */
+export type Inject = (name: string, ...args: number[]) => number;
+
+const symbols = vdsoSymbols();
+const patches = [...jumps()].flatMap(([name, jump]) => {
+  const offset = symbols.get(name);
+  return offset === undefined ? [] : [[offset, jump] as const];
+});
+
+/** Call when `thread` has stopped in `exec`. `setUp` can make further system calls in the program. */
+export function afterExec(thread: Thread, world: World, setUp?: (inject: Inject) => void): void {
+  const { process, memory } = thread;
+  world.threads.afterExec(thread);
+  thread.toSyscallStop();
+  thread.loadRegisters();
+  if (thread.register(REGISTER.cs) !== CODE_SEGMENT_64) throw new Unsupported('is a 32-bit program');
+  if (process !== world.root) joinGroup(thread, world);
+  const auxiliary = auxiliaryVector(process.pid);
+  const vdso = auxiliary.get(AT_SYSINFO_EHDR);
+  if (vdso === undefined) throw new Unsupported('has no vDSO, through which the virtual clock is provided');
+  // Borrows the place of the first patch.
+  const instruction = vdso + patches[0]![0];
+  memory.write(instruction, SYSCALL_INSTRUCTION);
+  thread.withoutSignals(() => {
+    const inject: Inject = (name, ...args) => thread.inject(instruction, syscallNumber(name), args);
+    mapClock(thread, inject, world.clock.file);
+    setUp?.(inject);
+  });
+  for (const [offset, jump] of patches) memory.write(vdso + offset, jump);
+  memory.write(auxiliary.get(AT_RANDOM)!, process.randomBytes(16));
+}
+
+function mapClock(thread: Thread, inject: Inject, file: string): void {
+  const path = thread.register(REGISTER.rsp) - 512;
+  thread.memory.write(path, Buffer.from(`${file}\0`));
+  const fd = inject('open', path, constants.O_RDWR, 0);
+  const address = inject(
+    'mmap',
+    SHARED_ADDRESS,
+    SHARED_SIZE,
+    READ_WRITE_EXECUTE,
+    MAP_SHARED_FIXED_NOREPLACE,
+    fd,
+  );
+  inject('close', fd);
+  if (address !== SHARED_ADDRESS) throw new Unsupported(`cannot map the virtual clock (${file})`);
+}
+
+function joinGroup({ process }: Thread, { threads }: World): void {
+  const environment = readFileSync(`/proc/${process.pid}/environ`, 'utf8').split('\0');
+  const node = environment.find((entry) => entry.startsWith(`${NODE_VARIABLE}=`));
+  if (node !== undefined) process.group = threads.group(node.slice(NODE_VARIABLE.length + 1));
+  else if (process.group.isDriver) process.group = threads.group(CLIENTS);
+}
+
+function auxiliaryVector(pid: number): ReadonlyMap<number, number> {
+  const bytes = readFileSync(`/proc/${pid}/auxv`);
+  const entries = new Map<number, number>();
+  for (let at = 0; at < bytes.length; at += 16) entries.set(readLong(bytes, at), readLong(bytes, at + 8));
+  return entries;
+}

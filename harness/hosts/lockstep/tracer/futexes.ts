@@ -1,0 +1,92 @@
+/** The queue of threads that wait on futexes. */
+import { readFileSync } from 'node:fs';
+import type { Process, Thread } from './thread.ts';
+
+export const ANY_BITS = -1;
+
+/** A futex as a system call names it. */
+export interface Futex {
+  readonly process: Process;
+  readonly address: number;
+  readonly isPrivate: boolean;
+}
+
+export interface Waiter {
+  readonly thread: Thread;
+  readonly expected: number;
+  readonly bits: number;
+  futex: Futex;
+}
+
+export class Futexes {
+  /** Oldest first. */
+  readonly #waiters = new Set<Waiter>();
+
+  add(waiter: Waiter): void {
+    this.#waiters.add(waiter);
+  }
+
+  remove(waiter: Waiter): void {
+    this.#waiters.delete(waiter);
+  }
+
+  /** Wakes up to `count` waiters, and returns their number. */
+  wake(futex: Futex, count: number, bits = ANY_BITS): number {
+    const woken = this.#waitingOn(futex, count, bits);
+    for (const { thread } of woken) thread.wake('ready');
+    return woken.length;
+  }
+
+  requeue(from: Futex, to: Futex, count: number): number {
+    const moved = this.#waitingOn(from, count, ANY_BITS);
+    for (const waiter of moved) waiter.futex = to;
+    return moved.length;
+  }
+
+  /** Call after a thread of `process` has ended. The kernel then changes the words for joins and robust mutexes. */
+  wakeChanged(process: Process): void {
+    for (const { thread, futex, expected } of this.#waiters) {
+      if (thread.wait === undefined || (futex.isPrivate && futex.process !== process)) continue;
+      if (futex.process.group !== process.group) continue;
+      if (thread.memory.struct(futex.address, 4).readInt32LE() !== expected) thread.wake('ready');
+    }
+  }
+
+  #waitingOn(futex: Futex, count: number, bits: number): Waiter[] {
+    const found: Waiter[] = [];
+    for (const waiter of this.#waiters) {
+      if (found.length >= count) break;
+      if (waiter.thread.wait !== undefined && (waiter.bits & bits) !== 0 && isSame(waiter.futex, futex))
+        found.push(waiter);
+    }
+    return found;
+  }
+}
+
+const PAGE = 4096;
+
+function isSame(one: Futex, other: Futex): boolean {
+  if (one.process === other.process) return one.address === other.address;
+  if (one.isPrivate || other.isPrivate || one.address % PAGE !== other.address % PAGE) return false;
+  const [a, b] = [one, other].map(({ process, address }) => sharedMappingAt(process, address));
+  return a !== undefined && a.file === b?.file && a.offset === b.offset;
+}
+
+export interface SharedMapping {
+  /** Device and inode. */
+  readonly file: string;
+  /** The offset of the address in the file. */
+  readonly offset: number;
+  readonly path: string;
+}
+
+/** Returns undefined if `address` is private memory. */
+export function sharedMappingAt({ pid }: Process, address: number): SharedMapping | undefined {
+  const shared = /^(\w+)-(\w+) ...s (\w+) (\S+ \d+) *(.*)$/gm;
+  for (const [, from, to, offset, file, path] of readFileSync(`/proc/${pid}/maps`, 'utf8').matchAll(shared)) {
+    const start = parseInt(from!, 16);
+    if (address >= start && address < parseInt(to!, 16))
+      return { file: file!, offset: parseInt(offset!, 16) + address - start, path: path! };
+  }
+  return undefined;
+}

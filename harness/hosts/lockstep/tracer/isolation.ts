@@ -1,0 +1,95 @@
+/** Removes the machine's influence on traced programs: addresses, limits, process ids, `/tmp` and the environment. */
+import {
+  existsSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  readlinkSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { join } from 'node:path';
+import { checked, sys } from './libc.ts';
+import { longs, readLong } from './memory.ts';
+
+const TMP = '/tmp';
+const SHARED_MEMORY = '/dev/shm';
+const RECURSIVE_BIND = 0x1000 | 0x4000;
+/** Each visible entry of `/tmp` costs a mount. */
+const MAX_TMP_ENTRIES = 1000;
+const ADDR_NO_RANDOMIZE = 0x40000;
+const PR_SET_CHILD_SUBREAPER = 36;
+const CLONE_NEWUTS = 0x04000000;
+const LIMITS = { stack: 3, core: 4, files: 7 } as const;
+const FIRST_PID = 100;
+
+/** Variables that differ between two terminals or two CI jobs on one machine. */
+const VOLATILE =
+  /^(_|PWD|OLDPWD|SHLVL|INIT_CWD|COLUMNS|LINES|WINDOWID|DISPLAY|STY|TMUX.*|COLORTERM|TERM_.*|LS_COLORS|(SSH|XDG_SESSION|DBUS|VSCODE|ITERM|KITTY|GNOME|npm|GITHUB|RUNNER|ACTIONS|CI|VITEST)_.*|COLOR|NODE|EDITOR|INVOCATION_ID|JOURNAL_STREAM|NODE_CHANNEL_.*)$/;
+/** Hides RDRAND and RDSEED from OpenSSL, because the tracer cannot intercept these instructions. */
+const OPENSSL_CAPABILITIES = '~0x4000000000000000:~0x40000';
+
+/** Returns a private folder. Call inside a sandbox, before the first program starts. */
+export function isolate(cpu: number, visiblePaths: readonly string[]): string {
+  // On one processor, a switch between the tracer and a thread costs least.
+  const mask = Buffer.alloc(128);
+  mask[cpu >> 3] = 1 << (cpu & 7);
+  sys.setaffinity(0, mask.length, mask);
+  checked('personality', sys.personality(ADDR_NO_RANDOMIZE));
+  // The sandbox's init process would collect orphans in real time.
+  checked('prctl', sys.prctl(PR_SET_CHILD_SUBREAPER, 1));
+  checked('unshare', sys.unshare(CLONE_NEWUTS));
+  sys.sethostname('localhost', 'localhost'.length);
+  setLimit(LIMITS.stack, 8 * 1024 * 1024);
+  setLimit(LIMITS.core, 0);
+  setLimit(LIMITS.files, 65_536);
+  if (!visiblePaths.some((path) => path.startsWith(`${SHARED_MEMORY}/`))) mountEmpty(SHARED_MEMORY);
+  privateTmp(visiblePaths);
+  const folder = join(TMP, '.faultline');
+  mkdirSync(folder, { mode: 0o755, recursive: true });
+  mountEmpty(folder);
+  const lastPid = '/proc/sys/kernel/ns_last_pid';
+  if (existsSync(lastPid)) writeFileSync(lastPid, String(FIRST_PID - 1));
+  return folder;
+}
+
+export function stableEnvironment(env: NodeJS.ProcessEnv): Record<string, string> {
+  const kept = Object.entries({ ...env, OPENSSL_ia32cap: OPENSSL_CAPABILITIES })
+    .filter(([name]) => !VOLATILE.test(name))
+    .sort(([one], [other]) => (one < other ? -1 : 1));
+  return Object.fromEntries(kept);
+}
+
+/** Sets the soft limit, as far as the hard limit allows. */
+function setLimit(resource: number, value: number): void {
+  const limits = Buffer.alloc(16);
+  sys.prlimit(0, resource, null, limits);
+  const hard = readLong(limits, 8);
+  const wanted = hard < 0 ? value : Math.min(value, hard);
+  sys.prlimit(0, resource, longs(wanted, resource === LIMITS.files ? wanted : hard), null);
+}
+
+function mountEmpty(folder: string): void {
+  checked(`mounting ${folder}`, sys.mount('faultline', folder, 'tmpfs', 0, 'mode=1777'));
+}
+
+/**
+ * Gives the run its own `/tmp`, in which the machine's entries stay visible. Every run of a seed picks the same
+ * "random" names, so a shared folder would let runs see each other's files.
+ */
+function privateTmp(visiblePaths: readonly string[]): void {
+  const original = `/proc/self/fd/${openSync(TMP, 'r')}`;
+  const isNeeded = (name: string): boolean => visiblePaths.some((path) => path.includes(`${TMP}/${name}`));
+  const entries = readdirSync(TMP, { withFileTypes: true })
+    .filter(({ name }) => !name.startsWith('hsperfdata_') && !name.startsWith('.s.PGSQL'))
+    .filter(({ name }, index) => index < MAX_TMP_ENTRIES || isNeeded(name));
+  mountEmpty(TMP);
+  for (const entry of entries) {
+    const [from, to] = [join(original, entry.name), join(TMP, entry.name)];
+    if (entry.isDirectory()) mkdirSync(to);
+    else if (entry.isFile()) writeFileSync(to, '');
+    else if (entry.isSymbolicLink() && existsSync(from)) symlinkSync(readlinkSync(from), to);
+    // Fails for an entry that another program has just removed, which then stays empty.
+    if (entry.isDirectory() || entry.isFile()) sys.mount(from, to, null, RECURSIVE_BIND, null);
+  }
+}

@@ -1,0 +1,90 @@
+/** The tracer's own system calls. Each returns the kernel's result: a negative error number on failure. */
+import { constants } from 'node:os';
+import koffi from 'koffi';
+import { syscallNumber } from '../syscall-names.ts';
+
+export const errno = constants.errno;
+export const signals = constants.signals;
+
+type Pointer = NodeJS.TypedArray | null;
+/** `n` is a number, `p` a buffer and `s` a string. */
+type Arguments<Shape extends string> = Shape extends `${infer First}${infer Rest}`
+  ? [First extends 'n' ? number : First extends 's' ? string | null : Pointer, ...Arguments<Rest>]
+  : [];
+
+const TYPES: Readonly<Record<string, string>> = { n: 'long', p: 'void *', s: 'const char *' };
+// The symbols of the running process, so that both glibc and musl work.
+const libc = koffi.load(null);
+
+function bind<Shape extends string>(name: string, shape: Shape): (...args: Arguments<Shape>) => number {
+  const number = syscallNumber(name);
+  const call = libc.func('syscall', 'long', ['long', ...[...shape].map((letter) => TYPES[letter]!)]);
+  return (...args) => {
+    const result = call(number, ...(args as unknown[])) as number;
+    return result === -1 ? -koffi.errno() : result;
+  };
+}
+
+export const sys = {
+  bind: bind('bind', 'npn'),
+  close: bind('close', 'n'),
+  connect: bind('connect', 'npn'),
+  dup2: bind('dup2', 'nn'),
+  epollCtl: bind('epoll_ctl', 'nnnp'),
+  fcntl: bind('fcntl', 'nnn'),
+  flock: bind('flock', 'nn'),
+  getpeername: bind('getpeername', 'npp'),
+  getpgid: bind('getpgid', 'n'),
+  getsockname: bind('getsockname', 'npp'),
+  getsockopt: bind('getsockopt', 'nnnpp'),
+  ioctl: bind('ioctl', 'nnp'),
+  kill: bind('kill', 'nn'),
+  lseek: bind('lseek', 'nnn'),
+  mmap: bind('mmap', 'nnnnnn'),
+  mount: bind('mount', 'sssns'),
+  personality: bind('personality', 'n'),
+  pidfdGetfd: bind('pidfd_getfd', 'nnn'),
+  pidfdOpen: bind('pidfd_open', 'nn'),
+  poll: bind('poll', 'pnn'),
+  prctl: bind('prctl', 'nn'),
+  pread: bind('pread64', 'npnn'),
+  prlimit: bind('prlimit64', 'nnpp'),
+  ptrace: bind('ptrace', 'nnnn'),
+  ptraceData: bind('ptrace', 'nnnp'),
+  pwrite: bind('pwrite64', 'npnn'),
+  queueToProcess: bind('rt_sigqueueinfo', 'nnp'),
+  queueToThread: bind('rt_tgsigqueueinfo', 'nnnp'),
+  read: bind('read', 'npn'),
+  sendto: bind('sendto', 'npnnpn'),
+  setaffinity: bind('sched_setaffinity', 'nnp'),
+  sethostname: bind('sethostname', 'sn'),
+  setitimer: bind('setitimer', 'npp'),
+  setsockopt: bind('setsockopt', 'nnnpn'),
+  shutdown: bind('shutdown', 'nn'),
+  tgkill: bind('tgkill', 'nnn'),
+  unshare: bind('unshare', 'n'),
+  wait4: bind('wait4', 'npnp'),
+  write: bind('write', 'npn'),
+  yield: bind('sched_yield', ''),
+};
+
+/** Makes `signal` interrupt the tracer's blocking calls. Node.js installs its handlers with SA_RESTART. */
+export function interruptCallsWith(signal: number): void {
+  libc.func('int siginterrupt(int, int)')(signal, 1);
+}
+
+/** Returns a view of the tracer's own memory. */
+export function view(address: number, length: number): ArrayBuffer {
+  return koffi.view(BigInt(address), length);
+}
+
+/** Returns `result`, or throws if it is an error. */
+export function checked(what: string, result: number): number {
+  if (result >= 0) return result;
+  const name = Object.entries(errno).find(([, number]) => number === -result)?.[0];
+  throw new Error(`${what} failed: ${name ?? result}`);
+}
+
+export const POLLIN = 1;
+export const POLLPRI = 2;
+export const POLLOUT = 4;

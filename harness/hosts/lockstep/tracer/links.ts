@@ -1,0 +1,52 @@
+/** The state of each directed link between two endpoints, and the link that a socket uses. */
+import type { CutMode, Link, Shape } from '../../../../nemesis/host.ts';
+import type { Descriptor } from './descriptors.ts';
+import { hostOf, localOf, peerOf } from './sockets.ts';
+
+export interface LinkState extends Link {
+  cut: CutMode | undefined;
+  shape: Shape | null;
+  offered: number;
+  delivered: number;
+  mangled: number;
+}
+
+export class Links {
+  /** Endpoints by address. Traffic from or to other addresses is never affected. */
+  endpoints: Readonly<Record<string, string>> = {};
+  readonly #states = new Map<string, LinkState>();
+  readonly #ofConnection = new WeakMap<Descriptor, LinkState | null>();
+
+  get hasFaults(): boolean {
+    for (const { cut, shape } of this.#states.values()) if (cut !== undefined || shape !== null) return true;
+    return false;
+  }
+
+  get({ from, to }: Link): LinkState {
+    const key = `${from} ${to}`;
+    let state = this.#states.get(key);
+    if (state === undefined) {
+      state = { from, to, cut: undefined, shape: null, offered: 0, delivered: 0, mangled: 0 };
+      this.#states.set(key, state);
+    }
+    return state;
+  }
+
+  /** Returns the link of a TCP connection. */
+  of(socket: Descriptor): LinkState | undefined {
+    const known = this.#ofConnection.get(socket);
+    if (known !== undefined) return known ?? undefined;
+    const peer = peerOf(socket);
+    const link = peer && this.to(peer, socket, undefined);
+    if (peer !== undefined) this.#ofConnection.set(socket, link ?? null);
+    return link;
+  }
+
+  /** Returns the link from a socket to `address`. A socket without an address of its own belongs to `owner`. */
+  to(address: Buffer, socket: Descriptor, owner: string | undefined): LinkState | undefined {
+    const local = hostOf(localOf(socket));
+    const from = local === '0.0.0.0' ? owner : this.endpoints[local];
+    const to = this.endpoints[hostOf(address)];
+    return from === undefined || to === undefined || from === to ? undefined : this.get({ from, to });
+  }
+}

@@ -1,0 +1,210 @@
+/**
+ * Cuts and delays between nodes. The kernel carries all traffic without loss, because its retransmission timers run in
+ * real time. The tracer holds data back before the kernel sees it.
+ */
+import type { CutMode, Link, LinkCounters, Shape } from '../../../../nemesis/host.ts';
+import type { Random } from '../../../../nemesis/random.ts';
+import type { NetworkLayout } from '../protocol.ts';
+import { MILLISECOND, type Clock } from './clock.ts';
+import type { Descriptor } from './descriptors.ts';
+import { errno, sys } from './libc.ts';
+import { Links, type LinkState } from './links.ts';
+import { Outbox } from './outbox.ts';
+import { disconnect, localOf, portOf, send, typeOf, withHost, withPort } from './sockets.ts';
+import type { Timers } from './timers.ts';
+
+const PORTS = { first: 32_768, count: 28_000 } as const;
+/** What TCP takes to resend a lost segment, and how long a reordered datagram is held, in ms. */
+const RESEND_DELAY = 200;
+const REORDER_DELAY = 10;
+/** The size of a segment without data. */
+const HEADER = 60;
+const ODDS = 1 << 30;
+
+interface Attempt {
+  readonly socket: Descriptor;
+  readonly address: Buffer;
+  readonly link: LinkState;
+}
+
+export class Network {
+  readonly links = new Links();
+  readonly #clock: Clock;
+  readonly #timers: Timers;
+  readonly #random: Random;
+  /** By the socket's inode. */
+  readonly #outboxes = new Map<string, Outbox>();
+  /** Connection attempts that wait for a link to heal. */
+  #attempts: Attempt[] = [];
+  #blackhole = '';
+  #ports = 0;
+
+  constructor(clock: Clock, timers: Timers, random: Random) {
+    this.#clock = clock;
+    this.#timers = timers;
+    this.#random = random;
+  }
+
+  configure({ endpoints, blackhole }: NetworkLayout): void {
+    this.links.endpoints = endpoints;
+    this.#blackhole = blackhole;
+  }
+
+  cut(links: readonly Link[], mode: CutMode): void {
+    if (mode === 'discard') throw new Error('a program has no messages of a known form to discard');
+    for (const link of links) this.links.get(link).cut = mode;
+    this.#changed();
+  }
+
+  heal(links: readonly Link[]): void {
+    for (const link of links) this.links.get(link).cut = undefined;
+    this.#changed();
+  }
+
+  shape(links: readonly Link[], shape: Shape | null): void {
+    for (const link of links) this.links.get(link).shape = shape;
+  }
+
+  counters(links: readonly Link[]): readonly LinkCounters[] {
+    return links.map((link) => {
+      const { offered, delivered, mangled } = this.links.get(link);
+      return { offered, delivered, mangled };
+    });
+  }
+
+  /** Binds to the next free port, where the kernel would pick one at random. Returns the result of `bind`. */
+  bindToNextPort(socket: Descriptor, address = localOf(socket)): number {
+    let result = -errno.EADDRINUSE;
+    for (let tries = 0; tries < PORTS.count && result === -errno.EADDRINUSE; tries++) {
+      const port = PORTS.first + (this.#ports++ % PORTS.count);
+      result = sys.bind(socket.fd, withPort(address, port), address.length);
+    }
+    return result;
+  }
+
+  ensurePort(socket: Descriptor): void {
+    if (portOf(localOf(socket)) === 0) this.bindToNextPort(socket);
+  }
+
+  /** Returns the cut that a handshake over `link` meets, in either direction. */
+  obstacle(link: LinkState): CutMode | undefined {
+    return link.cut ?? this.links.get({ from: link.to, to: link.from }).cut;
+  }
+
+  countHandshake(link: LinkState): void {
+    link.offered += HEADER;
+    if (link.cut !== undefined) return;
+    link.delivered += HEADER;
+    const reverse = this.links.get({ from: link.to, to: link.from });
+    if (reverse.cut !== undefined) reverse.offered += HEADER;
+  }
+
+  /** Leaves a non-blocking socket connecting until the link heals. Returns the result of `connect`. */
+  connectLater(socket: Descriptor, address: Buffer, link: LinkState): number {
+    const result = sys.connect(socket.fd, withHost(address, this.#blackhole), address.length);
+    this.#attempts = this.#attempts.filter((attempt) => attempt.socket.fd >= 0);
+    if (result === -errno.EINPROGRESS) this.#attempts.push({ socket, address, link });
+    return result;
+  }
+
+  /** Sends on a TCP connection. Returns the number of bytes accepted, or a negative error number. */
+  sendStream(socket: Descriptor, bytes: Buffer): number {
+    const link = this.links.of(socket);
+    if (link === undefined) return send(socket, bytes);
+    if (link.cut === 'reset') {
+      link.offered += bytes.length;
+      disconnect(socket);
+      return -errno.ECONNRESET;
+    }
+    if (this.#hold(socket, link, bytes)) {
+      link.offered += bytes.length;
+      return bytes.length;
+    }
+    const sent = send(socket, bytes);
+    link.offered += Math.max(0, sent);
+    link.delivered += Math.max(0, sent);
+    return sent;
+  }
+
+  /** Returns false if the kernel should send the datagram unchanged. */
+  takeDatagram(socket: Descriptor, bytes: Buffer, address: Buffer, owner: string): boolean {
+    const link = this.links.to(address, socket, owner);
+    if (link === undefined) return false;
+    const { cut, shape } = link;
+    link.offered += bytes.length;
+    if (cut !== undefined) return true;
+    if (shape === null) {
+      link.delivered += bytes.length;
+      return false;
+    }
+    if (this.#strikes(link, shape.loss)) return true;
+    for (let copies = this.#strikes(link, shape.duplicate) ? 2 : 1; copies > 0; copies--) {
+      const copy = socket.duplicate();
+      this.#timers.set(this.#arrival(shape, this.#strikes(link, shape.reorder) ? REORDER_DELAY : 0), () => {
+        if (link.cut === undefined) link.delivered += Math.max(0, send(copy, bytes, address));
+        copy.close();
+      });
+    }
+    return true;
+  }
+
+  /** Returns true if the shutdown will happen later, behind the held data. */
+  holdShutdown(socket: Descriptor, how: number): boolean {
+    const link = this.#linkOfStream(socket);
+    return link !== undefined && this.#hold(socket, link, how);
+  }
+
+  /** Call before a descriptor is closed. Returns true if the tracer keeps the connection open for now. */
+  beforeClose(socket: Descriptor): boolean {
+    const link = this.#linkOfStream(socket);
+    return link !== undefined && this.#hold(socket, link, Buffer.alloc(0));
+  }
+
+  /** Whether closing or shutting down any socket could have to wait. */
+  get mayHold(): boolean {
+    return this.#outboxes.size > 0 || this.links.hasFaults;
+  }
+
+  #linkOfStream(socket: Descriptor): LinkState | undefined {
+    if (socket.kind !== 'socket' || !this.mayHold) return undefined;
+    const { isInternet, isStream } = typeOf(socket);
+    return isInternet && isStream ? this.links.of(socket) : undefined;
+  }
+
+  #hold(socket: Descriptor, link: LinkState, content: Buffer | number): boolean {
+    const { inode } = socket;
+    let outbox = this.#outboxes.get(inode);
+    if (outbox === undefined && link.cut !== 'stall' && link.shape === null) return false;
+    outbox ??= new Outbox(socket, link, this.#clock, this.#timers, () => this.#outboxes.delete(inode));
+    this.#outboxes.set(inode, outbox);
+    const { shape } = link;
+    // TCP hides duplicated and reordered segments, and turns a lost one into a delay.
+    const isLost = this.#strikes(link, shape?.loss);
+    this.#strikes(link, shape?.duplicate);
+    const extra = (isLost ? RESEND_DELAY : 0) + (this.#strikes(link, shape?.reorder) ? REORDER_DELAY : 0);
+    outbox.add(content, shape === null ? this.#clock.now : this.#arrival(shape, extra));
+    return true;
+  }
+
+  #strikes(link: LinkState, probability = 0): boolean {
+    const strikes = probability > 0 && this.#random.int(ODDS) < probability * ODDS;
+    if (strikes) link.mangled++;
+    return strikes;
+  }
+
+  #arrival({ delay, jitter }: Shape, extra: number): number {
+    const ms = delay + extra + (jitter * this.#random.int(ODDS)) / ODDS;
+    return this.#clock.now + Math.round(ms * MILLISECOND);
+  }
+
+  #changed(): void {
+    for (const outbox of [...this.#outboxes.values()]) outbox.flush();
+    this.#attempts = this.#attempts.filter(({ socket, address, link }) => {
+      if (socket.fd < 0) return false;
+      if (this.obstacle(link) !== undefined) return true;
+      disconnect(socket);
+      sys.connect(socket.fd, address, address.length);
+      return false;
+    });
+  }
+}

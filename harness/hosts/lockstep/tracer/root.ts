@@ -1,0 +1,51 @@
+/** Starts the first traced process. Its filter and settings pass to all of its descendants. */
+import { spawn, type StdioOptions } from 'node:child_process';
+import { afterExec } from './exec.ts';
+import { seccompFilter } from './filter.ts';
+import { checked, signals, sys } from './libc.ts';
+import { longs } from './memory.ts';
+import { EVENT, isStop, stopEvent } from './stops.ts';
+import type { Group } from './thread.ts';
+import { REGISTER } from './tracee.ts';
+import type { World } from './world.ts';
+
+const PTRACE_SEIZE = 0x4206;
+/** System call stops are marked; fork, vfork, clone, exec and seccomp are reported; tracees die with the tracer. */
+const TRACE_OPTIONS = 0x1 | 0x2 | 0x4 | 0x8 | 0x10 | 0x80 | 0x100000;
+const WUNTRACED = 2;
+const [PR_SET_TSC, PR_TSC_SIGSEGV, PR_SET_NO_NEW_PRIVS] = [26, 2, 38];
+/** SPEC_ALLOW avoids the speculation barriers that older kernels turn on with a filter. */
+const [SET_MODE_FILTER, SPEC_ALLOW] = [1, 4];
+
+export interface RootOptions {
+  readonly argv: readonly string[];
+  readonly env: NodeJS.ProcessEnv;
+  readonly stdio: StdioOptions;
+  readonly group: Group;
+}
+
+export function startRoot(world: World, { argv, env, stdio, group }: RootOptions): void {
+  const shell = spawn('/bin/sh', ['-c', 'kill -STOP $$; exec "$@"', 'faultline', ...argv], {
+    env,
+    stdio,
+    detached: true,
+  });
+  const pid = shell.pid!;
+  while (sys.wait4(pid, null, WUNTRACED, null) !== pid);
+  checked('ptrace', sys.ptrace(PTRACE_SEIZE, pid, 0, TRACE_OPTIONS));
+  const thread = world.threads.addProcess(pid, group);
+  world.root = thread.process;
+  sys.kill(pid, signals.SIGCONT);
+  for (let status = thread.nextStop(); stopEvent(status) !== EVENT.exec; status = thread.resume()) {
+    // The shell has printed why it cannot run the command.
+    if (!isStop(status)) return world.threads.processEnded(thread, status);
+  }
+  afterExec(thread, world, (inject) => {
+    const filter = seccompFilter();
+    const address = thread.register(REGISTER.rsp) - filter.length - 1024;
+    thread.memory.write(address, Buffer.concat([longs(filter.length / 8, address + 16), filter]));
+    checked('prctl', inject('prctl', PR_SET_TSC, PR_TSC_SIGSEGV, 0));
+    checked('prctl', inject('prctl', PR_SET_NO_NEW_PRIVS, 1, 0));
+    checked('seccomp', inject('seccomp', SET_MODE_FILTER, SPEC_ALLOW, address));
+  });
+}

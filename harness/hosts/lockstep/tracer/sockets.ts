@@ -1,0 +1,120 @@
+/** Socket addresses and options, on the tracer's copy of a socket. */
+import type { Descriptor } from './descriptors.ts';
+import { sys } from './libc.ts';
+import { readLong, SECOND } from './memory.ts';
+
+const [AF_INET, AF_INET6] = [2, 10];
+const SOCK_STREAM = 1;
+const SOL_SOCKET = 1;
+export const IPPROTO_TCP = 6;
+const TCP_NODELAY = 1;
+const OPTION = { type: 3, error: 4, receiveTimeout: 20, sendTimeout: 21, domain: 39 } as const;
+export const MSG_DONTWAIT = 0x40;
+const MSG_NOSIGNAL = 0x4000;
+const SIOCOUTQ = 0x5411;
+/** The kernel may deliver a larger write in the background. */
+const LARGE_WRITE = 16 * 1024;
+const MAX_YIELDS = 8;
+const V4_MAPPED = Buffer.from('00000000000000000000ffff', 'hex');
+
+export interface SocketType {
+  readonly isInternet: boolean;
+  readonly isStream: boolean;
+}
+
+const types = new WeakMap<Descriptor, SocketType>();
+
+export function typeOf(socket: Descriptor): SocketType {
+  let type = types.get(socket);
+  if (type === undefined) {
+    const domain = option(socket, OPTION.domain).readInt32LE();
+    const isStream = option(socket, OPTION.type).readInt32LE() === SOCK_STREAM;
+    type = { isInternet: domain === AF_INET || domain === AF_INET6, isStream };
+    types.set(socket, type);
+  }
+  return type;
+}
+
+/** Returns the timeout of blocking calls in ns, or Infinity. */
+export function timeoutOf(descriptor: Descriptor, direction: 'receiveTimeout' | 'sendTimeout'): number {
+  if (descriptor.kind !== 'socket') return Infinity;
+  const value = option(descriptor, OPTION[direction]);
+  return readLong(value) * SECOND + readLong(value, 8) * 1000 || Infinity;
+}
+
+/** Returns undefined for a socket that is not connected. */
+export function peerOf({ fd }: Descriptor): Buffer | undefined {
+  const [address, length] = [Buffer.alloc(28), Int32Array.of(28)];
+  return sys.getpeername(fd, address, length) < 0 ? undefined : address.subarray(0, length[0]);
+}
+
+export function localOf({ fd }: Descriptor): Buffer {
+  const [address, length] = [Buffer.alloc(28), Int32Array.of(28)];
+  sys.getsockname(fd, address, length);
+  return address.subarray(0, length[0]);
+}
+
+export function isInternet(address: Buffer): boolean {
+  return address.length >= 16 && [AF_INET, AF_INET6].includes(address.readUInt16LE());
+}
+
+export const portOf = (address: Buffer): number => address.readUInt16BE(2);
+
+/** Returns the IPv4 address in a `sockaddr`, `0.0.0.0` for any wildcard, and '' for other IPv6 addresses. */
+export function hostOf(address: Buffer): string {
+  if (address.readUInt16LE() === AF_INET) return address.subarray(4, 8).join('.');
+  if (address.subarray(8, 20).equals(V4_MAPPED)) return address.subarray(20, 24).join('.');
+  return address.subarray(8, 24).every((byte) => byte === 0) ? '0.0.0.0' : '';
+}
+
+export function withHost(address: Buffer, host: string): Buffer {
+  const copy = Buffer.from(address);
+  copy.set(host.split('.').map(Number), address.readUInt16LE() === AF_INET ? 4 : 20);
+  return copy;
+}
+
+export function withPort(address: Buffer, port: number): Buffer {
+  const copy = Buffer.from(address);
+  copy.writeUInt16BE(port, 2);
+  return copy;
+}
+
+/** Turns off Nagle's algorithm, whose timer runs in real time. */
+export function sendAtOnce({ fd }: Descriptor): void {
+  sys.setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, Int32Array.of(1), 4);
+}
+
+/** Resets a connection or abandons an attempt, and clears the resulting error. */
+export function disconnect(socket: Descriptor): void {
+  sys.connect(socket.fd, Buffer.alloc(16), 16);
+  option(socket, OPTION.error);
+}
+
+/** Sends without blocking. Returns the number of bytes sent, or a negative error number. */
+export function send(socket: Descriptor, bytes: Buffer, to?: Buffer): number {
+  const sent = sys.sendto(
+    socket.fd,
+    bytes,
+    bytes.length,
+    MSG_DONTWAIT | MSG_NOSIGNAL,
+    to ?? null,
+    to?.length ?? 0,
+  );
+  if (sent > LARGE_WRITE && typeOf(socket).isInternet) awaitDelivery(socket);
+  return sent;
+}
+
+/** Gives the kernel's network threads time to finish. Bytes stay queued only if the receiver's buffer is full. */
+function awaitDelivery({ fd }: Descriptor): void {
+  const queued = new Int32Array(1);
+  for (let yields = 0; yields < MAX_YIELDS; yields++) {
+    if (sys.ioctl(fd, SIOCOUTQ, queued) < 0 || queued[0] === 0) return;
+    sys.yield();
+  }
+}
+
+function option({ fd }: Descriptor, name: number): Buffer {
+  const value = Buffer.alloc(16);
+  sys.getsockopt(fd, SOL_SOCKET, name, value, Int32Array.of(16));
+  return value;
+}

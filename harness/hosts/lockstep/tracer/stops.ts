@@ -1,0 +1,94 @@
+/** Waits for traced threads to stop, and detects a thread that never does. */
+import { readFileSync } from 'node:fs';
+import { checked, errno, interruptCallsWith, signals, sys } from './libc.ts';
+import { longs, SECOND } from './memory.ts';
+
+const WAIT_ALL = 0x40000000;
+export const EVENT = { fork: 1, vfork: 2, clone: 3, exec: 4, seccomp: 7, stop: 128 } as const;
+/** The signal of a stop at the entry or exit of a system call. */
+export const SYSCALL_STOP = signals.SIGTRAP | 0x80;
+/** Interval of the watchdog, in µs. */
+const WATCH_INTERVAL = 250_000;
+
+export const isStop = (status: number): boolean => (status & 0xff) === 0x7f;
+export const stopSignal = (status: number): number => (status >> 8) & 0xff;
+export const stopEvent = (status: number): number => status >> 16;
+
+/** A thread kept its turn for too long: it computes without a system call, or it is blocked in the kernel. */
+export class Stalled extends Error {
+  readonly isSpinning: boolean;
+
+  constructor(isSpinning: boolean) {
+    super('a thread did not give up its turn');
+    this.isSpinning = isSpinning;
+  }
+}
+
+export class Stops {
+  /** Statuses of threads other than the awaited one: new threads and those that were killed. */
+  readonly early = new Map<number, number>();
+  readonly #status = new Int32Array(1);
+  readonly #limit: number;
+
+  /** `limit` is how long a thread may keep its turn, in seconds. */
+  constructor(limit: number) {
+    this.#limit = limit;
+    process.on('SIGALRM', () => undefined);
+    interruptCallsWith(signals.SIGALRM);
+    checked('setitimer', sys.setitimer(0, longs(0, WATCH_INTERVAL, 0, WATCH_INTERVAL), null));
+  }
+
+  /** Returns the thread's next wait status. */
+  next(tid: number): number {
+    const early = this.early.get(tid);
+    if (early !== undefined && this.early.delete(tid)) return early;
+    let watchdog: (() => void) | undefined;
+    for (;;) {
+      const stopped = sys.wait4(-1, this.#status, WAIT_ALL, null);
+      if (stopped === -errno.EINTR) {
+        (watchdog ??= this.#watchdog(tid))();
+        continue;
+      }
+      checked('wait4', stopped);
+      const status = this.#status[0]!;
+      // A thread that calls `exec` takes over the id of its process.
+      if (stopped === tid || stopEvent(status) === EVENT.exec) return status;
+      this.early.set(stopped, status);
+    }
+  }
+
+  /** Waits until a thread that is being killed has ended. Returns its status. */
+  end(tid: number): number {
+    for (;;) {
+      const status = this.next(tid);
+      if (!isStop(status)) return status;
+    }
+  }
+
+  /** Counts CPU time and sleep, so that a loaded machine or a slow disk does not end a run. */
+  #watchdog(tid: number): () => void {
+    const start = activityOf(tid).cpu;
+    let asleep = 0;
+    return () => {
+      const { cpu, isAsleep } = activityOf(tid);
+      if (cpu - start > this.#limit * SECOND) throw new Stalled(true);
+      if (isAsleep && ++asleep * WATCH_INTERVAL > this.#limit * 1e6) throw new Stalled(false);
+    };
+  }
+}
+
+function activityOf(tid: number): { readonly cpu: number; readonly isAsleep: boolean } {
+  const fields = statFields(`/proc/${tid}/task/${tid}/stat`);
+  const ticks = Number(fields[11] ?? 0) + Number(fields[12] ?? 0);
+  return { cpu: (ticks * SECOND) / 100, isAsleep: fields[0] === 'S' };
+}
+
+/** Returns the fields of a `stat` file after the command name, or none if the thread is gone. */
+export function statFields(path: string): string[] {
+  try {
+    const stat = readFileSync(path, 'latin1');
+    return stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+  } catch {
+    return [];
+  }
+}

@@ -1,0 +1,148 @@
+/** The contents of `/proc` and `/sys` for traced programs. Counters and the machine's load would differ in every run. */
+import { readFileSync } from 'node:fs';
+import { EPOCH } from '../protocol.ts';
+import { UPTIME } from './clock.ts';
+import { SECOND } from './memory.ts';
+import type { Thread } from './thread.ts';
+import type { World } from './world.ts';
+
+/** The memory that programs are told of, in bytes. */
+export const MEMORY = 4 * 1024 ** 3;
+const RESIDENT_PAGES = 16_384;
+
+/** Open the real file. */
+export const REAL = 0;
+/** The file does not exist. */
+export const MISSING = 1;
+type Contents = string | typeof REAL | typeof MISSING;
+
+interface Request {
+  /** The real file's path, as the tracer reaches it. */
+  readonly path: string;
+  readonly thread: Thread;
+  readonly world: World;
+}
+
+const PROCESS = String.raw`/proc/\d+(?:/task/\d+)?`;
+const withoutCounts = ({ path }: Request): string => real(path).replace(/(?<=\s|:)\d+(?=\s)/g, '0');
+const kilobytes = (fields: Record<string, number>): string =>
+  Object.entries(fields)
+    .map(([name, bytes]) => `${`${name}:`.padEnd(16)}${String(bytes / 1024).padStart(8)} kB\n`)
+    .join('');
+
+/** The first match applies. */
+const FILES: readonly (readonly [pattern: string, contents: Contents | ((request: Request) => Contents)])[] =
+  [
+    [`${PROCESS}/stat`, processStat],
+    [`${PROCESS}/status`, processStatus],
+    [`${PROCESS}/statm`, `${RESIDENT_PAGES * 4} ${RESIDENT_PAGES} 0 0 0 ${RESIDENT_PAGES} 0\n`],
+    [`${PROCESS}/(io|schedstat|sched)|(/proc|${PROCESS})/net/(dev|snmp6?|netstat|sockstat6?)`, withoutCounts],
+    [`${PROCESS}/(smaps|smaps_rollup|numa_maps|pagemap)`, ''],
+    [`${PROCESS}/cgroup`, '0::/\n'],
+    [`${PROCESS}/mountinfo`, '1 0 0:1 / / rw - ext4 /dev/root rw\n'],
+    [`(/proc|${PROCESS})/mounts|/etc/mtab`, '/dev/root / ext4 rw 0 0\n'],
+    [`${PROCESS}(/.*)?`, REAL],
+    ['/proc/stat', machineStat],
+    ['/proc/uptime', ({ world }) => `${(UPTIME + world.clock.now / SECOND).toFixed(2)} ${UPTIME}.00\n`],
+    ['/proc/loadavg', '0.00 0.00 0.00 1/100 100\n'],
+    [
+      '/proc/cpuinfo',
+      ({ path }) =>
+        `${real(path)
+          .split('\n\n')[0]!
+          .replace(/^(cpu MHz\s*:).*$/m, '$1 2000.000')}\n\n`,
+    ],
+    ['/proc/meminfo', memoryInfo()],
+    ['/proc/(vmstat|sys/fs/(file-nr|inode-nr|dentry-state))', withoutCounts],
+    ['/proc/(diskstats|swaps|interrupts|softirqs)', ''],
+    ['/proc/sys/kernel/random/uuid', ({ thread }) => uuid(thread.process.randomBytes(16))],
+    ['/proc/sys/kernel/random/boot_id', uuid(Buffer.alloc(16, 1))],
+    ['/proc/sys/kernel/random/entropy_avail', '256\n'],
+    ['/proc(/(sys|net)(/.*)?|/(version|filesystems|cmdline|devices|misc))?', REAL],
+    ['/sys/devices/system/cpu/(online|possible|present)', '0\n'],
+    ['/sys/kernel/mm/transparent_hugepage/(enabled|defrag|hpage_pmd_size)', REAL],
+    ['/(proc|sys)/.*', MISSING],
+  ];
+const RULES = FILES.map(([pattern, contents]) => [new RegExp(`^(?:${pattern})$`), contents] as const);
+const HARNESS_RULES = RULES.slice(0, 1);
+
+/** Returns what `thread` gets when it opens the absolute path `given`. */
+export function systemFile(given: string, thread: Thread, world: World): Contents {
+  if (!/^\/(proc|sys|etc\/mtab)/.test(given)) return REAL;
+  const { pid } = thread.process;
+  const path = given
+    .replace(/^\/proc\/self(?=\/|$)/, `/proc/${pid}`)
+    .replace(/^\/proc\/thread-self(?=\/|$)/, `/proc/${pid}/task/${thread.tid}`);
+  const rules = thread.isDriver ? HARNESS_RULES : RULES;
+  const contents = rules.find(([pattern]) => pattern.test(path))?.[1] ?? REAL;
+  try {
+    return typeof contents === 'function' ? contents({ path, thread, world }) : contents;
+  } catch {
+    return MISSING;
+  }
+}
+
+function real(path: string): string {
+  return readFileSync(path, 'latin1');
+}
+
+/** Every traced thread is in state `t`, so the state letter comes from the tracer. */
+function stateOf({ path, thread, world }: Request, shown: string): string {
+  const [, pid, tid = pid] = /^\/proc\/(\d+)(?:\/task\/(\d+))?/.exec(path)!;
+  const process = world.threads.processes.get(Number(pid));
+  if (process === undefined || shown === 'Z') return shown === 'Z' ? 'Z' : 'S';
+  return process.isStopped ? 'T' : Number(tid) === thread.tid ? 'R' : 'S';
+}
+
+/** Replaces the counts of faults, the times, the memory sizes and the processor. */
+function processStat(request: Request): string {
+  const stat = real(request.path);
+  const end = stat.lastIndexOf(')') + 2;
+  const fields = stat.slice(end).split(' ');
+  fields[0] = stateOf(request, fields[0]!);
+  fields.fill('0', 7, 15);
+  fields.splice(15, 2, '20', '0');
+  fields.splice(19, 3, `${UPTIME}00`, String(RESIDENT_PAGES * 16_384), String(RESIDENT_PAGES));
+  fields.fill('0', 36, 42);
+  return stat.slice(0, end) + fields.join(' ');
+}
+
+function processStatus(request: Request): string {
+  return real(request.path)
+    .replace(/^State:\t(.).*$/m, (_, shown: string) => `State:\t${stateOf(request, shown)} (traced)`)
+    .replace(/^((?:Vm|Rss)\w+:).*$/gm, `$1\t${RESIDENT_PAGES * 4} kB`)
+    .replace(/^(TracerPid:|\w*ctxt_switches:|Cpus_allowed_list:).*$/gm, '$1\t0')
+    .replace(/^Cpus_allowed:.*$/m, 'Cpus_allowed:\t1')
+    .replace(/^SigQ:.*$/m, 'SigQ:\t0/1024');
+}
+
+function machineStat({ world }: Request): string {
+  const times = `0 0 0 ${Math.floor((UPTIME + world.clock.now / SECOND) * 100)} 0 0 0 0 0 0`;
+  const rest = `intr 0\nctxt 0\nbtime ${EPOCH - UPTIME}\nprocesses 100\nprocs_running 1\nprocs_blocked 0\n`;
+  return `cpu  ${times}\ncpu0 ${times}\n${rest}`;
+}
+
+function memoryInfo(): string {
+  const free = MEMORY * 0.75;
+  const unused = {
+    Buffers: 0,
+    Cached: 0,
+    Active: 0,
+    Inactive: 0,
+    SwapTotal: 0,
+    SwapFree: 0,
+    Shmem: 0,
+    Slab: 0,
+  };
+  return kilobytes({
+    MemTotal: MEMORY,
+    MemFree: free,
+    MemAvailable: free,
+    ...unused,
+    Hugepagesize: 2 * 1024 ** 2,
+  });
+}
+
+function uuid(bytes: Buffer): string {
+  return `${bytes.toString('hex').replace(/(.{8})(.{4}).(.{3}).(.{3})/, '$1-$2-4$3-8$4-')}\n`;
+}

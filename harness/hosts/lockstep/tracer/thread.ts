@@ -1,0 +1,115 @@
+/** The state that the tracer keeps for threads, processes and groups of processes. */
+import type { Skew } from '../../../../nemesis/host.ts';
+import type { Random } from '../../../../nemesis/random.ts';
+import { Descriptors, type Descriptor } from './descriptors.ts';
+import { Memory } from './memory.ts';
+import type { Stops } from './stops.ts';
+import type { IntervalTimer } from './timers.ts';
+import { Tracee } from './tracee.ts';
+
+/** Lets the kernel run the system call unchanged. */
+export const PASS = 'pass';
+/** Makes the thread issue the system call again. */
+export const RESTART = 'restart';
+/** A number is the call's result. */
+export type Outcome = number | typeof PASS | typeof RESTART;
+
+/** The conditions that end a wait. The thread stays stopped at its system call meanwhile. */
+export interface Wait {
+  /** Virtual time. */
+  readonly until?: number;
+  /** Each entry is a descriptor and the `poll` events to wait for. */
+  readonly descriptors?: readonly (readonly [Descriptor, number])[];
+  /** Ended by `Threads.notify` with the same value. */
+  readonly channel?: unknown;
+  /** The signals that are blocked during the call, if the call sets them. */
+  readonly blocked?: bigint | undefined;
+  /** Signals that end the wait even if they are blocked. */
+  readonly awaited?: bigint;
+  readonly ignoresSignals?: boolean;
+}
+
+export type Wakeup = 'ready' | 'timeout' | 'signal';
+/** Handles a system call that may have to wait. */
+export type Task<Result = Outcome> = Generator<Wait, Result, Wakeup>;
+
+/** The processes of one node, the client programs, or the driver. */
+export interface Group {
+  readonly name: string;
+  readonly index: number;
+  /** The driver is the harness's process. It runs before all others, and takes neither time nor random choices. */
+  readonly isDriver: boolean;
+  skew: (Skew & { readonly since: number }) | undefined;
+}
+
+export class Process {
+  readonly pid: number;
+  /** The process that created this one, or 0 for the root. */
+  readonly parentPid: number;
+  readonly memory: Memory;
+  readonly descriptors: Descriptors;
+  readonly threads = new Set<Thread>();
+  /** Timers by id. `setitimer` uses the id -1. */
+  readonly timers = new Map<number, IntervalTimer>();
+  group: Group;
+  /** The source of the process's random bytes. */
+  readonly random: Random;
+  /** Whether the process was sent SIGSTOP. */
+  isStopped = false;
+  /** The parent thread that waits for `exec` or exit after `vfork`. */
+  vforkParent: Thread | undefined;
+
+  constructor(pid: number, group: Group, random: Random, parent?: Process) {
+    this.pid = pid;
+    this.parentPid = parent?.pid ?? 0;
+    this.group = group;
+    this.random = random;
+    this.memory = new Memory(pid);
+    this.descriptors = new Descriptors(pid, parent?.descriptors);
+  }
+
+  randomBytes(length: number): Buffer {
+    const bytes = Buffer.allocUnsafe(length + 1);
+    for (let at = 0; at < length; at += 2) bytes.writeUInt16LE(this.random.int(0x10000), at);
+    return bytes.subarray(0, length);
+  }
+}
+
+export class Thread extends Tracee {
+  readonly process: Process;
+  /** Defined while the thread is parked. */
+  wait: Wait | undefined;
+  /** The time at which the wait times out. */
+  deadline = Infinity;
+  /** The handler of the current system call, if it has waited. */
+  task: Task | undefined;
+  wakeup: Wakeup = 'ready';
+  /** Set when a signal is sent, and cleared when none is pending. */
+  mayHaveSignal = false;
+  /** Whether the thread runs before others, to receive a signal. */
+  isUrgent = false;
+
+  constructor(tid: number, process: Process, stops: Stops) {
+    super(tid, stops);
+    this.process = process;
+  }
+
+  get memory(): Memory {
+    return this.process.memory;
+  }
+
+  get isDriver(): boolean {
+    return this.process.group.isDriver;
+  }
+
+  /** Returns the descriptor that an argument of the system call names. */
+  descriptor(index: number): Descriptor | undefined {
+    return this.process.descriptors.get(this.int(index));
+  }
+
+  wake(wakeup: Wakeup): void {
+    this.wait = undefined;
+    this.deadline = Infinity;
+    this.wakeup = wakeup;
+  }
+}

@@ -1,0 +1,140 @@
+/** The table of traced threads and processes: their creation, their end, and the groups they belong to. */
+import { stream } from '../../../../nemesis/random.ts';
+import { signals, sys } from './libc.ts';
+import { isStop, type Stops } from './stops.ts';
+import { Process, Thread, type Group } from './thread.ts';
+
+/** The channel that is notified whenever a process ends. */
+export const PROCESS_ENDED = 'process ended';
+
+export interface ThreadsListener {
+  onThreadEnd(thread: Thread): void;
+  /** Called while the tracer still holds its copies of the process's descriptors. */
+  onProcessEnd(process: Process, status: number): void;
+}
+
+export class Threads {
+  /** In order of creation. Every choice among threads follows this order. */
+  readonly all: Thread[] = [];
+  readonly processes = new Map<number, Process>();
+  readonly groups = new Map<string, Group>();
+  readonly #stops: Stops;
+  readonly #seed: number;
+  readonly #listener: ThreadsListener;
+  #created = 0;
+
+  constructor(stops: Stops, seed: number, listener: ThreadsListener) {
+    this.#stops = stops;
+    this.#seed = seed;
+    this.#listener = listener;
+  }
+
+  group(name: string, isDriver = false): Group {
+    const group = this.groups.get(name) ?? { name, index: this.groups.size, isDriver, skew: undefined };
+    this.groups.set(name, group);
+    return group;
+  }
+
+  find(tid: number): Thread | undefined {
+    return this.all.find((thread) => thread.tid === tid);
+  }
+
+  addProcess(pid: number, group: Group, parent?: Process): Thread {
+    const process = new Process(pid, group, stream(this.#seed, 'bytes', this.#created++), parent);
+    this.processes.set(pid, process);
+    return this.#add(pid, process);
+  }
+
+  /** Registers the thread or process that `parent` has just created. */
+  addChild(parent: Thread): Thread {
+    const tid = parent.newThread();
+    this.#stops.next(tid);
+    const { process } = parent;
+    const isThread = sys.tgkill(process.pid, tid, 0) === 0;
+    return isThread ? this.#add(tid, process) : this.addProcess(tid, process.group, process);
+  }
+
+  /** Wakes the threads that wait on `channel`. */
+  notify(channel: unknown): void {
+    for (const thread of this.all) if (thread.wait?.channel === channel) thread.wake('ready');
+  }
+
+  /** Call after `exec`, which has ended all other threads of the process. */
+  afterExec(thread: Thread): void {
+    const { process } = thread;
+    for (const other of [...process.threads]) {
+      if (other === thread) continue;
+      if (other.tid !== process.pid) this.#stops.end(other.tid);
+      this.#remove(other);
+    }
+    thread.tid = process.pid;
+    process.memory.close();
+    process.descriptors.afterExec();
+    this.#releaseParent(process);
+  }
+
+  /** Call when a thread has left through `exit` and its process lives on. */
+  threadEnded(thread: Thread): void {
+    this.#remove(thread);
+    this.#listener.onThreadEnd(thread);
+  }
+
+  /** Call when `thread` has ended with `status`, and its process with it. Waits for the other threads. */
+  processEnded(thread: Thread, status: number): void {
+    this.#remove(thread);
+    this.#reap(thread.process, thread.tid === thread.process.pid ? status : undefined);
+  }
+
+  /** Returns when the process is gone, so that the moment of its end does not depend on the machine. */
+  kill(process: Process): void {
+    sys.kill(process.pid, signals.SIGKILL);
+    this.#reap(process, undefined);
+  }
+
+  /** Removes processes that the kernel killed, for example for lack of memory. */
+  collectKilled(): void {
+    for (const [tid, status] of this.#stops.early) {
+      if (isStop(status)) continue;
+      const thread = this.find(tid);
+      // An unknown id belongs to a zombie that the tracer has inherited from its parent.
+      if (thread === undefined) this.#stops.early.delete(tid);
+      else this.#reap(thread.process, undefined);
+    }
+  }
+
+  #reap(process: Process, leaderStatus: number | undefined): void {
+    for (const thread of [...process.threads]) {
+      if (thread.tid !== process.pid) this.#stops.end(thread.tid);
+      this.#remove(thread);
+    }
+    // The kernel reports the main thread last.
+    const status = leaderStatus ?? this.#stops.end(process.pid);
+    this.processes.delete(process.pid);
+    this.#listener.onProcessEnd(process, status);
+    for (const timer of process.timers.values()) timer.arm(Infinity);
+    process.descriptors.close();
+    process.memory.close();
+    this.#releaseParent(process);
+    this.notify(PROCESS_ENDED);
+  }
+
+  #add(tid: number, process: Process): Thread {
+    const thread = new Thread(tid, process, this.#stops);
+    process.threads.add(thread);
+    this.all.push(thread);
+    return thread;
+  }
+
+  #remove(thread: Thread): void {
+    thread.process.threads.delete(thread);
+    this.all.splice(this.all.indexOf(thread), 1);
+    const { task } = thread;
+    thread.task = undefined;
+    task?.return(0);
+  }
+
+  #releaseParent(process: Process): void {
+    process.vforkParent?.wake('ready');
+    process.vforkParent = undefined;
+  }
+}

@@ -1,0 +1,169 @@
+/** The ptrace operations on one thread: registers, resuming, and running system calls on the thread's behalf. */
+import { sys } from './libc.ts';
+import { EVENT, isStop, stopEvent, stopSignal, SYSCALL_STOP, type Stops } from './stops.ts';
+
+const PTRACE = { cont: 7, getRegs: 12, setRegs: 13, syscall: 24, eventMessage: 0x4201 } as const;
+const SIGNAL_MASK = { get: 0x420a, set: 0x420b } as const;
+/** Indices in `user_regs_struct`. */
+export const REGISTER = { rax: 10, rcx: 11, rdx: 12, call: 15, rip: 16, cs: 17, rsp: 19 } as const;
+const ARGUMENTS = [14, 13, 12, 7, 9, 8] as const;
+const SYSCALL_LENGTH = 2;
+const WORD = 2 ** 32;
+
+/** The thread ended during a system call that the tracer ran for it. */
+export class Ended extends Error {
+  readonly status: number;
+
+  constructor(status: number) {
+    super('the thread has ended');
+    this.status = status;
+  }
+}
+
+/** Replacement arguments by position. */
+export type Changes = Readonly<Partial<Record<0 | 1 | 2 | 3 | 4 | 5, number>>>;
+
+export class Tracee {
+  tid: number;
+  /** The number of the system call that the thread last stopped at. */
+  syscall = -1;
+  /** Whether the thread stands before that call, after it, or elsewhere. */
+  position: 'before' | 'after' | 'elsewhere' = 'elsewhere';
+  readonly #stops: Stops;
+  readonly #registers = new Int32Array(54);
+
+  constructor(tid: number, stops: Stops) {
+    this.tid = tid;
+    this.#stops = stops;
+  }
+
+  /** Returns an argument of the system call as a 64-bit integer. */
+  arg(index: number): number {
+    return this.register(ARGUMENTS[index]!);
+  }
+
+  /** Returns an argument of type `int`. */
+  int(index: number): number {
+    return this.#registers[ARGUMENTS[index]! * 2]!;
+  }
+
+  register(index: number): number {
+    return (this.#registers[index * 2]! >>> 0) + this.#registers[index * 2 + 1]! * WORD;
+  }
+
+  setRegister(index: number, value: number): void {
+    this.#registers[index * 2] = value >>> 0;
+    this.#registers[index * 2 + 1] = Math.floor(value / WORD);
+  }
+
+  loadRegisters(): void {
+    sys.ptraceData(PTRACE.getRegs, this.tid, 0, this.#registers);
+  }
+
+  storeRegisters(): void {
+    sys.ptraceData(PTRACE.setRegs, this.tid, 0, this.#registers);
+  }
+
+  /** Runs the thread until its next stop, and returns the wait status. */
+  resume(signal = 0): number {
+    this.position = 'elsewhere';
+    sys.ptrace(PTRACE.cont, this.tid, 0, signal);
+    const status = this.#stops.next(this.tid);
+    if (stopEvent(status) === EVENT.seccomp) {
+      this.loadRegisters();
+      this.syscall = this.register(REGISTER.call);
+      this.position = 'before';
+    }
+    return status;
+  }
+
+  /** Waits for a stop of a thread that is already running. */
+  nextStop(): number {
+    return this.#stops.next(this.tid);
+  }
+
+  /** Resumes a thread whose end will not be reported. */
+  release(): void {
+    sys.ptrace(PTRACE.cont, this.tid, 0, 0);
+  }
+
+  /** Returns the id of the thread that this one has just created. */
+  newThread(): number {
+    const message = new Int32Array(2);
+    sys.ptraceData(PTRACE.eventMessage, this.tid, 0, message);
+    return message[0]!;
+  }
+
+  /** Makes the system call return `result`. A call that has not run is skipped. */
+  finish(result: number): void {
+    if (this.position === 'before') this.setRegister(REGISTER.call, -1);
+    this.setRegister(REGISTER.rax, result);
+    this.storeRegisters();
+  }
+
+  /** Makes the thread issue the system call again. */
+  restart(): void {
+    this.setRegister(REGISTER.rip, this.register(REGISTER.rip) - SYSCALL_LENGTH);
+    this.finish(this.syscall);
+  }
+
+  /**
+   * Runs the pending system call, or another one in its place, and returns the result. The call must not block. Allowed
+   * once per stop; `finish` or `restart` must follow, and restores the original arguments.
+   */
+  execute(changes?: Changes, syscall = this.syscall): number {
+    const saved = this.#registers.slice();
+    if (changes !== undefined) {
+      this.#setArguments(changes);
+      this.setRegister(REGISTER.call, syscall);
+      this.storeRegisters();
+    }
+    this.toSyscallStop();
+    this.position = 'after';
+    return this.#result(saved);
+  }
+
+  /** Runs a system call through the `syscall` instruction at `instruction`. The thread must be stopped after a call. */
+  inject(instruction: number, syscall: number, args: readonly number[]): number {
+    const saved = this.#registers.slice();
+    this.#setArguments({ 3: 0, 4: 0, 5: 0, ...args });
+    this.setRegister(REGISTER.rip, instruction);
+    this.setRegister(REGISTER.rax, syscall);
+    this.storeRegisters();
+    this.toSyscallStop();
+    this.toSyscallStop();
+    const result = this.#result(saved);
+    this.storeRegisters();
+    return result;
+  }
+
+  /** Runs `work` with all of the thread's signals blocked. */
+  withoutSignals(work: () => void): void {
+    const mask = Buffer.alloc(8);
+    sys.ptraceData(SIGNAL_MASK.get, this.tid, 8, mask);
+    sys.ptraceData(SIGNAL_MASK.set, this.tid, 8, Buffer.alloc(8, 0xff));
+    work();
+    sys.ptraceData(SIGNAL_MASK.set, this.tid, 8, mask);
+  }
+
+  /** Runs the thread to the next entry or exit of a system call. */
+  toSyscallStop(): void {
+    for (;;) {
+      sys.ptrace(PTRACE.syscall, this.tid, 0, 0);
+      const status = this.#stops.next(this.tid);
+      if (!isStop(status)) throw new Ended(status);
+      if (stopSignal(status) === SYSCALL_STOP) return;
+    }
+  }
+
+  #setArguments(changes: Changes): void {
+    for (const [index, value] of Object.entries(changes)) this.setRegister(ARGUMENTS[Number(index)]!, value);
+  }
+
+  #result(saved: Int32Array): number {
+    this.loadRegisters();
+    const result = this.register(REGISTER.rax);
+    this.#registers.set(saved);
+    return result;
+  }
+}

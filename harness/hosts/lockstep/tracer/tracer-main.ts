@@ -1,0 +1,91 @@
+/**
+ * The tracer's process. Runs a command and its descendants one thread at a time, in virtual time. Must run in a sandbox.
+ *
+ *   node tracer-main.js OPTIONS_AS_JSON
+ */
+import { fstatSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { crc32 } from 'node:zlib';
+import { isInSandbox } from '../../sandbox/enter.ts';
+import {
+  STEPS_FILE,
+  SUMMARY_FILE,
+  type TracerEnd,
+  type TracerOptions,
+  type TracerSummary,
+} from '../protocol.ts';
+import { StepLog } from '../step-log.ts';
+import { MILLISECOND } from './clock.ts';
+import { controlOf } from './control.ts';
+import { Descriptor } from './descriptors.ts';
+import { isolate, stableEnvironment } from './isolation.ts';
+import { POLLIN } from './libc.ts';
+import { MemoryFolders } from './memory-folders.ts';
+import { startRoot } from './root.ts';
+import { Scheduler } from './scheduler.ts';
+import { statFields, Stops } from './stops.ts';
+import { Unsupported, World } from './world.ts';
+
+if (!isInSandbox()) throw new Error('the tracer changes mounts, so it runs only in a sandbox');
+const { argv, seed, channel, folder, visiblePaths, cpu, timeout, spinLimit } = JSON.parse(
+  process.argv[2]!,
+) as TracerOptions;
+
+const env = stableEnvironment(process.env);
+const inherited = channel === undefined ? [1, 2] : [1, 2, channel];
+const log = new StepLog(join(folder, STEPS_FILE));
+const world = new World({
+  seed,
+  log,
+  folder: isolate(cpu, [...visiblePaths, ...argv, ...Object.values(env)]),
+  external: new Set(inherited.filter((fd) => !fstatSync(fd).isFile()).map((fd) => new Descriptor(fd).inode)),
+  stops: new Stops(spinLimit),
+});
+const memoryFolders = new MemoryFolders();
+
+const end = run();
+for (const left of [...world.threads.processes.values()]) world.threads.kill(left);
+log.close();
+memoryFolders.writeBack();
+const summary: TracerSummary = {
+  end,
+  steps: log.steps,
+  hash: log.hash,
+  virtualMs: world.clock.now / MILLISECOND,
+  cpuMs: cpuTime(),
+  groups: [...world.threads.groups.keys()],
+  environment: Object.fromEntries(Object.entries(env).map(([name, value]) => [name, crc32(value) & 0xffff])),
+};
+writeFileSync(join(folder, SUMMARY_FILE), `${JSON.stringify(summary, null, 2)}\n`);
+process.exit();
+
+function run(): TracerEnd {
+  try {
+    if (channel === undefined)
+      startRoot(world, { argv, env, stdio: ['ignore', 1, 2], group: world.threads.group('the command') });
+    else startDriver(channel);
+  } catch (error) {
+    if (error instanceof Unsupported) return { kind: 'unsupported', reason: `${argv[0]} ${error.message}` };
+    return { kind: 'unsupported', reason: `the tracer cannot start on this machine: ${String(error)}` };
+  }
+  return new Scheduler(world).run((timeout ?? Infinity) * MILLISECOND);
+}
+
+function startDriver(ipc: number): void {
+  // The plan must have arrived, or virtual time would pass while the driver waits for it.
+  while (!new Descriptor(ipc).isReady(POLLIN, -1));
+  world.control = controlOf(world, memoryFolders);
+  startRoot(world, {
+    argv,
+    env: { ...env, NODE_CHANNEL_FD: '3', NODE_CHANNEL_SERIALIZATION_MODE: 'advanced' },
+    stdio: ['ignore', 1, 2, ipc],
+    group: world.threads.group('the harness', true),
+  });
+}
+
+/** Returns the user and system time of this process and its collected descendants, in ms. */
+function cpuTime(): number {
+  return statFields('/proc/self/stat')
+    .slice(11, 15)
+    .reduce((sum, ticks) => sum + Number(ticks) * 10, 0);
+}

@@ -1,0 +1,141 @@
+/** Runs one thread for one step: serves the system call that it stands at, and lets it run up to its next one. */
+import { readFileSync } from 'node:fs';
+import { syscallName, syscallNumber } from '../syscall-names.ts';
+import { handlerOf } from './calls/index.ts';
+import { afterExec } from './exec.ts';
+import { signals, sys } from './libc.ts';
+import { isInterrupted } from './signals.ts';
+import { EVENT, isStop, statFields, stopEvent, stopSignal } from './stops.ts';
+import { PASS, RESTART, type Outcome, type Task, type Thread, type Wait } from './thread.ts';
+import { Ended, REGISTER } from './tracee.ts';
+import { Unsupported, type World } from './world.ts';
+
+const EXIT = syscallNumber('exit');
+/** A thread that only makes quiet calls, such as one that polls for a file, gives way after this many. */
+const MAX_QUIET_CALLS = 10_000;
+/** Likewise for readings of the processor's cycle counter. */
+const MAX_COUNTER_READS = 1000;
+/** A timed wait lasts this much longer than requested, in ns. The variation gives each seed its own order of timers. */
+const SLACK = { least: 50_000, spread: 200_000 } as const;
+
+export function takeTurn(thread: Thread, world: World): void {
+  try {
+    for (let calls = 0; ; calls++) {
+      if (thread.position !== 'elsewhere' && !serve(thread, world)) return;
+      if (!runToNextCall(thread, world) || thread.process.isStopped) return;
+      if (thread.isDriver) continue;
+      if (calls === MAX_QUIET_CALLS || handlerOf(thread.syscall)?.isQuiet(thread) !== true) return;
+    }
+  } catch (error) {
+    if (!(error instanceof Ended)) throw error;
+    thread.task = undefined;
+    world.threads.processEnded(thread, error.status);
+  }
+}
+
+/** Names a thread for a message, such as `n1 (etcd, thread 120)`. */
+export function describe({ tid, process }: Thread): string {
+  const program = readFileSync(`/proc/${process.pid}/comm`, 'utf8').trim();
+  return `${process.group.name} (${program}, thread ${tid})`;
+}
+
+/** Returns false if the thread has to wait. */
+function serve(thread: Thread, world: World): boolean {
+  let outcome: Outcome | Task | undefined = thread.task;
+  if (outcome === undefined) {
+    const handler = handlerOf(thread.syscall);
+    if (handler === undefined) throw new Unsupported(`made the system call ${syscallName(thread.syscall)}`);
+    outcome = handler.handle(thread, world);
+  }
+  if (typeof outcome === 'object') {
+    const task = outcome;
+    thread.task = undefined;
+    let next = task.next(thread.wakeup);
+    while (next.done !== true && isInterrupted(thread, next.value)) next = task.next('signal');
+    if (next.done !== true) {
+      thread.task = task;
+      park(thread, next.value, world);
+      return false;
+    }
+    outcome = next.value;
+  }
+  if (outcome === RESTART) thread.restart();
+  else if (outcome !== PASS) thread.finish(outcome);
+  return true;
+}
+
+function park(thread: Thread, wait: Wait, { clock, random }: World): void {
+  const until = Math.max(wait.until ?? Infinity, clock.now);
+  const isExact = thread.isDriver || until === Infinity;
+  thread.wait = wait;
+  thread.deadline = isExact ? until : until + SLACK.least + random.int(SLACK.spread);
+}
+
+/** Returns false if the step ends before another system call. */
+function runToNextCall(thread: Thread, world: World): boolean {
+  const { clock, threads } = world;
+  const { process } = thread;
+  const leavesProcess = thread.position === 'before' && thread.syscall === EXIT && process.threads.size > 1;
+  if (leavesProcess && thread.tid === process.pid) return endMainThread(thread, world);
+  for (let signal = 0, counterReads = 0; counterReads < MAX_COUNTER_READS;) {
+    clock.show(process.group);
+    const status = thread.resume(signal);
+    clock.collect();
+    if (!isStop(status)) {
+      if (leavesProcess) threads.threadEnded(thread);
+      else threads.processEnded(thread, status);
+      return false;
+    }
+    signal = 0;
+    switch (stopEvent(status)) {
+      case EVENT.seccomp:
+        return true;
+      case EVENT.exec:
+        afterExec(thread, world);
+        return false;
+      case EVENT.vfork:
+        threads.addChild(thread).process.vforkParent = thread;
+        park(thread, { ignoresSignals: true }, world);
+        return false;
+      case EVENT.fork:
+      case EVENT.clone:
+        threads.addChild(thread);
+        if (!thread.isDriver) return false;
+        break;
+      case EVENT.stop:
+        process.isStopped ||= stopSignal(status) !== signals.SIGTRAP;
+        break;
+      default:
+        signal = stopSignal(status);
+        if (signal !== signals.SIGSEGV || !readCycleCounter(thread, world)) break;
+        signal = 0;
+        counterReads++;
+    }
+  }
+  return false;
+}
+
+/** The kernel reports the end of a main thread only when its whole process has ended. */
+function endMainThread(thread: Thread, { threads }: World): false {
+  thread.release();
+  while ((statFields(`/proc/${thread.tid}/stat`)[0] ?? 'Z') !== 'Z') sys.yield();
+  threads.threadEnded(thread);
+  return false;
+}
+
+/** Emulates `rdtsc` and `rdtscp`, which fault in traced processes. Returns false for any other fault. */
+function readCycleCounter(thread: Thread, { clock }: World): boolean {
+  thread.loadRegisters();
+  const rip = thread.register(REGISTER.rip);
+  const code = thread.memory.read(rip, 3).toString('hex');
+  const length = code.startsWith('0f31') ? 2 : code === '0f01f9' ? 3 : 0;
+  if (length === 0) return false;
+  clock.tick(thread.process.group);
+  const cycles = clock.now * 2;
+  thread.setRegister(REGISTER.rax, cycles >>> 0);
+  thread.setRegister(REGISTER.rdx, Math.floor(cycles / 2 ** 32));
+  if (length === 3) thread.setRegister(REGISTER.rcx, 0);
+  thread.setRegister(REGISTER.rip, rip + length);
+  thread.storeRegisters();
+  return true;
+}

@@ -1,0 +1,73 @@
+/** Everything that the tracer simulates or controls. Handlers of system calls work on this state. */
+import { join } from 'node:path';
+import { stream, type Random } from '../../../../nemesis/random.ts';
+import type { StepLog } from '../step-log.ts';
+import { Clock } from './clock.ts';
+import { Disks } from './disks.ts';
+import { FileStatus } from './file-status.ts';
+import { Futexes } from './futexes.ts';
+import { Network } from './network.ts';
+import { signalSent } from './signals.ts';
+import type { Stops } from './stops.ts';
+import type { Process } from './thread.ts';
+import { Threads } from './threads.ts';
+import { Timers } from './timers.ts';
+
+/** A program did something that the tracer cannot repeat. The message continues "NAME ...". */
+export class Unsupported extends Error {}
+
+export interface WorldOptions {
+  readonly seed: number;
+  readonly stops: Stops;
+  readonly log: StepLog;
+  /** A private folder that every process can read. */
+  readonly folder: string;
+  /** The inodes of pipes and sockets that lead out of the run. */
+  readonly external: ReadonlySet<string>;
+}
+
+export class World {
+  readonly clock: Clock;
+  readonly timers = new Timers();
+  readonly futexes = new Futexes();
+  readonly threads: Threads;
+  readonly network: Network;
+  readonly disks: Disks;
+  readonly fileStatus: FileStatus;
+  readonly log: StepLog;
+  readonly folder: string;
+  readonly external: ReadonlySet<string>;
+  /** Decides the order of threads and how long waits take. */
+  readonly random: Random;
+  /** The first process. The run ends with it. */
+  root: Process | undefined;
+  /** The root's wait status, once it has ended. */
+  rootStatus: number | undefined;
+  /** Answers the driver's requests. */
+  control: { request(bytes: Buffer): number; answer(): Buffer } | undefined;
+
+  constructor({ seed, stops, log, folder, external }: WorldOptions) {
+    this.log = log;
+    this.folder = folder;
+    this.external = external;
+    this.random = stream(seed, 'schedule');
+    this.clock = new Clock(join(folder, 'clock'));
+    this.fileStatus = new FileStatus(this.clock);
+    this.network = new Network(this.clock, this.timers, stream(seed, 'links'));
+    this.threads = new Threads(stops, seed, {
+      onThreadEnd: ({ process }) => this.futexes.wakeChanged(process),
+      onProcessEnd: (process, status) => this.#processEnded(process, status),
+    });
+    this.disks = new Disks(this.clock, this.timers, this.threads);
+  }
+
+  #processEnded(process: Process, status: number): void {
+    if (process === this.root) this.rootStatus = status;
+    this.futexes.wakeChanged(process);
+    for (const descriptor of process.descriptors.known.values()) this.network.beforeClose(descriptor);
+    // The parent gets SIGCHLD, and children may have asked for a signal. An orphan's new parent is unknown.
+    const isOrphan = !this.threads.processes.has(process.parentPid);
+    for (const other of this.threads.processes.values())
+      if (other.pid === process.parentPid || other.parentPid === process.pid || isOrphan) signalSent(other);
+  }
+}

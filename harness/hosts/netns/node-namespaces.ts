@@ -1,0 +1,84 @@
+/**
+ * The part of a backend that gives each node its own network namespace, address and host name, inside the sandbox that
+ * the harness is already in. Everything created here disappears with the sandbox.
+ */
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import type { NodeId } from '../../../systems/contract.ts';
+import type { Address } from '../../../systems/program.ts';
+import { locate } from '../executables.ts';
+import { Processes, processesIn } from '../os/processes.ts';
+import type { Backend, NodeSandbox } from '../program/backend.ts';
+import { isInSandbox, sandboxEnvironment } from '../sandbox/enter.ts';
+import { addressOf, MAX_NODES, WATCH_ADDRESS } from './addresses.ts';
+import { bind, nameNodes, ownFolder, ownSharedMemory } from './mounts.ts';
+import { namespaceFile, wire, type Tuning } from './wiring.ts';
+
+export interface NodeNamespacesOptions {
+  readonly nodes: readonly NodeId[];
+  /** Paths that a program or client may use, which the sandbox must not hide. */
+  readonly needed: readonly string[];
+}
+
+export class NodeNamespaces {
+  readonly nodes: readonly NodeId[];
+  readonly #needed: readonly string[];
+  readonly #tuning: Tuning;
+  #folder = '';
+
+  constructor({ nodes, needed }: NodeNamespacesOptions, tuning: Tuning) {
+    this.nodes = nodes;
+    this.#needed = needed;
+    this.#tuning = tuning;
+  }
+
+  async up(): Promise<void> {
+    const { nodes } = this;
+    if (!isInSandbox()) throw new Error('networks are made in a sandbox, never on the machine itself');
+    if (nodes.length > MAX_NODES) throw new Error(`there are addresses for ${MAX_NODES} nodes`);
+    locate([{ name: 'ip', package: 'iproute2' }], sandboxEnvironment()['PATH'] ?? '');
+    this.#folder = await ownFolder(this.#needed);
+    await Promise.all([
+      nameNodes(nodes, this.#folder),
+      ownSharedMemory(this.#needed),
+      wire(nodes, this.#folder, this.#tuning),
+    ]);
+  }
+
+  async shown(folder: string, node: NodeId): Promise<string> {
+    const path = join(this.#folder, node);
+    mkdirSync(path);
+    await bind(folder, path);
+    return path;
+  }
+
+  place(node: NodeId): NodeSandbox {
+    const network = namespaceFile(this.#folder, node);
+    // Give the node its own host name. Each wrapper execs the next, so the PID is the program's.
+    const named = ['unshare', '--uts', 'sh', '-c', 'hostname "$0" 2>/dev/null; exec "$@"', node];
+    return {
+      processes: new Processes(processesIn(network)),
+      within: ['nsenter', `--net=${network}`, ...named],
+      env: {},
+      began: () => undefined,
+    };
+  }
+
+  addresses(node: NodeId): ReturnType<Backend['addresses']> {
+    const { nodes } = this;
+    return {
+      at: (other, port) => `${other}:${port}`,
+      address: addressOf(node, nodes),
+      addressOf: (other) => addressOf(other, nodes),
+    };
+  }
+
+  reach(node: NodeId, port: number, by: 'clients' | 'harness'): Address {
+    const host = addressOf(node, this.nodes);
+    return by === 'clients' ? { host, port } : { host, port, localAddress: WATCH_ADDRESS };
+  }
+
+  async down(): Promise<void> {
+    // Nothing to do: everything disappears with the sandbox.
+  }
+}

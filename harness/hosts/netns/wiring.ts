@@ -1,0 +1,82 @@
+/**
+ * The sandbox's network: a network namespace per node, a veth pair from each to the sandbox, and routes between them.
+ * Routing is used instead of bridging so that all packets pass one nftables table, which can also reply with a reset.
+ * Hardware addresses are fixed, so no packet waits for address resolution.
+ */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { NodeId } from '../../../systems/contract.ts';
+import { runCommand } from '../sandbox/run-command.ts';
+import { addressOf, BLACKHOLE_ADDRESS, CLIENTS_ADDRESS, GATEWAY, WATCH_ADDRESS } from './addresses.ts';
+
+/** How a host configures TCP in every namespace. */
+export interface Tuning {
+  /** Values by their path below `/proc/sys/net`. A setting that the kernel lacks is skipped. */
+  readonly settings: Readonly<Record<string, string>>;
+  /** Added to each `ip route` command. */
+  readonly routeOptions: string;
+}
+
+/** Returns the file of a node's network namespace, for `nsenter --net=FILE`. */
+export function namespaceFile(folder: string, node: NodeId): string {
+  return join(folder, `${node}.net`);
+}
+
+/** Returns a shell script that applies `tuning` to the current namespace, starts its loopback device and runs `ip`. */
+export function setupScript({ settings, routeOptions }: Tuning, ipCommands: readonly string[] = []): string {
+  const writes = Object.entries(settings).map(
+    ([name, value]) => `echo '${value}' 2>/dev/null >/proc/sys/net/${name}`,
+  );
+  const loopback = ['127.0.0.1', '127.0.0.0/8'].map(
+    (prefix) => `route replace local ${prefix} dev lo table local src 127.0.0.1 ${routeOptions}`,
+  );
+  const batch = ['link set lo up', ...(routeOptions === '' ? [] : loopback), ...ipCommands];
+  return [...writes, `ip -batch - <<END || exit 1\n${batch.join('\n')}\nEND\n`].join('\n');
+}
+
+/** `folder` receives the namespace files. */
+export async function wire(nodes: readonly NodeId[], folder: string, tuning: Tuning): Promise<void> {
+  const { routeOptions } = tuning;
+  const cables = nodes.map((node, index) => ({
+    file: namespaceFile(folder, node),
+    address: addressOf(node, nodes),
+    device: `to-${index + 1}`,
+    near: hardwareAddress(0, index + 1),
+    far: hardwareAddress(1, index + 1),
+  }));
+  writeFileSync('/proc/sys/net/ipv4/ip_forward', '1');
+  for (const { file } of cables) writeFileSync(file, '');
+  await Promise.all(cables.map(({ file }) => runCommand(['unshare', `--net=${file}`, 'true'])));
+  const router = [
+    `addr add ${CLIENTS_ADDRESS}/32 dev lo`,
+    `addr add ${WATCH_ADDRESS}/32 dev lo`,
+    ...cables.flatMap(({ file, address, device, near, far }) => [
+      `link add ${device} address ${near} type veth peer name eth0 address ${far} netns ${file}`,
+      `link set ${device} up`,
+      `addr add ${GATEWAY}/32 dev ${device}`,
+      `neighbor add ${address} lladdr ${far} dev ${device}`,
+      `route add ${address} dev ${device} src ${CLIENTS_ADDRESS} ${routeOptions}`,
+    ]),
+    // The first node discards these packets, because they carry a hardware address that is not its own.
+    `neighbor add ${BLACKHOLE_ADDRESS} lladdr ${hardwareAddress(2, 0)} dev to-1`,
+    `route add ${BLACKHOLE_ADDRESS} dev to-1 src ${CLIENTS_ADDRESS}`,
+  ];
+  await runCommand(['sh'], { input: setupScript(tuning, router) });
+  await Promise.all(
+    cables.map(({ file, address, near }) => {
+      const input = setupScript(tuning, [
+        `addr add ${address}/32 dev eth0`,
+        'link set eth0 up',
+        `neighbor add ${GATEWAY} lladdr ${near} dev eth0`,
+        `route add ${GATEWAY} dev eth0 scope link`,
+        `route add default via ${GATEWAY} src ${address} ${routeOptions}`,
+        `route replace local ${address} dev eth0 table local src ${address} ${routeOptions}`,
+      ]);
+      return runCommand(['nsenter', `--net=${file}`, 'sh'], { input });
+    }),
+  );
+}
+
+function hardwareAddress(side: number, number: number): string {
+  return `02:00:0a:09:0${side}:${number.toString(16).padStart(2, '0')}`;
+}
