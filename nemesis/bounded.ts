@@ -32,6 +32,7 @@ export function bounded(host: NemesisHost, clock: Clock): NemesisHost {
   };
   return {
     nodes: host.nodes,
+    groups: host.groups,
     cut: (links, mode) => within('cutting links', host.cut(links, mode)),
     heal: (links) => within('healing links', host.heal(links)),
     shape: (links, shape) => within('shaping links', host.shape(links, shape)),
@@ -46,6 +47,10 @@ export function bounded(host: NemesisHost, clock: Clock): NemesisHost {
     }),
     ...(host.shutdown && {
       shutdown: (node) => within(`shutting down ${node}`, host.shutdown!(node)),
+    }),
+    ...(host.upgrade && {
+      upgrade: (node, to) => host.upgrade!(node, to),
+      hasRun: (node, release) => host.hasRun?.(node, release) ?? false,
     }),
     restart: (node) => within(`restarting ${node}`, host.restart(node)),
     state: (node) => host.state(node),

@@ -29,6 +29,7 @@ export const crash: Fault<CrashEntry, z.infer<typeof effect>> = {
   parameters: [{ name: 'target', about: 'which nodes' }],
   defaults: { target: 'one', every: 10_000, for: 2000 },
   needs: ['crash', 'restart', 'state'],
+  canHitProcess: true,
   effect,
   recorded: ({ target }) => ({ target: targetText(target) }),
 

@@ -72,7 +72,7 @@ export const NAMED_TARGETS = [
 export type NamedTarget = (typeof NAMED_TARGETS)[number];
 /** Minimum cluster size for a target to match any node. */
 export const NODES_FOR_TARGET: { readonly [target: string]: number } = { minority: 3, followers: 2 };
-/** The nodes a fault hits, chosen anew at each start. `role` selects one node that reports this role. */
+/** The nodes a fault hits, chosen anew at each start. `role` selects one member of the host's group of that name, or else one node that reports this role. */
 export type Target = NamedTarget | { readonly node: NodeId } | { readonly role: string };
 
 /** Which links a delay or a packet fault shapes: all, only those between nodes, or only those between clients and nodes. */

@@ -89,6 +89,10 @@ export interface Fault<Entry extends AnyEntry, Effect extends AnyEffect> {
   readonly needs: readonly (keyof NemesisHost)[];
   /** The node must run for the fault to start, so a node that is held at a moment is released first. */
   readonly needsRunningNode?: true;
+  /** The fault can hit a single process of a node. */
+  readonly canHitProcess?: true;
+  /** The fault acts on the clients, so `among` does not apply. */
+  readonly hitsNoNodes?: true;
   /** Schema of an effect in a recorded schedule. */
   readonly effect: z.core.$ZodTypeDiscriminable & z.ZodType<Effect>;
   /** Returns an entry's parameters, without the timing, for the history. */

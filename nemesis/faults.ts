@@ -4,6 +4,7 @@
  */
 import { z } from 'zod';
 import type { Json } from '../systems/contract.ts';
+import { limitedTo } from './among.ts';
 import { clock } from './clock-fault.ts';
 import { crash } from './crash.ts';
 import { delay } from './delay.ts';
@@ -18,6 +19,7 @@ import { powerLoss } from './power-loss.ts';
 import { quiet } from './quiet.ts';
 import { shutdown } from './shutdown.ts';
 import { stall } from './stall.ts';
+import { upgrade } from './upgrade.ts';
 
 const catalogue = {
   partition,
@@ -25,6 +27,7 @@ const catalogue = {
   crash,
   'power-loss': powerLoss,
   shutdown,
+  upgrade,
   delay,
   packet,
   clock,
@@ -38,7 +41,8 @@ const catalogue = {
 export type FaultName = keyof typeof catalogue;
 export type EntryOf<N extends FaultName> = Parameters<(typeof catalogue)[N]['aim']>[0];
 export type EffectOf<N extends FaultName> = Parameters<(typeof catalogue)[N]['start']>[0];
-export type NemesisEntry = EntryOf<FaultName>;
+/** `among` names the nodes, kinds or processes to which the fault is limited. */
+export type NemesisEntry = EntryOf<FaultName> & { readonly among?: readonly string[] };
 export type Effect = EffectOf<FaultName>;
 
 export const faults: { readonly [N in FaultName]: Fault<EntryOf<N>, EffectOf<N>> } = catalogue;
@@ -48,7 +52,7 @@ function faultOf<N extends FaultName>(name: N): Fault<EntryOf<N>, EffectOf<N>> {
 }
 
 export function aim(entry: NemesisEntry, options: AimOptions): Promise<Aimed<Effect>> {
-  return faultOf(entry.fault).aim(entry, options);
+  return faultOf(entry.fault).aim(entry, { ...options, host: limitedTo(options.host, entry.among) });
 }
 
 export function start(effect: Effect, options: StartOptions): Promise<Active> {
@@ -56,7 +60,7 @@ export function start(effect: Effect, options: StartOptions): Promise<Active> {
 }
 
 export function parametersOf(entry: NemesisEntry): { readonly [name: string]: Json } {
-  return faultOf(entry.fault).recorded(entry);
+  return { ...faultOf(entry.fault).recorded(entry), ...(entry.among && { among: entry.among }) };
 }
 
 const [first, ...others] = Object.values(catalogue).map(({ effect }) => effect);

@@ -105,6 +105,11 @@ export interface LinkCounters {
 
 export interface NemesisHost {
   readonly nodes: readonly NodeId[];
+  /**
+   * Maps the names of kinds, nodes and processes to their members. A process is `NODE.PROCESS`, which `pause`, `resume`,
+   * `crash`, `shutdown`, `restart`, `state` and `status` accept in place of a node.
+   */
+  readonly groups?: ReadonlyMap<string, readonly string[]> | undefined;
   /** Breaks these links in the way given, in one step; other links stay as they are. */
   cut(links: readonly Link[], mode: CutMode): Promise<void>;
   /** Undoes `cut` for these links; one that is not cut stays as it is. */
@@ -121,6 +126,10 @@ export interface NemesisHost {
   powerLoss?(node: NodeId, loses: Losses, seed: number): Promise<DataLoss>;
   /** Shuts a node down gracefully, or kills it on timeout. Resolves when the node has exited. No writes are lost. */
   shutdown?(node: NodeId): Promise<Ending>;
+  /** Selects the release in the folder `to` for the node's next start. Returns the old and new versions. */
+  upgrade?(node: NodeId, to: string): { readonly from: string; readonly to: string };
+  /** Returns whether `upgrade` has selected this release for the node before. */
+  hasRun?(node: NodeId, release: string): boolean;
   /** Restarts a node that is down or halted, using its existing data. Resolves when the node accepts connections. */
   restart(node: NodeId): Promise<void>;
   /** Returns the node's current state according to the operating system. */

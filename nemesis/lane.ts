@@ -1,6 +1,7 @@
 /** Runs the faults of one plan entry, one at a time, and records each step. `nemesis.ts` describes the records. */
 import type { Json, NodeId } from '../systems/contract.ts';
 import type { Clients } from './clients.ts';
+import { limitedTo, nodeOf } from './among.ts';
 import type { Clock } from './clock.ts';
 import type { Timing } from './entry.ts';
 import type { Active } from './fault.ts';
@@ -150,6 +151,8 @@ export class Lane {
   ): Promise<void> {
     const { host, clock } = this.#context;
     const { every, after = 0 } = timing;
+    const isForTrigger = 'target' in entry && entry.target === 'trigger';
+    const candidates = limitedTo(host, entry.among).nodes.map(nodeOf);
     let count = 0;
     do {
       const since = after > 0 ? undefined : clock.now();
@@ -162,6 +165,11 @@ export class Lane {
         trigger = held?.node;
       }
       if (trigger === undefined) break;
+      // Another node's mark or moment does not use up a fault that is limited to the trigger.
+      if (entry.among !== undefined && isForTrigger && !candidates.includes(trigger)) {
+        await reached?.held.release();
+        continue;
+      }
       try {
         if (after > 0) {
           if (reached) await reached.held.release();

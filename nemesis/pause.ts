@@ -27,6 +27,7 @@ export const pause: Fault<PauseEntry, z.infer<typeof effect>> = {
   parameters: [{ name: 'target', about: 'which nodes' }],
   defaults: { target: 'one', every: 10_000, for: 3000 },
   needs: ['pause', 'resume', 'state', 'status'],
+  canHitProcess: true,
   effect,
   recorded: ({ target }) => ({ target: targetText(target) }),
 

@@ -23,6 +23,7 @@ export const quiet: Fault<QuietEntry, z.infer<typeof effect>> = {
   parameters: [],
   defaults: { every: 10_000, for: 3000 },
   needs: [],
+  hitsNoNodes: true,
   effect,
   recorded: () => ({}),
   aim: async () => ({ effect: QUIET }),

@@ -27,6 +27,7 @@ export const shutdown: Fault<ShutdownEntry, z.infer<typeof effect>> = {
   defaults: { target: 'one', every: 10_000, for: 1000 },
   needs: ['shutdown', 'restart', 'state'],
   needsRunningNode: true,
+  canHitProcess: true,
   effect,
   recorded: ({ target }) => ({ target: targetText(target) }),
 

@@ -36,6 +36,7 @@ export const stall: Fault<StallEntry, z.infer<typeof effect>> = {
   parameters: [{ name: 'target', about: 'which clients: clients (all of them), one or random' }],
   defaults: { clients: 'all', every: 10_000, for: 3000 },
   needs: [],
+  hitsNoNodes: true,
   effect,
   recorded: ({ clients }) => ({ target: clients }),
 

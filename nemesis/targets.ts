@@ -4,6 +4,7 @@
  * leader.
  */
 import type { NodeId, ProgramStatus } from '../systems/contract.ts';
+import { nodeOf } from './among.ts';
 import type { Clock } from './clock.ts';
 import type { NamedTarget, Target } from './entry.ts';
 import { majorityOf, minorityOf, some } from './grudge.ts';
@@ -47,7 +48,12 @@ export type Resolved = { readonly nodes: readonly NodeId[] } | { readonly skippe
 export async function resolveTarget(target: Target, options: TargetOptions): Promise<Resolved> {
   const { nodes } = options.host;
   const { random, trigger } = options;
-  if (typeof target === 'object' && 'role' in target) return inRole(target.role, options);
+  if (typeof target === 'object' && 'role' in target) {
+    const members = nodes.includes(target.role) ? [target.role] : options.host.groups?.get(target.role);
+    if (members === undefined) return inRole(target.role, options);
+    const candidates = members.filter((member) => nodes.includes(member) || nodes.includes(nodeOf(member)));
+    return candidates.length > 0 ? { nodes: some(candidates, 1, random) } : { skipped: `no ${target.role}` };
+  }
   if (typeof target === 'object') {
     return nodes.includes(target.node) ? { nodes: [target.node] } : { skipped: `no node ${target.node}` };
   }
@@ -63,7 +69,8 @@ export async function resolveTarget(target: Target, options: TargetOptions): Pro
     case 'random':
       return orNone(some(nodes, 1 + random.int(nodes.length), random), target, options);
     case 'trigger':
-      return trigger === undefined ? { skipped: 'no node reached a mark' } : { nodes: [trigger] };
+      if (trigger === undefined) return { skipped: 'no node reached a mark' };
+      return orNone(nodes.filter((node) => nodeOf(node) === trigger), target, options);
     case 'leader':
     case 'followers': {
       const search = await findLeader(options);

@@ -53,11 +53,16 @@ export interface ProgramVersion {
   readonly version: string;
 }
 
+export type NodesByKind = { readonly [kind: string]: readonly NodeId[] };
+
 /** The information about one node that is passed to a program's description. */
 export interface ProgramNode {
   readonly id: NodeId;
-  /** All nodes including this one, starting with n1. */
+  /** All nodes including this one. */
   readonly nodes: readonly NodeId[];
+  /** The node's kind, and the nodes of every kind, if the run has kinds. */
+  readonly kind?: string | undefined;
+  readonly kinds?: NodesByKind;
   /** Returns the `host:port` at which this node reaches `node`. Use it for every address that the program announces. */
   at(node: NodeId, port: number): string;
   /** The IPv4 address on which this node listens. */
@@ -85,9 +90,16 @@ export interface Address {
   readonly localAddress?: string;
 }
 
-/** The `ClientEnv` for programs: `reach` is available, and `request` is not supported. */
+/**
+ * The `ClientEnv` for programs: `reach` is available, and `request` is not supported. For clients and `prepare`, `nodes`
+ * has only the nodes that clients talk to.
+ */
 export interface ProgramEnv extends ClientEnv {
   reach(node: NodeId, port: number): Address;
+  /** The nodes of each kind. Empty if the run has no kinds. */
+  readonly kinds?: NodesByKind;
+  /** Returns the information that the node's command was built from. */
+  describe?(node: NodeId): ProgramNode;
   /** Returns the version of the release that a node runs now, if the program reports one. */
   versionOf?(node: NodeId): string | undefined;
 }
@@ -105,24 +117,24 @@ export interface Action {
   run(env: ProgramEnv, node: NodeId, runOn: RunOn): Promise<Json>;
 }
 
-export interface Program {
-  readonly needs: readonly Executable[];
+/** How to run the nodes of one kind. Define either `command` or `processes`. */
+export interface NodeProgram {
   /** Returns the command that starts a node. `argv[0]` is a name in `needs`, or a path. */
-  command(node: ProgramNode): Command;
+  command?(node: ProgramNode): Command;
+  /** The commands of a node with several processes, by name. `system.args` go to the first. */
+  readonly processes?: { readonly [name: string]: (node: ProgramNode) => Command };
   /** Returns files to write before each start. Paths are relative to the node's directory. */
   files?(node: ProgramNode): { readonly [path: string]: string };
   /** Called once per node, before its first start. */
   setup?(node: ProgramNode, run: (command: Command) => Promise<string>): Promise<void>;
   /** If true, each node is set up and started only after the previous ones are ready, so a standby can copy them. */
   readonly inTurn?: boolean;
-  /** Forms the cluster. Called once, when all nodes are running but not necessarily ready. */
-  settle?(env: ProgramEnv, runOn: RunOn, options: OptionValues): Promise<void>;
   /** Polled at cluster startup until it returns true. A rejection counts as false. */
-  ready(env: ProgramEnv, nodes: readonly NodeId[], runOn: RunOn): Promise<boolean>;
-  /** Called once when all nodes are ready, before the first client connects: creates a schema, for example. */
-  prepare?(env: ProgramEnv, runOn: RunOn, options: OptionValues): Promise<void>;
+  ready?(env: ProgramEnv, nodes: readonly NodeId[], runOn: RunOn): Promise<boolean>;
   /** Whether a restarted node must pass `ready` on its own, in addition to answering `status`. */
   readonly isReadyAfterRestart?: boolean;
+  /** Replaces `ready` after a restart. */
+  readyAfterRestart?(env: ProgramEnv, node: NodeId, runOn: RunOn): Promise<boolean>;
   /** A regular expression that a line of the program's output must also match before the node counts as ready. */
   readonly says?: string;
   /** Startup timeout in ms. Defaults to two minutes. */
@@ -132,18 +144,39 @@ export interface Program {
    * once it responds or, if `status` is not defined, once `ready` is true for that node alone.
    */
   status?(env: ProgramEnv, node: NodeId, runOn: RunOn): Promise<ProgramStatus | undefined>;
-  /** Mark name → regular expression. The mark is reached when a line of the program's output matches. */
-  readonly shows?: { readonly [mark: string]: string };
   /** The signal for a graceful shutdown. Defaults to SIGTERM. */
   readonly stop?: 'SIGTERM' | 'SIGINT' | 'SIGQUIT';
   /** The user to run as if the harness runs as root, for programs that refuse to run as root. */
   readonly user?: string;
+}
+
+/** A kind of node, such as a master or a storage server. Its nodes are named `KIND1`, `KIND2`, …. */
+export interface Kind extends NodeProgram {
+  readonly nodes: SystemTraits['nodes'];
+  /** The kinds that must be ready before this kind starts. */
+  readonly after?: readonly string[];
+}
+
+export interface Program extends NodeProgram {
+  readonly needs: readonly Executable[];
+  /** If the program also has a `command` or `processes` of its own, the kinds apply only to plans with `system.kinds`. */
+  readonly kinds?: { readonly [name: string]: Kind };
+  /** The kinds that clients talk to. Defaults to all. */
+  readonly clientsTo?: readonly string[];
+  /** Forms the cluster. Called once, when all nodes are running but not necessarily ready. */
+  settle?(env: ProgramEnv, runOn: RunOn, options: OptionValues): Promise<void>;
+  /** Called once when all nodes are ready, before the first client connects: creates a schema, for example. */
+  prepare?(env: ProgramEnv, runOn: RunOn, options: OptionValues): Promise<void>;
+  /** Mark name → regular expression. The mark is reached when a line of the program's output matches. */
+  readonly shows?: { readonly [mark: string]: string };
   /**
    * The ports on which the program listens. Set this only if the program announces no addresses other than those from
    * `at` and `addressOf`. It can then run behind proxies on machines that do not allow a separate network.
    */
   readonly ports?: readonly number[];
   readonly actions?: { readonly [name: string]: Action };
+  /** Returns the reason if release `to` is documented not to start on the data of release `from`. */
+  cannotUpgrade?(from: string, to: string): string | undefined;
 }
 
 /** A system whose nodes are processes of a program. */

@@ -4,7 +4,8 @@ import { CLOCK_MODES } from '../../nemesis/entry.ts';
 import { faults, type EntryOf } from '../../nemesis/faults.ts';
 import { percent } from '../../nemesis/packet.ts';
 import { chance, magnitude, pick, threeDigits } from './draw.ts';
-import { MAX_OFFSET, NODE_ID, duration, fields, offset, share } from '../fields/fields.ts';
+import { MAX_OFFSET, duration, fields, offset, share } from '../fields/fields.ts';
+import { GROUP_NAME } from '../fields/topology.ts';
 import { own, quoted, type Mistake } from '../fields/mistake.ts';
 import { flat, formatDuration, formatShare, spanOf } from '../fields/units.ts';
 import { milliseconds } from '../words/text.ts';
@@ -49,7 +50,7 @@ const scheduled = fields({
   ...when('clock'),
   skews: z
     .record(
-      z.string().regex(NODE_ID),
+      z.string().regex(GROUP_NAME),
       fields({
         offset: offset(MAX_OFFSET)
           .prefault('0s')

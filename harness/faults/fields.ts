@@ -2,7 +2,8 @@
 import { z } from 'zod';
 import { NAMED_TARGETS, type NamedTarget, type Target } from '../../nemesis/entry.ts';
 import { faults, type FaultName } from '../../nemesis/faults.ts';
-import { NODE_ID, ROLE, duration, fields, text } from '../fields/fields.ts';
+import { NODE_ID, duration, fields, oneOrMore, text } from '../fields/fields.ts';
+import { GROUP_NAME } from '../fields/topology.ts';
 import { own, type Mistake } from '../fields/mistake.ts';
 import { formatDuration, type DurationLimits } from '../fields/units.ts';
 import type { Around } from './face.ts';
@@ -19,14 +20,14 @@ function span(limits: DurationLimits) {
 
 /** Description of the `target` field. */
 export const WHO =
-  'The nodes to affect: a named set that is chosen each time, a node such as n1, or a role. `trigger` is the node that reached the mark or moment of `on`, and the default with a moment.';
+  'The nodes to affect: a named set that is chosen each time, a node such as n1, or one node with a given role, kind or process. `trigger` is the node that reached the mark or moment of `on`, and the default with a moment.';
 
 export const target = z.codec(
   z.unknown().meta({
     anyOf: [
       { type: 'string', enum: [...NAMED_TARGETS] },
       { type: 'string', pattern: NODE_ID.source },
-      { type: 'string', pattern: ROLE.source },
+      { type: 'string', pattern: GROUP_NAME.source },
     ],
   }),
   z.custom<Target>(),
@@ -35,8 +36,8 @@ export const target = z.codec(
       const named = NAMED_TARGETS.find((name): name is NamedTarget => name === input);
       if (named !== undefined) return named;
       if (typeof input === 'string' && NODE_ID.test(input)) return { node: input };
-      // The second validation pass checks that the system has this role.
-      if (typeof input === 'string' && ROLE.test(input)) return { role: input };
+      // The second validation pass checks that the system has this role, kind, process or node name.
+      if (typeof input === 'string' && GROUP_NAME.test(input)) return { role: input };
       issues.push({
         code: 'custom',
         input,
@@ -57,6 +58,9 @@ export function faultField<Name extends FaultName>(fault: Name) {
 export function timing(fault: FaultName, lasts: DurationLimits = { positive: true }) {
   const { every, for: length } = faults[fault].defaults;
   return {
+    among: oneOrMore('a node, kind or process')
+      .optional()
+      .describe('Limits the fault to these nodes, kinds or processes: targets are chosen from them, and only links between them are affected.'),
     every: span({ positive: true })
       .optional()
       .describe(
@@ -97,7 +101,7 @@ export function when<Name extends FaultName>(fault: Name, positive = true) {
 
 /** The node names of a schedule entry. */
 export const nodes = z
-  .array(z.string().regex(NODE_ID, { error: 'a node such as n1' }), { error: 'a list of nodes' })
+  .array(z.string().regex(GROUP_NAME, { error: 'a node such as n1' }), { error: 'a list of nodes' })
   .min(1, { error: 'at least one node' })
   .describe('The nodes to affect.');
 

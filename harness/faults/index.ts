@@ -15,6 +15,7 @@ import { powerLoss } from './power-loss.ts';
 import { quiet } from './quiet.ts';
 import { shutdown } from './shutdown.ts';
 import { stall } from './stall.ts';
+import { upgrade } from './upgrade.ts';
 
 const catalogue = {
   partition,
@@ -22,6 +23,7 @@ const catalogue = {
   crash,
   'power-loss': powerLoss,
   shutdown,
+  upgrade,
   delay,
   packet,
   clock,

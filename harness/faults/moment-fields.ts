@@ -1,7 +1,8 @@
 /** The plan syntax of a moment, such as `{ before: sync, file: '*.wal', nth: 3 }`. */
 import { z } from 'zod';
 import { FILE_OPERATIONS, parseOperation, type Moment } from '../../nemesis/moments/moment.ts';
-import { NODE_ID, count, fields, text } from '../fields/fields.ts';
+import { count, fields, text } from '../fields/fields.ts';
+import { GROUP_NAME } from '../fields/topology.ts';
 
 const PATTERN = "a file pattern such as '*.wal'";
 const STEP = "an operation other than write, such as 'sync *.wal' or 'rename db.tmp to db'";
@@ -32,7 +33,7 @@ export const momentFields = fields({
   nth: count(1, MAX_NTH).optional().describe('Which occurrence, counted on each node. Defaults to 1.'),
   node: z
     .string({ error: 'a node such as n1' })
-    .regex(NODE_ID, { error: 'a node such as n1' })
+    .regex(GROUP_NAME, { error: 'a node such as n1' })
     .optional()
     .describe('The node that must reach the moment. Defaults to any node.'),
 });

@@ -38,7 +38,22 @@ export type SystemEntry = Pick<
   readonly protocol?: 'maelstrom';
   /** The actions available to the `do` fault. */
   readonly actions?: readonly string[];
+  readonly shape?: ProgramShape;
+  /** The protocol of the system's own client, if that is the SQL client. */
+  readonly dialect?: string;
 };
+
+/** The kinds and processes that a program defines. */
+export interface ProgramShape {
+  readonly kinds?: {
+    readonly [name: string]: { readonly nodes: SystemTraits['nodes']; readonly processes: readonly string[] };
+  };
+  /** False if the kinds apply only to plans with `system.kinds`. */
+  readonly needsKinds?: boolean;
+  /** The processes of a node without a kind. */
+  readonly processes?: readonly string[];
+  readonly clientsTo?: readonly string[];
+}
 
 export type WorkloadEntry = Pick<
   Workload,

@@ -32,6 +32,11 @@ export const NODE_ID = /^n(?:0|[1-9]\d{0,3})$/;
 /** A role name, such as `leader`. */
 export const ROLE = /^[a-z][a-z-]{0,99}$/;
 
+/** One name, or a list of names. */
+export function oneOrMore(what: string) {
+  return z.union([text(what), z.array(text(what)).min(1, { error: 'at least one name' })], { error: `${what}, or a list of them` });
+}
+
 /** An object schema that rejects unknown fields. */
 export function fields<Shape extends z.core.$ZodLooseShape>(shape: Shape) {
   const known = Object.keys(shape).join(', ');

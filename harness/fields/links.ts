@@ -3,19 +3,29 @@
  * two-way link parses to two `Link` objects.
  */
 import { z } from 'zod';
-import { CLIENTS, type Endpoint, type Link } from '../../nemesis/host.ts';
-import { NODE_ID } from './fields.ts';
+import type { Endpoint, Link } from '../../nemesis/host.ts';
 
-const END = `${NODE_ID.source.slice(1, -1)}|${CLIENTS}`;
-const LINK = new RegExp(`^(${END})([>-])(${END})$`);
+const END = '[A-Za-z0-9][\\w-]*';
+/** Names that contain `-` need `<>` for both directions. */
+const LINK = new RegExp(`^(?:(${END})(>|<>)(${END})|(\\w+)(-)(\\w+))$`);
 const SUCH = 'a link such as n1>n2, or n1-n2 for both ways';
+
+function partsOf(text: string): readonly string[] {
+  return (LINK.exec(text) ?? []).slice(1).filter((part) => part !== undefined);
+}
+
+/** Returns the two ends of a written link, or undefined if the text is not a link. */
+export function endsOf(text: string): readonly string[] | undefined {
+  const [from, , to] = partsOf(text);
+  return from === undefined || to === undefined ? undefined : [from, to];
+}
 
 const link = z.codec(
   z.unknown().meta({ type: 'string', pattern: LINK.source }),
   z.custom<readonly Link[]>(),
   {
     decode: (input, { issues }): readonly Link[] => {
-      const [, from, way, to] = (typeof input === 'string' && LINK.exec(input)) || [];
+      const [from, way, to] = typeof input === 'string' ? partsOf(input) : [];
       if (from === undefined || to === undefined || from === to) {
         issues.push({ code: 'custom', input, message: SUCH });
         return [];
@@ -27,7 +37,10 @@ const link = z.codec(
             { from: to, to: from },
           ];
     },
-    encode: ([first, second]) => `${first!.from}${second === undefined ? '>' : '-'}${first!.to}`,
+    encode: ([first, second]) => {
+      const { from, to } = first!;
+      return `${from}${second === undefined ? '>' : `${from}${to}`.includes('-') ? '<>' : '-'}${to}`;
+    },
   },
 );
 

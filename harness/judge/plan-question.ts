@@ -5,7 +5,7 @@ import type { SystemTraits } from '../../systems/contract.ts';
 import type { Workload } from '../../workloads/types.ts';
 import type { Plan } from '../plan/index.ts';
 import { hosts, runsPrograms } from '../hosts/registry.ts';
-import { nodeNames } from '../plan/node-names.ts';
+import { planTopology } from '../plan/node-names.ts';
 import type { Question } from './judge.ts';
 import { CHECK_TIMEOUT_MS } from './limits.ts';
 
@@ -41,7 +41,7 @@ export function requirementsOf(plan: Plan): Requirements {
     workload: {
       isScripted: workload.operations !== undefined,
       operations: workload.operations?.length ?? (workload.rate * plan.time) / 1000,
-      ...(runsPrograms(plan.host) && { nodes: nodeNames(plan) }),
+      ...(runsPrograms(plan.host) && { nodes: planTopology(plan).clientNodes }),
     },
   };
 }

@@ -4,9 +4,10 @@ import { faceOf, type WrittenEntry } from '../faults/index.ts';
 import { fieldsOf, timingOf } from './meaning-timing.ts';
 
 export function fieldsToEntry(entry: WrittenEntry): NemesisEntry {
-  return faceOf(entry.fault).toEntry(entry, timingOf(entry));
+  const { among } = entry;
+  return { ...faceOf(entry.fault).toEntry(entry, timingOf(entry)), ...(among !== undefined && { among: [among].flat() }) };
 }
 
-export function entryToFields(entry: NemesisEntry): WrittenEntry {
-  return { ...faceOf(entry.fault).toWritten(entry), ...fieldsOf(entry.timing) } as WrittenEntry;
+export function entryToFields({ among, ...entry }: NemesisEntry): WrittenEntry {
+  return { ...faceOf(entry.fault).toWritten(entry), ...(among && { among }), ...fieldsOf(entry.timing) } as WrittenEntry;
 }

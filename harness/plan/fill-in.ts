@@ -7,7 +7,8 @@ import { ownWorkload } from '../../workloads/own.ts';
 import type { Catalogue, SystemEntry, WorkloadEntry } from '../fields/catalogue.ts';
 import { exploredFrom } from './exploration.ts';
 import { usualHost } from './host-of.ts';
-import { describedBy, entryOfProgram } from './program.ts';
+import { layoutOf } from './node-names.ts';
+import { entryOfSystem, programOf } from './program.ts';
 import { fieldsToEntry } from './fault-fields.ts';
 import type { PlanOperation } from './operation-fields.ts';
 import { usualWeights } from './offered.ts';
@@ -24,8 +25,9 @@ const SEEDS = 2 ** 31;
 export function fillIn(wellFormed: WellFormed, file: string, { systems, workloads, hosts }: Catalogue): Plan {
   const { schedule, ...plan } = wellFormed;
   const name = plan.name ?? nameOf(file);
-  const described = describedBy(plan.system, plan.system.name ?? name);
-  const known = described ? entryOfProgram(plan.system) : systems[plan.system.name ?? ''];
+  const { described, extension } = programOf(plan.system, plan.system.name ?? name);
+  const known = entryOfSystem(plan.system, systems[plan.system.name ?? '']);
+  const layout = layoutOf(plan.system, known);
   const system = known ?? asWritten(plan.system);
   const ownOne = describedIn(plan.workload);
   const workload = ownOne
@@ -45,10 +47,12 @@ export function fillIn(wellFormed: WellFormed, file: string, { systems, workload
       options: optionsOf(system, plan.system.options),
       durations: Object.keys(system.options).filter((name) => system.options[name]!.kind === 'duration'),
       ...(described && { described }),
+      ...(extension && { extension }),
+      ...(layout && { layout }),
       ...(plan.system.args !== undefined && { args: plan.system.args }),
       ...(plan.system.program !== undefined && { program: plan.system.program }),
       ...(plan.system.bin !== undefined && { bin: plan.system.bin }),
-      ...(!described && plan.system.user !== undefined && { user: plan.system.user }),
+      ...(!described && !extension && plan.system.user !== undefined && { user: plan.system.user }),
     },
     workload: {
       ...(ownOne ? { name: ownOne.model, own: ownOne } : { name: plan.workload.name! }),

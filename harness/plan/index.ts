@@ -9,7 +9,7 @@ export { runsPrograms, type HostName } from '../hosts/registry.ts';
 export { pairedLinks } from '../fields/links.ts';
 export { catalogueToRead, loadCatalogue } from './load-catalogue.ts';
 export { loadPlan, partIn } from './load.ts';
-export { nodeNames } from './node-names.ts';
+export { nodeNames, planTopology } from './node-names.ts';
 export type { PlanOperation } from './operation-fields.ts';
 export type { Overrides } from './overrides.ts';
 export type { CheckName, Choice, Exploration, Plan, PlanSystem, SeedName } from './plan.ts';

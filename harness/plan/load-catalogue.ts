@@ -1,15 +1,17 @@
 /** Builds the catalogue from the built-in systems and the custom modules that plans refer to. */
 import { faults } from '../../nemesis/faults.ts';
 import { shapes } from '../../nemesis/grudge.ts';
-import { isProgram, type AnySystem } from '../../systems/program.ts';
+import { isProgram, type AnySystem, type Program } from '../../systems/program.ts';
 import { systems } from '../../systems/index.ts';
+import { isSqlSystem } from '../../systems/programs/sql/system.ts';
+import { describesProgram } from '../programs/fields.ts';
 import { workloads } from '../../workloads/index.ts';
 import type { HostDefinition, SystemKind } from '../hosts/definition.ts';
 import { Unprepared } from '../hosts/prepare.ts';
 import { HOSTS, hosts as definitions } from '../hosts/registry.ts';
 import { wrongSystem } from '../hosts/system-shape.ts';
 import { isSystemPath, shownSystem, systemNamed } from '../hosts/system.ts';
-import type { Catalogue, HostEntry, SystemEntry, WorkloadEntry } from '../fields/catalogue.ts';
+import type { Catalogue, HostEntry, ProgramShape, SystemEntry, WorkloadEntry } from '../fields/catalogue.ts';
 import { kindOf } from './host-of.ts';
 import { modulePathIn, partIn, type PlanSource } from './load.ts';
 import { own } from '../fields/mistake.ts';
@@ -74,7 +76,7 @@ async function shipped(plans: readonly PlanSource[], overrides: Overrides): Prom
 function shippedIn(plans: readonly PlanSource[], overrides: Overrides): readonly string[] | undefined {
   const parts = plans.map((plan) => partIn(plan, 'system', overrides));
   const others = parts
-    .filter((system) => own(system, 'command') === undefined)
+    .filter((system) => !describesProgram(system))
     .map((system) => own(system, 'name'));
   const isKnown = (name: unknown): name is string =>
     typeof name === 'string' && (isSystemPath(name) || Object.hasOwn(systems, name));
@@ -94,7 +96,7 @@ async function unavailableHosts(kinds: readonly SystemKind[]): Promise<Catalogue
 /** `system` is the unvalidated section of a plan. */
 function kindIn(system: unknown, known: Catalogue['systems']): SystemKind {
   if (own(system, 'protocol') !== undefined) return 'maelstrom';
-  return own(system, 'command') === undefined ? kindOf(known[String(own(system, 'name'))]) : 'programs';
+  return describesProgram(system) ? 'programs' : kindOf(known[String(own(system, 'name'))]);
 }
 
 interface UserModules extends Required<Pick<Catalogue, 'systems' | 'unusable'>> {
@@ -142,12 +144,23 @@ async function workloadAt(path: string): Promise<WorkloadEntry> {
   }
 }
 
+function shapeOf({ command, processes, kinds, clientsTo }: Program): ProgramShape {
+  const shapes = Object.entries(kinds ?? {}).map(([name, kind]) => [name, { nodes: kind.nodes, processes: Object.keys(kind.processes ?? {}) }]);
+  return {
+    ...(kinds && { kinds: Object.fromEntries(shapes), needsKinds: (command ?? processes) === undefined }),
+    ...(processes && { processes: Object.keys(processes) }),
+    ...(clientsTo && { clientsTo }),
+  };
+}
+
 function entryOf(system: AnySystem): SystemEntry {
   const ofProgram = isProgram(system)
     ? {
         isProgram: true,
         hasPorts: system.program.ports !== undefined,
         actions: Object.keys(system.program.actions ?? {}),
+        shape: shapeOf(system.program),
+        ...(isSqlSystem(system) && { dialect: system.sql.client.dialect.name }),
       }
     : { actions: Object.keys(system.actions ?? {}) };
   return {

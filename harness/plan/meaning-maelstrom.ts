@@ -3,8 +3,8 @@ import { programFields } from '../programs/fields.ts';
 import { own, quoted, type Mistake } from '../fields/mistake.ts';
 
 /** The `system` fields that require `protocol: maelstrom`. */
-const ITS_OWN = ['protocol', 'topology', 'names'];
-const ITS = [...ITS_OWN, 'command', 'folder', 'env'];
+const ITS_OWN = ['protocol', 'topology'];
+const ITS = [...ITS_OWN, 'names', 'command', 'folder', 'env'];
 
 export function checkMaelstrom(data: unknown): Mistake[] {
   const system = own(data, 'system');

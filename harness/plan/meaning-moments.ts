@@ -1,15 +1,14 @@
 /** Validates the moments of faults, and applies the default target of such faults. */
 import { faults } from '../../nemesis/faults.ts';
 import type { Catalogue } from '../fields/catalogue.ts';
-import { NODE_ID } from '../fields/fields.ts';
+import type { Topology } from '../fields/topology.ts';
 import { lookup, own, quoted, type Mistake, type Path } from '../fields/mistake.ts';
-import { isNode, nodeRange } from './node-names.ts';
+import { nodeRange } from './node-names.ts';
 
 interface Setting {
   readonly catalogue: Catalogue;
   readonly host: string;
-  readonly nodes: number | undefined;
-  readonly first: number;
+  readonly topology: Topology | undefined;
 }
 
 const isMapping = (value: unknown): value is object =>
@@ -43,9 +42,9 @@ export function checkMoment(path: Path, entry: object, setting: Setting): Mistak
     mistakes.push(wrong(field, 'a file pattern is relative to the data folder', "for example, 'wal/*.log'"));
   }
   const node = own(moment, 'node');
-  const { first, nodes } = setting;
-  if (typeof node === 'string' && NODE_ID.test(node) && nodes !== undefined && !isNode(node, first, nodes)) {
-    const expected = nodeRange(first, nodes);
+  const nodes = setting.topology?.nodes;
+  if (typeof node === 'string' && nodes !== undefined && !nodes.includes(node)) {
+    const expected = nodeRange(nodes);
     mistakes.push({
       path: [...path, 'on', 'node'],
       at: 'value',

@@ -1,9 +1,12 @@
 /** Validates `schedule` against the duration of the run, the nodes and the host. */
 import { faces } from '../faults/index.ts';
-import { NODE_ID } from '../fields/fields.ts';
+import { CLIENTS } from '../../nemesis/host.ts';
+import { endsOf } from '../fields/links.ts';
+import type { Topology } from '../fields/topology.ts';
+import { checkProcesses } from './meaning-targets.ts';
 import { checkMoment } from './meaning-moments.ts';
 import { aroundOf, checkHostCan, settingOf } from './meaning-nemesis.ts';
-import { isNode, nodeRange } from './node-names.ts';
+import { nodeRange } from './node-names.ts';
 import { lookup, own, quoted, type Mistake, type Path } from '../fields/mistake.ts';
 import { meantFault } from './shape.ts';
 import { checkInTime } from './meaning-timing.ts';
@@ -34,8 +37,8 @@ export function checkSchedule(
     if (fault !== undefined) mistakes.push(...checkHostCan(path, fault, entry, setting));
     // A recorded run must open and replay even if one of its faults had no effect.
     const face = catalogue.isToRead || catalogue.isReplay ? undefined : lookup(faces, fault);
-    mistakes.push(...(face?.scheduledMistakes?.(entry, aroundOf(path, setting)) ?? []));
-    if (setting.nodes !== undefined) mistakes.push(...checkNodes(path, entry, setting.first, setting.nodes));
+    mistakes.push(...(face?.scheduledMistakes?.(entry, aroundOf(path, entry, setting)) ?? []));
+    if (setting.topology) mistakes.push(...checkNodes(path, fault ?? '', entry, setting.topology));
     mistakes.push(...checkMoment(path, entry, setting));
     mistakes.push(...checkInTime(path, entry, own(data, 'time')));
   }
@@ -43,7 +46,7 @@ export function checkSchedule(
 }
 
 /** Reports unknown nodes in `nodes`, `links` and `skews`. */
-function checkNodes(path: Path, entry: object, first: number, count: number): Mistake[] {
+function checkNodes(path: Path, fault: string, entry: object, { nodes, groups }: Topology): Mistake[] {
   const skews = own(entry, 'skews');
   const skewed = typeof skews === 'object' && skews !== null ? Object.keys(skews) : [];
   const inSkews = skewed.map((node) => ['skews', node, node] as const);
@@ -52,10 +55,11 @@ function checkNodes(path: Path, entry: object, first: number, count: number): Mi
     return Array.isArray(named) ? named.map((text: unknown, index) => [field, index, text] as const) : [];
   });
   return [...inLists, ...inSkews].flatMap(([field, index, text]) => {
-    const ends = typeof text === 'string' ? text.split(/[>-]/) : [];
-    const missing = ends.find((end) => NODE_ID.test(end) && !isNode(end, first, count));
-    if (missing === undefined) return [];
-    const expected = nodeRange(first, count);
+    const ends = typeof text !== 'string' ? [] : field === 'links' ? (endsOf(text) ?? []) : [text];
+    const isNode = (end: string): boolean => groups.get(end)?.[0] === end || (field === 'links' && end === CLIENTS);
+    const missing = ends.find((end) => !isNode(end));
+    if (missing === undefined) return checkProcesses([...path, field, index], fault, String(text), ends);
+    const expected = nodeRange(nodes);
     return [
       {
         path: [...path, field, index],

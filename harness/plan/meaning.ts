@@ -30,7 +30,8 @@ import {
 import { nearest } from '../fields/nearest.ts';
 import { hostOf, runsOn } from './host-of.ts';
 import { checkNeeds } from './offered.ts';
-import { entryOfProgram } from './program.ts';
+import { entryOfSystem } from './program.ts';
+import { describesProgram } from '../programs/fields.ts';
 import { parseDuration } from '../fields/units.ts';
 import { describedIn, entryOf } from './workload-entry.ts';
 import type { OptionSpec } from '../../systems/contract.ts';
@@ -38,14 +39,13 @@ import type { OptionSpec } from '../../systems/contract.ts';
 export function checkMeaning(data: unknown, catalogue: Catalogue): Mistake[] {
   const [system, workload] = [own(data, 'system'), own(data, 'workload')];
   const [systemName, workloadName] = [own(system, 'name'), own(workload, 'name')];
-  const program = entryOfProgram(system);
-  const knownSystem = program ?? meant(catalogue.systems, systemName);
+  const knownSystem = entryOfSystem(system, meant(catalogue.systems, systemName));
   const described = describedIn(workload);
   const knownWorkload = described
     ? entryOf(ownWorkload(described))
     : meant(catalogue.workloads, workloadName);
   return [
-    ...(program ? [] : checkSystemName(system, catalogue)),
+    ...(describesProgram(system) ? [] : checkSystemName(system, catalogue)),
     ...checkProgram(system, knownSystem),
     ...checkWorkloadName(workload, catalogue),
     ...(knownSystem ? checkSystem(system, knownSystem) : []),
@@ -57,7 +57,7 @@ export function checkMeaning(data: unknown, catalogue: Catalogue): Mistake[] {
       : []),
     ...checkLevels(data),
     ...checkHost(hostOf(data, knownSystem, catalogue.hosts), knownSystem, catalogue),
-    ...checkNodeLimit(own(system, 'nodes'), hostOf(data, knownSystem, catalogue.hosts), catalogue),
+    ...checkNodeLimit(own(system, 'nodes') ?? knownSystem?.nodes.default, hostOf(data, knownSystem, catalogue.hosts), catalogue),
     ...checkNemesis(data, knownSystem, catalogue),
     ...checkExplore(data, knownSystem, knownWorkload, catalogue, checkOption),
     ...checkSchedule(data, knownSystem, catalogue),

@@ -1,24 +1,60 @@
-/** Returns the node IDs of a run: `n1`, `n2`, …. Maelstrom nodes start at `n0` unless the plan names them. */
+/** Determines the nodes of a run: `n1`, `n2`, …, unless the plan has kinds or names. Maelstrom nodes start at `n0`. */
 import type { NodeId } from '../../systems/contract.ts';
+import type { SystemEntry } from '../fields/catalogue.ts';
+import { MAX_NODES } from '../fields/fields.ts';
 import { own } from '../fields/mistake.ts';
+import { topologyOf, type Layout, type Topology } from '../fields/topology.ts';
+import { entriesOf } from './placeholders.ts';
 import type { Plan } from './plan.ts';
 
-export function nodeNames({ system }: Pick<Plan, 'system'>): readonly NodeId[] {
-  const first = firstNode(system.described);
-  return system.described?.names ?? Array.from({ length: system.nodes }, (_, index) => `n${index + first}`);
+export function nodeNames(plan: Pick<Plan, 'system'>): readonly NodeId[] {
+  return planTopology(plan).nodes;
 }
 
-/** Returns the number in the first node's ID, given the plan's raw `system` section. */
-export function firstNode(system: unknown): number {
-  return own(system, 'protocol') === undefined ? 1 : 0;
+export function planTopology({ system }: Pick<Plan, 'system'>): Topology {
+  return topologyOf(plainNames(system.described, system.nodes), system.layout);
 }
 
-/** Formats the range of node IDs for an error message: `n1 to n5`. */
-export function nodeRange(first: number, count: number): string {
-  return count === 1 ? `n${first}` : `n${first} to n${first + count - 1}`;
+/** Like `planTopology`, for a raw and possibly invalid `system` section. Returns undefined if the size is unknown. */
+export function rawTopology(system: unknown, known: SystemEntry | undefined): Topology | undefined {
+  const count = own(system, 'nodes') ?? known?.nodes.default;
+  if (typeof count !== 'number' || count < 1) return undefined;
+  return topologyOf(plainNames(system, Math.min(count, 10 * MAX_NODES)), layoutOf(system, known));
 }
 
-export function isNode(name: string, first: number, count: number): boolean {
-  const number = Number(name.slice(1));
-  return number >= first && number < first + count;
+/** Returns undefined for single processes of one kind that all serve clients. `system` may be parsed or raw. */
+export function layoutOf(system: unknown, known: Pick<SystemEntry, 'shape'> | undefined): Layout | undefined {
+  const shape = known?.shape;
+  const given = own(system, 'kinds');
+  const hasKinds = shape?.kinds !== undefined && (given !== undefined || shape.needsKinds);
+  const kinds = Object.entries(shape?.kinds ?? {}).map(([name, { nodes, processes }]) => {
+    const fields = own(given, name);
+    const count = own(fields, 'nodes');
+    const length = typeof count === 'number' ? Math.min(count, MAX_NODES) : nodes.default;
+    const prefix = /\d$/.test(name) ? `${name}-` : name;
+    return { name, nodes: namesIn(fields) ?? Array.from({ length }, (_, index) => `${prefix}${index + 1}`), processes };
+  });
+  const to = own(own(system, 'client'), 'to') ?? (hasKinds ? shape.clientsTo : undefined);
+  const layout: Layout = {
+    ...(hasKinds ? { kinds } : shape?.processes && { processes: shape.processes }),
+    ...(to !== undefined && { clientsTo: [to].flat().map(String) }),
+  };
+  return entriesOf(layout).length === 0 ? undefined : layout;
+}
+
+function plainNames(system: unknown, count: number): readonly NodeId[] {
+  const first = own(system, 'protocol') === undefined ? 1 : 0;
+  return namesIn(system) ?? Array.from({ length: count }, (_, index) => `n${index + first}`);
+}
+
+function namesIn(fields: unknown): readonly NodeId[] | undefined {
+  const names = own(fields, 'names');
+  return Array.isArray(names) && names.length > 0 ? names.map(String) : undefined;
+}
+
+/** Formats node IDs for an error message: `n1 to n5`, or a list if they are not numbered. */
+export function nodeRange(nodes: readonly NodeId[]): string {
+  const first = Number(nodes[0]?.slice(1));
+  const isNumbered = nodes.length > 1 && nodes.every((node, index) => node === `n${first + index}`);
+  return isNumbered ? `${nodes[0]} to ${nodes.at(-1)}` : nodes.join(', ');
 }

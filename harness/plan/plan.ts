@@ -11,6 +11,8 @@ import type { ScheduledFault } from '../../nemesis/index.ts';
 import type { OptionValue, OptionValues } from '../../systems/contract.ts';
 import type { OwnWorkload } from '../../workloads/own.ts';
 import type { Described } from '../programs/described.ts';
+import type { Extension } from '../programs/extended.ts';
+import type { Layout } from '../fields/topology.ts';
 import type { SimSettings } from '../hosts/sim/settings.ts';
 import type { NetworkSettings } from '../hosts/stdio/settings.ts';
 import type { HostName } from '../hosts/registry.ts';
@@ -87,13 +89,17 @@ export interface PlanSystem {
   readonly durations: readonly string[];
   /** The program definition, if the plan gives a `command`. */
   readonly described?: Described;
+  /** The program fields that the plan adds to a named system. */
+  readonly extension?: Extension;
+  /** The kinds and processes of the nodes, if there are any. `planTopology` expands them. */
+  readonly layout?: Layout;
   /** Extra arguments for an external program. */
   readonly args?: readonly string[];
   /** Absolute path of an executable to run instead of the installed one. */
   readonly program?: string;
   /** Absolute path of the folder in which the system's executables are looked up. */
   readonly bin?: string;
-  /** The user that runs a program selected by name. A plan with a `command` has its user in `described`. */
+  /** The user that runs a program selected by name. With other program fields, the user is in `described` or `extension`. */
   readonly user?: string;
 }
 

@@ -1,48 +1,80 @@
-/** Builds the catalogue entry and program definition for a `system` section that has a `command`. */
+/** Builds the catalogue entry and the program fields of a `system` section that describes or extends a program. */
 import { operationsOf } from '../programs/clients/index.ts';
-import { describedSystem, type Described } from '../programs/described.ts';
+import { DESCRIBED_NODES, type Described } from '../programs/described.ts';
+import type { Extension } from '../programs/extended.ts';
 import { portsOf } from '../programs/ports.ts';
-import { programFields, type ClientFields } from '../programs/fields.ts';
+import { definesClient, describesProgram, programFields, type ClientFields } from '../programs/fields.ts';
 import { maelstromSystem } from '../programs/maelstrom/system.ts';
-import type { SystemEntry } from '../fields/catalogue.ts';
-import { own } from '../fields/mistake.ts';
-import type { WellFormed } from './schema.ts';
 import { sqlActionsOf } from '../programs/sql-client.ts';
+import type { ProgramShape, SystemEntry } from '../fields/catalogue.ts';
+import { own } from '../fields/mistake.ts';
+import { layoutOf } from './node-names.ts';
+import { entriesOf } from './placeholders.ts';
+import type { WellFormed } from './schema.ts';
 
-/** Builds a catalogue entry from the raw, possibly invalid section. Returns undefined if there is no `command`. */
-export function entryOfProgram(system: unknown): SystemEntry | undefined {
-  if (own(system, 'command') === undefined) return undefined;
+/**
+ * Returns the entry for a raw, possibly invalid section. `named` is the entry of the system that the section names,
+ * which supplies the defaults unless the section describes a program.
+ */
+export function entryOfSystem(system: unknown, named: SystemEntry | undefined): SystemEntry | undefined {
+  if (!describesProgram(system)) return named?.isProgram === true ? extendedEntry(system, named) : named;
   if (own(system, 'protocol') !== undefined) return entryOfMaelstrom(system);
-  const client = own(system, 'client');
-  const listed = own(client, 'operations');
-  const marks = own(system, 'marks');
-  const { nodes } = describedSystem({ name: '', folder: '/', command: [''] });
-  return {
-    nodes,
+  return extendedEntry(system, {
+    nodes: { ...DESCRIBED_NODES, default: namesCount(system) ?? DESCRIBED_NODES.default },
     bugs: {},
     options: {},
     hasInvariants: false,
     isProgram: true,
     hasPorts: portsOf(system).length > 0,
+    roles: [],
+    operations: [],
+    shape: shapeOf(system),
+  });
+}
+
+function extendedEntry(system: unknown, base: SystemEntry): SystemEntry {
+  const client = own(system, 'client');
+  const listed = own(client, 'operations');
+  const marks = entriesOf(own(system, 'marks'));
+  const parts = [system, ...entriesOf(own(system, 'kinds')).map(([, kind]) => kind)];
+  const count = layoutOf(system, base)?.kinds?.flatMap(({ nodes }) => nodes).length;
+  const hasOwnClient = definesClient(client) || own(client, 'sql') !== undefined || base.operations.length === 0;
+  return {
+    ...base,
+    ...(count !== undefined && { nodes: { default: count, min: count, max: count } }),
+    ...(own(system, 'ports') !== undefined && { hasPorts: true }),
     actions: [
-      ...Object.keys((own(system, 'actions') as object | null | undefined) ?? {}),
+      ...(base.actions ?? []),
+      ...entriesOf(own(system, 'actions')).map(([name]) => name),
       ...sqlActionsOf(client),
     ],
-    // Roles are known only at run time, and only if the plan defines a `status` probe.
-    roles: own(system, 'status') === undefined ? [] : undefined,
-    operations: Array.isArray(listed)
-      ? listed.map(String)
-      : operationsOf({ ...(client as ClientFields), operations: undefined }),
-    ...(typeof marks === 'object' && marks !== null && { marks: marks as SystemEntry['marks'] }),
+    // The roles that a `status` probe reports are known only at run time.
+    ...(parts.some((part) => own(part, 'status') !== undefined) && { roles: undefined }),
+    ...(hasOwnClient && { objects: {}, operations: operationsOf({ ...(client as ClientFields), operations: undefined }) }),
+    ...(Array.isArray(listed) && { operations: listed.map(String) }),
+    ...(marks.length > 0 && { marks: { ...base.marks, ...(Object.fromEntries(marks) as SystemEntry['marks']) } }),
   };
 }
 
-function entryOfMaelstrom(system: unknown): SystemEntry {
-  const { nodes, operations } = maelstromSystem({ name: '', folder: '/', command: [''] });
+function shapeOf(system: unknown): ProgramShape {
+  const processesOf = (part: unknown): readonly string[] => entriesOf(own(part, 'processes')).map(([name]) => name);
+  const kinds = entriesOf(own(system, 'kinds')).map(([name, kind]) => {
+    const hasCommand = (own(kind, 'command') ?? own(kind, 'processes')) !== undefined;
+    return [name, { nodes: { ...DESCRIBED_NODES, default: 1 }, processes: processesOf(hasCommand ? kind : system) }];
+  });
+  if (kinds.length > 0) return { kinds: Object.fromEntries(kinds), needsKinds: true };
+  return processesOf(system).length > 0 ? { processes: processesOf(system) } : {};
+}
+
+function namesCount(system: unknown): number | undefined {
   const names = own(system, 'names');
-  const count = Array.isArray(names) ? names.length : nodes.default;
+  return Array.isArray(names) ? names.length : undefined;
+}
+
+function entryOfMaelstrom(system: unknown): SystemEntry {
+  const { nodes, operations } = maelstromSystem({ name: '', folder: '/' });
   return {
-    nodes: { ...nodes, default: count },
+    nodes: { ...nodes, default: namesCount(system) ?? nodes.default },
     bugs: {},
     options: {},
     hasInvariants: false,
@@ -53,11 +85,18 @@ function entryOfMaelstrom(system: unknown): SystemEntry {
   };
 }
 
-/** Returns the program definition under the given name, or undefined if there is no `command`. */
-export function describedBy(system: WellFormed['system'], name: string): Described | undefined {
-  const { command, folder = '' } = system;
-  if (command === undefined) return undefined;
+/** Returns whether a `system` section, parsed or raw, has program fields other than `user`. */
+export function hasProgramFields(system: unknown): boolean {
+  return Object.keys(programFields).some((field) => field !== 'user' && own(system, field) !== undefined);
+}
+
+/** Returns the program fields as the description of a program named `name`, or as the extension of a named system. */
+export function programOf(
+  system: WellFormed['system'],
+  name: string,
+): { readonly described?: Described; readonly extension?: Extension } {
+  if (!hasProgramFields(system)) return {};
   const fields = Object.keys(programFields).filter((field) => Object.hasOwn(system, field));
-  const given = Object.fromEntries(fields.map((field) => [field, own(system, field)]));
-  return { ...given, name, folder, command };
+  const given = { ...Object.fromEntries(fields.map((field) => [field, own(system, field)])), folder: system.folder ?? '' };
+  return describesProgram(system) ? { described: { ...given, name } } : { extension: given };
 }

@@ -1,13 +1,13 @@
 /** Parses and validates plan text, returning either the resolved plan or all of its errors. */
 import { dirname } from 'node:path';
 import type { Document } from 'yaml';
-import { absoluteSystem, isSystemPath } from '../hosts/system.ts';
 import type { Catalogue } from '../fields/catalogue.ts';
 import { fillIn } from './fill-in.ts';
 import { targetingTriggers } from './meaning-moments.ts';
 import { checkMeaning } from './meaning.ts';
 import { own, type Mistake, type Path, type SyntaxMistake } from '../fields/mistake.ts';
 import { applyOverrides, type Overrides, type Setting } from './overrides.ts';
+import { withAbsolutePaths } from './paths.ts';
 import type { Plan } from './plan.ts';
 import type { PlanProblem } from './problem.ts';
 import { DEFAULTS } from './schema.ts';
@@ -173,25 +173,3 @@ function discarding(data: unknown): unknown {
   return { ...(data as object), nemesis };
 }
 
-/** Makes module paths absolute, so that the plan can be used from any directory. */
-function withAbsolutePaths(data: unknown, folder: string): unknown {
-  const workload = own(data, 'workload');
-  const name = own(workload, 'name');
-  if (typeof name !== 'string') return withAbsoluteSystem(data, folder);
-  const placed = { ...(workload as object), name: absoluteSystem(name, folder) };
-  return withAbsoluteSystem({ ...(data as object), workload: placed }, folder);
-}
-
-function withAbsoluteSystem(data: unknown, folder: string): unknown {
-  const system = own(data, 'system');
-  if (typeof system !== 'object' || system === null || Array.isArray(system)) return data;
-  const isDescribed = own(system, 'command') !== undefined;
-  const paths = ['name', 'program', 'bin', ...(isDescribed ? ['folder'] : [])].flatMap((field) => {
-    const path = own(system, field) ?? (field === 'folder' ? './' : undefined);
-    if (typeof path !== 'string') return [];
-    // A folder is never looked up by name, so it needs no `./`.
-    const written = field === 'bin' && path !== '' && !isSystemPath(path) ? `./${path}` : path;
-    return [[field, absoluteSystem(written, folder)] as const];
-  });
-  return { ...(data as object), system: { ...system, ...Object.fromEntries(paths) } };
-}

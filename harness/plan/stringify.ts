@@ -18,15 +18,18 @@ const ON_ONE_LINE = ['bugs', 'ops', 'checks', 'require', 'seeds', 'latency', 'fs
 
 /** `folder` is the destination directory; module paths are made relative to it. */
 export function stringifyPlan(plan: Plan, folder?: string): string {
-  const { durations, described, ...given } = plan.system;
+  const { durations, described, extension, layout, ...given } = plan.system;
   const placed = (path: string): string => (folder === undefined ? path : writtenSystem(path, folder));
   const system = {
     ...given,
     name: placed(given.name),
     ...(given.program !== undefined && { program: placed(given.program) }),
     ...(given.bin !== undefined && { bin: placed(given.bin) }),
+    ...(extension && { ...extension, folder: placed(extension.folder) }),
     ...(described && { ...described, name: given.name, folder: placed(described.folder) }),
   };
+  const withPlacedRelease = <Entry extends { readonly fault: string }>(entry: Entry): Entry =>
+    entry.fault === 'upgrade' && 'to' in entry ? { ...entry, to: placed(String(entry.to)) } : entry;
   const options = Object.fromEntries(
     Object.entries(system.options).map(([name, value]) => [
       name,
@@ -46,8 +49,8 @@ export function stringifyPlan(plan: Plan, folder?: string): string {
       ...workload,
       ...(operations ? { operations: [...operations] } : { rate, ops: { ...ops } }),
     },
-    nemesis: plan.nemesis.map(entryToFields),
-    ...(plan.schedule !== undefined && { schedule: plan.schedule.map(writtenFault) }),
+    nemesis: plan.nemesis.map(entryToFields).map(withPlacedRelease),
+    ...(plan.schedule !== undefined && { schedule: plan.schedule.map(writtenFault).map(withPlacedRelease) }),
     time: plan.time,
     ...(plan.settle !== undefined && { settle: plan.settle }),
     seed: plan.seed,
@@ -71,6 +74,7 @@ export function stringifyPlan(plan: Plan, folder?: string): string {
   };
   const doc = new Document(z.encode(planSchema, written), { aliasDuplicateObjects: false });
   // Omit sections that have no effect.
+  if (layout?.kinds !== undefined) doc.deleteIn(['system', 'nodes']);
   if (Object.keys(plan.seeds).length === 0) doc.delete('seeds');
   if (!isSimulator(plan.host) && isDeepStrictEqual(plan.sim, QUIET)) doc.delete('sim');
   if (plan.schedule !== undefined) doc.delete('nemesis');

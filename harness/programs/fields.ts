@@ -3,10 +3,12 @@
  * how clients connect. The values are plain data and are kept as written in the run's plan.
  */
 import { z } from 'zod';
-import { duration, fields, text } from '../fields/fields.ts';
+import { MAX_NODES, count, fields, oneOrMore, text } from '../fields/fields.ts';
+import { own } from '../fields/mistake.ts';
 import { TOPOLOGIES } from '../hosts/stdio/topologies.ts';
 import { commandLine } from './command-line.ts';
-import { forms, sqlFields, statements } from './sql-fields.ts';
+import { METHODS, action, port, prepare, ready, status } from './probe-fields.ts';
+import { forms, sqlFields } from './sql-fields.ts';
 
 /** The operations that have a field of their own in an HTTP mapping. Any other operation goes under `requests`. */
 export const FUNCTIONS = [
@@ -26,40 +28,11 @@ export const FUNCTIONS = [
   'txn',
 ] as const;
 
-const METHODS = ['GET', 'PUT', 'POST', 'DELETE', 'PATCH', 'HEAD'];
-const ENDPOINT = new RegExp(`^(${METHODS.join('|')}) :(\\d{1,5})(/\\S*)$`);
 const REQUEST = new RegExp(`^(${METHODS.join('|')}) (/\\S*)$`);
 
 /** Node names are also folder names. `c` followed only by digits is reserved for clients. */
 const NODE_NAME = /^(?!c\d*$)[A-Za-z0-9][A-Za-z0-9_-]{0,31}$/;
 
-const port = z.codec(
-  z.unknown().meta({
-    anyOf: [
-      { type: 'integer', minimum: 1, maximum: 65_535 },
-      { type: 'string', pattern: '^:?\\d+$' },
-    ],
-  }),
-  z.custom<number>(),
-  {
-    decode: (input, { issues }): number => {
-      const number = Number(String(input).replace(/^:/, ''));
-      if (Number.isInteger(number) && number >= 1 && number <= 65_535) return number;
-      issues.push({
-        code: 'custom',
-        input,
-        message: 'a port such as 8080',
-        params: { hint: 'from 1 to 65535' },
-      });
-      return z.NEVER;
-    },
-    encode: (number) => number,
-  },
-);
-
-const endpoint = z
-  .string({ error: 'a request such as GET :8080/status' })
-  .regex(ENDPOINT, { error: 'a request such as GET :8080/status' });
 const request = z
   .string({ error: 'a request such as GET /kv/{key}' })
   .regex(REQUEST, { error: 'a request such as GET /kv/{key}' });
@@ -97,19 +70,8 @@ const operation = fields({
 });
 export type HttpOperation = z.output<typeof operation>;
 
-const probe = {
-  http: endpoint.optional().describe('A request that must return 200, such as `GET :8080/status`.'),
-  command: commandLine
-    .optional()
-    .describe("A command that must exit with 0. It runs in the node's environment."),
-};
-
-const action = fields({
-  ...probe,
-  sql: statements.optional().describe('SQL that the SQL client sends to the node, once for each `{table}`.'),
-});
-
 const client = fields({
+  to: oneOrMore('a node or kind').optional().describe('The kinds or nodes that clients talk to. Defaults to all nodes.'),
   http: port
     .optional()
     .describe('Port of the HTTP server. Define each request in the field named after its operation.'),
@@ -157,39 +119,40 @@ export function requestsOf(client: ClientFields): ReadonlyMap<string, HttpOperat
 }
 
 const list = fields({
-  of: z
-    .enum(['all', 'others'])
+  of: text('all, others or a kind')
     .prefault('all')
-    .describe('Whether the list has all nodes, or all except the node being started.'),
+    .describe('The nodes in the list: `all`, `others` (all except the node being started) or a kind.'),
+  self: z
+    .boolean({ error: 'true or false' })
+    .optional()
+    .describe('With `false`, the list of a kind omits the node being started.'),
   each: text('a string such as {node}={host}:8080').describe('Template for one node.'),
   join: z.string({ error: 'a string' }).prefault(',').describe('Separator between nodes.'),
 });
 
-/** The fields in addition to `name`, `nodes` and `options`, which every system has. */
-export const programFields = {
+const PART_NAME = 'a name made of lowercase letters, digits and "-"';
+const partName = z.string().regex(/^[a-z][a-z\d-]{0,23}$/, { error: PART_NAME });
+
+/** The fields that describe a node. A kind overrides the system's. */
+const nodeFields = {
   command: commandLine
     .optional()
     .describe(
-      'Command that starts one node, such as `./server --listen {ip}:8080 --data {data}`. It runs without a shell and can refer to files next to the plan. Placeholders: `{node}`, `{number}`, `{ip}`, `{host}`, `{data}`, `{folder}` and the names in `lists`.',
+      'Command that starts one node, such as `./server --listen {ip}:8080 --data {data}`. It runs without a shell and can refer to files next to the plan. Placeholders: `{node}`, `{number}`, `{kind}`, `{index}` (the number within the kind), `{ip}`, `{host}`, `{data}`, `{folder}` and the names in `lists`.',
     ),
-  protocol: z
-    .enum(['maelstrom'], { error: 'maelstrom' })
+  processes: z
+    .record(partName, commandLine, { error: ({ code }) => (code === 'invalid_key' ? PART_NAME : 'a mapping of names to commands') })
     .optional()
-    .describe('Protocol that the program uses on stdin and stdout. Maelstrom nodes need no `client`.'),
-  topology: z
-    .enum(TOPOLOGIES)
-    .optional()
-    .describe('For Maelstrom nodes, the topology that the `broadcast` workload sends. Defaults to `grid`.'),
+    .describe('Commands of a node that consists of several processes, by name. Replaces `command`.'),
   names: z
     .array(text('the name of a node').regex(NODE_NAME, { error: 'the name of a node' }), {
       error: 'a list of names',
     })
     .min(1, { error: 'at least one name' })
     .optional()
-    .describe('For Maelstrom nodes, the node names. Defaults to `n0`, `n1`, ….'),
-  folder: text('a folder')
-    .optional()
-    .describe("Base directory for relative paths. Defaults to the plan's directory."),
+    .describe(
+      'The node names. Defaults to `n1`, `n2`, …; in a kind, to `master1`, `master2`, …; for Maelstrom nodes, to `n0`, `n1`, ….',
+    ),
   env: z
     .record(z.string(), z.string({ error: 'a string (quote numbers)' }), {
       error: 'a mapping of names to strings',
@@ -202,6 +165,50 @@ export const programFields = {
     .describe(
       "Files to write into the node's `{data}` directory before each start. Accepts the same placeholders as `command`.",
     ),
+  stop: z
+    .enum(['SIGTERM', 'SIGINT', 'SIGQUIT'])
+    .optional()
+    .describe('Signal that the `shutdown` fault sends. Defaults to SIGTERM.'),
+  user: text('the name of a user')
+    .optional()
+    .describe(
+      'User to run the program as when Faultline runs as root, for programs that refuse to run as root. If the user does not exist, `nobody` is used.',
+    ),
+  setup: commandLine.optional().describe('Command to run once per node before its first start.'),
+  ready: ready
+    .optional()
+    .describe('How to detect that a node is ready, at the start and after a restart. Defaults to the `status` probe or the HTTP port.'),
+  status: status
+    .optional()
+    .describe("How to query a node's role. Required for faults that target the leader or a role."),
+};
+
+const kind = fields({
+  nodes: count(1, MAX_NODES).optional().describe('Number of nodes of this kind. Defaults to 1, or to what the built-in system defines.'),
+  after: oneOrMore('a kind').optional().describe('Kinds that must be ready before this kind starts.'),
+  args: commandLine.optional().describe('Extra arguments for the nodes of this kind.'),
+  ...nodeFields,
+});
+export type KindFields = z.output<typeof kind>;
+
+/** The fields in addition to `name`, `nodes` and `options`, which every system has. */
+export const programFields = {
+  ...nodeFields,
+  kinds: z
+    .record(partName, kind, { error: ({ code }) => (code === 'invalid_key' ? PART_NAME : 'a mapping of kinds') })
+    .optional()
+    .describe("Nodes of different kinds, such as masters and workers. Each kind's fields override those of the system."),
+  protocol: z
+    .enum(['maelstrom'], { error: 'maelstrom' })
+    .optional()
+    .describe('Protocol that the program uses on stdin and stdout. Maelstrom nodes need no `client`.'),
+  topology: z
+    .enum(TOPOLOGIES)
+    .optional()
+    .describe('For Maelstrom nodes, the topology that the `broadcast` workload sends. Defaults to `grid`.'),
+  folder: text('a folder')
+    .optional()
+    .describe("Base directory for relative paths. Defaults to the plan's directory."),
   lists: z
     .record(z.string(), list, { error: "a mapping such as { peers: { of: others, each: '{host}:8080' } }" })
     .optional()
@@ -214,41 +221,14 @@ export const programFields = {
     .describe(
       'Ports to proxy on the `proxies` host. Defaults to the ports that follow `{host}:` or `{ip}:` and those used by probes and the client.',
     ),
-  stop: z
-    .enum(['SIGTERM', 'SIGINT', 'SIGQUIT'])
-    .optional()
-    .describe('Signal that the `shutdown` fault sends. Defaults to SIGTERM.'),
-  user: text('the name of a user')
-    .optional()
-    .describe(
-      'User to run the program as when Faultline runs as root, for programs that refuse to run as root. If the user does not exist, `nobody` is used.',
-    ),
   version: commandLine
     .optional()
     .describe(
       'Command that prints the version to record, such as `weed version`. By default an installed binary is run with `--version`, and any other program is identified by a digest of its file.',
     ),
-  setup: commandLine.optional().describe('Command to run once per node before its first start.'),
-  ready: fields({
-    ...probe,
-    port: port.optional().describe('A port that must accept connections.'),
-    log: text('a regular expression')
-      .optional()
-      .describe('A regular expression that a line of output must match.'),
-    within: duration({ positive: true }).optional().describe('Startup timeout. Defaults to 2m.'),
-  })
+  prepare: prepare
     .optional()
-    .describe('How to detect that a node is ready. Defaults to the `status` probe or the HTTP port.'),
-  status: fields({
-    ...probe,
-    role: text('a field of the response').describe("Field of the JSON response that holds the node's role."),
-    term: text('a field of the response').optional().describe("Field that holds the node's term or epoch."),
-    commit: text('a field of the response')
-      .optional()
-      .describe("Field that holds the node's commit position."),
-  })
-    .optional()
-    .describe("How to query a node's role. Required for faults that target the leader or a role."),
+    .describe('A step, or a list of steps, to run once when all nodes are ready, such as creating a table. Each is retried until it succeeds.'),
   leader: text('a role').optional().describe('Name of the leader role. Defaults to `leader`.'),
   marks: z
     .record(z.string(), text('a regular expression'), { error: 'a mapping of marks to patterns' })
@@ -259,9 +239,21 @@ export const programFields = {
       error: "a mapping such as { promote: { http: 'POST :8080/promote' } }",
     })
     .optional()
-    .describe('Actions for the `do` fault, each an HTTP request, a command or SQL.'),
+    .describe('Actions for the `do` fault, each an HTTP request, a command, a line of text or SQL.'),
   client: client.optional().describe('How clients send operations to the program.'),
 };
+
+/** Returns whether a plan's `system`, parsed or raw, describes a program instead of naming a system. */
+export function describesProgram(system: unknown): boolean {
+  const parts = [system, ...Object.values(own(system, 'kinds') ?? {})];
+  const hasCommand = parts.some((part) => (own(part, 'command') ?? own(part, 'processes')) !== undefined);
+  return hasCommand || (own(system, 'kinds') !== undefined && own(system, 'name') === undefined);
+}
+
+/** Returns whether `client`, parsed or raw, is an HTTP mapping, a module or a program. */
+export function definesClient(client: unknown): boolean {
+  return ['http', 'module', 'program'].some((way) => own(client, way) !== undefined);
+}
 
 type Outputs<Shape> = {
   readonly [Field in keyof Shape]?: Shape[Field] extends z.ZodType ? z.output<Shape[Field]> : never;

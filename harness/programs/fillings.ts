@@ -4,7 +4,7 @@ const FILLING = /\{\{(\w+)\}\}|\{(\w+)\}/g;
 export type Fillings = { readonly [word: string]: string };
 
 /** Placeholders available in a node's description. */
-export const NODE_WORDS = ['node', 'number', 'ip', 'host', 'data', 'folder'] as const;
+export const NODE_WORDS = ['node', 'number', 'kind', 'index', 'ip', 'host', 'data', 'folder'] as const;
 /** Placeholders available in a client's request. */
 export const REQUEST_WORDS = ['key', 'value', 'old', 'new', 'from', 'to', 'amount'] as const;
 

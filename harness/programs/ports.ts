@@ -24,7 +24,7 @@ export function portsOf(system: unknown): readonly number[] {
     ...[ASKED.exec(text)].filter((found) => found !== null),
   ]);
   const sqlPort = memberOf(client, 'port') ?? dialectOf(client)?.login.port;
-  const asked = [memberOf(ready, 'port'), memberOf(client, 'http'), sqlPort];
+  const asked = [...probedPorts([...described, ready]), memberOf(client, 'http'), sqlPort];
   return [...new Set([...numbersIn(asked), ...named.map(([, port]) => Number(port))])];
 }
 
@@ -32,6 +32,11 @@ function numbersIn(values: unknown): readonly number[] {
   if (!Array.isArray(values)) return [];
   const numbers = values.map((value) => Number(String(value).replace(/^:/, '')));
   return numbers.filter((number) => Number.isInteger(number) && number > 0 && number < 65_536);
+}
+
+function probedPorts(value: unknown): readonly unknown[] {
+  if (typeof value !== 'object' || value === null) return [];
+  return Object.entries(value).flatMap(([field, inner]) => (field === 'port' ? [inner] : probedPorts(inner)));
 }
 
 function textsIn(value: unknown): readonly string[] {

@@ -1,82 +1,92 @@
-/** Runs the probes that a plan describes: whether a node is ready, which role it has, and its actions. */
+/** Sends the requests that a plan describes to a node: an HTTP request, a command or a line of text. */
 import { connect } from 'node:net';
-import type { Json, NodeId, ProgramStatus } from '../../systems/contract.ts';
+import type { NodeId } from '../../systems/contract.ts';
 import type { Address, ProgramEnv, RunOn } from '../../systems/program.ts';
 import { sendOnce, statusText } from '../../systems/programs/kit/http.ts';
 import { errorText } from '../../systems/programs/kit/outcome.ts';
-import type { ProgramFields } from './fields.ts';
-import { memberAt } from './json-path.ts';
+import { elided } from '../words/text.ts';
+import { commandFor, wordsFor, type Templates } from './node-templates.ts';
+import type { Probe } from './probe-fields.ts';
 
 /** Probe timeout in ms, generous for slow machines. */
 const TIMEOUT = 3000;
+/** A text response has no defined end, so it counts as complete after this many ms of silence. */
+const SILENCE = 100;
+const MAX_TEXT = 1024 * 1024;
 
-type Probe = Pick<NonNullable<ProgramFields['status']>, 'http' | 'command'>;
-
-/** Rejects with the reason if the node is not ready. Every condition in `ready` must hold. */
-export async function isReady(
-  { ready, status, client }: ProgramFields,
-  env: ProgramEnv,
-  node: NodeId,
-  runOn: RunOn,
-): Promise<boolean> {
-  const { port, http, command, log } = ready ?? {};
-  if (port !== undefined) await acceptsConnections(env.reach(node, port));
-  if (http !== undefined) await answerTo({ http }, env, node, runOn);
-  if (command !== undefined) await answerTo({ command }, env, node, runOn);
-  if ((port ?? http ?? command ?? log) !== undefined) return true;
-  if (status !== undefined) await answerTo(status, env, node, runOn);
-  else if (client?.http !== undefined) await acceptsConnections(env.reach(node, client.http));
-  return true;
+/** The node that a probe asks. */
+export interface Probed {
+  readonly node: NodeId;
+  readonly env: ProgramEnv;
+  readonly runOn: RunOn;
+  readonly templates: Templates;
+  /** Timeout of an HTTP or text request, in ms. */
+  readonly timeout?: number;
 }
 
-export async function statusOf(
-  { status, leader = 'leader' }: ProgramFields,
-  env: ProgramEnv,
-  node: NodeId,
-  runOn: RunOn,
-): Promise<ProgramStatus | undefined> {
-  if (status === undefined) return undefined;
-  const json = JSON.parse(await answerTo(status, env, node, runOn)) as Json;
-  const read = (field: string | undefined): Json | undefined =>
-    field === undefined ? undefined : memberAt(json, field.split('.'));
-  const said = read(status.role);
-  if (said === undefined) return undefined;
-  // A program may only report whether it leads.
-  const role = said === true ? leader : said === false ? 'follower' : String(said).toLowerCase();
-  const [term, commit] = [read(status.term), read(status.commit)].map(numberOf);
-  return {
-    role,
-    leader: role === leader ? node : null,
-    ...(term !== undefined && { term }),
-    ...(commit !== undefined && { commit }),
-  };
+/** Returns the node's response. Rejects with the reason if the request fails or the response does not match. */
+export async function matchingAnswerTo(probe: Probe, probed: Probed): Promise<string> {
+  const answer = await answerTo(probe, probed, probe.match);
+  if (probe.match === undefined || patternOf(probe.match).test(answer)) return answer;
+  throw new Error(`${probed.node} answered ${elided(JSON.stringify(answer))}, which does not match /${probe.match}/`);
 }
 
-/** Runs an action on a node. Rejects if the command or request fails. */
-export async function actOn(action: Probe, env: ProgramEnv, node: NodeId, runOn: RunOn): Promise<Json> {
-  const answer = await answerTo(action, env, node, runOn);
-  return action.command === undefined ? answer : answer.trim();
+/** `^` and `$` match at every line of a response. */
+export function patternOf(match: string): RegExp {
+  return new RegExp(match, 'm');
 }
 
-/** Returns the node's answer. Rejects with the reason if the command or request fails. */
-async function answerTo(
-  { http, command }: Probe,
-  env: ProgramEnv,
-  node: NodeId,
-  runOn: RunOn,
-): Promise<string> {
-  if (command !== undefined) return runOn(node, { argv: command });
-  const [, method = '', port = '', path = ''] = /^(\w+) :(\d+)(.*)$/.exec(http ?? '') ?? [];
-  const response = await sendOnce(env.reach(node, Number(port)), { method, path }, TIMEOUT).catch(
-    (error: unknown) => {
-      throw new Error(`${http} on ${node}: ${errorText(error)}`);
-    },
-  );
-  if (response.status >= 200 && response.status < 300) return response.body;
-  throw new Error(`${http} on ${node}: ${statusText(response)}`);
+/** Returns the node's response. A text response is read at least until it matches `awaited`. */
+export async function answerTo(probe: Probe, probed: Probed, awaited?: string): Promise<string> {
+  const { http, body, command, send } = probe;
+  const { node, env, runOn, templates, timeout = TIMEOUT } = probed;
+  const about = env.describe?.(node);
+  const filled = (text: string): string => (about ? wordsFor(about, [text], templates)[0]! : text);
+  if (command !== undefined) return runOn(node, about ? commandFor(about, command, templates) : { argv: command });
+  try {
+    if (send !== undefined) {
+      const line = send === '' || send.endsWith('\n') ? send : `${send}\n`;
+      return await exchange(env.reach(node, probe.port ?? 0), filled(line), patternOf(awaited ?? ''), timeout);
+    }
+    const [, method = '', port = '', path = ''] = /^(\w+) :(\d+)(.*)$/.exec(http ?? '') ?? [];
+    const content = body === undefined ? {} : { body: filled(body), headers: headersFor(body) };
+    const response = await sendOnce(env.reach(node, Number(port)), { method, path: filled(path), ...content }, timeout);
+    if (response.status >= 200 && response.status < 300) return response.body;
+    throw new Error(statusText(response));
+  } catch (error) {
+    throw new Error(`${http ?? JSON.stringify(send)} on ${node}: ${errorText(error)}`, { cause: error });
+  }
 }
 
-function acceptsConnections(address: Address): Promise<void> {
+function headersFor(body: string): { readonly [name: string]: string } {
+  return /^\s*(\[|\{\s*["}])/.test(body) ? { 'content-type': 'application/json' } : {};
+}
+
+/** Sends `text`, and reads until the server closes the connection, or falls silent once `awaited` has matched. */
+function exchange(address: Address, text: string, awaited: RegExp, timeout: number): Promise<string> {
+  return new Promise((resolve, reject) => {
+    const socket = connect(address, () => socket.write(text)).setEncoding('utf8');
+    let answer = '';
+    let silence: NodeJS.Timeout | undefined;
+    const finish = (error?: Error): void => {
+      clearTimeout(deadline);
+      clearTimeout(silence);
+      socket.destroy();
+      if (answer !== '') resolve(answer);
+      else reject(error ?? new Error('the connection was closed without a response'));
+    };
+    const deadline = setTimeout(() => finish(new Error(`no response within ${timeout} ms`)), timeout);
+    socket.on('data', (chunk: string) => {
+      answer += chunk;
+      clearTimeout(silence);
+      if (answer.length > MAX_TEXT) finish();
+      else if (awaited.test(answer)) silence = setTimeout(finish, SILENCE);
+    });
+    socket.on('error', finish).on('end', finish);
+  });
+}
+
+export function acceptsConnections(address: Address): Promise<void> {
   return new Promise((resolve, reject) => {
     const socket = connect({ ...address, timeout: TIMEOUT }, () => {
       socket.destroy();
@@ -87,10 +97,4 @@ function acceptsConnections(address: Address): Promise<void> {
       socket.destroy(new Error(`connect to ${address.host}:${address.port} timed out`)),
     );
   });
-}
-
-/** Some programs report numbers as strings. */
-function numberOf(json: Json | undefined): number | undefined {
-  const number = typeof json === 'string' && json !== '' ? Number(json) : json;
-  return typeof number === 'number' && Number.isFinite(number) ? number : undefined;
 }

@@ -1,19 +1,33 @@
-/** Resolves the system that a plan names or describes. */
+/** Resolves the system that a plan names, extends or describes. */
 import type { SystemTraits } from '../../systems/contract.ts';
+import { isProgram } from '../../systems/program.ts';
+import type { Layout } from '../fields/topology.ts';
 import { systemNamed } from '../hosts/system.ts';
 import { describedSystem, type Described } from './described.ts';
+import { extendedSystem, type Extension } from './extended.ts';
 import { maelstromSystem } from './maelstrom/system.ts';
 import { withPlanSql } from './sql-client.ts';
 
-/** Rejects with `Unprepared`, as `systemNamed` does. */
-export async function systemOf({
-  name,
-  described,
-}: {
+interface NamedSystem {
   readonly name: string;
   readonly described?: Described;
-}): Promise<SystemTraits> {
-  if (described === undefined) return systemNamed(name);
-  if (described.protocol === 'maelstrom') return maelstromSystem(described);
-  return withPlanSql(describedSystem(described), described);
+  readonly extension?: Extension;
+  readonly args?: readonly string[];
+  readonly layout?: Layout;
+}
+
+/** Rejects with `Unprepared`, as `systemNamed` does. */
+export async function systemOf(named: NamedSystem): Promise<SystemTraits> {
+  const system = await withFields(named);
+  const count = named.layout?.kinds?.flatMap(({ nodes }) => nodes).length;
+  // The kinds determine the number of nodes, so exploration and shrinking must not vary it.
+  return count === undefined ? system : { ...system, nodes: { default: count, min: count, max: count } };
+}
+
+async function withFields({ name, described, extension, args }: NamedSystem): Promise<SystemTraits> {
+  if (described !== undefined)
+    return described.protocol === 'maelstrom' ? maelstromSystem(described) : withPlanSql(describedSystem(described, args), described);
+  const system = await systemNamed(name);
+  if (!isProgram(system) || (extension ?? args) === undefined) return system;
+  return extendedSystem(extension ? withPlanSql(system, extension) : system, { folder: process.cwd(), ...extension, args });
 }

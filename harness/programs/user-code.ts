@@ -17,13 +17,13 @@ interface Frame {
 }
 
 interface NamedModules {
-  readonly system: { readonly name: string; readonly described?: Pick<ProgramFields, 'client'> };
+  readonly system: { readonly name: string; readonly described?: Pick<ProgramFields, 'client'>; readonly extension?: Pick<ProgramFields, 'client'> };
   readonly workload: { readonly name: string };
 }
 
 /** Names the user's modules that a plan runs, for error messages; undefined if there are none. */
 export function userCodeOf({ system, workload }: NamedModules): string | undefined {
-  const client = system.described?.client?.module;
+  const client = (system.described ?? system.extension)?.client?.module;
   const modules = [
     ...(client === undefined ? [] : [`the client module ${client}`]),
     ...(isSystemPath(system.name) ? [`the system module ${shownSystem(system.name)}`] : []),

@@ -101,7 +101,7 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
     reproduce: [...seeAgain(folder, options.reproduce(folder.path))],
   };
   // Programs store a lot of data, which is only useful for explaining a failure.
-  if (runsPrograms(plan.host) && judged.verdict === 'valid') folder.dropData(plan.system.nodes);
+  if (runsPrograms(plan.host) && judged.verdict === 'valid') folder.dropData(nodes);
   folder.write(folder.verdict, `${JSON.stringify(verdict, null, 2)}\n`);
   options.onEvent({ kind: 'judged', verdict, folder: folder.path });
   return { folder: folder.path, verdict };

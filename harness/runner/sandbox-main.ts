@@ -6,13 +6,13 @@ import { diskPlanOf } from '../hosts/program/disk/disk-plan.ts';
 import { startProgramHost } from '../hosts/program/host.ts';
 import type { SandboxRun } from '../hosts/definition.ts';
 import type { HostOptions } from '../hosts/host.ts';
-import type { Plan } from '../plan/index.ts';
+import { planTopology, type Plan } from '../plan/index.ts';
 import { connect, serializeError } from '../rpc.ts';
 import { RunFolder } from '../store/run-folder.ts';
 import type { Live, RunHandle } from './live.ts';
 import { realRun } from './process-run.ts';
 import type { RunRequest, SandboxApi, SandboxOwner } from './sandbox-protocol.ts';
-import { sandboxRunOf, sandboxStartOf } from './sandbox-run-of.ts';
+import { sandboxRunOf, sandboxStartOf, upgradesIn } from './sandbox-run-of.ts';
 
 const stop = new AbortController();
 let handle: RunHandle | undefined;
@@ -34,13 +34,14 @@ async function startHost(
   schedule: readonly RecordedFault[] = [],
 ) {
   if (!isProgram(system)) throw new Error(`${system.name} is not a program`);
-  const { args = [], program, user } = plan.system;
+  const { program, user } = plan.system;
   const { onStranger = () => undefined } = options;
   const backend = await sandboxStartOf(plan).backend(run, { ports: system.program.ports ?? [], onStranger });
   return startProgramHost(backend, {
     ...options,
     system,
-    args,
+    topology: planTopology(plan),
+    upgrades: upgradesIn(run.faults),
     executable: program,
     bin: plan.system.bin,
     user,

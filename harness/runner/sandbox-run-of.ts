@@ -18,14 +18,20 @@ export function sandboxRunOf(
   schedule: readonly RecordedFault[] = [],
 ): SandboxRun {
   const { system, workload } = plan;
-  const named = [system.name, system.program, system.bin, system.described?.folder, workload.name];
+  // A replay keeps the plan's faults too, because they decide what a crash loses even if they never started.
+  const faults = [...plan.nemesis, ...[...(plan.schedule ?? []), ...schedule].map(({ effect }) => effect)];
+  const named = [system.name, system.program, system.bin, (system.described ?? system.extension)?.folder, workload.name];
   const own = [folder, process.cwd(), process.execPath, fileURLToPath(import.meta.url)];
   return {
     nodes: nodeNames(plan),
     folder,
     seeds: { nodes: seedOf(plan, 'nodes', 'nodes'), network: seedOf(plan, 'network', 'network') },
-    // A replay keeps the plan's faults too, because they decide what a crash loses even if they never started.
-    faults: [...plan.nemesis, ...[...(plan.schedule ?? []), ...schedule].map(({ effect }) => effect)],
-    visiblePaths: [...own, ...named.flatMap((path) => path ?? [])],
+    faults,
+    visiblePaths: [...own, ...named.flatMap((path) => path ?? []), ...upgradesIn(faults)],
   };
+}
+
+/** Returns the folders of the releases that the faults upgrade to. */
+export function upgradesIn(faults: SandboxRun['faults']): readonly string[] {
+  return faults.flatMap((one) => (one.fault === 'upgrade' && 'to' in one ? [String(one.to)] : []));
 }

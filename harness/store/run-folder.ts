@@ -63,10 +63,8 @@ export class RunFolder {
   }
 
   /** Removes the nodes' data and keeps their logs. */
-  dropData(nodes: number): void {
-    for (let node = 1; node <= nodes; node++) {
-      rmSync(join(this.nodes, `n${node}`, 'data'), { recursive: true, force: true });
-    }
+  dropData(nodes: readonly string[]): void {
+    for (const node of nodes) rmSync(join(this.nodes, node, 'data'), { recursive: true, force: true });
   }
 
   /** Writes a file completely or not at all. Throws file system errors. */

@@ -8,7 +8,7 @@ export const netns: HostDefinition = {
     'pause',
     'crash',
     'power-loss',
-    'shutdown',
+    'shutdown', 'upgrade',
     'delay',
     'packet',
     'clock',

@@ -31,6 +31,8 @@ export type NodeDisk = Pick<Disk, keyof Disk>;
 /** Execution environment of one node's processes. */
 export interface NodeSandbox {
   readonly processes: NodeProcesses;
+  /** Returns a handle for some of the node's processes. Defaults to signalling the processes that `find` lists. */
+  subset?(find: () => readonly number[]): NodeProcesses;
   /** Replaces the default, which patches the clock functions of the node's processes (`clock.ts`). */
   readonly clock?: NodeClock;
   /** Arguments to put before a command to run it in this environment. */

@@ -23,6 +23,7 @@ import type { HeldNode, Moment } from '../../../nemesis/moments/moment.ts';
 import type { ClientEnv, Json, NodeId, ProgramStatus } from '../../../systems/contract.ts';
 import type { ProgramEnv, ProgramSystem, RunOn } from '../../../systems/program.ts';
 import { within } from '../../../systems/programs/wire/within.ts';
+import { topologyOf, type Topology } from '../../fields/topology.ts';
 import type { Host, HostOptions } from '../host.ts';
 import { Unprepared } from '../prepare.ts';
 import { uniform } from '../os/random.ts';
@@ -34,13 +35,16 @@ import { Marks } from './marks.ts';
 import { holdFirstAt } from './moments.ts';
 import { ProgramNode } from './program-node.ts';
 import { Readiness } from './readiness.ts';
-import { releaseOf } from './release.ts';
-import { userFor } from './user.ts';
+import { releasesOf, type Release } from './release.ts';
+import { startInOrder } from './start-order.ts';
+import { userFor, type User } from './user.ts';
 
 export interface ProgramHostOptions extends Omit<HostOptions, 'system' | 'bugs'> {
   readonly system: ProgramSystem;
-  /** Added to the program's command. */
-  readonly args: readonly string[];
+  /** Defaults to nodes of one kind that all serve clients. */
+  readonly topology?: Topology;
+  /** The folders of the releases that `upgrade` faults switch to. */
+  readonly upgrades?: readonly string[];
   /** Replaces the first executable that the system needs, or else the first word of its command. */
   readonly executable: string | undefined;
   /** The folder in which the system's executables are looked up, instead of PATH. */
@@ -64,6 +68,7 @@ export async function startProgramHost(backend: Backend, options: ProgramHostOpt
 
 class ProgramHost implements Host {
   readonly nodes: readonly NodeId[];
+  readonly groups: Topology['groups'];
   readonly #backend: Backend;
   readonly #options: ProgramHostOptions;
   readonly #nodes = new Map<NodeId, ProgramNode>();
@@ -76,12 +81,17 @@ class ProgramHost implements Host {
   readonly #asking = new Map<NodeId, Promise<ProgramStatus | undefined>>();
   readonly #restarting = new Set<NodeId>();
   #isUp = false;
-  #version: string | undefined;
+  readonly #topology: Topology;
+  #upgrades: ReadonlyMap<string, Release> = new Map();
+  /** Each entry is a node and the folder of a release that it was upgraded to. */
+  readonly #upgraded = new Set<string>();
 
   constructor(backend: Backend, options: ProgramHostOptions) {
     this.#backend = backend;
     this.nodes = options.nodes;
     this.#options = options;
+    this.#topology = options.topology ?? topologyOf(options.nodes);
+    this.groups = this.#topology.groups;
     this.#signal = AbortSignal.any([this.#ended.signal, ...(options.signal ? [options.signal] : [])]);
     this.#readiness = new Readiness({
       system: options.system,
@@ -99,42 +109,29 @@ class ProgramHost implements Host {
   }
 
   async start(): Promise<void> {
-    const { system, nodes, directory, executable, args, options, onEvent, disks } = this.#options;
+    const { system, nodes, directory, executable, options, onEvent, disks } = this.#options;
     const { program } = system;
-    const release = await releaseOf(program.needs, { bin: this.#options.bin, program: executable });
-    this.#version = release.version;
-    this.#options.onPrograms?.(release.programs);
-    const executables = new Map(release.executables);
-    const [user] = await Promise.all([
-      userFor(this.#options.user ?? program.user),
-      prepared(this.#backend.up()),
-    ]);
+    const { kinds } = this.#topology;
+    const { first, upgrades } = await releasesOf(program, this.#options);
+    this.#upgrades = upgrades;
+    this.#options.onPrograms?.([first, ...upgrades.values()].flatMap(({ programs }) => programs));
+    await prepared(this.#backend.up());
+    const users = new Map<string | undefined, User | undefined>();
     for (const id of nodes) {
+      const kind = Object.keys(kinds).find((name) => kinds[name]!.includes(id));
+      const own = kind === undefined ? program : program.kinds![kind]!;
+      if (!users.has(kind)) users.set(kind, await userFor(this.#options.user ?? own.user));
+      const user = users.get(kind);
       const logs = join(directory, id);
       mkdirSync(join(logs, 'data'), { recursive: true });
       const data = await this.#backend.shown(join(logs, 'data'), id);
       await user?.own([data]);
       const disk = disks.areMounted ? await prepared(this.#backend.disk(data, disks, id)) : undefined;
       if (disk !== undefined) this.#disks.set(id, disk);
-      const pathOf = (name: string): string => executables.get(name) ?? name;
-      const about = {
-        id,
-        nodes,
-        ...this.#backend.addresses(id),
-        data,
-        options,
-        pathOf,
-        version: release.version,
-      };
-      // The name of an executable with a placeholder is known only now.
-      if (executable !== undefined && program.needs.length === 0)
-        executables.set(program.command({ ...about, restarted: false }).argv[0]!, executable);
       const node = new ProgramNode({
-        program,
-        about,
-        args,
-        executables,
-        env: release.env,
+        program: own,
+        about: { id, nodes, kind, kinds, ...this.#backend.addresses(id), data, options },
+        release: first,
         place: this.#backend.place(id),
         user,
         disk,
@@ -145,6 +142,10 @@ class ProgramHost implements Host {
         onEnd: (event) =>
           this.#isUp && onEvent(this.#restarting.has(id) ? { ...event, isRestarting: true } : event),
       });
+      // The name of an executable with a placeholder is known only now.
+      const name = executable === undefined ? undefined : own.command?.(node.about).argv[0];
+      if (name !== undefined && program.needs.length === 0)
+        node.release = { ...first, executables: new Map([[name, executable!]]) };
       this.#nodes.set(id, node);
     }
     await untilAborted(this.#startNodes(), this.#signal);
@@ -156,24 +157,20 @@ class ProgramHost implements Host {
     const { system, options } = this.#options;
     const { program } = system;
     const nodes = [...this.#nodes.values()];
-    const start = async (node: ProgramNode): Promise<void> => {
-      await node.setUp();
-      await node.start();
-    };
-    if (program.inTurn === true) {
-      for (const [index, node] of nodes.entries()) {
-        await start(node);
-        await this.#readiness.atStart(nodes.slice(0, index + 1));
-      }
-    } else await Promise.all(nodes.map(start));
-    await prepared(Promise.resolve(program.settle?.(this.#env(0, 'harness'), this.#runOn, options)));
+    const env = this.#env(0, 'harness');
+    await startInOrder(program, nodes, this.#readiness);
+    await prepared(Promise.resolve(program.settle?.(env, this.#runOn, options)));
     await this.#readiness.atStart(nodes);
-    await prepared(Promise.resolve(program.prepare?.(this.#env(0, 'harness'), this.#runOn, options)));
+    const served = { ...env, nodes: this.#topology.clientNodes };
+    await prepared(Promise.resolve(program.prepare?.(served, this.#runOn, options)));
+    const ended = nodes.find(({ reason }) => reason !== undefined);
+    if (ended !== undefined) throw new Unprepared(`${ended.id} ended at its start: ${ended.reason}`);
   }
 
-  /** Spreads clients evenly over the nodes, because a node without a client would go unchecked. */
+  /** Spreads clients evenly over the nodes that serve them, because a node without a client would go unchecked. */
   clientEnv(seed: number, client = 0): ClientEnv {
-    return { ...this.#env(seed, 'clients'), home: this.nodes[client % this.nodes.length]! };
+    const nodes = this.#topology.clientNodes;
+    return { ...this.#env(seed, 'clients'), nodes, home: nodes[client % nodes.length]! };
   }
 
   cut(links: readonly Link[], mode: CutMode): Promise<void> {
@@ -192,34 +189,53 @@ class ProgramHost implements Host {
     return this.#backend.counters(links);
   }
 
-  async pause(node: NodeId): Promise<void> {
-    await this.#node(node).pause();
+  async pause(id: NodeId): Promise<void> {
+    const { node, process } = this.#part(id);
+    await (process === undefined ? node.pause() : node.pauseProcess(process));
   }
 
-  async resume(node: NodeId): Promise<void> {
-    await this.#node(node).resume();
+  async resume(id: NodeId): Promise<void> {
+    const { node, process } = this.#part(id);
+    await (process === undefined ? node.resume() : node.releaseProcess(process));
   }
 
-  crash(node: NodeId): Promise<DataLoss> {
-    return this.#options.disks.isCrashPowerLoss
-      ? this.powerLoss(node, 'unsynced', 0)
-      : this.#node(node).kill();
+  async crash(id: NodeId): Promise<DataLoss> {
+    const { node, process } = this.#part(id);
+    if (process === undefined) return this.#options.disks.isCrashPowerLoss ? this.powerLoss(id, 'unsynced', 0) : node.kill();
+    await node.endProcess(process, 'kill');
+    return { loses: 'nothing', bytes: 0, files: [], names: [] };
   }
 
   powerLoss(node: NodeId, loses: Losses, seed: number): Promise<DataLoss> {
     return this.#node(node).powerLoss(loses, seed);
   }
 
-  shutdown(node: NodeId): Promise<Ending> {
-    return this.#node(node).shutdown();
+  shutdown(id: NodeId): Promise<Ending> {
+    const { node, process } = this.#part(id);
+    return process === undefined ? node.shutdown() : node.endProcess(process, 'shutdown');
+  }
+
+  upgrade(id: NodeId, to: string): { readonly from: string; readonly to: string } {
+    const node = this.#node(id);
+    const release = this.#upgrades.get(to);
+    if (release === undefined) throw new Error(`the plan has no upgrade to ${to}`);
+    const [before, after] = [node.release, release].map(({ version, programs }) => version ?? programs[0]?.version ?? 'unknown');
+    node.release = release;
+    this.#upgraded.add(`${id} ${to}`);
+    return { from: before!, to: after! };
+  }
+
+  hasRun(id: NodeId, release: string): boolean {
+    return this.#upgraded.has(`${id} ${release}`);
   }
 
   async restart(id: NodeId): Promise<void> {
-    const node = this.#node(id);
-    await node.start();
-    this.#restarting.add(id);
+    const { node, process } = this.#part(id);
+    await (process === undefined ? node.start() : node.releaseProcess(process));
+    if (process !== undefined && node.state === 'halted') return;
+    this.#restarting.add(node.id);
     await this.#readiness.afterRestart(node);
-    this.#restarting.delete(id);
+    this.#restarting.delete(node.id);
     if (node.reason !== undefined) throw new Error(`${id} ended when it was started again: ${node.reason}`);
   }
 
@@ -244,19 +260,23 @@ class ProgramHost implements Host {
     return this.#node(node).clockAndDisk.flip(where);
   }
 
-  state(node: NodeId): NodeState {
-    return this.#node(node).state;
+  state(id: NodeId): NodeState {
+    const { node, process } = this.#part(id);
+    return process === undefined ? node.state : node.stateOf(process);
   }
 
-  async status(node: NodeId, timeout = 500): Promise<ProgramStatus | undefined> {
-    if (this.state(node) !== 'up') return undefined;
-    let question = this.#asking.get(node);
+  /** A process that runs has the status of its node. */
+  async status(id: NodeId, timeout = 500): Promise<ProgramStatus | undefined> {
+    const { node } = this.#part(id);
+    if (node.state !== 'up' || (id !== node.id && this.state(id) !== 'up')) return undefined;
+    // A search for the leader must not wait for a kind that has no status.
+    if (node.program.status === undefined && node.kind !== undefined) return { role: node.kind, leader: null };
+    let question = this.#asking.get(node.id);
     if (question === undefined) {
-      const { program } = this.#options.system;
-      question = Promise.resolve(program.status?.(this.#env(0, 'harness'), node, this.#runOn))
+      question = Promise.resolve(node.program.status?.(this.#env(0, 'harness'), node.id, this.#runOn))
         .catch(() => undefined)
-        .finally(() => this.#asking.delete(node));
-      this.#asking.set(node, question);
+        .finally(() => this.#asking.delete(node.id));
+      this.#asking.set(node.id, question);
     }
     return within(timeout, question);
   }
@@ -299,9 +319,17 @@ class ProgramHost implements Host {
       request: () => {
         throw new Error('a program has no such requests: connect to `reach(node, port)`');
       },
-      versionOf: () => this.#version,
+      kinds: this.#topology.kinds,
+      describe: (node) => this.#node(node).about,
+      versionOf: (node) => this.#node(node).release.version,
       reach: (node, port) => this.#backend.reach(node, port, by),
     };
+  }
+
+  /** Splits the ID of a node or of one of its processes. */
+  #part(id: string): { readonly node: ProgramNode; readonly process: string | undefined } {
+    const [node = '', process] = id.split('.');
+    return { node: this.#node(node), process };
   }
 
   #node(id: NodeId): ProgramNode {

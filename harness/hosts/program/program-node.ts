@@ -5,12 +5,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { errorText } from '../../../nemesis/holds.ts';
 import type { DataLoss, DiskTrouble, Ending, Losses, NodeState } from '../../../nemesis/host.ts';
 import type { NodeId } from '../../../systems/contract.ts';
-import type { Command, Program, ProgramNode as Described } from '../../../systems/program.ts';
+import type { Command, NodeProgram, ProgramNode as Described } from '../../../systems/program.ts';
 import type { HostEvent } from '../host.ts';
 import { NodeLifecycle, type NodeEnd } from '../node-lifecycle.ts';
 import { Unprepared } from '../prepare.ts';
 import { ClockAndDisk } from './clock-and-disk.ts';
-import { ProgramProcess } from './program-process.ts';
+import { ProcessSet, type ProcessHolds } from './process-set.ts';
+import { ProgramProcess, type ProgramProcessOptions } from './program-process.ts';
+import type { Release } from './release.ts';
 import type { NodeDisk, NodeSandbox } from './backend.ts';
 import { runCommand } from '../sandbox/run-command.ts';
 import type { User } from './user.ts';
@@ -25,13 +27,10 @@ const HALT_LIMIT = 1000;
 const STARTUP_PERIOD = 2000;
 
 export interface ProgramNodeOptions {
-  readonly program: Program;
-  readonly about: Omit<Described, 'restarted'>;
-  /** Added to the program's command. */
-  readonly args: readonly string[];
-  readonly executables: ReadonlyMap<string, string>;
-  /** Added to the environment of every command. */
-  readonly env: { readonly [name: string]: string };
+  readonly program: NodeProgram;
+  readonly about: Omit<Described, 'restarted' | 'pathOf' | 'version'>;
+  /** The release of the first start. */
+  readonly release: Release;
   readonly place: NodeSandbox;
   readonly user: User | undefined;
   /** Disk mounted over the data folder, in runs with disk faults. */
@@ -47,15 +46,23 @@ export interface ProgramNodeOptions {
 
 export class ProgramNode {
   readonly id: NodeId;
+  readonly kind: string | undefined;
+  readonly program: NodeProgram;
+  /** The release that the next start and all commands use. */
+  release: Release;
   readonly clockAndDisk: ClockAndDisk;
+  readonly #holds: ProcessHolds = new Map();
   readonly #options: ProgramNodeOptions;
-  readonly #life: NodeLifecycle<ProgramProcess>;
+  readonly #life: NodeLifecycle<ProgramProcess | ProcessSet>;
   #startedAt = 0;
   readonly #says: RegExp | undefined;
   #hasSaid = false;
 
   constructor(options: ProgramNodeOptions) {
     this.id = options.about.id;
+    this.kind = options.about.kind;
+    this.program = options.program;
+    this.release = options.release;
     this.#options = options;
     this.#life = new NodeLifecycle(this.id, {
       onEnd: (end) => this.#ended(end),
@@ -89,10 +96,20 @@ export class ProgramNode {
     return this.#life.process?.recentOutput ?? [];
   }
 
+  /** The information from which the node's next start is built. */
+  get about(): Described {
+    const { executables, version } = this.release;
+    const pathOf = (name: string): string => executables.get(name) ?? name;
+    return { ...this.#options.about, pathOf, version, restarted: this.#life.starts > 0 };
+  }
+
+  get hasHeldProcess(): boolean {
+    return this.#holds.size > 0;
+  }
+
   async setUp(): Promise<void> {
-    const { program, about } = this.#options;
     try {
-      await program.setup?.({ ...about, restarted: false }, (command) => this.run(command));
+      await this.program.setup?.(this.about, (command) => this.run(command));
     } catch (error) {
       throw new Unprepared(`the setup of ${this.id} failed: ${errorText(error)}`);
     }
@@ -102,30 +119,74 @@ export class ProgramNode {
   start(): Promise<void> {
     return this.#life.change(async () => {
       this.#life.checkStartable();
-      const { program, about, args, logs, place, disk, onLine } = this.#options;
-      const node = { ...about, restarted: this.#life.starts > 0 };
-      await this.#writeFiles(program.files?.(node) ?? {});
+      const { program, about } = this;
+      await this.#writeFiles(program.files?.(about) ?? {});
       await this.clockAndDisk.beforeStart();
-      const { argv, env = {} } = program.command(node);
-      const command = this.#inNode({ argv: [...argv, ...args], env });
       this.#hasSaid = false;
       this.#startedAt = performance.now();
-      this.#life.start(
-        (incarnation, ended) =>
-          new ProgramProcess({
-            node: this.id,
-            incarnation,
-            command: { ...command, argv: [...(disk?.wrapper ?? []), ...command.argv] },
-            cwd: about.data,
-            logs,
-            place,
-            onLine: (line) => {
-              this.#hasSaid ||= this.#says?.test(line) ?? false;
-              onLine(line);
-            },
-            onEnd: (reason) => ended(reason === undefined ? undefined : { state: this.#endedBy(), reason }),
-          }),
-      );
+      this.#life.start((incarnation, ended) => {
+        const onEnd = (reason: string | undefined): void =>
+          ended(reason === undefined ? undefined : { state: this.#endedBy(), reason });
+        const { place } = this.#options;
+        const { processes } = program;
+        if (processes === undefined) return this.#spawn(program.command!(about), { incarnation, place, onEnd });
+        const names = Object.keys(processes);
+        const started = new Set<string>();
+        return new ProcessSet({
+          names,
+          place,
+          holds: this.#holds,
+          onEnd,
+          spawn: (name, own, onProcessEnd) => {
+            const command = processes[name]!(started.has(name) ? this.about : about);
+            started.add(name);
+            const output = name === names[0] ? undefined : `output.${name}.log`;
+            return this.#spawn(command, { incarnation, output, place: own, onEnd: onProcessEnd });
+          },
+        });
+      });
+      for (const name of this.#holds.keys()) await this.#set?.settle(name);
+    });
+  }
+
+  /** Returns the state of one process. Ignores faults on the whole node, which are held and released separately. */
+  stateOf(name: string): NodeState {
+    if (this.state === 'exited') return 'exited';
+    const hold = this.#holds.get(name);
+    const observed = this.#set?.member(name)?.observe();
+    if (hold === undefined) return 'up';
+    return observed === undefined ? hold : observed === 'stopped' ? 'paused' : 'up';
+  }
+
+  /** Kills or shuts down one process, and keeps it down until `releaseProcess`. */
+  endProcess(name: string, how: 'kill' | 'shutdown'): Promise<Ending> {
+    return this.#life.change(async () => {
+      this.#holds.set(name, 'down');
+      const process = this.#set?.member(name);
+      if (process === undefined) return { how: 'the node was down', isKilled: false };
+      if (how === 'shutdown') return process.end(this.program.stop ?? 'SIGTERM', SHUTDOWN_LIMIT);
+      await process.kill();
+      return { how: 'it was killed', isKilled: true };
+    });
+  }
+
+  /** Pauses one process until `releaseProcess`. */
+  pauseProcess(name: string): Promise<void> {
+    return this.#life.change(async () => {
+      this.#holds.set(name, 'paused');
+      await Promise.all([this.#set?.settle(name), this.#options.disk?.releaseHolds()]);
+    });
+  }
+
+  /** Restarts or resumes one process, unless the whole node is down or paused. */
+  releaseProcess(name: string): Promise<void> {
+    return this.#life.change(async () => {
+      this.#holds.delete(name);
+      if (this.#set !== undefined && this.#set.member(name) === undefined) {
+        this.#startedAt = performance.now();
+        this.#set.start(name);
+      }
+      await this.#set?.settle(name);
     });
   }
 
@@ -193,12 +254,33 @@ export class ProgramNode {
     });
   }
 
-  #inNode({ argv, env = {} }: Command): Command {
-    const { place, executables, user } = this.#options;
+  get #set(): ProcessSet | undefined {
+    const { process } = this.#life;
+    return process instanceof ProcessSet ? process : undefined;
+  }
+
+  #spawn(given: Command, options: Pick<ProgramProcessOptions, 'incarnation' | 'output' | 'place' | 'onEnd'>): ProgramProcess {
+    const { about, logs, disk, onLine } = this.#options;
+    const { argv, env } = this.#inNode(given, options.place);
+    return new ProgramProcess({
+      ...options,
+      node: this.id,
+      command: { argv: [...(disk?.wrapper ?? []), ...argv], env },
+      cwd: about.data,
+      logs,
+      onLine: (line) => {
+        this.#hasSaid ||= this.#says?.test(line) ?? false;
+        onLine(line);
+      },
+    });
+  }
+
+  #inNode({ argv, env = {} }: Command, place = this.#options.place): Required<Command> {
+    const { user } = this.#options;
     const [program = '', ...args] = argv;
     return {
-      argv: [...place.within, ...(user?.prefix ?? []), executables.get(program) ?? program, ...args],
-      env: { ...place.env, ...user?.env, ...this.#options.env, ...env },
+      argv: [...place.within, ...(user?.prefix ?? []), this.release.executables.get(program) ?? program, ...args],
+      env: { ...place.env, ...user?.env, ...this.release.env, ...env },
     };
   }
 

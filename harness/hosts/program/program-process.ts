@@ -20,6 +20,8 @@ export interface ProgramProcessOptions {
   readonly cwd: string;
   /** Folder for the logs. */
   readonly logs: string;
+  /** The file in `logs` that receives the output. Defaults to `output.log`. */
+  readonly output?: string | undefined;
   readonly place: NodeSandbox;
   readonly onLine: (line: string) => void;
   /** Called once when all processes are gone. `reason` is undefined if the host killed or stopped the program. */
@@ -41,7 +43,7 @@ export class ProgramProcess {
     const { command, cwd, logs, incarnation, place, onLine, onEnd } = options;
     const { processes } = place;
     this.#processes = processes;
-    const file = `${logs}/output.log`;
+    const file = `${logs}/${options.output ?? 'output.log'}`;
     const fd = openSync(file, 'a');
     const log = { from: fstatSync(fd).size, log: `${logs}/node.log`, incarnation };
     const [program = '', ...args] = command.argv;

@@ -35,20 +35,26 @@ export class Readiness {
     this.#options = options;
   }
 
-  /** Rejects with `Unprepared` if a node ends or the timeout expires. */
-  async atStart(nodes: readonly ProgramNode[]): Promise<void> {
-    const { system, signal } = this.#options;
-    const timeout = system.program.within ?? START_TIMEOUT;
-    const problem = await this.#poll(
-      nodes,
-      timeout,
-      async () => (await this.#ready(nodes)) ?? this.#logged(nodes),
-    );
+  /** Waits for `nodes`. Rejects with `Unprepared` if any of the `watched` nodes ends or the timeout expires. */
+  async atStart(nodes: readonly ProgramNode[], watched = nodes): Promise<void> {
+    const { system, env, runOn, signal } = this.#options;
+    const programs = [...new Set(nodes.map(({ program }) => program))];
+    const timeout = Math.max(...programs.map(({ within = START_TIMEOUT }) => within));
+    let late = nodes;
+    const problem = await this.#poll(watched, timeout, async () => {
+      for (const program of programs) {
+        late = nodes.filter((node) => node.program === program);
+        const ids = late.map(({ id }) => id);
+        const problem = (await problemOf(() => program.ready?.(env, ids, runOn))) ?? notLogged(late);
+        if (problem !== undefined) return problem;
+      }
+      return undefined;
+    });
     signal.throwIfAborted();
-    const ended = nodes.find(({ reason }) => reason !== undefined);
+    const ended = watched.find(({ reason }) => reason !== undefined);
     if (ended !== undefined) throw new Unprepared(`${ended.id} ended at its start: ${ended.reason}`);
     if (problem === undefined) return;
-    const output = nodes.map((node) => `${node.id}: ${outputTail(node.recentOutput) || 'no output'}`);
+    const output = late.map((node) => `${node.id}: ${outputTail(node.recentOutput) || 'no output'}`);
     throw new Unprepared(
       [`${system.name} did not serve after ${timeout / 1000} s: ${problem}`, ...output].join('\n'),
     );
@@ -56,13 +62,17 @@ export class Readiness {
 
   /** Resolves when the node is ready, has ended, or has used up the timeout. */
   async afterRestart(node: ProgramNode): Promise<void> {
-    const { system, hasStatus } = this.#options;
-    const { status, isReadyAfterRestart = false, within = 0 } = system.program;
-    const timeout = Math.min(Math.max(within, RESTART_TIMEOUT), MAX_RESTART_TIMEOUT);
+    const { env, runOn, hasStatus } = this.#options;
+    const { program, id } = node;
+    const timeout = Math.min(Math.max(program.within ?? 0, RESTART_TIMEOUT), MAX_RESTART_TIMEOUT);
+    const asksReady = program.status === undefined || program.isReadyAfterRestart === true;
+    const isReady = (): Promise<boolean> | undefined =>
+      program.readyAfterRestart?.(env, id, runOn) ?? (asksReady ? program.ready?.(env, [id], runOn) : undefined);
     await this.#poll([node], timeout, async () => {
-      if (status !== undefined && !(await hasStatus(node.id, timeout))) return 'no status';
-      const asksReady = status === undefined || isReadyAfterRestart;
-      return (asksReady ? await this.#ready([node]) : undefined) ?? this.#logged([node]);
+      // A node cannot get ready while a fault holds part of it.
+      if (node.state === 'down' || node.state === 'paused' || node.hasHeldProcess) return undefined;
+      if (program.status !== undefined && !(await hasStatus(id, timeout))) return 'no status';
+      return (await problemOf(isReady)) ?? notLogged([node]);
     });
   }
 
@@ -85,20 +95,18 @@ export class Readiness {
     }
     return problem;
   }
+}
 
-  async #ready(nodes: readonly ProgramNode[]): Promise<string | undefined> {
-    const { system, env, runOn } = this.#options;
-    const ids = nodes.map(({ id }) => id);
-    try {
-      return (await system.program.ready(env, ids, runOn)) ? undefined : 'the readiness check returned false';
-    } catch (error) {
-      return `the last readiness check failed: ${errorText(error)}`;
-    }
+async function problemOf(isReady: () => Promise<boolean> | undefined): Promise<string | undefined> {
+  try {
+    return (await isReady()) === false ? 'the readiness check returned false' : undefined;
+  } catch (error) {
+    return `the last readiness check failed: ${errorText(error)}`;
   }
+}
 
-  #logged(nodes: readonly ProgramNode[]): string | undefined {
-    const silent = nodes.filter((node) => !node.hasLoggedReady).map(({ id }) => id);
-    if (silent.length === 0) return undefined;
-    return `${silent.join(', ')} printed no line that matches /${this.#options.system.program.says}/`;
-  }
+function notLogged(nodes: readonly ProgramNode[]): string | undefined {
+  const silent = nodes.filter((node) => !node.hasLoggedReady);
+  if (silent.length === 0) return undefined;
+  return `${silent.map(({ id }) => id).join(', ')} printed no line that matches /${silent[0]!.program.says}/`;
 }

@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { closeSync, createReadStream, mkdtempSync, openSync, readSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import type { Executable, ProgramVersion } from '../../../systems/program.ts';
+import type { Executable, Program, ProgramVersion } from '../../../systems/program.ts';
 import { Unprepared } from '../prepare.ts';
 import { sandboxEnvironment } from '../sandbox/enter.ts';
 import { findExecutable, locate, locateIn } from '../executables.ts';
@@ -30,6 +30,23 @@ export interface ReleaseChoice {
   readonly program?: string | undefined;
 }
 
+/** Resolves the release that a run starts on, and those that it upgrades to, by folder. Rejects with `Unprepared`. */
+export async function releasesOf(
+  program: Program,
+  choice: { readonly bin?: string | undefined; readonly executable: string | undefined; readonly upgrades?: readonly string[] },
+): Promise<{ readonly first: Release; readonly upgrades: ReadonlyMap<string, Release> }> {
+  const first = await releaseOf(program.needs, { bin: choice.bin, program: choice.executable });
+  const upgrades = new Map<string, Release>();
+  for (const bin of new Set(choice.upgrades)) {
+    const release = await releaseOf(program.needs, { bin });
+    const [from, to] = [first.version, release.version];
+    const reason = from === undefined || to === undefined ? undefined : program.cannotUpgrade?.(from, to);
+    if (reason !== undefined) throw new Unprepared(`cannot upgrade from ${from} to ${to}: ${reason}`);
+    upgrades.set(bin, release);
+  }
+  return { first, upgrades };
+}
+
 /** Rejects with `Unprepared` if an executable is missing. */
 export async function releaseOf(needs: readonly Executable[], choice: ReleaseChoice): Promise<Release> {
   const { bin, program } = choice;
@@ -46,7 +63,7 @@ export async function releaseOf(needs: readonly Executable[], choice: ReleaseCho
       named.filter((need) => !inRelease.includes(need)),
       path,
     ),
-    ...files.map(({ name }) => [name, findExecutable(basename(name), folders.join(':')) ?? name] as const),
+    ...files.map(({ name }) => [name, fileIn(folders, name)] as const),
   ]);
   if (first !== undefined && program !== undefined) executables.set(first.name, program);
   const asked = needs.filter((need) => need.version ?? (need === first && need.isTool !== true));
@@ -63,6 +80,14 @@ export async function releaseOf(needs: readonly Executable[], choice: ReleaseCho
     programs,
     version: programs.find(({ version }) => !version.startsWith('sha256:'))?.version,
   };
+}
+
+/** Returns the release's file of the same name. A script may stay outside the release, whose programs it finds in PATH. */
+function fileIn(folders: readonly string[], file: string): string {
+  const name = basename(file);
+  if (folders.length === 0) return file;
+  const isScript = statSync(file, { throwIfNoEntry: false })?.isFile() === true && !isBinary(file);
+  return isScript ? (findExecutable(name, folders.join(':')) ?? file) : locateIn([{ name }], folders).get(name)!;
 }
 
 /** Returns the folders of `bin` that may hold executables. */

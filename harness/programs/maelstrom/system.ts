@@ -16,7 +16,7 @@ const MAX_NODES = 1000;
 export function maelstromSystem(described: Described): SystemTraits {
   return {
     name: described.name,
-    about: `speaks Maelstrom's protocol: ${described.command.join(' ')}`,
+    about: `speaks Maelstrom's protocol: ${described.command?.join(' ')}`,
     roles: [],
     leaderRole: 'leader',
     nodes: { default: 5, min: 1, max: MAX_NODES },
@@ -35,7 +35,7 @@ export function maelstromSystem(described: Described): SystemTraits {
 }
 
 /** Returns the command that starts each node, on any host. */
-export function commandOf({ command, folder, env = {} }: Described): Command {
+export function commandOf({ command = [], folder, env = {} }: Described): Command {
   return { argv: placed(command, folder), env };
 }
 

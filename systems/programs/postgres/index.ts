@@ -108,6 +108,8 @@ const server: Server = {
       return (await rowsOf(env, nodes[0]!, query)).length === nodes.length - 1;
     },
     status: statusOf,
+    cannotUpgrade: (from, to) =>
+      majorOf(from) === majorOf(to) ? undefined : 'another major version needs `pg_upgrade` to read the data',
     actions: {
       promote: {
         about: 'make a standby a primary that takes writes',
@@ -170,6 +172,10 @@ function settingsOf({ id, nodes, at, address, data, options, version }: ProgramN
         : []),
     ...serverSettings(options),
   ];
+}
+
+function majorOf(version: string): string | undefined {
+  return /^9\.\d+|^\d+/.exec(version)?.[0];
 }
 
 async function statusOf(env: ProgramEnv, node: NodeId): Promise<ProgramStatus | undefined> {

@@ -1,9 +1,10 @@
 /**
- * Redis with replicas and a Sentinel on each node, which promotes a replica if the master fails. Writes are
- * acknowledged before they are replicated, so a failover may lose some. Redis makes no stronger guarantee.
+ * Redis with replicas, and Sentinels that promote a replica if the master fails. By default each node runs a server and
+ * a Sentinel as two processes; with `system.kinds` they run on separate nodes. Writes are acknowledged before they are
+ * replicated, so a failover may lose some. Redis makes no stronger guarantee.
  */
 import type { NodeId } from '../../contract.ts';
-import type { ProgramEnv, ProgramNode, ProgramSystem } from '../../program.ts';
+import type { Command, ProgramEnv, ProgramNode, ProgramSystem } from '../../program.ts';
 import { clientOf } from '../kit/client.ts';
 import { STORE_OBJECTS } from '../kit/store.ts';
 import { RedisAdapter, REDIS_PORT, type Route } from '../redis/client.ts';
@@ -38,32 +39,72 @@ export const system: ProgramSystem = {
   program: {
     needs: [REDIS_SERVER],
     ports: [REDIS_PORT, SENTINEL_PORT],
-    // The server and the Sentinel both belong to the node, so a pause or kill affects both. The Sentinel is
-    // `redis-server --sentinel`, so both are always the same release. `system.args` go to the server.
-    command: ({ pathOf }) => ({
-      argv: ['sh', '-c', '"$0" sentinel.conf --sentinel & exec "$0" redis.conf "$@"', pathOf('redis-server')],
-    }),
-    // Sentinels store the current master in these files, so a restart must not overwrite them.
-    files(node): { readonly [path: string]: string } {
-      if (node.restarted) return {};
-      return { 'redis.conf': redisConf(node), 'sentinel.conf': sentinelConf(node) };
-    },
-    async ready(env, nodes) {
-      if (!(await answersPing(env, nodes))) return false;
-      const others = String(nodes.length - 1);
-      const all = await Promise.all(nodes.map((node) => knownTo(env, node)));
-      return all.every(
-        (known) => known.get('num-other-sentinels') === others && known.get('num-slaves') === others,
-      );
-    },
+    processes: { redis: server, sentinel },
+    files: (node) => configuration(node, { 'redis.conf': redisConf, 'sentinel.conf': sentinelConf }),
+    ready: async (env, nodes) => (await answersPing(env, nodes)) && (await knowEachOther(env)),
+    readyAfterRestart: isSentinelUp,
     status: statusOf,
+    kinds: {
+      redis: {
+        nodes: { default: 3, min: 2, max: 9 },
+        command: server,
+        files: (node) => configuration(node, { 'redis.conf': redisConf }),
+        ready: answersPing,
+        status: statusOf,
+      },
+      sentinel: {
+        nodes: { default: 3, min: 1, max: 9 },
+        after: ['redis'],
+        command: sentinel,
+        files: (node) => configuration(node, { 'sentinel.conf': sentinelConf }),
+        ready: knowEachOther,
+        readyAfterRestart: isSentinelUp,
+      },
+    },
+    clientsTo: ['redis'],
   },
   createClient: (env) =>
     clientOf(env, new RedisAdapter(env as ProgramEnv, new SentinelRoute(env as ProgramEnv))),
 };
 
-function redisConf({ id, nodes, address, addressOf, options }: ProgramNode): string {
-  const first = nodes[0]!;
+function server(): Command {
+  return { argv: ['redis-server', 'redis.conf'] };
+}
+
+/** Uses `redis-server`, so that a Sentinel is always of the same release as the servers. */
+function sentinel(): Command {
+  return { argv: ['redis-server', 'sentinel.conf', '--sentinel'] };
+}
+
+/** Sentinels store the current master in these files, so a restart must not overwrite them. */
+function configuration(
+  node: ProgramNode,
+  files: { readonly [path: string]: (node: ProgramNode) => string },
+): { readonly [path: string]: string } {
+  return node.restarted ? {} : Object.fromEntries(Object.entries(files).map(([path, text]) => [path, text(node)]));
+}
+
+/** Returns the nodes that run a server or a Sentinel. */
+function running(kind: 'redis' | 'sentinel', { kinds, nodes }: Pick<ProgramEnv, 'kinds' | 'nodes'>): readonly NodeId[] {
+  return kinds?.[kind] ?? nodes;
+}
+
+async function isSentinelUp(env: ProgramEnv, node: NodeId): Promise<boolean> {
+  return (await ask(env, node, ['ping'], SENTINEL_PORT)) === 'PONG';
+}
+
+/** Returns whether every Sentinel has discovered all replicas and all other Sentinels. */
+async function knowEachOther(env: ProgramEnv): Promise<boolean> {
+  const [servers, sentinels] = [running('redis', env), running('sentinel', env)];
+  const all = await Promise.all(sentinels.map((node) => knownTo(env, node)));
+  return all.every(
+    (known) => known.get('num-other-sentinels') === String(sentinels.length - 1) && known.get('num-slaves') === String(servers.length - 1),
+  );
+}
+
+function redisConf(node: ProgramNode): string {
+  const { id, address, addressOf, options } = node;
+  const first = running('redis', node)[0]!;
   const least = Number(options['minReplicas']);
   return [
     `bind ${address}`,
@@ -78,14 +119,15 @@ function redisConf({ id, nodes, address, addressOf, options }: ProgramNode): str
   ].join('\n');
 }
 
-function sentinelConf({ id, nodes, address, addressOf }: ProgramNode): string {
-  const majority = Math.floor(nodes.length / 2) + 1;
+function sentinelConf(node: ProgramNode): string {
+  const { id, address, addressOf } = node;
+  const majority = Math.floor(running('sentinel', node).length / 2) + 1;
   return [
     `bind ${address}`,
     `port ${SENTINEL_PORT}`,
     `sentinel announce-ip ${addressOf(id)}`,
     'protected-mode no',
-    `sentinel monitor ${GROUP} ${addressOf(nodes[0]!)} ${REDIS_PORT} ${majority}`,
+    `sentinel monitor ${GROUP} ${addressOf(running('redis', node)[0]!)} ${REDIS_PORT} ${majority}`,
     `sentinel down-after-milliseconds ${GROUP} 1000`,
     `sentinel failover-timeout ${GROUP} 5000`,
     '',
@@ -119,7 +161,7 @@ class SentinelRoute implements Route {
 
   /** Returns the master named by the first Sentinel that responds. */
   async #find(): Promise<NodeId> {
-    const { nodes } = this.#env;
+    const [servers, nodes] = [running('redis', this.#env), running('sentinel', this.#env)];
     const first = Math.floor(this.#env.random('sentinel') * nodes.length);
     for (const [index] of nodes.entries()) {
       const node = nodes[(first + index) % nodes.length]!;
@@ -130,9 +172,9 @@ class SentinelRoute implements Route {
         SENTINEL_PORT,
       );
       const address = Array.isArray(answer) ? (answer as readonly RespValue[])[0] : undefined;
-      const master = nodes.find((other) => this.#env.reach(other, REDIS_PORT).host === address);
+      const master = servers.find((other) => this.#env.reach(other, REDIS_PORT).host === address);
       if (master !== undefined) return master;
     }
-    return nodes[first]!;
+    return servers[first % servers.length]!;
   }
 }

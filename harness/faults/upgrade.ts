@@ -1,0 +1,44 @@
+import type { z } from 'zod';
+import { memberOf } from '../../history/json.ts';
+import { faults } from '../../nemesis/faults.ts';
+import { fields, text } from '../fields/fields.ts';
+import { own, type Mistake } from '../fields/mistake.ts';
+import type { FaultFace } from './face.ts';
+import { faultField, nodes, target, timing, when, WHO } from './fields.ts';
+import { targetWords } from './words.ts';
+
+const to = text('a folder').describe(
+  'Folder that holds the executables of the other release, as in `system.bin`. Relative to the plan.',
+);
+
+const written = fields({
+  fault: faultField('upgrade'),
+  to,
+  target: target.prefault(faults.upgrade.defaults.target).describe(WHO),
+  ...timing('upgrade', {}),
+});
+
+const scheduled = fields({ ...when('upgrade', false), nodes, to });
+
+export const upgrade: FaultFace<'upgrade', z.output<typeof written>, z.output<typeof scheduled>> = {
+  written,
+  toEntry: ({ fault, to, target }, timing) => ({ fault, to, target, timing }),
+  toWritten: ({ timing: _, ...entry }) => entry,
+  mistakes(entry, { path }): Mistake[] {
+    if (own(entry, 'always') !== true) return [];
+    return [{ path: [...path, 'always'], at: 'name', message: 'an upgrade cannot last the whole run', hint: 'use `every`' }];
+  },
+
+  scheduled,
+  toEffect: ({ fault, nodes, to }) => ({ fault, about: nodes.join(' '), nodes, to }),
+  toScheduled: ({ fault, nodes, to }) => ({ fault, nodes: [...nodes], to }),
+
+  describe: ({ to, target }) => `upgrade ${targetWords(target)} to ${to}, one at a time`,
+  evidence({ versions }) {
+    const [change] = Object.values(versions ?? {});
+    return change === undefined ? '' : ` (from ${String(memberOf(change, 'from'))} to ${String(memberOf(change, 'to'))})`;
+  },
+
+  exploration: { isNeverDrawn: true, draw: () => ({}) },
+  byHand: () => [],
+};

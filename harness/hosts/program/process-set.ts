@@ -1,0 +1,126 @@
+/** One incarnation of a node that consists of several processes, which faults can also hit one by one. */
+import { randomUUID } from 'node:crypto';
+import type { Ending } from '../../../nemesis/host.ts';
+import { ProcessTree } from '../os/process-tree.ts';
+import { Processes } from '../os/processes.ts';
+import type { NodeProcesses, NodeSandbox } from './backend.ts';
+import type { ProgramProcess } from './program-process.ts';
+
+const PROCESS_MARK = 'FAULTLINE_PROCESS';
+
+/** The processes that a fault holds down or paused on their own. Such a hold outlasts a restart of the node. */
+export type ProcessHolds = Map<string, 'down' | 'paused'>;
+
+export interface ProcessSetOptions {
+  readonly names: readonly string[];
+  readonly place: NodeSandbox;
+  readonly holds: ProcessHolds;
+  /** Starts one process in `place`, which covers only that process and its descendants. */
+  readonly spawn: (name: string, place: NodeSandbox, onEnd: (reason: string | undefined) => void) => ProgramProcess;
+  /** Called once when all processes are gone. If one process ends by itself, the node ends with that reason. */
+  readonly onEnd: (reason: string | undefined) => void;
+}
+
+export class ProcessSet {
+  readonly gone: Promise<void>;
+  readonly #options: ProcessSetOptions;
+  readonly #members = new Map<string, { readonly process: ProgramProcess; readonly tree: NodeProcesses }>();
+  #resolveGone = (): void => undefined;
+  #isPaused = false;
+  #ending: Promise<void> | undefined;
+
+  constructor(options: ProcessSetOptions) {
+    this.#options = options;
+    this.gone = new Promise((resolve) => (this.#resolveGone = resolve));
+    for (const name of options.names) if (options.holds.get(name) !== 'down') this.start(name);
+  }
+
+  get recentOutput(): readonly string[] {
+    return [...this.#members.values()].toReversed().flatMap(({ process }) => process.recentOutput);
+  }
+
+  /** Returns the state of the processes that no fault holds on their own. */
+  observe(): 'running' | 'stopped' | 'ended' {
+    const free = [...this.#members].filter(([name]) => !this.#options.holds.has(name));
+    const states = free.map(([, { process }]) => process.observe());
+    if (this.#ending !== undefined || states.includes('ended')) return 'ended';
+    if (states.length === 0) return this.#isPaused ? 'stopped' : 'running';
+    return states.includes('running') ? 'running' : 'stopped';
+  }
+
+  member(name: string): ProgramProcess | undefined {
+    return this.#members.get(name)?.process;
+  }
+
+  start(name: string): void {
+    if (this.#ending !== undefined) return;
+    const { place, spawn } = this.#options;
+    const mark = randomUUID();
+    const descendants = new ProcessTree(`${PROCESS_MARK}=${mark}`);
+    const mains: number[] = [];
+    const tree = this.#subset(() => descendants.list(mains.splice(0)));
+    const own: NodeSandbox = {
+      ...place,
+      processes: tree,
+      env: { ...place.env, [PROCESS_MARK]: mark },
+      began: (pid) => {
+        mains.push(pid);
+        place.began(pid);
+      },
+    };
+    const process = spawn(name, own, (reason) => {
+      this.#members.delete(name);
+      if (reason !== undefined) void this.#finish(`process ${name}: ${reason}`);
+    });
+    this.#members.set(name, { process, tree });
+  }
+
+  /** Pauses or resumes a process, as the node's state and the process's own hold require. */
+  async settle(name: string): Promise<void> {
+    const isPaused = this.#isPaused || this.#options.holds.get(name) === 'paused';
+    await (isPaused ? this.member(name)?.pause() : this.member(name)?.resume());
+  }
+
+  pause(): Promise<void> {
+    this.#isPaused = true;
+    return this.#options.place.processes.stop();
+  }
+
+  resume(): Promise<void> {
+    this.#isPaused = false;
+    const { place, holds } = this.#options;
+    const held = [...this.#members].flatMap(([name, { tree }]) => (holds.has(name) ? tree.list() : []));
+    if (held.length === 0) return place.processes.resume();
+    return this.#subset(() => place.processes.list().filter((pid) => !held.includes(pid))).resume();
+  }
+
+  kill(): Promise<void> {
+    return this.#finish(undefined);
+  }
+
+  /** Shuts all processes down at the same time. */
+  async end(signal: NodeJS.Signals, limit: number): Promise<Ending> {
+    const members = [...this.#members];
+    const endings = await Promise.all(members.map(([, { process }]) => process.end(signal, limit)));
+    await this.kill();
+    return {
+      how: endings.map(({ how }, index) => `${members[index]![0]}: ${how}`).join('; '),
+      isKilled: endings.some(({ isKilled }) => isKilled),
+    };
+  }
+
+  #finish(reason: string | undefined): Promise<void> {
+    const { place, onEnd } = this.#options;
+    const finish = async (): Promise<void> => {
+      await Promise.all([...this.#members.values()].map(({ process }) => process.kill()));
+      await place.processes.kill();
+      onEnd(reason);
+      this.#resolveGone();
+    };
+    return (this.#ending ??= finish());
+  }
+
+  #subset(find: () => readonly number[]): NodeProcesses {
+    return this.#options.place.subset?.(find) ?? new Processes(find);
+  }
+}

@@ -1,0 +1,81 @@
+/** Applies a plan's fields to the definition of a node: arguments, variables, files, setup and probes. */
+import type { NodeId } from '../../systems/contract.ts';
+import type { Command, NodeProgram, ProgramEnv, ProgramNode, RunOn } from '../../systems/program.ts';
+import type { KindFields, ProgramFields } from './fields.ts';
+import { commandFor, textsFor, wordsFor, type Templates } from './node-templates.ts';
+import { acceptsConnections, answerTo, matchingAnswerTo, type Probed } from './probes.ts';
+import { statusOf } from './status.ts';
+
+/** The fields of a plan's `system` that apply to one kind of node. */
+export type NodeFields = ProgramFields & Templates & Pick<KindFields, 'args'>;
+
+/** Returns the system's fields, overridden by those of `kind`. */
+export function fieldsOfKind(system: NodeFields, kind: string | undefined): NodeFields {
+  const own = kind === undefined ? undefined : system.kinds?.[kind];
+  if (own === undefined) return system;
+  const hasCommand = (own.command ?? own.processes) !== undefined;
+  return {
+    ...system,
+    ...(hasCommand && { command: undefined, processes: undefined }),
+    ...own,
+    args: [...(system.args ?? []), ...(own.args ?? [])],
+    env: { ...system.env, ...own.env },
+    files: { ...system.files, ...own.files },
+  };
+}
+
+export function extendedNode<Base extends NodeProgram>(base: Base, fields: NodeFields, leaderRole: string): Base {
+  const { args = [], files, setup, ready, status, stop, user } = fields;
+  const extended = (node: ProgramNode, { argv, env }: Command, isFirst: boolean): Command => ({
+    argv: isFirst ? [...argv, ...wordsFor(node, args, fields)] : argv,
+    env: { ...env, ...textsFor(node, fields.env, fields) },
+  });
+  const probed = (env: ProgramEnv, node: NodeId, runOn: RunOn): Probed => ({ node, env, runOn, templates: fields });
+  const additions: NodeProgram = {
+    ...(base.command && { command: (node) => extended(node, base.command!(node), true) }),
+    ...(base.processes && {
+      processes: Object.fromEntries(
+        Object.entries(base.processes).map(([name, command], index) => [
+          name,
+          (node: ProgramNode) => extended(node, command(node), index === 0),
+        ]),
+      ),
+    }),
+    files: (node) => ({ ...base.files?.(node), ...textsFor(node, files, fields) }),
+    async setup(node, run) {
+      await base.setup?.(node, (command) => run(extended(node, command, false)));
+      if (setup !== undefined) await run(commandFor(node, setup, fields));
+    },
+    async ready(env, nodes, runOn) {
+      if (base.ready !== undefined && !(await base.ready(env, nodes, runOn))) return false;
+      await Promise.all(nodes.map((node) => checkReady(fields, probed(env, node, runOn))));
+      return true;
+    },
+    ...(ready && {
+      async readyAfterRestart(env, node, runOn) {
+        await checkReady(fields, probed(env, node, runOn));
+        return (await base.readyAfterRestart?.(env, node, runOn)) ?? true;
+      },
+    }),
+    ...(ready?.log !== undefined && { says: ready.log }),
+    ...(ready?.within !== undefined && { within: ready.within }),
+    ...(status && { status: (env, node, runOn) => statusOf(status, probed(env, node, runOn), leaderRole) }),
+    ...(stop && { stop }),
+    ...(user !== undefined && { user }),
+  };
+  return { ...base, ...additions };
+}
+
+/** Rejects with the reason if the node is not ready. Every condition in `ready` must hold. */
+async function checkReady({ ready = {}, status, client }: NodeFields, probed: Probed): Promise<void> {
+  const { port, http, body, command, send, match, log } = ready;
+  const { env, node } = probed;
+  if (send !== undefined) await matchingAnswerTo({ send, port, match }, probed);
+  else if (port !== undefined) await acceptsConnections(env.reach(node, port));
+  if (http !== undefined) await matchingAnswerTo({ http, body, match }, probed);
+  if (command !== undefined) await matchingAnswerTo({ command, match }, probed);
+  if ((port ?? http ?? command ?? log) !== undefined) return;
+  const servesClients = [client?.to ?? node].flat().some((name) => name === node || env.kinds?.[name]?.includes(node));
+  if (status !== undefined) await answerTo(status, probed);
+  else if (client?.http !== undefined && servesClients) await acceptsConnections(env.reach(node, client.http));
+}

@@ -1,0 +1,131 @@
+/** Extends a system with the program fields of a plan. The system supplies the defaults. */
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { NodeId } from '../../systems/contract.ts';
+import type { Action, Executable, Program, ProgramEnv, ProgramSystem, RunOn } from '../../systems/program.ts';
+import { errorText } from '../../systems/programs/kit/outcome.ts';
+import { lookup } from '../fields/mistake.ts';
+import { needsOf, placed } from '../hosts/executables.ts';
+import { Unprepared } from '../hosts/prepare.ts';
+import { operationsOf, prepareClients } from './clients/index.ts';
+import type { CreateClient } from './clients/module-client.ts';
+import { extendedNode, fieldsOfKind, type NodeFields } from './extended-node.ts';
+import { definesClient, type ProgramFields } from './fields.ts';
+import { portsOf } from './ports.ts';
+import type { PrepareStep, Probe } from './probe-fields.ts';
+import { matchingAnswerTo } from './probes.ts';
+
+/** Timeout of the request of an action, in ms. Below the nemesis's own timeout. */
+const ACTION_TIMEOUT = 20_000;
+const PREPARE_TIMEOUT = 30_000;
+const PREPARE_INTERVAL = 250;
+
+/** The program fields of a plan. */
+export interface Extension extends ProgramFields {
+  /** An absolute path. */
+  readonly folder: string;
+}
+
+export function extendedSystem(base: ProgramSystem, fields: NodeFields): ProgramSystem {
+  const { client = {}, marks = {}, folder } = fields;
+  const described = Object.entries(marks).map(([mark, pattern]) => [mark, `its output says ${pattern}`]);
+  const system: ProgramSystem = {
+    ...base,
+    marks: { ...base.marks, ...Object.fromEntries(described) },
+    program: extendedProgram(base, fields),
+    async prepare(config, load) {
+      for (const kind of kindsOf(fields)) checkProbeFiles(kind);
+      await base.prepare?.(config, load);
+    },
+  };
+  if (!definesClient(client)) return system;
+  let createClient: CreateClient;
+  return {
+    ...system,
+    operations: operationsOf(client),
+    objects: {},
+    async prepare(config, load) {
+      await system.prepare?.(config, load);
+      createClient = await prepareClients(client, folder);
+    },
+    createClient: (env, config) => createClient(env, config),
+  };
+}
+
+function extendedProgram({ program, leaderRole }: ProgramSystem, fields: NodeFields): Program {
+  const kinds = Object.entries(program.kinds ?? {}).map(([name, kind]) => [
+    name,
+    extendedNode(kind, fieldsOfKind(fields, name), leaderRole),
+  ]);
+  const actions = Object.entries(fields.actions ?? {}).filter(([, { sql }]) => sql === undefined).map(([name, probe]): [string, Action] => [
+    name,
+    {
+      about: probe.http ?? probe.send ?? probe.command?.join(' ') ?? '',
+      run: (env, node, runOn) => actOn(probe, fields, env, node, runOn),
+    },
+  ]);
+  const tools = toolsOf(fields).filter(({ name }) => !program.needs.some((need) => need.name === name));
+  const ports = program.ports === undefined && fields.ports === undefined ? undefined : portsOf(fields);
+  return {
+    ...extendedNode(program, fields, leaderRole),
+    ...(program.kinds && { kinds: Object.fromEntries(kinds) }),
+    needs: [...program.needs, ...tools],
+    ...(ports && { ports: [...new Set([...(program.ports ?? []), ...ports])] }),
+    shows: { ...program.shows, ...fields.marks },
+    actions: { ...program.actions, ...Object.fromEntries(actions) },
+    async prepare(env, runOn, options) {
+      await program.prepare?.(env, runOn, options);
+      for (const step of [fields.prepare ?? []].flat()) await prepareStep(step, fields, env, runOn);
+    },
+  };
+}
+
+function kindsOf(system: NodeFields): readonly NodeFields[] {
+  return [undefined, ...Object.keys(system.kinds ?? {})].map((kind) => fieldsOfKind(system, kind));
+}
+
+/** Throws if a probe's command is a path that does not exist, because nodes would then seem not to answer. */
+function checkProbeFiles({ ready, status, setup, files = {}, folder }: NodeFields): void {
+  for (const [path = ''] of [ready?.command ?? [], status?.command ?? []]) {
+    // `setup` or `files` may put the command into the data folder, which is its working directory.
+    const mayBeMade = setup !== undefined || Object.keys(files).some((file) => path.endsWith(file));
+    if (!path.includes('/') || path.includes('{') || mayBeMade || existsSync(resolve(folder, path))) continue;
+    throw new Unprepared(
+      `the probe command ${path} does not exist; a relative path starts at the plan's folder`,
+    );
+  }
+}
+
+/** Returns the executables that probes and preparation need. Without a probe's, nodes would only seem not to answer. */
+function toolsOf(system: NodeFields): readonly Executable[] {
+  const probes = kindsOf(system)
+    .filter(({ env }) => env?.['PATH'] === undefined)
+    .flatMap(({ ready, status, prepare = [] }) => [ready, status, ...[prepare].flat()]);
+  const needs = probes.flatMap((probe) => (probe?.command ? needsOf(placed(probe.command, system.folder)) : []));
+  const names = new Set(needs.map(({ name }) => name).filter((name) => !name.includes('{')));
+  return [...names].map((name) => ({ name, isTool: true }));
+}
+
+/** Runs an action or a preparation step on a node, and returns the response. Rejects if the request fails. */
+async function actOn(probe: Probe, fields: NodeFields, env: ProgramEnv, node: NodeId, runOn: RunOn): Promise<string> {
+  const templates = fieldsOfKind(fields, env.describe?.(node).kind);
+  const answer = await matchingAnswerTo(probe, { node, env, runOn, templates, timeout: ACTION_TIMEOUT });
+  return probe.http === undefined ? answer.trim() : answer;
+}
+
+async function prepareStep(step: PrepareStep, fields: NodeFields, env: ProgramEnv, runOn: RunOn): Promise<void> {
+  const { on = env.nodes[0]!, within = PREPARE_TIMEOUT } = step;
+  const node = lookup(env.kinds ?? {}, on)?.[0] ?? on;
+  const deadline = env.now() + within;
+  for (;;) {
+    try {
+      await actOn(step, fields, env, node, runOn);
+      return;
+    } catch (error) {
+      if (env.now() > deadline)
+        throw new Error(`\`prepare\` did not succeed on ${node} within ${within / 1000} s: ${errorText(error)}`, { cause: error });
+    }
+    await sleep(PREPARE_INTERVAL);
+  }
+}

@@ -1,0 +1,52 @@
+/** Expands the placeholders in the commands, variables and files that a plan gives for a node. */
+import type { NodeId } from '../../systems/contract.ts';
+import type { Command, ProgramNode } from '../../systems/program.ts';
+import { placed } from '../hosts/executables.ts';
+import type { ProgramFields } from './fields.ts';
+import { fillIn, type Fillings } from './fillings.ts';
+
+export interface Templates extends Pick<ProgramFields, 'lists' | 'env'> {
+  /** The absolute path of the folder that relative paths refer to. */
+  readonly folder: string;
+}
+
+type Texts = { readonly [name: string]: string };
+
+export function commandFor(node: ProgramNode, words: readonly string[], templates: Templates): Command {
+  return {
+    argv: wordsFor(node, placed(words, templates.folder), templates),
+    env: textsFor(node, templates.env, templates),
+  };
+}
+
+export function wordsFor(node: ProgramNode, words: readonly string[], templates: Templates): readonly string[] {
+  const fillings = fillingsFor(node, templates);
+  return words.map((word) => fillIn(word, fillings));
+}
+
+export function textsFor(node: ProgramNode, texts: Texts | undefined, templates: Templates): Texts {
+  const fillings = fillingsFor(node, templates);
+  return Object.fromEntries(Object.entries(texts ?? {}).map(([name, text]) => [name, fillIn(text, fillings)]));
+}
+
+function fillingsFor(node: ProgramNode, { lists = {}, folder }: Templates): Fillings {
+  const kinds = Object.entries(node.kinds ?? {});
+  const about = (id: NodeId): Fillings => {
+    const [kind, peers] = kinds.find(([, nodes]) => nodes.includes(id)) ?? ['', node.nodes];
+    return {
+      node: id,
+      number: String(node.nodes.indexOf(id) + 1),
+      kind,
+      index: String(peers.indexOf(id) + 1),
+      host: node.at(id, 0).replace(/:0$/, ''),
+      ip: node.addressOf(id),
+    };
+  };
+  const own = { ...about(node.id), ip: node.address, data: node.data, folder };
+  const expanded = Object.entries(lists).map(([name, { of, self = of !== 'others', each, join }]) => {
+    const members = kinds.find(([kind]) => kind === of)?.[1] ?? node.nodes;
+    const listed = members.filter((id) => self || id !== node.id);
+    return [name, listed.map((id) => fillIn(each, { ...own, ...about(id) })).join(join)];
+  });
+  return { ...own, ...(Object.fromEntries(expanded) as Fillings) };
+}

@@ -1,0 +1,93 @@
+/** Schemas of the requests that a plan sends to a node outside the workload: readiness, status, actions and preparation. */
+import { z } from 'zod';
+import { duration, fields, text } from '../fields/fields.ts';
+import { commandLine } from './command-line.ts';
+import { statements } from './sql-fields.ts';
+
+export const METHODS = ['GET', 'PUT', 'POST', 'DELETE', 'PATCH', 'HEAD'];
+const ENDPOINT = new RegExp(`^(${METHODS.join('|')}) :(\\d{1,5})(/\\S*)$`);
+
+export const port = z.codec(
+  z.unknown().meta({
+    anyOf: [
+      { type: 'integer', minimum: 1, maximum: 65_535 },
+      { type: 'string', pattern: '^:?\\d+$' },
+    ],
+  }),
+  z.custom<number>(),
+  {
+    decode: (input, { issues }): number => {
+      const number = Number(String(input).replace(/^:/, ''));
+      if (Number.isInteger(number) && number >= 1 && number <= 65_535) return number;
+      issues.push({
+        code: 'custom',
+        input,
+        message: 'a port such as 8080',
+        params: { hint: 'from 1 to 65535' },
+      });
+      return z.NEVER;
+    },
+    encode: (number) => number,
+  },
+);
+
+const endpoint = z
+  .string({ error: 'a request such as GET :8080/status' })
+  .regex(ENDPOINT, { error: 'a request such as GET :8080/status' });
+
+const probe = {
+  http: endpoint.optional().describe('A request that must succeed, such as `GET :8080/status`.'),
+  body: text('a string').optional().describe('Body of the `http` request.'),
+  command: commandLine
+    .optional()
+    .describe("A command that must exit with 0. It runs in the node's environment."),
+  send: z.string({ error: 'a string' }).optional().describe('A line of text to send to `port`.'),
+  port: port.optional().describe('The TCP port for `send`.'),
+  match: text('a regular expression').optional().describe('A regular expression that the response must match.'),
+};
+
+export const action = fields({
+  ...probe,
+  sql: statements.optional().describe('SQL that the SQL client sends to the node, once for each `{table}`.'),
+});
+export type Probe = Omit<z.output<typeof action>, 'sql'>;
+
+export const ready = fields({
+  ...probe,
+  port: port.optional().describe('A port that must accept connections, or the port for `send`.'),
+  log: text('a regular expression').optional().describe('A regular expression that a line of output must match.'),
+  within: duration({ positive: true }).optional().describe('Startup timeout. Defaults to 2m.'),
+});
+
+const field = text('a field of the response').optional();
+
+export const status = fields({
+  ...probe,
+  match: probe.match.describe(
+    "A regular expression for a response that is not JSON. Its first group is the role, or its named groups are the fields `role`, `leads`, `id`, `term` and `commit`. Without a group, a match means that the node leads.",
+  ),
+  role: field.describe("Field of the JSON response that holds the node's role, such as `raft.state`."),
+  roles: z
+    .record(z.string(), text('a role'), { error: 'a mapping such as { true: leader }' })
+    .optional()
+    .describe('Translates the values of `role` to role names: `{ 2: leader }`.'),
+  leads: field.describe(
+    "Field that is true on the leader, or that holds the leader's name, address or ID. An alternative to `role`.",
+  ),
+  id: field.describe("Field that holds the node's own ID, if `leads` holds the leader's ID."),
+  term: field.describe("Field that holds the node's term or epoch."),
+  commit: field.describe("Field that holds the node's commit position."),
+});
+export type StatusFields = z.output<typeof status>;
+
+const step = fields({
+  on: text('a node or kind')
+    .optional()
+    .describe('The node to run on, or a kind for its first node. Defaults to the first node that clients talk to.'),
+  ...probe,
+  within: duration({ positive: true }).optional().describe('How long to retry the step. Defaults to 30s.'),
+});
+export type PrepareStep = z.output<typeof step>;
+
+/** One step or a list of steps. */
+export const prepare = z.union([step, z.array(step)]);
