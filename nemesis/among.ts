@@ -15,5 +15,8 @@ export function nodeOf(id: string): NodeId {
 export function limitedTo(host: NemesisHost, among: readonly string[] | undefined): NemesisHost {
   if (among === undefined) return host;
   const members = [...new Set(among.flatMap((name) => host.groups?.get(name) ?? [name]))];
-  return { ...host, nodes: host.nodes.flatMap((node) => members.filter((member) => nodeOf(member) === node)) };
+  return {
+    ...host,
+    nodes: host.nodes.flatMap((node) => members.filter((member) => nodeOf(member) === node)),
+  };
 }

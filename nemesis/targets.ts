@@ -70,7 +70,11 @@ export async function resolveTarget(target: Target, options: TargetOptions): Pro
       return orNone(some(nodes, 1 + random.int(nodes.length), random), target, options);
     case 'trigger':
       if (trigger === undefined) return { skipped: 'no node reached a mark' };
-      return orNone(nodes.filter((node) => nodeOf(node) === trigger), target, options);
+      return orNone(
+        nodes.filter((node) => nodeOf(node) === trigger),
+        target,
+        options,
+      );
     case 'leader':
     case 'followers': {
       const search = await findLeader(options);

@@ -48,7 +48,9 @@ export const upgrade: Fault<UpgradeEntry, z.infer<typeof effect>> = {
     if (shutdown === undefined || replace === undefined) throw new Error('this host cannot upgrade nodes');
     const killed: NodeId[] = [];
     // The release applies to the next start, so a restart that another lane has begun is shut down again below.
-    const versions: Record<NodeId, Json> = Object.fromEntries(nodes.map((node) => [node, replace.call(host, node, to)]));
+    const versions: Record<NodeId, Json> = Object.fromEntries(
+      nodes.map((node) => [node, replace.call(host, node, to)]),
+    );
     const release = await holds.keep(nodes, 'down', async (node) => {
       if ((await shutdown.call(host, node)).isKilled) killed.push(node);
     });

@@ -9,7 +9,7 @@ import type { Span } from '../../nemesis/entry.ts';
 import type { OptionValue } from '../../systems/contract.ts';
 import type { HostEntry, SystemEntry, WorkloadEntry } from '../fields/catalogue.ts';
 import { usualWeights } from '../plan/offered.ts';
-import { entryOfProgram } from '../plan/program.ts';
+import { entryOfSystem } from '../plan/program.ts';
 import { entryOfPlan } from '../plan/workload-entry.ts';
 import { formatDuration, type Catalogue, type Choice, type Exploration, type Plan } from '../plan/index.ts';
 import { clamp, isRange, threeDigits } from '../faults/draw.ts';
@@ -64,7 +64,7 @@ export class Unexplorable extends Error {
 }
 
 export function systemEntryOf({ system }: Plan, { systems }: Catalogue): SystemEntry {
-  return (system.described && entryOfProgram(system.described)) ?? systems[system.name]!;
+  return entryOfSystem(system.described ?? system.extension, systems[system.name])!;
 }
 
 /** Throws `Unexplorable`. */

@@ -11,7 +11,7 @@ import { momentText } from '../../nemesis/moments/moment.ts';
 
 /** Describes a nemesis entry, such as `pause the leader every 7 s for 1 s`. */
 export function describeNemesis(entry: NemesisEntry): string {
-  return `${faceOf(entry.fault).describe(entry)} ${when(entry.timing)}`;
+  return `${faceOf(entry.fault).describe(entry)}${entry.among ? ` among ${entry.among.join(', ')}` : ''} ${when(entry.timing)}`;
 }
 
 function when(timing: Timing): string {

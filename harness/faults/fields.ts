@@ -60,7 +60,9 @@ export function timing(fault: FaultName, lasts: DurationLimits = { positive: tru
   return {
     among: oneOrMore('a node, kind or process')
       .optional()
-      .describe('Limits the fault to these nodes, kinds or processes: targets are chosen from them, and only links between them are affected.'),
+      .describe(
+        'Limits the fault to these nodes, kinds or processes: targets are chosen from them, and only links between them are affected.',
+      ),
     every: span({ positive: true })
       .optional()
       .describe(

@@ -26,7 +26,14 @@ export const upgrade: FaultFace<'upgrade', z.output<typeof written>, z.output<ty
   toWritten: ({ timing: _, ...entry }) => entry,
   mistakes(entry, { path }): Mistake[] {
     if (own(entry, 'always') !== true) return [];
-    return [{ path: [...path, 'always'], at: 'name', message: 'an upgrade cannot last the whole run', hint: 'use `every`' }];
+    return [
+      {
+        path: [...path, 'always'],
+        at: 'name',
+        message: 'an upgrade cannot last the whole run',
+        hint: 'use `every`',
+      },
+    ];
   },
 
   scheduled,
@@ -36,7 +43,9 @@ export const upgrade: FaultFace<'upgrade', z.output<typeof written>, z.output<ty
   describe: ({ to, target }) => `upgrade ${targetWords(target)} to ${to}, one at a time`,
   evidence({ versions }) {
     const [change] = Object.values(versions ?? {});
-    return change === undefined ? '' : ` (from ${String(memberOf(change, 'from'))} to ${String(memberOf(change, 'to'))})`;
+    return change === undefined
+      ? ''
+      : ` (from ${String(memberOf(change, 'from'))} to ${String(memberOf(change, 'to'))})`;
   },
 
   exploration: { isNeverDrawn: true, draw: () => ({}) },

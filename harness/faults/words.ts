@@ -2,7 +2,9 @@
 import type { Span, Target } from '../../nemesis/entry.ts';
 
 export function targetWords(target: Target): string {
-  if (typeof target === 'object') return 'role' in target ? `the ${target.role}` : target.node;
+  if (typeof target === 'object' && 'node' in target) return target.node;
+  // A name that ends in a number or has a dot is that of a node or process.
+  if (typeof target === 'object') return /\d$|\./.test(target.role) ? target.role : `the ${target.role}`;
   return {
     one: 'a node',
     minority: 'a minority',

@@ -34,7 +34,9 @@ export const ROLE = /^[a-z][a-z-]{0,99}$/;
 
 /** One name, or a list of names. */
 export function oneOrMore(what: string) {
-  return z.union([text(what), z.array(text(what)).min(1, { error: 'at least one name' })], { error: `${what}, or a list of them` });
+  return z.union([text(what), z.array(text(what)).min(1, { error: 'at least one name' })], {
+    error: `${what}, or a list of them`,
+  });
 }
 
 /** An object schema that rejects unknown fields. */

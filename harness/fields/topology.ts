@@ -27,16 +27,21 @@ export interface Topology {
 }
 
 /** `nodes` applies only if `layout` has no kinds. */
-export function topologyOf(nodes: readonly NodeId[], { kinds, processes = [], clientsTo }: Layout = {}): Topology {
+export function topologyOf(
+  nodes: readonly NodeId[],
+  { kinds, processes = [], clientsTo }: Layout = {},
+): Topology {
   const parts = kinds ?? [{ name: undefined, nodes, processes }];
   const all = parts.flatMap((part) => part.nodes);
   const groups = new Map<string, readonly string[]>();
-  const add = (name: string, member: string): void => void groups.set(name, [...(groups.get(name) ?? []), member]);
+  const add = (name: string, member: string): void =>
+    void groups.set(name, [...(groups.get(name) ?? []), member]);
   for (const part of parts) {
     for (const node of part.nodes) {
       for (const process of part.processes) {
         const owners = [node, ...(part.name === undefined ? [] : [part.name])];
-        for (const name of [process, ...owners.map((owner) => `${owner}.${process}`)]) add(name, `${node}.${process}`);
+        for (const name of [process, ...owners.map((owner) => `${owner}.${process}`)])
+          add(name, `${node}.${process}`);
       }
     }
   }

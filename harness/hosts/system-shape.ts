@@ -43,20 +43,24 @@ function makesInvariants(make: unknown): boolean {
 }
 
 /** The parts of `Program` that can be validated before it starts. */
-const programShape = z.object(
-  {
-    needs: z.array(z.object({ name: z.string(), package: z.string().optional() }), {
-      error: 'expected a list of { name, package }',
-    }),
-    command: made.optional(),
-    processes: z.record(z.string(), made).optional(),
-    kinds: z.record(z.string(), z.object({ nodes: z.object({ default: count, min: count, max: count }) })).optional(),
-    ready: made.optional(),
-  },
-  { error: 'expected { needs, command, ready, … }' },
-).refine(({ command, processes, kinds }) => (command ?? processes ?? kinds) !== undefined, {
-  error: 'expected `command`, `processes` or `kinds`',
-});
+const programShape = z
+  .object(
+    {
+      needs: z.array(z.object({ name: z.string(), package: z.string().optional() }), {
+        error: 'expected a list of { name, package }',
+      }),
+      command: made.optional(),
+      processes: z.record(z.string(), made).optional(),
+      kinds: z
+        .record(z.string(), z.object({ nodes: z.object({ default: count, min: count, max: count }) }))
+        .optional(),
+      ready: made.optional(),
+    },
+    { error: 'expected { needs, command, ready, … }' },
+  )
+  .refine(({ command, processes, kinds }) => (command ?? processes ?? kinds) !== undefined, {
+    error: 'expected `command`, `processes` or `kinds`',
+  });
 
 /** The parts of a system that can be validated before any node or client is created. */
 const traitsShape = z.object(

@@ -51,7 +51,7 @@ test.each([
   { system: { name: 'nobody' } },
   { workload: { name: 'kv', rate: 5 } },
   { nemesis: [{ fault: 'pause', shape: 'one' }] },
-  { nemesis: [{ fault: 'pause', target: 'somebody' }] },
+  { nemesis: [{ fault: 'pause', target: 'some body' }] },
   { nemesis: [{ fault: 'partition', shape: 'bridges' }] },
   { nemesis: [{ fault: 'packet', loss: 5 }] },
   { nemesis: [{ fault: 'packet', loss: '-5%' }] },

@@ -5,9 +5,16 @@ import { fieldsOf, timingOf } from './meaning-timing.ts';
 
 export function fieldsToEntry(entry: WrittenEntry): NemesisEntry {
   const { among } = entry;
-  return { ...faceOf(entry.fault).toEntry(entry, timingOf(entry)), ...(among !== undefined && { among: [among].flat() }) };
+  return {
+    ...faceOf(entry.fault).toEntry(entry, timingOf(entry)),
+    ...(among !== undefined && { among: [among].flat() }),
+  };
 }
 
 export function entryToFields({ among, ...entry }: NemesisEntry): WrittenEntry {
-  return { ...faceOf(entry.fault).toWritten(entry), ...(among && { among }), ...fieldsOf(entry.timing) } as WrittenEntry;
+  return {
+    ...faceOf(entry.fault).toWritten(entry),
+    ...(among && { among }),
+    ...fieldsOf(entry.timing),
+  } as WrittenEntry;
 }

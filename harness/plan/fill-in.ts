@@ -23,7 +23,7 @@ import { describedIn, entryOf } from './workload-entry.ts';
 const SEEDS = 2 ** 31;
 
 export function fillIn(wellFormed: WellFormed, file: string, { systems, workloads, hosts }: Catalogue): Plan {
-  const { schedule, ...plan } = wellFormed;
+  const { schedule, extends: _, ...plan } = wellFormed;
   const name = plan.name ?? nameOf(file);
   const { described, extension } = programOf(plan.system, plan.system.name ?? name);
   const known = entryOfSystem(plan.system, systems[plan.system.name ?? '']);

@@ -3,15 +3,16 @@
  * of a built-in plan.
  */
 import { readdirSync, readFileSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { own } from '../fields/mistake.ts';
+import { basesOf, partIn } from './load.ts';
 import { planNames, YAML, yamlBelow } from './plan-names.ts';
 import { parseYaml, toData } from './source.ts';
 
 const ENDINGS = ['.yaml', '.yml'];
 const FOLDER = 'plans';
 /** A YAML file counts as a plan only if it has one of these fields. */
-const FIELDS = ['system', 'workload', 'nemesis'];
+const FIELDS = ['system', 'workload', 'nemesis', 'extends'];
 
 /**
  * Returns the plan files for the arguments in `asked`. Without arguments, returns the first of `usual` (names without
@@ -58,7 +59,15 @@ function shippedPlan(name: string): string | undefined {
 function plansIn(folder: string): readonly string[] {
   const files = entriesOf(folder).filter((entry) => kindOf(join(folder, entry)) === 'file');
   const plans = files.map((name) => join(folder, name)).filter((file) => YAML.test(file) && isPlan(file));
-  return plans.length > 0 ? plans : yamlBelow(folder).filter(isPlan);
+  return withoutParts(plans.length > 0 ? plans : yamlBelow(folder).filter(isPlan));
+}
+
+/** Omits the files that others extend and that are not complete plans themselves. */
+function withoutParts(files: readonly string[]): readonly string[] {
+  const bases = new Set(files.flatMap(basesOf).map((file) => resolve(file)));
+  const isComplete = (file: string): boolean =>
+    [partIn(file, 'system', {}), partIn(file, 'workload', {})].every(Boolean);
+  return files.filter((file) => !bases.has(resolve(file)) || isComplete(file));
 }
 
 /** Invalid YAML counts as a plan, so that the syntax error is reported. */

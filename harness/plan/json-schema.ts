@@ -3,7 +3,7 @@ import { models } from 'porcupine-ts';
 import { z } from 'zod';
 import { SYSTEM_PATH } from '../hosts/system.ts';
 import type { Catalogue } from '../fields/catalogue.ts';
-import { ROLE } from '../fields/fields.ts';
+import { GROUP_NAME } from '../fields/topology.ts';
 import { planSchema } from './schema.ts';
 
 /** If a catalogue is given, the schema also lists the names of systems, workloads and roles. */
@@ -25,12 +25,16 @@ export function planJsonSchema(catalogue?: Catalogue) {
         jsonSchema.anyOf = [{ enum: [...known] }, { type: 'string', pattern: SYSTEM_PATH.source }];
       } else if (known !== undefined) jsonSchema.enum = [...known];
       if (catalogue === undefined || jsonSchema.anyOf === undefined) return;
-      jsonSchema.anyOf = jsonSchema.anyOf.map((one) =>
-        typeof one === 'object' && one.pattern === ROLE.source
-          ? { type: 'string' as const, enum: [...new Set(roles)].sort() }
-          : one,
+      // The roles are suggestions, since a plan can define kinds and node names of its own.
+      jsonSchema.anyOf = jsonSchema.anyOf.flatMap((one) =>
+        typeof one === 'object' && one.pattern === GROUP_NAME.source
+          ? [{ type: 'string' as const, enum: [...new Set(roles)].sort() }, one]
+          : [one],
       );
     },
   });
-  return { title: 'Faultline plan', ...schema };
+  if (catalogue === undefined) return { title: 'Faultline plan', ...schema };
+  // A plan can inherit its required fields.
+  const { required, ...rest } = schema;
+  return { title: 'Faultline plan', ...rest, anyOf: [{ required }, { required: ['extends'] }] };
 }

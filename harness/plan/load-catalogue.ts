@@ -75,9 +75,7 @@ async function shipped(plans: readonly PlanSource[], overrides: Overrides): Prom
  */
 function shippedIn(plans: readonly PlanSource[], overrides: Overrides): readonly string[] | undefined {
   const parts = plans.map((plan) => partIn(plan, 'system', overrides));
-  const others = parts
-    .filter((system) => !describesProgram(system))
-    .map((system) => own(system, 'name'));
+  const others = parts.filter((system) => !describesProgram(system)).map((system) => own(system, 'name'));
   const isKnown = (name: unknown): name is string =>
     typeof name === 'string' && (isSystemPath(name) || Object.hasOwn(systems, name));
   if (plans.length === 0 || !others.every(isKnown)) return undefined;
@@ -145,7 +143,10 @@ async function workloadAt(path: string): Promise<WorkloadEntry> {
 }
 
 function shapeOf({ command, processes, kinds, clientsTo }: Program): ProgramShape {
-  const shapes = Object.entries(kinds ?? {}).map(([name, kind]) => [name, { nodes: kind.nodes, processes: Object.keys(kind.processes ?? {}) }]);
+  const shapes = Object.entries(kinds ?? {}).map(([name, kind]) => [
+    name,
+    { nodes: kind.nodes, processes: Object.keys(kind.processes ?? {}) },
+  ]);
   return {
     ...(kinds && { kinds: Object.fromEntries(shapes), needsKinds: (command ?? processes) === undefined }),
     ...(processes && { processes: Object.keys(processes) }),

@@ -2,7 +2,16 @@
 import { NAMED_TARGETS } from '../../nemesis/entry.ts';
 import { CLIENTS } from '../../nemesis/host.ts';
 import type { SystemEntry } from '../fields/catalogue.ts';
-import { lookup, missingField, own, quoted, unknownWord, wrongValue, type Mistake, type Path } from '../fields/mistake.ts';
+import {
+  lookup,
+  missingField,
+  own,
+  quoted,
+  unknownWord,
+  wrongValue,
+  type Mistake,
+  type Path,
+} from '../fields/mistake.ts';
 import type { Topology } from '../fields/topology.ts';
 import { DESCRIBED_NODES } from '../programs/described.ts';
 import { describesProgram } from '../programs/fields.ts';
@@ -38,11 +47,17 @@ export function checkKinds(system: unknown, known: SystemEntry): Mistake[] {
 /** Validates the fields that the system and a kind have in common. */
 function checkPart(path: Path, part: unknown): Mistake[] {
   const [names, nodes, processes] = ['names', 'nodes', 'processes'].map((field) => own(part, field));
-  const mistakes = entriesOf(processes).flatMap(([name]) => checkFree([...path, 'processes', name], name, 'name'));
-  const wrong = (field: string, message: string): void => void mistakes.push({ path: [...path, field], at: 'name', message });
-  if (processes !== undefined && own(part, 'command') !== undefined) wrong('processes', '`command` and `processes` are mutually exclusive');
-  if (processes !== undefined && entriesOf(processes).length === 0) wrong('processes', 'expected at least one process');
-  if (Array.isArray(names) && typeof nodes === 'number' && nodes !== names.length) wrong('nodes', `there are ${names.length} names for ${nodes} nodes`);
+  const mistakes = entriesOf(processes).flatMap(([name]) =>
+    checkFree([...path, 'processes', name], name, 'name'),
+  );
+  const wrong = (field: string, message: string): void =>
+    void mistakes.push({ path: [...path, field], at: 'name', message });
+  if (processes !== undefined && own(part, 'command') !== undefined)
+    wrong('processes', '`command` and `processes` are mutually exclusive');
+  if (processes !== undefined && entriesOf(processes).length === 0)
+    wrong('processes', 'expected at least one process');
+  if (Array.isArray(names) && typeof nodes === 'number' && nodes !== names.length)
+    wrong('nodes', `there are ${names.length} names for ${nodes} nodes`);
   return mistakes;
 }
 
@@ -50,15 +65,26 @@ function checkOwnKind(name: string, kind: unknown, system: unknown): Mistake[] {
   const path = [...KINDS, name];
   const kinds = own(system, 'kinds');
   const names = entriesOf(kinds).map(([other]) => other);
-  const afterOf = (other: string): readonly string[] => [own(own(kinds, other), 'after') ?? []].flat().map(String);
+  const afterOf = (other: string): readonly string[] =>
+    [own(own(kinds, other), 'after') ?? []].flat().map(String);
   const earlier = new Set(afterOf(name));
   for (const other of earlier) for (const next of afterOf(other)) earlier.add(next);
-  const hasCommand = [kind, system].some((part) => (own(part, 'command') ?? own(part, 'processes')) !== undefined);
-  const cycle: Mistake = { path: [...path, 'after'], at: 'value', message: `kind ${quoted(name)} would wait for itself` };
+  const hasCommand = [kind, system].some(
+    (part) => (own(part, 'command') ?? own(part, 'processes')) !== undefined,
+  );
+  const cycle: Mistake = {
+    path: [...path, 'after'],
+    at: 'value',
+    message: `kind ${quoted(name)} would wait for itself`,
+  };
   return [
     ...checkFree(path, name, 'name'),
-    ...(hasCommand ? [] : [missingField([...path, 'command'], 'the command that starts a node of this kind')]),
-    ...afterOf(name).flatMap((other) => (names.includes(other) ? [] : [unknownWord([...path, 'after'], 'kind', other, names)])),
+    ...(hasCommand
+      ? []
+      : [missingField([...path, 'command'], 'the command that starts a node of this kind')]),
+    ...afterOf(name).flatMap((other) =>
+      names.includes(other) ? [] : [unknownWord([...path, 'after'], 'kind', other, names)],
+    ),
     ...(earlier.has(name) ? [cycle] : []),
   ];
 }
@@ -66,7 +92,8 @@ function checkOwnKind(name: string, kind: unknown, system: unknown): Mistake[] {
 function checkNamedKind(name: string, kind: unknown, { shape }: SystemEntry): Mistake[] {
   const path = [...KINDS, name];
   const limits = lookup(shape?.kinds ?? {}, name)?.nodes;
-  if (limits === undefined) return [{ ...unknownWord(path, 'kind', name, Object.keys(shape?.kinds ?? {})), at: 'name' }];
+  if (limits === undefined)
+    return [{ ...unknownWord(path, 'kind', name, Object.keys(shape?.kinds ?? {})), at: 'name' }];
   if (own(kind, 'after') !== undefined)
     return [{ path: [...path, 'after'], at: 'name', message: 'the named system defines the start order' }];
   const names = own(kind, 'names');
@@ -79,7 +106,13 @@ function checkTotals(system: unknown, { nodes, kinds }: Topology): Mistake[] {
   const [first] = Object.keys(kinds);
   if (first === undefined) return [];
   if (nodes.length > DESCRIBED_NODES.max)
-    return [{ path: KINDS, at: 'name', message: `the kinds have ${nodes.length} nodes; the limit is ${DESCRIBED_NODES.max}` }];
+    return [
+      {
+        path: KINDS,
+        at: 'name',
+        message: `the kinds have ${nodes.length} nodes; the limit is ${DESCRIBED_NODES.max}`,
+      },
+    ];
   return ['nodes', 'names']
     .filter((field) => own(system, field) !== undefined)
     .map((field) => ({
@@ -102,7 +135,13 @@ function checkNames(system: unknown, { nodes, kinds }: Topology): Mistake[] {
       const place = isNamed ? [...path, 'names', index] : path;
       const isTwice = taken.indexOf(node.toLowerCase()) !== taken.lastIndexOf(node.toLowerCase());
       if (!isTwice) return checkFree(place, node, 'value');
-      return [{ path: place, at: isNamed ? 'value' : 'name', message: `${quoted(node)} names more than one node or kind` }];
+      return [
+        {
+          path: place,
+          at: isNamed ? 'value' : 'name',
+          message: `${quoted(node)} names more than one node or kind`,
+        },
+      ];
     });
   });
 }
@@ -115,15 +154,30 @@ function checkFree(path: Path, name: string, at: Mistake['at']): Mistake[] {
 function checkReferences(system: unknown, { nodes, kinds }: Topology): Mistake[] {
   const places = [...Object.keys(kinds), ...nodes];
   const check = (path: Path, value: unknown, what: string, known: readonly string[]): Mistake[] =>
-    [value].flat().flatMap((name) => (typeof name !== 'string' || known.includes(name) ? [] : [unknownWord(path, what, name, known)]));
+    [value]
+      .flat()
+      .flatMap((name) =>
+        typeof name !== 'string' || known.includes(name) ? [] : [unknownWord(path, what, name, known)],
+      );
   const prepare = own(system, 'prepare');
   return [
     ...check(['system', 'client', 'to'], own(own(system, 'client'), 'to'), 'node or kind', places),
-    ...[prepare].flat().flatMap((step, index) =>
-      check(['system', 'prepare', ...(Array.isArray(prepare) ? [index] : []), 'on'], own(step, 'on'), 'node or kind', places),
-    ),
+    ...[prepare]
+      .flat()
+      .flatMap((step, index) =>
+        check(
+          ['system', 'prepare', ...(Array.isArray(prepare) ? [index] : []), 'on'],
+          own(step, 'on'),
+          'node or kind',
+          places,
+        ),
+      ),
     ...entriesOf(own(system, 'lists')).flatMap(([name, list]) =>
-      check(['system', 'lists', name, 'of'], own(list, 'of'), 'set of nodes', ['all', 'others', ...Object.keys(kinds)]),
+      check(['system', 'lists', name, 'of'], own(list, 'of'), 'set of nodes', [
+        'all',
+        'others',
+        ...Object.keys(kinds),
+      ]),
     ),
   ];
 }

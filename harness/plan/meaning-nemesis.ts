@@ -95,6 +95,10 @@ export function checkHostCan(
   }
 }
 
-export function aroundOf(path: Path, entry: object, { topology, actions = [], catalogue: { shapes } }: Setting): Around {
+export function aroundOf(
+  path: Path,
+  entry: object,
+  { topology, actions = [], catalogue: { shapes } }: Setting,
+): Around {
   return { path, nodes: topology && candidatesOf(entry, topology).length, shapes, actions };
 }

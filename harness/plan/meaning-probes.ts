@@ -11,7 +11,10 @@ export function checkProbe(path: Path, probe: unknown): Mistake[] {
   if (!isMapping(probe)) return [];
   const ways = WAYS.filter((way) => own(probe, way) !== undefined);
   if (ways.length === 1) return [...checkRequest(path, probe), ...needs(path, probe, 'port', ['send'])];
-  const message = ways.length === 0 ? 'missing `http`, `command` or `send`' : `${ways.map(quoted).join(' and ')} are mutually exclusive`;
+  const message =
+    ways.length === 0
+      ? 'missing `http`, `command` or `send`'
+      : `${ways.map(quoted).join(' and ')} are mutually exclusive`;
   return [{ path, at: 'value', message, expected: 'http, command or send' }];
 }
 
@@ -20,12 +23,20 @@ export function checkAction(path: Path, action: unknown, hasSqlClient: boolean):
   const unused = ['send', 'port', 'body', 'match'].filter((field) => own(action, field) !== undefined);
   return [
     ...checkSqlAction(path, action, hasSqlClient),
-    ...unused.map((field): Mistake => ({ path: [...path, field], at: 'name', message: `an SQL action takes no ${quoted(field)}` })),
+    ...unused.map((field): Mistake => ({
+      path: [...path, field],
+      at: 'name',
+      message: `an SQL action takes no ${quoted(field)}`,
+    })),
   ];
 }
 
 export function checkReady(path: Path, ready: unknown): Mistake[] {
-  return [...checkRequest(path, ready), ...needs(path, ready, 'match', WAYS), ...checkPattern([...path, 'log'], own(ready, 'log'))];
+  return [
+    ...checkRequest(path, ready),
+    ...needs(path, ready, 'match', WAYS),
+    ...checkPattern([...path, 'log'], own(ready, 'log')),
+  ];
 }
 
 export function checkStatus(path: Path, status: unknown): Mistake[] {

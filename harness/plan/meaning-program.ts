@@ -15,8 +15,20 @@ export function checkProgram(system: unknown, known: SystemEntry | undefined): M
   // Maelstrom nodes use built-in clients, and their fields are validated separately.
   if (own(system, 'protocol') !== undefined || known === undefined) return [];
   if (known.isProgram !== true) {
-    const fields = [...Object.keys(programFields), 'args', 'program', 'bin'];
-    return misplaced(system, fields, 'applies only to systems that run an external program', 'remove this field, or add `command`');
+    // `folder` has been filled in if there is any other program field.
+    const given = Object.keys(programFields).filter((field) => own(system, field) !== undefined);
+    const fields = [
+      ...given.filter((field) => field !== 'folder' || given.length === 1),
+      'args',
+      'program',
+      'bin',
+    ];
+    return misplaced(
+      system,
+      fields,
+      'applies only to systems that run an external program',
+      'remove this field, or add `command`',
+    );
   }
   const isDescribed = describesProgram(system);
   const client = own(system, 'client');
@@ -31,17 +43,30 @@ export function checkProgram(system: unknown, known: SystemEntry | undefined): M
       ...checkPlaceholders(['system', 'kinds', name, 'args'], own(kind, 'args'), words),
     ]),
     ...checkKinds(system, known),
-    ...lists.flatMap(([name, list]) => checkPlaceholders(['system', 'lists', name, 'each'], own(list, 'each'), NODE_WORDS)),
-    ...entriesOf(own(system, 'marks')).flatMap(([mark, pattern]) => checkPattern(['system', 'marks', mark], pattern)),
-    ...entriesOf(own(system, 'actions')).flatMap(([name, action]) => checkAction(['system', 'actions', name], action, hasSql)),
-    ...stepsOf(system).flatMap(([path, step]) => [...checkProbe(path, step), ...checkPlaceholders(path, step, words)]),
-    ...(isDescribed || definesClient(client) || own(client, 'sql') !== undefined ? checkClient(client) : checkOwnClient(client, known)),
+    ...lists.flatMap(([name, list]) =>
+      checkPlaceholders(['system', 'lists', name, 'each'], own(list, 'each'), NODE_WORDS),
+    ),
+    ...entriesOf(own(system, 'marks')).flatMap(([mark, pattern]) =>
+      checkPattern(['system', 'marks', mark], pattern),
+    ),
+    ...entriesOf(own(system, 'actions')).flatMap(([name, action]) =>
+      checkAction(['system', 'actions', name], action, hasSql),
+    ),
+    ...stepsOf(system).flatMap(([path, step]) => [
+      ...checkProbe(path, step),
+      ...checkPlaceholders(path, step, words),
+    ]),
+    ...(isDescribed || definesClient(client) || own(client, 'sql') !== undefined
+      ? checkClient(client)
+      : checkOwnClient(client, known)),
   ];
 }
 
 function checkNode(path: Path, node: unknown, words: readonly string[]): Mistake[] {
   return [
-    ...['command', 'processes', 'env', 'files', 'setup'].flatMap((field) => checkPlaceholders([...path, field], own(node, field), words)),
+    ...['command', 'processes', 'env', 'files', 'setup'].flatMap((field) =>
+      checkPlaceholders([...path, field], own(node, field), words),
+    ),
     ...checkReady([...path, 'ready'], own(node, 'ready')),
     ...checkStatus([...path, 'status'], own(node, 'status')),
   ];

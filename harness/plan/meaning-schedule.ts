@@ -56,7 +56,8 @@ function checkNodes(path: Path, fault: string, entry: object, { nodes, groups }:
   });
   return [...inLists, ...inSkews].flatMap(([field, index, text]) => {
     const ends = typeof text !== 'string' ? [] : field === 'links' ? (endsOf(text) ?? []) : [text];
-    const isNode = (end: string): boolean => groups.get(end)?.[0] === end || (field === 'links' && end === CLIENTS);
+    const isNode = (end: string): boolean =>
+      groups.get(end)?.[0] === end || (field === 'links' && end === CLIENTS);
     const missing = ends.find((end) => !isNode(end));
     if (missing === undefined) return checkProcesses([...path, field, index], fault, String(text), ends);
     const expected = nodeRange(nodes);

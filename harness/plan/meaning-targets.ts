@@ -30,7 +30,14 @@ export function checkAmong(path: Path, fault: string, entry: object, { topology 
   if (among === undefined || topology === undefined) return [];
   const place = [...path, 'among'];
   if (lookup(faults, fault)?.hitsNoNodes)
-    return [{ path: place, at: 'name', message: `fault ${quoted(fault)} affects no nodes`, hint: 'remove this field' }];
+    return [
+      {
+        path: place,
+        at: 'name',
+        message: `fault ${quoted(fault)} affects no nodes`,
+        hint: 'remove this field',
+      },
+    ];
   return [among].flat().flatMap((name) => {
     if (typeof name !== 'string') return [];
     const members = topology.groups.get(name);
@@ -51,7 +58,8 @@ export function checkTarget(path: Path, fault: string, entry: object, setting: T
   const candidates = topology && candidatesOf(entry, topology);
   const members = isNamed ? undefined : topology?.groups.get(target);
   if (members !== undefined) {
-    const isCandidate = (member: string): boolean => candidates!.includes(member) || candidates!.includes(nodeOf(member));
+    const isCandidate = (member: string): boolean =>
+      candidates!.includes(member) || candidates!.includes(nodeOf(member));
     if (members.some(isCandidate)) return checkProcesses(place, fault, target, members);
     return wrong(`target ${quoted(target)} is not in \`among\``);
   }
@@ -75,8 +83,11 @@ export function checkTarget(path: Path, fault: string, entry: object, setting: T
   if (!isNamed) {
     if (isRole && (roles === undefined || roles.includes(target))) return [];
     // `leader` is both a role and a named target, hence the Set.
-    const names = topology === undefined || (!hasGroups && topology.nodes[0] === 'n1') ? ['n1'] : namesOf(topology);
-    return [unknownWord(place, 'target', target, [...new Set([...NAMED_TARGETS, ...(roles ?? []), ...names])])];
+    const names =
+      topology === undefined || (!hasGroups && topology.nodes[0] === 'n1') ? ['n1'] : namesOf(topology);
+    return [
+      unknownWord(place, 'target', target, [...new Set([...NAMED_TARGETS, ...(roles ?? []), ...names])]),
+    ];
   }
   const needs = lookup(NODES_FOR_TARGET, target) ?? 1;
   if (candidates === undefined || candidates.length >= needs) return [];
@@ -85,11 +96,23 @@ export function checkTarget(path: Path, fault: string, entry: object, setting: T
 }
 
 /** Reports processes in a fault that acts on whole nodes. */
-export function checkProcesses(path: Path, fault: string, name: string, members: readonly string[]): Mistake[] {
+export function checkProcesses(
+  path: Path,
+  fault: string,
+  name: string,
+  members: readonly string[],
+): Mistake[] {
   if (!members.some(isProcessId) || lookup(faults, fault)?.canHitProcess) return [];
   const able = Object.values(faults).flatMap((other) => (other.canHitProcess ? [other.name] : []));
   const message = `${quoted(name)} is a process, but fault ${quoted(fault)} affects whole nodes`;
-  return [{ path, at: 'value', message, hint: `use ${able.join(', ')}, or run the process on nodes of its own kind` }];
+  return [
+    {
+      path,
+      at: 'value',
+      message,
+      hint: `use ${able.join(', ')}, or run the process on nodes of its own kind`,
+    },
+  ];
 }
 
 /** Returns the names to suggest, without the processes of single nodes. */

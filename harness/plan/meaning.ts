@@ -57,7 +57,11 @@ export function checkMeaning(data: unknown, catalogue: Catalogue): Mistake[] {
       : []),
     ...checkLevels(data),
     ...checkHost(hostOf(data, knownSystem, catalogue.hosts), knownSystem, catalogue),
-    ...checkNodeLimit(own(system, 'nodes') ?? knownSystem?.nodes.default, hostOf(data, knownSystem, catalogue.hosts), catalogue),
+    ...checkNodeLimit(
+      own(system, 'nodes') ?? knownSystem?.nodes.default,
+      hostOf(data, knownSystem, catalogue.hosts),
+      catalogue,
+    ),
     ...checkNemesis(data, knownSystem, catalogue),
     ...checkExplore(data, knownSystem, knownWorkload, catalogue, checkOption),
     ...checkSchedule(data, knownSystem, catalogue),

@@ -32,7 +32,11 @@ export function layoutOf(system: unknown, known: Pick<SystemEntry, 'shape'> | un
     const count = own(fields, 'nodes');
     const length = typeof count === 'number' ? Math.min(count, MAX_NODES) : nodes.default;
     const prefix = /\d$/.test(name) ? `${name}-` : name;
-    return { name, nodes: namesIn(fields) ?? Array.from({ length }, (_, index) => `${prefix}${index + 1}`), processes };
+    return {
+      name,
+      nodes: namesIn(fields) ?? Array.from({ length }, (_, index) => `${prefix}${index + 1}`),
+      processes,
+    };
   });
   const to = own(own(system, 'client'), 'to') ?? (hasKinds ? shape.clientsTo : undefined);
   const layout: Layout = {

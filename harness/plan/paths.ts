@@ -1,14 +1,23 @@
 /** Makes the paths in a raw plan absolute, so that the plan can be used from any directory. */
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { own } from '../fields/mistake.ts';
+import { placed } from '../hosts/executables.ts';
 import { absoluteSystem, isSystemPath } from '../hosts/system.ts';
+import { commandLine } from '../programs/command-line.ts';
 import { hasProgramFields } from './program.ts';
+
+const COMMAND_FIELD =
+  /^system(\.kinds\.[^.]+)?\.(command|setup|version|processes\.[^.]+|client\.program|(ready|status|prepare(\.\*)?|actions\.[^.]+)\.command)$/;
+/** Deeper than any field. Aliases can make the data cyclic. */
+const MAX_DEPTH = 12;
 
 export function isMapping(value: unknown): value is { readonly [field: string]: unknown } {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 /** Returns `value` with the given fields replaced, if `value` is a mapping that has them. */
-export function changing(value: unknown, changes: { readonly [field: string]: (old: unknown) => unknown }): unknown {
+function changing(value: unknown, changes: { readonly [field: string]: (old: unknown) => unknown }): unknown {
   if (!isMapping(value)) return value;
   const changed = Object.entries(changes).filter(([field]) => own(value, field) !== undefined);
   return { ...value, ...Object.fromEntries(changed.map(([field, change]) => [field, change(value[field])])) };
@@ -16,21 +25,57 @@ export function changing(value: unknown, changes: { readonly [field: string]: (o
 
 /** Resolves the paths against `folder`, which also becomes the default of `system.folder`. */
 export function withAbsolutePaths(data: unknown, folder: string): unknown {
-  const system = (old: unknown): unknown => (isMapping(old) && hasProgramFields(old) ? { folder: './', ...old } : old);
+  const system = (old: unknown): unknown =>
+    isMapping(old) && hasProgramFields(old) ? { folder: './', ...old } : old;
   return resolvingPaths(changing(data, { system }), folder);
 }
 
-export function resolvingPaths(data: unknown, folder: string): unknown {
+/** Rewrites the paths in the fields of a file in the folder `from`, so that they keep their meaning in the folder `to`. */
+export function movedTo(data: unknown, from: string, to: string): unknown {
+  if (resolve(from) === resolve(to)) return data;
+  const moved = resolvingPaths(data, from);
+  if (own(own(data, 'system'), 'folder') !== undefined) return moved;
+  return changing(moved, { system: (system) => anchored(system, absoluteSystem('./', from), ['system']) });
+}
+
+/** Makes the files in commands, the client module and `{folder}` absolute. `path` is that of `value`. */
+function anchored(value: unknown, folder: string, path: readonly string[]): unknown {
+  const field = path.join('.');
+  if (field === 'system.client.module' && typeof value === 'string') return resolve(folder, value);
+  const words = COMMAND_FIELD.test(field) ? commandLine.safeParse(value).data : undefined;
+  if (words !== undefined) {
+    const isFolder = (word: string): boolean => /^\.\.?\//.test(word) && existsSync(resolve(folder, word));
+    return placed(words, folder).map((word) =>
+      isFolder(word) ? resolve(folder, word) : withFolder(word, folder),
+    );
+  }
+  if (typeof value === 'string') return withFolder(value, folder);
+  if (path.length > MAX_DEPTH) return value;
+  if (Array.isArray(value)) return value.map((item: unknown) => anchored(item, folder, [...path, '*']));
+  if (!isMapping(value)) return value;
+  return Object.fromEntries(
+    Object.entries(value).map(([name, inner]) => [name, anchored(inner, folder, [...path, name])]),
+  );
+}
+
+function withFolder(text: string, folder: string): string {
+  return text.replaceAll(/(?<!\{)\{folder\}/g, () => folder);
+}
+
+function resolvingPaths(data: unknown, folder: string): unknown {
   const module = (path: unknown): unknown => (typeof path === 'string' ? absoluteSystem(path, folder) : path);
   // A folder is never looked up by name, so it needs no `./`.
   const directory = (path: unknown): unknown =>
     module(typeof path === 'string' && path !== '' && !isSystemPath(path) ? `./${path}` : path);
   const faults = (entries: unknown): unknown =>
     Array.isArray(entries)
-      ? entries.map((entry: unknown) => (own(entry, 'fault') === 'upgrade' ? changing(entry, { to: directory }) : entry))
+      ? entries.map((entry: unknown) =>
+          own(entry, 'fault') === 'upgrade' ? changing(entry, { to: directory }) : entry,
+        )
       : entries;
   return changing(data, {
-    system: (system) => changing(system, { name: module, program: module, bin: directory, folder: directory }),
+    system: (system) =>
+      changing(system, { name: module, program: module, bin: directory, folder: directory }),
     workload: (workload) => changing(workload, { name: module }),
     nemesis: faults,
     schedule: faults,

@@ -38,7 +38,8 @@ function extendedEntry(system: unknown, base: SystemEntry): SystemEntry {
   const marks = entriesOf(own(system, 'marks'));
   const parts = [system, ...entriesOf(own(system, 'kinds')).map(([, kind]) => kind)];
   const count = layoutOf(system, base)?.kinds?.flatMap(({ nodes }) => nodes).length;
-  const hasOwnClient = definesClient(client) || own(client, 'sql') !== undefined || base.operations.length === 0;
+  const hasOwnClient =
+    definesClient(client) || own(client, 'sql') !== undefined || base.operations.length === 0;
   return {
     ...base,
     ...(count !== undefined && { nodes: { default: count, min: count, max: count } }),
@@ -50,17 +51,26 @@ function extendedEntry(system: unknown, base: SystemEntry): SystemEntry {
     ],
     // The roles that a `status` probe reports are known only at run time.
     ...(parts.some((part) => own(part, 'status') !== undefined) && { roles: undefined }),
-    ...(hasOwnClient && { objects: {}, operations: operationsOf({ ...(client as ClientFields), operations: undefined }) }),
+    ...(hasOwnClient && {
+      objects: {},
+      operations: operationsOf({ ...(client as ClientFields), operations: undefined }),
+    }),
     ...(Array.isArray(listed) && { operations: listed.map(String) }),
-    ...(marks.length > 0 && { marks: { ...base.marks, ...(Object.fromEntries(marks) as SystemEntry['marks']) } }),
+    ...(marks.length > 0 && {
+      marks: { ...base.marks, ...(Object.fromEntries(marks) as SystemEntry['marks']) },
+    }),
   };
 }
 
 function shapeOf(system: unknown): ProgramShape {
-  const processesOf = (part: unknown): readonly string[] => entriesOf(own(part, 'processes')).map(([name]) => name);
+  const processesOf = (part: unknown): readonly string[] =>
+    entriesOf(own(part, 'processes')).map(([name]) => name);
   const kinds = entriesOf(own(system, 'kinds')).map(([name, kind]) => {
     const hasCommand = (own(kind, 'command') ?? own(kind, 'processes')) !== undefined;
-    return [name, { nodes: { ...DESCRIBED_NODES, default: 1 }, processes: processesOf(hasCommand ? kind : system) }];
+    return [
+      name,
+      { nodes: { ...DESCRIBED_NODES, default: 1 }, processes: processesOf(hasCommand ? kind : system) },
+    ];
   });
   if (kinds.length > 0) return { kinds: Object.fromEntries(kinds), needsKinds: true };
   return processesOf(system).length > 0 ? { processes: processesOf(system) } : {};
@@ -97,6 +107,9 @@ export function programOf(
 ): { readonly described?: Described; readonly extension?: Extension } {
   if (!hasProgramFields(system)) return {};
   const fields = Object.keys(programFields).filter((field) => Object.hasOwn(system, field));
-  const given = { ...Object.fromEntries(fields.map((field) => [field, own(system, field)])), folder: system.folder ?? '' };
+  const given = {
+    ...Object.fromEntries(fields.map((field) => [field, own(system, field)])),
+    folder: system.folder ?? '',
+  };
   return describesProgram(system) ? { described: { ...given, name } } : { extension: given };
 }

@@ -15,8 +15,8 @@ This page lists every field of a plan. It is generated from the schema that vali
 | rate | \`500/s\`, \`10/m\`, \`max\` |
 | fraction | \`5%\`, \`0.05\` |
 | range | \`{ min: 1s, max: 5s }\` |
-| node | \`n1\` |
-| link | \`n1>n2\` (one direction), \`n1-n2\` (both directions), \`clients-n1\` |`;
+| node | \`n1\`, or a name such as \`master1\` |
+| link | \`n1>n2\` (one direction), \`n1-n2\` or \`n1<>n2\` (both directions), \`clients-n1\` |`;
 
 /** Throws if a field of the schema has no description. */
 export function planReference(): string {
@@ -35,7 +35,10 @@ function sections(path: string, field: Field, level: string): string[] {
   const heading = `${level} \`${path}\``;
   const faults = alternativesOf(fieldOf(field.items));
   if (faults.some(({ properties }) => properties?.['fault'])) return [heading, ...faultSections(faults)];
-  const mapping = [field, fieldOf(field.items), fieldOf(field.additionalProperties)].find(
+  // A kind has the same `ready` and `status` as the system.
+  if (path.startsWith('system.kinds.')) return [];
+  const alternatives = path === 'system.prepare' ? alternativesOf(field) : [];
+  const mapping = [field, fieldOf(field.items), fieldOf(field.additionalProperties), ...alternatives].find(
     (candidate) => candidate.properties !== undefined && !isRange(candidate),
   );
   if (mapping === undefined) return [];

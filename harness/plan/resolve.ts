@@ -1,7 +1,7 @@
 /** Parses and validates plan text, returning either the resolved plan or all of its errors. */
 import { dirname } from 'node:path';
-import type { Document } from 'yaml';
 import type { Catalogue } from '../fields/catalogue.ts';
+import { applyBases } from './extends.ts';
 import { fillIn } from './fill-in.ts';
 import { targetingTriggers } from './meaning-moments.ts';
 import { checkMeaning } from './meaning.ts';
@@ -13,7 +13,7 @@ import type { PlanProblem } from './problem.ts';
 import { DEFAULTS } from './schema.ts';
 import { checkShape } from './shape.ts';
 import { earlierFaults, fewerOperations } from './shorter-time.ts';
-import { locate, MAX_CHARS, parseYaml, position, toData } from './source.ts';
+import { locate, MAX_CHARS, parseYaml, position, toData, type Source } from './source.ts';
 import { stringifyPlan } from './stringify.ts';
 
 const MAX_PROBLEMS = 500;
@@ -50,6 +50,9 @@ export function resolvePlan(
       problems: [inText({ start: 0, end: 0, message: 'the file is empty' })],
     };
   }
+  // The plan of a recorded run is complete, and must not make Faultline read other files.
+  const bases = catalogue.isToRead ? { sources: [], problems: [] } : applyBases({ file, text, doc });
+  if (bases.problems.length > 0) return { problems: bases.problems };
   const planned = doc.get('time') ?? DEFAULTS.time;
   const { settings, mistakes: misfits } = applyOverrides(doc, overrides);
   const content = toData(doc);
@@ -67,7 +70,7 @@ export function resolvePlan(
   const problems = [
     ...bounded(syntax, inText),
     ...misfits.map(({ path, ...words }) => ({ ...noPlace(file, path), ...words })),
-    ...bounded(mistakes, (mistake) => inPlan(mistake, text, file, doc, settings)),
+    ...bounded(mistakes, (mistake) => inPlan(mistake, { file, text, doc }, bases.sources, settings)),
   ];
   if (problems.length > 0 || shape.plan === undefined) return { problems: inOrder(problems) };
   const plan = fillIn(shape.plan, file, catalogue);
@@ -86,9 +89,8 @@ export function resolvePlan(
 
 function inPlan(
   mistake: Mistake,
-  text: string,
-  file: string,
-  doc: Document,
+  { file, text, doc }: Source,
+  bases: readonly Source[],
   settings: readonly Setting[],
 ): PlanProblem {
   const { path, at, ...words } = mistake;
@@ -97,6 +99,13 @@ function inPlan(
   const option = settings.findLast(
     (setting) => startsWith(setting.path, path) || startsWith(path, setting.path),
   )?.option;
+  // An inherited field has its position in a base. A missing field is shown at its parent.
+  const written = bases.some((base) => base.doc.hasIn(path)) ? path : path.slice(0, -1);
+  for (const base of option === undefined ? bases : []) {
+    const inherited = base.doc.hasIn(written) ? locate(base.doc, path, at) : undefined;
+    if (inherited)
+      return { file: base.file, path: path.join('.'), ...position(base.text, inherited), ...words };
+  }
   return { ...noPlace(file, path), ...words, ...(option !== undefined && { option }) };
 }
 
@@ -172,4 +181,3 @@ function discarding(data: unknown): unknown {
   );
   return { ...(data as object), nemesis };
 }
-

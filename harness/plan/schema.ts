@@ -17,6 +17,7 @@ import {
   count,
   duration,
   fields,
+  oneOrMore,
   optionValue,
   rate,
   regularExpression,
@@ -54,6 +55,11 @@ const checkSchema = z.union([
 const ownSeed = (what: string) => count(0, MAX_SEED).optional().describe(`Seed for ${what}.`);
 
 export const planSchema = fields({
+  extends: oneOrMore('a file or built-in plan')
+    .optional()
+    .describe(
+      'Files, relative to the plan, or built-in plans from which this plan inherits the fields that it lacks.',
+    ),
   name: z
     .string({ error: PLAN_NAME })
     .regex(NAME, { error: PLAN_NAME })

@@ -21,7 +21,11 @@ export function describedSystem(described: Described, args: readonly string[] = 
   const { name, leader = 'leader', kinds } = described;
   const parts = Object.entries(kinds ?? {}).map(([kind, { after = [] }]): [string, Kind] => [
     kind,
-    { ...commandsOf(fieldsOfKind(described, kind)), nodes: { ...DESCRIBED_NODES, default: 1 }, after: [after].flat() },
+    {
+      ...commandsOf(fieldsOfKind(described, kind)),
+      nodes: { ...DESCRIBED_NODES, default: 1 },
+      after: [after].flat(),
+    },
   ]);
   const commands = commandLinesOf(described);
   const bare: ProgramSystem = {
@@ -49,7 +53,9 @@ function commandsOf(fields: NodeFields): NodeProgram {
   const { command = [], processes } = fields;
   const starting = (words: readonly string[]) => (node: ProgramNode) => commandFor(node, words, fields);
   if (processes === undefined) return { command: starting(command) };
-  return { processes: Object.fromEntries(Object.entries(processes).map(([name, words]) => [name, starting(words)])) };
+  return {
+    processes: Object.fromEntries(Object.entries(processes).map(([name, words]) => [name, starting(words)])),
+  };
 }
 
 /** Returns the command of every process of every kind. */
@@ -57,10 +63,15 @@ function commandLinesOf(described: Described): readonly (readonly string[])[] {
   const kinds = described.kinds === undefined ? [undefined] : Object.keys(described.kinds);
   return kinds
     .map((kind) => fieldsOfKind(described, kind))
-    .flatMap(({ command = [], processes }) => (processes === undefined ? [command] : Object.values(processes)));
+    .flatMap(({ command = [], processes }) =>
+      processes === undefined ? [command] : Object.values(processes),
+    );
 }
 
-function executablesOf(commands: readonly (readonly string[])[], { version, folder }: Described): readonly Executable[] {
+function executablesOf(
+  commands: readonly (readonly string[])[],
+  { version, folder }: Described,
+): readonly Executable[] {
   const nameOf = (words: readonly string[]): string => fillIn(placed(words, folder)[0] ?? '', { folder });
   const asked = version === undefined ? undefined : nameOf(version);
   const names = new Set([...commands.map(nameOf), ...(asked === undefined ? [] : [asked])]);

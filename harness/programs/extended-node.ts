@@ -24,13 +24,22 @@ export function fieldsOfKind(system: NodeFields, kind: string | undefined): Node
   };
 }
 
-export function extendedNode<Base extends NodeProgram>(base: Base, fields: NodeFields, leaderRole: string): Base {
+export function extendedNode<Base extends NodeProgram>(
+  base: Base,
+  fields: NodeFields,
+  leaderRole: string,
+): Base {
   const { args = [], files, setup, ready, status, stop, user } = fields;
   const extended = (node: ProgramNode, { argv, env }: Command, isFirst: boolean): Command => ({
     argv: isFirst ? [...argv, ...wordsFor(node, args, fields)] : argv,
     env: { ...env, ...textsFor(node, fields.env, fields) },
   });
-  const probed = (env: ProgramEnv, node: NodeId, runOn: RunOn): Probed => ({ node, env, runOn, templates: fields });
+  const probed = (env: ProgramEnv, node: NodeId, runOn: RunOn): Probed => ({
+    node,
+    env,
+    runOn,
+    templates: fields,
+  });
   const additions: NodeProgram = {
     ...(base.command && { command: (node) => extended(node, base.command!(node), true) }),
     ...(base.processes && {
@@ -75,7 +84,10 @@ async function checkReady({ ready = {}, status, client }: NodeFields, probed: Pr
   if (http !== undefined) await matchingAnswerTo({ http, body, match }, probed);
   if (command !== undefined) await matchingAnswerTo({ command, match }, probed);
   if ((port ?? http ?? command ?? log) !== undefined) return;
-  const servesClients = [client?.to ?? node].flat().some((name) => name === node || env.kinds?.[name]?.includes(node));
+  const servesClients = [client?.to ?? node]
+    .flat()
+    .some((name) => name === node || env.kinds?.[name]?.includes(node));
   if (status !== undefined) await answerTo(status, probed);
-  else if (client?.http !== undefined && servesClients) await acceptsConnections(env.reach(node, client.http));
+  else if (client?.http !== undefined && servesClients)
+    await acceptsConnections(env.reach(node, client.http));
 }

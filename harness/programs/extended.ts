@@ -58,13 +58,15 @@ function extendedProgram({ program, leaderRole }: ProgramSystem, fields: NodeFie
     name,
     extendedNode(kind, fieldsOfKind(fields, name), leaderRole),
   ]);
-  const actions = Object.entries(fields.actions ?? {}).filter(([, { sql }]) => sql === undefined).map(([name, probe]): [string, Action] => [
-    name,
-    {
-      about: probe.http ?? probe.send ?? probe.command?.join(' ') ?? '',
-      run: (env, node, runOn) => actOn(probe, fields, env, node, runOn),
-    },
-  ]);
+  const actions = Object.entries(fields.actions ?? {})
+    .filter(([, { sql }]) => sql === undefined)
+    .map(([name, probe]): [string, Action] => [
+      name,
+      {
+        about: probe.http ?? probe.send ?? probe.command?.join(' ') ?? '',
+        run: (env, node, runOn) => actOn(probe, fields, env, node, runOn),
+      },
+    ]);
   const tools = toolsOf(fields).filter(({ name }) => !program.needs.some((need) => need.name === name));
   const ports = program.ports === undefined && fields.ports === undefined ? undefined : portsOf(fields);
   return {
@@ -102,19 +104,32 @@ function toolsOf(system: NodeFields): readonly Executable[] {
   const probes = kindsOf(system)
     .filter(({ env }) => env?.['PATH'] === undefined)
     .flatMap(({ ready, status, prepare = [] }) => [ready, status, ...[prepare].flat()]);
-  const needs = probes.flatMap((probe) => (probe?.command ? needsOf(placed(probe.command, system.folder)) : []));
+  const needs = probes.flatMap((probe) =>
+    probe?.command ? needsOf(placed(probe.command, system.folder)) : [],
+  );
   const names = new Set(needs.map(({ name }) => name).filter((name) => !name.includes('{')));
   return [...names].map((name) => ({ name, isTool: true }));
 }
 
 /** Runs an action or a preparation step on a node, and returns the response. Rejects if the request fails. */
-async function actOn(probe: Probe, fields: NodeFields, env: ProgramEnv, node: NodeId, runOn: RunOn): Promise<string> {
+async function actOn(
+  probe: Probe,
+  fields: NodeFields,
+  env: ProgramEnv,
+  node: NodeId,
+  runOn: RunOn,
+): Promise<string> {
   const templates = fieldsOfKind(fields, env.describe?.(node).kind);
   const answer = await matchingAnswerTo(probe, { node, env, runOn, templates, timeout: ACTION_TIMEOUT });
   return probe.http === undefined ? answer.trim() : answer;
 }
 
-async function prepareStep(step: PrepareStep, fields: NodeFields, env: ProgramEnv, runOn: RunOn): Promise<void> {
+async function prepareStep(
+  step: PrepareStep,
+  fields: NodeFields,
+  env: ProgramEnv,
+  runOn: RunOn,
+): Promise<void> {
   const { on = env.nodes[0]!, within = PREPARE_TIMEOUT } = step;
   const node = lookup(env.kinds ?? {}, on)?.[0] ?? on;
   const deadline = env.now() + within;
@@ -124,7 +139,10 @@ async function prepareStep(step: PrepareStep, fields: NodeFields, env: ProgramEn
       return;
     } catch (error) {
       if (env.now() > deadline)
-        throw new Error(`\`prepare\` did not succeed on ${node} within ${within / 1000} s: ${errorText(error)}`, { cause: error });
+        throw new Error(
+          `\`prepare\` did not succeed on ${node} within ${within / 1000} s: ${errorText(error)}`,
+          { cause: error },
+        );
     }
     await sleep(PREPARE_INTERVAL);
   }

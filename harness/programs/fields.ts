@@ -71,7 +71,9 @@ const operation = fields({
 export type HttpOperation = z.output<typeof operation>;
 
 const client = fields({
-  to: oneOrMore('a node or kind').optional().describe('The kinds or nodes that clients talk to. Defaults to all nodes.'),
+  to: oneOrMore('a node or kind')
+    .optional()
+    .describe('The kinds or nodes that clients talk to. Defaults to all nodes.'),
   http: port
     .optional()
     .describe('Port of the HTTP server. Define each request in the field named after its operation.'),
@@ -141,7 +143,9 @@ const nodeFields = {
       'Command that starts one node, such as `./server --listen {ip}:8080 --data {data}`. It runs without a shell and can refer to files next to the plan. Placeholders: `{node}`, `{number}`, `{kind}`, `{index}` (the number within the kind), `{ip}`, `{host}`, `{data}`, `{folder}` and the names in `lists`.',
     ),
   processes: z
-    .record(partName, commandLine, { error: ({ code }) => (code === 'invalid_key' ? PART_NAME : 'a mapping of names to commands') })
+    .record(partName, commandLine, {
+      error: ({ code }) => (code === 'invalid_key' ? PART_NAME : 'a mapping of names to commands'),
+    })
     .optional()
     .describe('Commands of a node that consists of several processes, by name. Replaces `command`.'),
   names: z
@@ -177,14 +181,18 @@ const nodeFields = {
   setup: commandLine.optional().describe('Command to run once per node before its first start.'),
   ready: ready
     .optional()
-    .describe('How to detect that a node is ready, at the start and after a restart. Defaults to the `status` probe or the HTTP port.'),
+    .describe(
+      'How to detect that a node is ready, at the start and after a restart. Defaults to the `status` probe or the HTTP port.',
+    ),
   status: status
     .optional()
     .describe("How to query a node's role. Required for faults that target the leader or a role."),
 };
 
 const kind = fields({
-  nodes: count(1, MAX_NODES).optional().describe('Number of nodes of this kind. Defaults to 1, or to what the built-in system defines.'),
+  nodes: count(1, MAX_NODES)
+    .optional()
+    .describe('Number of nodes of this kind. Defaults to 1, or to what the built-in system defines.'),
   after: oneOrMore('a kind').optional().describe('Kinds that must be ready before this kind starts.'),
   args: commandLine.optional().describe('Extra arguments for the nodes of this kind.'),
   ...nodeFields,
@@ -195,9 +203,13 @@ export type KindFields = z.output<typeof kind>;
 export const programFields = {
   ...nodeFields,
   kinds: z
-    .record(partName, kind, { error: ({ code }) => (code === 'invalid_key' ? PART_NAME : 'a mapping of kinds') })
+    .record(partName, kind, {
+      error: ({ code }) => (code === 'invalid_key' ? PART_NAME : 'a mapping of kinds'),
+    })
     .optional()
-    .describe("Nodes of different kinds, such as masters and workers. Each kind's fields override those of the system."),
+    .describe(
+      "Nodes of different kinds, such as masters and workers. Each kind's fields override those of the system.",
+    ),
   protocol: z
     .enum(['maelstrom'], { error: 'maelstrom' })
     .optional()
@@ -228,7 +240,9 @@ export const programFields = {
     ),
   prepare: prepare
     .optional()
-    .describe('A step, or a list of steps, to run once when all nodes are ready, such as creating a table. Each is retried until it succeeds.'),
+    .describe(
+      'A step, or a list of steps, to run once when all nodes are ready, such as creating a table. Each is retried until it succeeds.',
+    ),
   leader: text('a role').optional().describe('Name of the leader role. Defaults to `leader`.'),
   marks: z
     .record(z.string(), text('a regular expression'), { error: 'a mapping of marks to patterns' })

@@ -19,14 +19,20 @@ export function commandFor(node: ProgramNode, words: readonly string[], template
   };
 }
 
-export function wordsFor(node: ProgramNode, words: readonly string[], templates: Templates): readonly string[] {
+export function wordsFor(
+  node: ProgramNode,
+  words: readonly string[],
+  templates: Templates,
+): readonly string[] {
   const fillings = fillingsFor(node, templates);
   return words.map((word) => fillIn(word, fillings));
 }
 
 export function textsFor(node: ProgramNode, texts: Texts | undefined, templates: Templates): Texts {
   const fillings = fillingsFor(node, templates);
-  return Object.fromEntries(Object.entries(texts ?? {}).map(([name, text]) => [name, fillIn(text, fillings)]));
+  return Object.fromEntries(
+    Object.entries(texts ?? {}).map(([name, text]) => [name, fillIn(text, fillings)]),
+  );
 }
 
 function fillingsFor(node: ProgramNode, { lists = {}, folder }: Templates): Fillings {

@@ -43,7 +43,9 @@ const probe = {
     .describe("A command that must exit with 0. It runs in the node's environment."),
   send: z.string({ error: 'a string' }).optional().describe('A line of text to send to `port`.'),
   port: port.optional().describe('The TCP port for `send`.'),
-  match: text('a regular expression').optional().describe('A regular expression that the response must match.'),
+  match: text('a regular expression')
+    .optional()
+    .describe('A regular expression that the response must match.'),
 };
 
 export const action = fields({
@@ -55,7 +57,9 @@ export type Probe = Omit<z.output<typeof action>, 'sql'>;
 export const ready = fields({
   ...probe,
   port: port.optional().describe('A port that must accept connections, or the port for `send`.'),
-  log: text('a regular expression').optional().describe('A regular expression that a line of output must match.'),
+  log: text('a regular expression')
+    .optional()
+    .describe('A regular expression that a line of output must match.'),
   within: duration({ positive: true }).optional().describe('Startup timeout. Defaults to 2m.'),
 });
 
@@ -64,7 +68,7 @@ const field = text('a field of the response').optional();
 export const status = fields({
   ...probe,
   match: probe.match.describe(
-    "A regular expression for a response that is not JSON. Its first group is the role, or its named groups are the fields `role`, `leads`, `id`, `term` and `commit`. Without a group, a match means that the node leads.",
+    'A regular expression for a response that is not JSON. Its first group is the role, or its named groups are the fields `role`, `leads`, `id`, `term` and `commit`. Without a group, a match means that the node leads.',
   ),
   role: field.describe("Field of the JSON response that holds the node's role, such as `raft.state`."),
   roles: z
@@ -83,7 +87,9 @@ export type StatusFields = z.output<typeof status>;
 const step = fields({
   on: text('a node or kind')
     .optional()
-    .describe('The node to run on, or a kind for its first node. Defaults to the first node that clients talk to.'),
+    .describe(
+      'The node to run on, or a kind for its first node. Defaults to the first node that clients talk to.',
+    ),
   ...probe,
   within: duration({ positive: true }).optional().describe('How long to retry the step. Defaults to 30s.'),
 });

@@ -28,7 +28,9 @@ export interface Probed {
 export async function matchingAnswerTo(probe: Probe, probed: Probed): Promise<string> {
   const answer = await answerTo(probe, probed, probe.match);
   if (probe.match === undefined || patternOf(probe.match).test(answer)) return answer;
-  throw new Error(`${probed.node} answered ${elided(JSON.stringify(answer))}, which does not match /${probe.match}/`);
+  throw new Error(
+    `${probed.node} answered ${elided(JSON.stringify(answer))}, which does not match /${probe.match}/`,
+  );
 }
 
 /** `^` and `$` match at every line of a response. */
@@ -42,15 +44,25 @@ export async function answerTo(probe: Probe, probed: Probed, awaited?: string): 
   const { node, env, runOn, templates, timeout = TIMEOUT } = probed;
   const about = env.describe?.(node);
   const filled = (text: string): string => (about ? wordsFor(about, [text], templates)[0]! : text);
-  if (command !== undefined) return runOn(node, about ? commandFor(about, command, templates) : { argv: command });
+  if (command !== undefined)
+    return runOn(node, about ? commandFor(about, command, templates) : { argv: command });
   try {
     if (send !== undefined) {
       const line = send === '' || send.endsWith('\n') ? send : `${send}\n`;
-      return await exchange(env.reach(node, probe.port ?? 0), filled(line), patternOf(awaited ?? ''), timeout);
+      return await exchange(
+        env.reach(node, probe.port ?? 0),
+        filled(line),
+        patternOf(awaited ?? ''),
+        timeout,
+      );
     }
     const [, method = '', port = '', path = ''] = /^(\w+) :(\d+)(.*)$/.exec(http ?? '') ?? [];
     const content = body === undefined ? {} : { body: filled(body), headers: headersFor(body) };
-    const response = await sendOnce(env.reach(node, Number(port)), { method, path: filled(path), ...content }, timeout);
+    const response = await sendOnce(
+      env.reach(node, Number(port)),
+      { method, path: filled(path), ...content },
+      timeout,
+    );
     if (response.status >= 200 && response.status < 300) return response.body;
     throw new Error(statusText(response));
   } catch (error) {

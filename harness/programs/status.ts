@@ -15,7 +15,11 @@ export interface StatusContext {
 }
 
 /** Rejects with the reason if the node does not respond or its response cannot be read. */
-export async function statusOf(fields: StatusFields, probed: Probed, leaderRole: string): Promise<ProgramStatus> {
+export async function statusOf(
+  fields: StatusFields,
+  probed: Probed,
+  leaderRole: string,
+): Promise<ProgramStatus> {
   const { node, env } = probed;
   const answer = await answerTo(fields, probed, hasGroups(fields.match) ? fields.match : undefined);
   const hostsOf = (id: NodeId): readonly unknown[] => [id, env.reach(id, 0).host, env.describe?.(id).address];
@@ -35,10 +39,19 @@ export function statusIn(answer: string, fields: StatusFields, context: StatusCo
   const unreadable = (problem: string): Error =>
     new Error(`the status of ${node} ${problem}: ${elided(JSON.stringify(answer))}`);
   const json = fields.match === undefined ? parsedJson(answer) : groupsIn(answer, fields.match);
-  if (json === undefined) throw unreadable(fields.match === undefined ? 'is not JSON' : `does not match /${fields.match}/`);
+  if (json === undefined)
+    throw unreadable(fields.match === undefined ? 'is not JSON' : `does not match /${fields.match}/`);
   const read = (name: 'role' | 'leads' | 'id' | 'term' | 'commit'): Json | undefined => {
     const path = fields[name] ?? (fields.match === undefined ? undefined : name);
-    return path === undefined ? undefined : valueAt(json, path.replaceAll(/\[(\d+)\]/g, '.$1').replace(/^\$?\./, '').split('.'));
+    return path === undefined
+      ? undefined
+      : valueAt(
+          json,
+          path
+            .replaceAll(/\[(\d+)\]/g, '.$1')
+            .replace(/^\$?\./, '')
+            .split('.'),
+        );
   };
   const [reported, leads] = [read('role'), read('leads')];
   if (fields.role !== undefined && reported === undefined) throw unreadable(`has no field ${fields.role}`);
@@ -46,7 +59,8 @@ export function statusIn(answer: string, fields: StatusFields, context: StatusCo
   // Many servers omit a flag that is false, and the leader's name while there is no leader.
   const hasLeads = fields.leads !== undefined || fields.match !== undefined;
   const others = hasLeads ? 'follower' : plainRole;
-  const role = leader === node ? leaderRole : reported === undefined ? others : roleNamed(reported, fields, leaderRole);
+  const role =
+    leader === node ? leaderRole : reported === undefined ? others : roleNamed(reported, fields, leaderRole);
   const [term, commit] = [read('term'), read('commit')].map(numberOf);
   return {
     role,
@@ -64,7 +78,11 @@ function roleNamed(reported: Json, { roles = {} }: StatusFields, leaderRole: str
 }
 
 /** `leads` is a flag, an ID to compare with `id`, or a name, address or URL such as `rabbit@n2` or `http://n2:80/`. */
-function leaderIn(leads: Json | undefined, id: Json | undefined, { node, nodeAt }: StatusContext): NodeId | null {
+function leaderIn(
+  leads: Json | undefined,
+  id: Json | undefined,
+  { node, nodeAt }: StatusContext,
+): NodeId | null {
   if (leads === undefined || leads === null) return null;
   const text = String(leads);
   if (id !== undefined) return text === String(id) ? node : null;

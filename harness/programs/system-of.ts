@@ -26,8 +26,14 @@ export async function systemOf(named: NamedSystem): Promise<SystemTraits> {
 
 async function withFields({ name, described, extension, args }: NamedSystem): Promise<SystemTraits> {
   if (described !== undefined)
-    return described.protocol === 'maelstrom' ? maelstromSystem(described) : withPlanSql(describedSystem(described, args), described);
+    return described.protocol === 'maelstrom'
+      ? maelstromSystem(described)
+      : withPlanSql(describedSystem(described, args), described);
   const system = await systemNamed(name);
   if (!isProgram(system) || (extension ?? args) === undefined) return system;
-  return extendedSystem(extension ? withPlanSql(system, extension) : system, { folder: process.cwd(), ...extension, args });
+  return extendedSystem(extension ? withPlanSql(system, extension) : system, {
+    folder: process.cwd(),
+    ...extension,
+    args,
+  });
 }

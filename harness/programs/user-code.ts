@@ -17,7 +17,11 @@ interface Frame {
 }
 
 interface NamedModules {
-  readonly system: { readonly name: string; readonly described?: Pick<ProgramFields, 'client'>; readonly extension?: Pick<ProgramFields, 'client'> };
+  readonly system: {
+    readonly name: string;
+    readonly described?: Pick<ProgramFields, 'client'>;
+    readonly extension?: Pick<ProgramFields, 'client'>;
+  };
   readonly workload: { readonly name: string };
 }
 

@@ -1,5 +1,5 @@
 /** Records or shrinks a run and packs its folder for transfer. For a simulation, this is a worker thread. */
-import { loadCatalogue, stringifyPlan, type Plan } from '../plan/index.ts';
+import { nodeNames, loadCatalogue, stringifyPlan, type Plan } from '../plan/index.ts';
 import { runPlan } from '../runner/run.ts';
 import { recordShrunk } from '../shrink/record.ts';
 import { FOUND, shrinkRun } from '../shrink/shrink.ts';
@@ -41,6 +41,6 @@ export default async function make(
     catalogue,
     confirmations: FOUND.confirmations,
   });
-  if (trialOf(plan).cost === 'processes') new RunFolder(folder).dropData(plan.system.nodes);
+  if (trialOf(plan).cost === 'processes') new RunFolder(folder).dropData(nodeNames(plan));
   return { folder: packFolder(folder), plan: packedPlan(shrunk.smallest.plan) };
 }

@@ -13,7 +13,7 @@ import { folderOf } from '../explore/outcome.ts';
 import { seedProcesses } from '../explore/processes.ts';
 import { seedThreads, type Threads } from '../explore/threads.ts';
 import { afterGrace, unlessAborted } from '../grace.ts';
-import type { Plan } from '../plan/index.ts';
+import { nodeNames, type Plan } from '../plan/index.ts';
 import { threadPool } from '../thread-pool.ts';
 import { trialOf } from '../trial/index.ts';
 import { Board, pause } from './board.ts';
@@ -197,7 +197,7 @@ export async function work(options: WorkerOptions): Promise<void> {
       const folder = new RunFolder(path);
       const host = (outcome.kind === 'judged' && outcome.fallback?.host) || plan.host;
       // The nodes' data is too large to send.
-      folder.dropData(plan.system.nodes);
+      folder.dropData(nodeNames(plan));
       const packed = existsSync(folder.verdict) && {
         folder: packFolder(path),
         plan: returned({ ...plan, host }),

@@ -20,7 +20,13 @@ export function sandboxRunOf(
   const { system, workload } = plan;
   // A replay keeps the plan's faults too, because they decide what a crash loses even if they never started.
   const faults = [...plan.nemesis, ...[...(plan.schedule ?? []), ...schedule].map(({ effect }) => effect)];
-  const named = [system.name, system.program, system.bin, (system.described ?? system.extension)?.folder, workload.name];
+  const named = [
+    system.name,
+    system.program,
+    system.bin,
+    (system.described ?? system.extension)?.folder,
+    workload.name,
+  ];
   const own = [folder, process.cwd(), process.execPath, fileURLToPath(import.meta.url)];
   return {
     nodes: nodeNames(plan),

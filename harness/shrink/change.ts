@@ -1,4 +1,5 @@
 /** Plan transformations that remove parts and rename the rest to keep the plan valid. They do not run the plan. */
+import { nodeOf } from '../../nemesis/among.ts';
 import type { Effect } from '../../nemesis/faults.ts';
 import type { Link } from '../../nemesis/host.ts';
 import { nanoseconds, nodeNames, scheduledFault, type Plan, type PlanOperation } from '../plan/index.ts';
@@ -47,7 +48,11 @@ export function withoutNodes(plan: Plan, gone: readonly string[]): Plan {
     ...(described?.names && { described: { ...described, names: all.slice(0, kept.length) } }),
   };
   const names = nodeNames({ system });
-  const nameOf = (end: string): string | undefined => (all.includes(end) ? names[kept.indexOf(end)] : end);
+  const nameOf = (end: string): string | undefined => {
+    const node = nodeOf(end);
+    if (!all.includes(node)) return end;
+    return kept.includes(node) ? names[kept.indexOf(node)]! + end.slice(node.length) : undefined;
+  };
   return {
     ...plan,
     system,
@@ -133,7 +138,7 @@ export function fits({ time, schedule = [], workload }: Plan): boolean {
 }
 
 /** Faults that take effect even with a duration of zero. */
-const INSTANT: readonly Effect['fault'][] = ['crash', 'power-loss', 'shutdown', 'do', 'flip'];
+const INSTANT: readonly Effect['fault'][] = ['crash', 'power-loss', 'shutdown', 'upgrade', 'do', 'flip'];
 
 export function lasts({ at, until, effect }: Fault, time: number): boolean {
   return at >= 0 && at < time && until <= time && (until > at || INSTANT.includes(effect.fault));

@@ -201,7 +201,8 @@ class ProgramHost implements Host {
 
   async crash(id: NodeId): Promise<DataLoss> {
     const { node, process } = this.#part(id);
-    if (process === undefined) return this.#options.disks.isCrashPowerLoss ? this.powerLoss(id, 'unsynced', 0) : node.kill();
+    if (process === undefined)
+      return this.#options.disks.isCrashPowerLoss ? this.powerLoss(id, 'unsynced', 0) : node.kill();
     await node.endProcess(process, 'kill');
     return { loses: 'nothing', bytes: 0, files: [], names: [] };
   }
@@ -219,7 +220,9 @@ class ProgramHost implements Host {
     const node = this.#node(id);
     const release = this.#upgrades.get(to);
     if (release === undefined) throw new Error(`the plan has no upgrade to ${to}`);
-    const [before, after] = [node.release, release].map(({ version, programs }) => version ?? programs[0]?.version ?? 'unknown');
+    const [before, after] = [node.release, release].map(
+      ({ version, programs }) => version ?? programs[0]?.version ?? 'unknown',
+    );
     node.release = release;
     this.#upgraded.add(`${id} ${to}`);
     return { from: before!, to: after! };
@@ -270,7 +273,8 @@ class ProgramHost implements Host {
     const { node } = this.#part(id);
     if (node.state !== 'up' || (id !== node.id && this.state(id) !== 'up')) return undefined;
     // A search for the leader must not wait for a kind that has no status.
-    if (node.program.status === undefined && node.kind !== undefined) return { role: node.kind, leader: null };
+    if (node.program.status === undefined && node.kind !== undefined)
+      return { role: node.kind, leader: null };
     let question = this.#asking.get(node.id);
     if (question === undefined) {
       question = Promise.resolve(node.program.status?.(this.#env(0, 'harness'), node.id, this.#runOn))

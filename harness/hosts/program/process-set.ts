@@ -16,7 +16,11 @@ export interface ProcessSetOptions {
   readonly place: NodeSandbox;
   readonly holds: ProcessHolds;
   /** Starts one process in `place`, which covers only that process and its descendants. */
-  readonly spawn: (name: string, place: NodeSandbox, onEnd: (reason: string | undefined) => void) => ProgramProcess;
+  readonly spawn: (
+    name: string,
+    place: NodeSandbox,
+    onEnd: (reason: string | undefined) => void,
+  ) => ProgramProcess;
   /** Called once when all processes are gone. If one process ends by itself, the node ends with that reason. */
   readonly onEnd: (reason: string | undefined) => void;
 }

@@ -129,7 +129,8 @@ export class ProgramNode {
           ended(reason === undefined ? undefined : { state: this.#endedBy(), reason });
         const { place } = this.#options;
         const { processes } = program;
-        if (processes === undefined) return this.#spawn(program.command!(about), { incarnation, place, onEnd });
+        if (processes === undefined)
+          return this.#spawn(program.command!(about), { incarnation, place, onEnd });
         const names = Object.keys(processes);
         const started = new Set<string>();
         return new ProcessSet({
@@ -259,7 +260,10 @@ export class ProgramNode {
     return process instanceof ProcessSet ? process : undefined;
   }
 
-  #spawn(given: Command, options: Pick<ProgramProcessOptions, 'incarnation' | 'output' | 'place' | 'onEnd'>): ProgramProcess {
+  #spawn(
+    given: Command,
+    options: Pick<ProgramProcessOptions, 'incarnation' | 'output' | 'place' | 'onEnd'>,
+  ): ProgramProcess {
     const { about, logs, disk, onLine } = this.#options;
     const { argv, env } = this.#inNode(given, options.place);
     return new ProgramProcess({
@@ -279,7 +283,12 @@ export class ProgramNode {
     const { user } = this.#options;
     const [program = '', ...args] = argv;
     return {
-      argv: [...place.within, ...(user?.prefix ?? []), this.release.executables.get(program) ?? program, ...args],
+      argv: [
+        ...place.within,
+        ...(user?.prefix ?? []),
+        this.release.executables.get(program) ?? program,
+        ...args,
+      ],
       env: { ...place.env, ...user?.env, ...this.release.env, ...env },
     };
   }

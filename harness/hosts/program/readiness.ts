@@ -67,7 +67,8 @@ export class Readiness {
     const timeout = Math.min(Math.max(program.within ?? 0, RESTART_TIMEOUT), MAX_RESTART_TIMEOUT);
     const asksReady = program.status === undefined || program.isReadyAfterRestart === true;
     const isReady = (): Promise<boolean> | undefined =>
-      program.readyAfterRestart?.(env, id, runOn) ?? (asksReady ? program.ready?.(env, [id], runOn) : undefined);
+      program.readyAfterRestart?.(env, id, runOn) ??
+      (asksReady ? program.ready?.(env, [id], runOn) : undefined);
     await this.#poll([node], timeout, async () => {
       // A node cannot get ready while a fault holds part of it.
       if (node.state === 'down' || node.state === 'paused' || node.hasHeldProcess) return undefined;

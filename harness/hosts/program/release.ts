@@ -33,7 +33,11 @@ export interface ReleaseChoice {
 /** Resolves the release that a run starts on, and those that it upgrades to, by folder. Rejects with `Unprepared`. */
 export async function releasesOf(
   program: Program,
-  choice: { readonly bin?: string | undefined; readonly executable: string | undefined; readonly upgrades?: readonly string[] },
+  choice: {
+    readonly bin?: string | undefined;
+    readonly executable: string | undefined;
+    readonly upgrades?: readonly string[];
+  },
 ): Promise<{ readonly first: Release; readonly upgrades: ReadonlyMap<string, Release> }> {
   const first = await releaseOf(program.needs, { bin: choice.bin, program: choice.executable });
   const upgrades = new Map<string, Release>();
@@ -87,7 +91,9 @@ function fileIn(folders: readonly string[], file: string): string {
   const name = basename(file);
   if (folders.length === 0) return file;
   const isScript = statSync(file, { throwIfNoEntry: false })?.isFile() === true && !isBinary(file);
-  return isScript ? (findExecutable(name, folders.join(':')) ?? file) : locateIn([{ name }], folders).get(name)!;
+  return isScript
+    ? (findExecutable(name, folders.join(':')) ?? file)
+    : locateIn([{ name }], folders).get(name)!;
 }
 
 /** Returns the folders of `bin` that may hold executables. */

@@ -4,9 +4,14 @@ import type { ProgramNode } from './program-node.ts';
 import type { Readiness } from './readiness.ts';
 
 /** Resolves when all nodes run. Waits for a node to be ready only if another node depends on that. */
-export async function startInOrder(program: Program, nodes: readonly ProgramNode[], readiness: Readiness): Promise<void> {
+export async function startInOrder(
+  program: Program,
+  nodes: readonly ProgramNode[],
+  readiness: Readiness,
+): Promise<void> {
   const started = new Map<string | undefined, Promise<void>>();
-  const nodesOf = (kind: string | undefined): readonly ProgramNode[] => nodes.filter((node) => node.kind === kind);
+  const nodesOf = (kind: string | undefined): readonly ProgramNode[] =>
+    nodes.filter((node) => node.kind === kind);
   const start = async (node: ProgramNode): Promise<void> => {
     await node.setUp();
     await node.start();

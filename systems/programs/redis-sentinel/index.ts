@@ -81,11 +81,16 @@ function configuration(
   node: ProgramNode,
   files: { readonly [path: string]: (node: ProgramNode) => string },
 ): { readonly [path: string]: string } {
-  return node.restarted ? {} : Object.fromEntries(Object.entries(files).map(([path, text]) => [path, text(node)]));
+  return node.restarted
+    ? {}
+    : Object.fromEntries(Object.entries(files).map(([path, text]) => [path, text(node)]));
 }
 
 /** Returns the nodes that run a server or a Sentinel. */
-function running(kind: 'redis' | 'sentinel', { kinds, nodes }: Pick<ProgramEnv, 'kinds' | 'nodes'>): readonly NodeId[] {
+function running(
+  kind: 'redis' | 'sentinel',
+  { kinds, nodes }: Pick<ProgramEnv, 'kinds' | 'nodes'>,
+): readonly NodeId[] {
   return kinds?.[kind] ?? nodes;
 }
 
@@ -98,7 +103,9 @@ async function knowEachOther(env: ProgramEnv): Promise<boolean> {
   const [servers, sentinels] = [running('redis', env), running('sentinel', env)];
   const all = await Promise.all(sentinels.map((node) => knownTo(env, node)));
   return all.every(
-    (known) => known.get('num-other-sentinels') === String(sentinels.length - 1) && known.get('num-slaves') === String(servers.length - 1),
+    (known) =>
+      known.get('num-other-sentinels') === String(sentinels.length - 1) &&
+      known.get('num-slaves') === String(servers.length - 1),
   );
 }
 

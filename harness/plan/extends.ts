@@ -1,0 +1,130 @@
+/**
+ * Implements `extends`: copies the fields that a plan lacks from its base files. Mappings merge, and any other value
+ * replaces the base's. `null` removes an inherited field.
+ */
+import { existsSync, realpathSync, statSync } from 'node:fs';
+import { dirname, isAbsolute, join } from 'node:path';
+import { isAlias, isMap, isScalar, type Document, type YAMLMap } from 'yaml';
+import { own, quoted } from '../fields/mistake.ts';
+import { isMapping, movedTo } from './paths.ts';
+import { planNames } from './plan-names.ts';
+import type { PlanProblem } from './problem.ts';
+import { readText } from './read-text.ts';
+import { locate, parseYaml, position, toData, type Source } from './source.ts';
+
+/** Limits the work for files that extend the same bases many times. */
+const MAX_BASES = 64;
+
+/** Fields that exclude each other. If a plan chooses another one than its base, the base's is dropped. */
+const ALTERNATIVES = [
+  ['nemesis', 'schedule'],
+  ['command', 'processes'],
+  ['nodes', 'names'],
+  ['name', 'model'],
+];
+/** The ways of a client or probe. If a plan chooses another way than its base, nothing of the base's applies. */
+const WAYS = ['http', 'module', 'program', 'sql', 'command', 'send'];
+/** Mappings that are one value: weights, in which an omitted operation means none, and the outcomes of a request. */
+const WHOLE = ['ops', 'ok', 'json'];
+
+export interface Bases {
+  /** All files that the plan extends, directly or not, in order of precedence. */
+  readonly sources: readonly Source[];
+  readonly problems: readonly PlanProblem[];
+}
+
+/** Adds the inherited fields to `plan.doc`, and removes its `extends`. */
+export function applyBases(plan: Source): Bases {
+  const sources: Source[] = [];
+  const problems: PlanProblem[] = [];
+  const visit = ({ file, text, doc }: Source, chain: readonly string[]): void => {
+    const { contents } = doc;
+    if (!isMap(contents) || !contents.has('extends')) return;
+    const content = toData(doc);
+    const named = 'data' in content ? [own(content.data, 'extends')].flat() : [];
+    // The schema reports a value of the wrong type.
+    if (named.length === 0 || !named.every((name): name is string => typeof name === 'string' && name !== ''))
+      return;
+    const place = position(text, locate(doc, ['extends'], 'value') ?? { start: 0, end: 0 });
+    const refuse = (message: string): void =>
+      void problems.push({ file, path: 'extends', ...place, message });
+    contents.delete('extends');
+    for (const name of named.toReversed()) {
+      const path = baseFile(name, file);
+      if (path === undefined) return refuse(`no file or built-in plan ${quoted(name)}`);
+      if (chain.includes(realpathSync(path))) return refuse(`${quoted(name)} extends itself`);
+      if (sources.length >= MAX_BASES) return refuse(`a plan can extend at most ${MAX_BASES} files`);
+      const base = readBase(path, problems);
+      if (base === undefined) return;
+      sources.push(base);
+      visit(base, [...chain, realpathSync(path)]);
+      const inherited = toData(base.doc);
+      if (!('data' in inherited) || !isMapping(inherited.data))
+        return refuse(`${quoted(name)} is not a mapping of plan fields`);
+      // A plan's name also names its results, which two plans must not share by accident.
+      const { name: _, ...fields } = inherited.data;
+      inherit(doc, contents, movedTo(fields, dirname(path), dirname(file)), '');
+    }
+    removeNulls(contents);
+  };
+  visit(plan, existsSync(plan.file) ? [realpathSync(plan.file)] : []);
+  return { sources, problems };
+}
+
+/** Returns the file that `name` refers to: a path relative to `plan`, or else the name of a built-in plan. */
+function baseFile(name: string, plan: string): string | undefined {
+  const path = isAbsolute(name) ? name : join(dirname(plan), name);
+  const isFile = (file: string): boolean => existsSync(file) && statSync(file).isFile();
+  if (isFile(path)) return path;
+  const builtIn = planNames();
+  const alike = builtIn.filter((one) => one.name.endsWith(`/${name}`));
+  return (
+    builtIn.find((one) => one.name === name) ??
+    builtIn.find((one) => one.name === `real/${name}`) ??
+    (alike.length === 1 ? alike[0] : undefined)
+  )?.file;
+}
+
+/** Returns undefined after adding the reasons to `problems`. */
+function readBase(file: string, problems: PlanProblem[]): Source | undefined {
+  const read = readText(file);
+  if ('problem' in read) return void problems.push(read.problem);
+  const { text } = read;
+  const { doc, mistakes } = parseYaml(text);
+  for (const { start, end, ...words } of mistakes)
+    problems.push({ file, path: '', ...position(text, { start, end }), ...words });
+  return doc === undefined || mistakes.length > 0 ? undefined : { file, text, doc };
+}
+
+/** `parent` is the path of `map` in the plan. */
+function inherit(doc: Document, map: YAMLMap, base: unknown, parent: string): void {
+  if (!isMapping(base)) return;
+  const isWay = /(^system\.(client|prepare|actions\.[^.]+)|\.status)$/.test(parent);
+  const [way, baseWay] = [WAYS.find((one) => map.has(one)), WAYS.find((one) => own(base, one) !== undefined)];
+  if (isWay && way !== undefined && baseWay !== undefined && way !== baseWay) {
+    if (own(base, 'to') !== undefined && !map.has('to')) map.set('to', doc.createNode(base['to']));
+    return;
+  }
+  const chosen = ALTERNATIVES.filter((fields) => fields.some((field) => map.has(field))).flat();
+  if (parent === 'system' && map.has('kinds')) chosen.push('nodes', 'names');
+  for (const [field, value] of Object.entries(base)) {
+    const written: unknown = map.get(field, true);
+    if (!map.has(field)) {
+      if (!chosen.includes(field)) map.set(field, doc.createNode(value, { aliasDuplicateObjects: false }));
+      continue;
+    }
+    if (isScalar(written) && written.value === null) hiding.add(written);
+    const node = isAlias(written) ? written.resolve(doc)?.clone() : written;
+    if (!isMap(node) || WHOLE.includes(field)) continue;
+    if (node !== written) map.set(field, Object.assign(node, { anchor: undefined }));
+    inherit(doc, node, value, parent === '' ? field : `${parent}.${field}`);
+  }
+}
+
+/** Each `null` that hides an inherited field, as opposed to a `null` that is a value. */
+const hiding = new WeakSet<object>();
+
+function removeNulls(map: YAMLMap): void {
+  map.items = map.items.filter(({ value }) => !isScalar(value) || !hiding.has(value));
+  for (const { value } of map.items) if (isMap(value)) removeNulls(value);
+}

@@ -1,0 +1,91 @@
+/** Reads the text of a plan file, in any encoding that editors write. */
+import { existsSync, fstatSync, closeSync, openSync, readFileSync, readdirSync, statSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { nearest } from '../fields/nearest.ts';
+import { planNames } from './plan-names.ts';
+import type { PlanProblem } from './problem.ts';
+import { MAX_CHARS, position } from './source.ts';
+
+/** Link depth at which a cycle is assumed. */
+const MAX_LINKS = 8;
+
+/** `links` is the number of link files (see `linkIn`) that may still be followed. */
+export function readText(
+  file: string,
+  links = MAX_LINKS,
+): { readonly text: string } | { readonly problem: PlanProblem } {
+  const problem = (message: string, rest: Partial<PlanProblem> = {}): { readonly problem: PlanProblem } => ({
+    problem: { file, line: undefined, column: undefined, path: '', message, ...rest },
+  });
+  let bytes: Buffer;
+  try {
+    const fd = openSync(file, 'r');
+    try {
+      const stat = fstatSync(fd);
+      if (stat.isDirectory()) return problem('this is a directory', { expected: 'a YAML file' });
+      if (stat.isCharacterDevice()) return problem('this is a device', { expected: 'a YAML file' });
+      // A character takes at most four bytes.
+      if (stat.size > 4 * MAX_CHARS)
+        return problem(`a plan has at most ${MAX_CHARS} characters; this file has ${stat.size} bytes`);
+      bytes = readFileSync(fd);
+    } finally {
+      closeSync(fd);
+    }
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    if (code === 'ENOENT') return problem('file not found', hintOfFile(file));
+    return problem(code === 'EACCES' ? 'permission denied' : `cannot read the file: ${message}`);
+  }
+  const encoding = encodingOf(bytes);
+  try {
+    // YAML allows a lone CR as a line break, but the parser does not.
+    const text = new TextDecoder(encoding, { fatal: true }).decode(bytes).replace(/\r(?!\n)/g, '\n');
+    const linked = links > 0 ? linkIn(text, file) : undefined;
+    return linked === undefined ? { text } : readText(linked, links - 1);
+  } catch {
+    const text = new TextDecoder(encoding).decode(bytes);
+    const start = Math.max(0, text.indexOf('\ufffd'));
+    const hint = 'save the file as UTF-8';
+    return problem('the file is not valid UTF-8', { ...position(text, { start, end: start + 1 }), hint });
+  }
+}
+
+/** Detects UTF-16, which Windows editors may write, by its byte order mark or by alternating zero bytes. */
+function encodingOf(bytes: Buffer): string {
+  const [first, second] = bytes;
+  if ((first === 0xff && second === 0xfe) || (second === 0 && bytes[3] === 0)) return 'utf-16le';
+  return (first === 0xfe && second === 0xff) || (first === 0 && bytes[2] === 0) ? 'utf-16be' : 'utf-8';
+}
+
+/**
+ * Returns the target if the file contains only the path of another plan, which is how Git checks out symbolic links on
+ * Windows.
+ */
+function linkIn(text: string, file: string): string | undefined {
+  const path = text.trim();
+  if (!/^[^\s:#{}[\]]+\.ya?ml$/i.test(path)) return undefined;
+  const linked = join(dirname(file), path);
+  return existsSync(linked) && statSync(linked).isFile() ? linked : undefined;
+}
+
+function hintOfFile(file: string): { hint: string } {
+  const shipped = planNames().map(({ name }) => name);
+  const name = file.replace(/^(\.\/)?plans\/|\.ya?ml$/gi, '');
+  if (shipped.includes(name)) {
+    return { hint: `\`${name}\` is a built-in plan: faultline run ${name}` };
+  }
+  const found = nearest(basename(file), yamlBeside(file));
+  const meant = found === undefined ? nearest(name, shipped) : join(dirname(file), found);
+  return {
+    hint:
+      meant === undefined ? '`faultline list plans` shows the built-in plans' : `did you mean \`${meant}\`?`,
+  };
+}
+
+function yamlBeside(file: string): readonly string[] {
+  try {
+    return readdirSync(dirname(file)).filter((name) => /\.ya?ml$/i.test(name));
+  } catch {
+    return []; // the directory does not exist either
+  }
+}

@@ -1,0 +1,71 @@
+import { once } from 'node:events';
+import { createServer, type AddressInfo } from 'node:net';
+import { expect, onTestFinished, test } from 'vitest';
+import type { ProgramEnv } from '../../systems/program.ts';
+import type { StatusFields } from './probe-fields.ts';
+import { statusIn, statusOf } from './status.ts';
+
+const HOSTS: { readonly [host: string]: string } = {
+  n1: 'n1',
+  n10: 'n10',
+  '10.9.0.1': 'n1',
+  '10.9.0.10': 'n10',
+};
+const context = { node: 'n1', leaderRole: 'Primary', plainRole: 'up', nodeAt: (host: string) => HOSTS[host] };
+const leads = { role: 'Primary', leader: 'n1' };
+const follows = (leader: string | null) => ({ role: 'follower', leader });
+
+test.each<[string, StatusFields, object]>([
+  ['{"a":{"b":[{"state":"PRIMARY"}]},"t":"7"}', { role: 'a.b[0].state', term: 't' }, { ...leads, term: 7 }],
+  ['{"raft.state":"Backup"}', { role: 'raft.state' }, { role: 'backup', leader: null }],
+  ['{"s":1}', { role: 's', roles: { 1: 'Primary' } }, leads],
+  ['{"s":false}', { role: 's' }, follows(null)],
+  ['{"IsLeader":true}', { leads: 'IsLeader' }, leads],
+  ['{}', { leads: 'IsLeader' }, follows(null)],
+  ['{"l":"n1:9333.19333"}', { leads: 'l' }, leads],
+  ['{"l":"n10:9333"}', { leads: 'l' }, follows('n10')],
+  ['{"l":"http://10.9.0.10:80/"}', { leads: 'l' }, follows('n10')],
+  ['{"l":"rabbit@n1"}', { leads: 'l' }, leads],
+  ['{"l":""}', { leads: 'l' }, follows(null)],
+  ['{"l":"1","me":"2"}', { leads: 'l', id: 'me' }, follows(null)],
+  ['{"l":"2","me":2}', { leads: 'l', id: 'me' }, leads],
+  ['Zxid: 5\r\nMode: observer\r\n', { match: 'Mode: (\\w+)' }, { role: 'observer', leader: null }],
+  [
+    'leader=n10 term=3',
+    { match: 'leader=(?<leads>\\S+) term=(?<term>\\d+)' },
+    { ...follows('n10'), term: 3 },
+  ],
+  ['x 0\nis_leader 1\n', { match: '^is_leader 1$' }, leads],
+  ['is_leader 0\n', { match: '^is_leader 1$' }, follows(null)],
+  ['anything', {}, { role: 'up', leader: null }],
+])('reads %j with %j', (answer, fields, expected) => {
+  expect(statusIn(answer, fields, context)).toEqual(expected);
+});
+
+test.each<[string, StatusFields, string]>([
+  ['role: leader', { role: 'role' }, 'is not JSON'],
+  ['{"state":"leader"}', { role: 'role' }, 'has no field role'],
+  ['busy', { match: 'Mode: (\\w+)' }, 'does not match'],
+])('says why %j has no role', (answer, fields, expected) => {
+  expect(() => statusIn(answer, fields, context)).toThrow(expected);
+});
+
+test('reads text from a server that greets first and keeps the connection open', async () => {
+  const server = createServer((socket) => {
+    socket.on('error', () => undefined).write('welcome\n');
+    socket.on('data', (line) => socket.write(String(line) === 'INFO\n' ? 'role:master\r\n' : 'what?\n'));
+  }).listen(0, '127.0.0.1');
+  onTestFinished(() => void server.close());
+  await once(server, 'listening');
+  const { port } = server.address() as AddressInfo;
+  const env = { nodes: ['n1'], reach: () => ({ host: '127.0.0.1', port }) } as unknown as ProgramEnv;
+  const probed = {
+    node: 'n1',
+    env,
+    runOn: () => Promise.resolve(''),
+    templates: { folder: '/' },
+    timeout: 30_000,
+  };
+  const status = await statusOf({ port, send: 'INFO', match: 'role:(\\w+)' }, probed, 'master');
+  expect(status).toEqual({ role: 'master', leader: 'n1' });
+});
