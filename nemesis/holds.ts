@@ -57,6 +57,10 @@ export class Holds {
   readonly #excused = new Set<NodeId>();
   readonly #doomed = new Set<NodeId>();
   readonly #damaged = new Set<NodeId>();
+  /** Nodes whose restart is waiting for them to become ready. */
+  readonly #restarting = new Set<NodeId>();
+  /** Nodes that are held at a moment. */
+  readonly atMoment = new Set<NodeId>();
   /** The latest operation on each node, used to serialize operations. */
   readonly #last = new Map<NodeId, Promise<unknown>>();
 
@@ -156,7 +160,12 @@ export class Holds {
       this.#nodes.delete(hold);
       return this.#settle(nodes);
     };
+    // A node that is held during its recovery cannot become ready, so its end must not wait for the restart.
+    const stuck = nodes.filter(
+      (node) => wanted === 'down' && this.atMoment.has(node) && this.#restarting.has(node),
+    );
     try {
+      if (stuck.length > 0) await each(stuck, async (node) => void (await end(node)));
       await this.#settle(nodes);
     } catch (error) {
       await undo(release, error);
@@ -277,7 +286,14 @@ export class Holds {
       if (state !== 'down' && state !== 'halted') await hold?.end(node);
       return;
     }
-    if (isOurs || (state === 'down' && this.#touched.has(node))) await host.restart(node);
+    if (isOurs || (state === 'down' && this.#touched.has(node))) {
+      this.#restarting.add(node);
+      try {
+        await host.restart(node);
+      } finally {
+        this.#restarting.delete(node);
+      }
+    }
     if (isOurs) this.#excused.delete(node);
     if (wanted === 'paused') {
       this.#touched.add(node);

@@ -200,12 +200,15 @@ export class Lane {
     const at = clock.now();
     const duration = Math.max(0, Math.min(until(at), time) - at);
     if (reached && faults[effect.fault].needsRunningNode) await reached.held.release();
+    else if (reached) holds.atMoment.add(reached.held.node);
     let active: Active;
     try {
       active = await start(effect, { host, holds, clients, clock, duration });
     } catch (error) {
       this.#record('info', `${effect.fault}.start`, { about: effect.about }, errorText(error));
       return;
+    } finally {
+      if (reached) holds.atMoment.delete(reached.held.node);
     }
     this.#record('ok', `${effect.fault}.start`, {
       about: effect.about,

@@ -16,6 +16,15 @@ describe.runIf(canMount)('a fault at a moment', { tags: ['deep'] }, () => {
     expect((await faultline('replay', 'out/latest', '--out', 'again')).stdout).toContain('elements are lost');
   });
 
+  test('explore --moments finds that window without being told', async () => {
+    const faultline = smallStore({ isCareless: true, plan: { time: '1500ms', checks: ['set'] } });
+    const options = ['--moments', '--loses', 'nothing', '--no-shrink', '--host', 'netns', '--jobs', '2'];
+    const { stdout, all, exitCode } = await faultline('explore', 'plan.yaml', ...options);
+    expect(exitCode, all).toBe(1);
+    expect(stdout).toMatch(/seed \d+: before rename set\.tmp to set/);
+    expect(stdout).toContain('lost element');
+  });
+
   test('a power loss names the changes that it undid', async () => {
     const nemesis = [{ fault: 'power-loss', loses: 'folders', on: { after: 'reply', nth: 3 }, ...ONCE }];
     const { stdout, all } = await smallStore({ plan: { nemesis, seed: 1 } })('run', 'plan.yaml');

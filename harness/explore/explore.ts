@@ -45,6 +45,8 @@ export interface ExploreOptions {
   /** Number of seeds that run concurrently. */
   readonly jobs: number;
   readonly steer: boolean;
+  /** Replaces the default steering. */
+  readonly strategy?: Strategy;
   /** Number of seeds that may start before steering has learned from the first of them. Defaults to `AHEAD`. */
   readonly lag?: number;
   /** Signatures of the violations that do not fail the exploration. */
@@ -102,7 +104,7 @@ export async function explore(space: Space, options: ExploreOptions): Promise<Ex
   const failures = new Failures();
   const unknowns = new Failures(MAX_UNKNOWN);
   const known = new Failures(MAX_UNKNOWN);
-  const strategy: Strategy = space.isProgram ? new ProgramSteering(space) : new Steering(space);
+  const strategy = options.strategy ?? (space.isProgram ? new ProgramSteering(space) : new Steering(space));
   const { lag = AHEAD } = options;
   const stop = new AbortController();
   const signal = AbortSignal.any([options.signal, stop.signal]);

@@ -1,7 +1,7 @@
 /** What a run of a program reveals about the states that it reached. Steering uses this in place of code coverage. */
 import { memberOf } from '../../history/json.ts';
 import type { Op } from '../../history/op.ts';
-import type { FileTraces } from '../../nemesis/moments/file-trace.ts';
+import { kindsOf, type FileTraces } from '../../nemesis/moments/file-trace.ts';
 import { operationText } from '../../nemesis/moments/moment.ts';
 import { readFileOperations } from '../store/file-operations.ts';
 import { RunFolder } from '../store/run-folder.ts';
@@ -16,6 +16,8 @@ export interface Observed {
   readonly operations: { readonly [operation: string]: number };
   /** The distinct sequences of up to `SEQUENCE` such operations on one node. */
   readonly sequences: readonly (readonly string[])[];
+  /** The kinds of write, which `operations` and `sequences` omit. */
+  readonly writes?: readonly string[];
   /** Whether a fault started at a file operation. */
   readonly wasMomentHit: boolean;
 }
@@ -31,9 +33,11 @@ const TEMPLATE_LENGTH = 60;
 
 export function observedIn(path: string, { history, schedule }: TrialRun): Observed {
   const folder = new RunFolder(path);
+  const traces = readFileOperations(folder);
   return {
     features: [...templatesIn(outputIn(folder)), ...roleChangesIn(history)],
-    ...sequencesIn(readFileOperations(folder)),
+    ...sequencesIn(traces),
+    writes: kindsOf(traces).flatMap((kind) => (kind.operation === 'write' ? operationText(kind) : [])),
     wasMomentHit: schedule.some(({ on }) => on !== undefined && on.operation !== 'reply'),
   };
 }

@@ -145,7 +145,9 @@ describe('what varies', () => {
     expect(new Set(all.map(({ time }) => time))).toEqual(new Set([10_000]));
     expect(distinct(all.map(({ options }) => options))).toBe(1);
     const sim = catalogue.hosts['sim']!;
-    const families = (sim.available ? sim.faults : []).filter((name) => name !== 'flip');
+    const families = (sim.available ? sim.faults : []).filter(
+      (name) => !['flip', 'quiet', 'stall'].includes(name),
+    );
     expect(new Set(all.flatMap(({ nemesis }) => nemesis.map(({ fault }) => fault)))).toEqual(
       new Set(families),
     );

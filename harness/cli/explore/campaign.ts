@@ -60,13 +60,22 @@ export async function loadCampaign(
     ...known,
     space,
     trial,
-    seeds: options.seeds ?? (options.for === undefined ? defaults.seeds : Infinity),
+    seeds: options.seeds ?? (options.for === undefined && !options.moments ? defaults.seeds : Infinity),
     limit: options.limit ?? defaults.limit + (trial.cost === 'processes' ? longestTime(space) : 0),
   };
 }
 
-function wrongOptions({ queue, resume, known, updateKnown, trend }: ExploreCliOptions): string | undefined {
+function wrongOptions({
+  queue,
+  resume,
+  moments,
+  loses,
+  known,
+  updateKnown,
+  trend,
+}: ExploreCliOptions): string | undefined {
   if (resume && queue === undefined) return '--resume requires --queue';
+  if (loses !== undefined && !moments) return '--loses requires --moments';
   if (updateKnown && known === undefined) return '--update-known requires --known FILE';
   return whyNoTrend(trend);
 }

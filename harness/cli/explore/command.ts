@@ -1,6 +1,7 @@
 /** `faultline explore PLAN`: runs many random variations of a plan. */
-import { Command, InvalidArgumentError } from 'commander';
+import { Command, InvalidArgumentError, Option } from 'commander';
 import { availableParallelism } from 'node:os';
+import { LOSSES } from '../../../nemesis/entry.ts';
 import { AHEAD } from '../../explore/ahead.ts';
 import { formatDuration, parseDuration } from '../../fields/units.ts';
 import { addOptionsOfAnyHost } from '../options/overrides.ts';
@@ -42,6 +43,18 @@ export function exploreCommand(): Command {
       'YAML file with the signatures of known findings, which do not fail the exploration',
     )
     .option('--update-known', 'append the signatures of new findings to the --known file')
+    .addOption(
+      new Option(
+        '--moments',
+        'list the kinds of file operation in one run of a program, then cut the power at each',
+      ).conflicts(['steer', 'shard', 'resume', 'reach']),
+    )
+    .addOption(
+      new Option(
+        '--loses <what>',
+        'with --moments, what each power loss undoes; defaults to unsynced; nothing kills the process',
+      ).choices(['nothing', ...LOSSES]),
+    )
     .option('--no-shrink', 'do not shrink failures to a minimal case')
     .option(
       '--reach',
@@ -83,6 +96,7 @@ a new sequence of file operations and cut the power there.
 Examples:
   faultline explore etcd --bin DIR --for 10m
   faultline explore my-server.yaml --for 10m --keep-going --known known.yaml
+  faultline explore my-server.yaml --moments --loses names
   faultline explore plans/explore/raft-kv.yaml --for 10m
   faultline explore plans/raft-kv.yaml --seeds 10000 --seed 1 --keep-going
   faultline explore plans/raft-kv.yaml --set system.bugs=[no-dedup] --set expect=invalid

@@ -24,6 +24,7 @@ import { interruption } from '../interruption.ts';
 import type { ExploreCliOptions } from './options.ts';
 import { besideJson, complain, stderr, stdout } from '../output.ts';
 import { recordExploration } from '../shared/shard-records.ts';
+import { survey, type Surveyed } from './survey.ts';
 import { recordTrend } from './trend.ts';
 import { printableLine } from '../../words/printable.ts';
 import { shellWord } from '../../words/shell-words.ts';
@@ -88,8 +89,12 @@ export async function exploreFile(
       }
     };
     let hasFallenBack = false;
+    const surveyed = options.moments
+      ? await survey(campaign, executor.trial, options, { signal, write })
+      : undefined;
     const { explored, elapsed, peakMemory } = await exploreWith(executor, campaign, options, {
       signal,
+      surveyed,
       onFallback: ({ host, why }) => {
         if (!hasFallenBack)
           write(chalk.yellow(`running seeds on ${host} where ${plan.host} cannot: ${printableLine(why)}`));
@@ -191,6 +196,7 @@ export async function exploreFile(
 }
 
 interface Callbacks extends Required<Pick<ExploreOptions, 'signal' | 'save' | 'onFallback'>> {
+  readonly surveyed: Surveyed | undefined;
   readonly tell: (known: Explored | undefined) => void;
 }
 
@@ -198,7 +204,7 @@ async function exploreWith(
   { runner, jobs, lag, withdraw }: Executor,
   { plan, space, trial, catalogue, seeds, known }: Campaign,
   options: ExploreCliOptions,
-  { tell, ...callbacks }: Callbacks,
+  { tell, surveyed, ...callbacks }: Callbacks,
 ): Promise<{ explored: Explored; elapsed: number; peakMemory: number }> {
   const { steer, keepGoing = false, for: duration = Infinity } = options;
   const begin = performance.now();
@@ -222,6 +228,7 @@ async function exploreWith(
     steer,
     keepGoing,
     known,
+    ...surveyed,
     marks: (reportsMarks ? systemEntryOf(plan, catalogue).marks : undefined) ?? {},
     onSeed: (progress) => {
       latest = progress;

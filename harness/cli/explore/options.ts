@@ -1,4 +1,5 @@
 /** The options of `faultline explore`. */
+import type { Losses } from '../../../nemesis/host.ts';
 import type { Shard } from '../../explore/shard.ts';
 import type { OverrideOptions } from '../options/overrides.ts';
 import type { VerboseOptions } from '../options/verbose-option.ts';
@@ -9,6 +10,9 @@ export interface ExploreCliOptions extends OverrideOptions, VerboseOptions {
   readonly jobs: number;
   readonly keepGoing?: boolean;
   readonly steer: boolean;
+  /** Interrupt each kind of moment of one run, instead of generating variations. */
+  readonly moments?: boolean;
+  readonly loses?: Losses | 'nothing';
   readonly limit?: number;
   readonly out: string;
   readonly json?: boolean;

@@ -83,7 +83,7 @@ export class Readiness {
     const isOver = (): boolean =>
       this.#options.signal.aborted ||
       performance.now() > deadline ||
-      nodes.some(({ reason }) => reason !== undefined);
+      nodes.some(({ reason, state }) => reason !== undefined || state === 'down');
     let problem: string | undefined = 'the readiness check never returned';
     let pending: Promise<unknown> | undefined;
     while (problem !== undefined && !isOver()) {

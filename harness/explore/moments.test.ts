@@ -1,0 +1,36 @@
+import { expect, test } from 'vitest';
+import { FileTracer } from '../../nemesis/moments/file-trace.ts';
+import { momentText, parseOperation } from '../../nemesis/moments/moment.ts';
+import { momentsIn } from './moments.ts';
+import { sequencesIn } from './observed.ts';
+
+test('each kind of operation is tried, and a common one again after a rare one', () => {
+  const snapshot = (number: number): string[] => [
+    'sync log',
+    'sync log',
+    'sync log',
+    `create ${number}.snap`,
+  ];
+  const operations = [...snapshot(1), ...snapshot(2), 'rename received to db', ...snapshot(3).slice(2)];
+  const tracer = new FileTracer();
+  for (const text of operations) tracer.add(parseOperation(text)!, 0);
+  const observed = {
+    ...sequencesIn({ n1: tracer.trace }),
+    writes: ['write log'],
+    features: [],
+    wasMomentHit: false,
+  };
+  expect(momentsIn(observed).map(momentText)).toEqual([
+    'after reply',
+    'before sync log',
+    'before rename received to db',
+    'before create #.snap',
+    'before sync log following [rename received to db]',
+    'before create #.snap following [rename received to db, sync log]',
+    'before sync log following [create #.snap]',
+    'after sync log',
+    'after rename received to db',
+    'after create #.snap',
+    'after write log',
+  ]);
+});

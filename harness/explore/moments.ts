@@ -1,0 +1,73 @@
+/** The strategy of `explore --moments`: one run shows the kinds of moment, and each later run interrupts one kind. */
+import type { Losses } from '../../nemesis/host.ts';
+import { parseOperation, type Moment } from '../../nemesis/moments/moment.ts';
+import { writtenMoment } from '../faults/moment-fields.ts';
+import { nemesisEntry, type Plan } from '../plan/index.ts';
+import type { Observed } from './observed.ts';
+import type { Candidate, Strategy } from './strategy.ts';
+
+const REPLY: Moment = { when: 'after', operation: 'reply' };
+
+/** Returns the moments to try. Those on the path of every write come first, and then the rarest. */
+export function momentsIn({ operations, sequences, writes = [] }: Observed): readonly Moment[] {
+  const count = (text: string): number => operations[text] ?? 0;
+  const at = (when: Moment['when'], text: string): Moment => ({ when, ...parseOperation(text)! });
+  const [commonest, ...others] = Object.keys(operations).sort((a, b) => count(b) - count(a));
+  const kinds = commonest === undefined ? [] : [commonest, ...others.reverse()];
+
+  // A common operation is a different moment right after a rare one, for example within the transfer of a snapshot.
+  const inContext = new Map<string, Moment>();
+  for (const sequence of sequences) {
+    const [last, earlier] = [sequence.at(-1)!, sequence.slice(0, -1)];
+    const least = Math.min(...earlier.map(count));
+    const rarest = earlier.findLastIndex((text) => count(text) === least);
+    const key = `${earlier[rarest]}\n${last}`;
+    if (2 * least <= count(last) && !inContext.has(key))
+      inContext.set(key, { ...at('before', last), following: earlier.slice(rarest) });
+  }
+  return [
+    REPLY,
+    ...kinds.map((text) => at('before', text)),
+    ...inContext.values(),
+    ...kinds.map((text) => at('after', text)),
+    // The state before a write is the state after the previous operation.
+    ...writes.map((text) => at('after', text)),
+  ];
+}
+
+/** `loses: 'nothing'` kills the process instead of cutting the power. */
+export function interrupted(plan: Plan, moment: Moment, loses: Losses | 'nothing'): Plan {
+  const fault = nemesisEntry({
+    ...(loses === 'nothing' ? { fault: 'crash' } : { fault: 'power-loss', loses }),
+    on: writtenMoment(moment),
+    for: '100ms',
+    every: '1s',
+  });
+  return { ...plan, nemesis: [...plan.nemesis, fault] };
+}
+
+/** The survey's seed runs the survey's plan. Each following seed repeats that plan with a fault at one moment. */
+export function momentStrategy(
+  survey: Candidate,
+  moments: readonly Moment[],
+  loses: Losses | 'nothing',
+): Strategy {
+  const same = survey.plan.seed;
+  const seeds = {
+    workload: same,
+    faults: same,
+    network: same,
+    disks: same,
+    nodes: same,
+    ...survey.plan.seeds,
+  };
+  return {
+    candidateFor(seed) {
+      if (seed === same) return survey;
+      // Seeds wrap around at 2^32.
+      const moment = moments[((seed - same) >>> 0) - 1]!;
+      return { ...survey, plan: { ...interrupted(survey.plan, moment, loses), seed, seeds } };
+    },
+    learn: () => undefined,
+  };
+}
