@@ -14,6 +14,7 @@ import { Transactions } from '../checkers/transactions/transactions.ts';
 import type { Json, Op } from '../history/op.ts';
 import { runCheckCommand } from './check/check-command.ts';
 import { forgetPeak, memoryOf } from './check/proc.ts';
+import { longFork, snapshotHistory, type Workload } from './check/snapshot-store.ts';
 import { writeHistory } from './check/write-history.ts';
 
 interface Case extends Traffic {
@@ -117,38 +118,48 @@ async function measureFiles(folder: string): Promise<void> {
   writeHistory(join(folder, 'history.jsonl'), ops);
   writePieces(join(folder, 'history.edn'), ops, (some) => some.map(ednOf).join(''));
   for (const name of ['history.jsonl', 'history.edn']) {
-    const { verdict, cpuMs, peakBytes } = await runCheckCommand(join(folder, name), 'list-append');
+    const { verdict, cpuMs, peakBytes } = await runCheckCommand(
+      join(folder, name),
+      '--workload',
+      'list-append',
+    );
     const figure = `${(cpuMs / 1000).toFixed(1)} s, ${(peakBytes / 1e6).toFixed(0)} MB in all, ${verdict}`;
     print(`a million, ${name} read and judged`, figure, 'goal 10 s to read it');
   }
 }
 
 /** Measures `faultline check` on register histories of a snapshot store, from the command to the verdict. */
+interface RegisterFile extends Workload {
+  readonly level: string;
+  /** Research data sets have no times: they list one session after another. */
+  readonly isBySession?: boolean;
+  readonly hasFork?: boolean;
+}
+
 async function measureRegisterFiles(folder: string, only: string): Promise<void> {
-  const main = fileURLToPath(new URL('../harness/cli/main.js', import.meta.url));
   const file = join(folder, 'registers.jsonl');
-  for (const [transactions, level, isTimed] of [
-    [5e4, 'session-causal', true],
-    [1e6, 'session-causal', true],
-    [1e3, 'session-snapshot-isolation', false],
-    [1e4, 'session-snapshot-isolation', false],
-  ] as const) {
-    const name = `register file, ${transactions}, ${level}`;
+  const research = { level: 'session-snapshot-isolation', isBySession: true };
+  const files: readonly RegisterFile[] = [
+    { transactions: 400, clients: 6, keys: 360, steps: 20, hasFork: true, ...research },
+    { transactions: 1000, clients: 20, keys: 5000, steps: 15, ...research },
+    { transactions: 5e4, clients: 10, keys: 1000, steps: 4, level: 'session-causal' },
+    { transactions: 1e6, clients: 10, keys: 1000, steps: 4, level: 'session-causal' },
+  ];
+  for (const { level, isBySession, hasFork, ...traffic } of files) {
+    const name = `register file, ${traffic.transactions}${hasFork ? ' with a long fork' : ''}, ${level}`;
     if (!name.includes(only)) continue;
-    const ops = simulate({ transactions, on: 'registers', isolation: 'strong-snapshot-isolation' });
-    // Research data sets have no times: they list one session after another.
-    const listed = isTimed ? ops : ops.toSorted((a, b) => Number(a.process) - Number(b.process));
-    writePieces(file, listed, (some) =>
-      some.map(({ process, type, f, value }) => `${JSON.stringify({ process, type, f, value })}\n`).join(''),
+    const ops = snapshotHistory(traffic);
+    const listed = isBySession ? ops.toSorted((a, b) => Number(a.process) - Number(b.process)) : ops;
+    writePieces(file, hasFork ? [...listed, ...longFork(traffic)] : listed, (some) =>
+      some.map((op) => `${JSON.stringify(op)}\n`).join(''),
     );
-    const { durationMs, exitCode } = await execa(process.execPath, [main, 'check', file, '--level', level], {
-      reject: false,
-    });
-    print(name, `${(durationMs / 1000).toFixed(1)} s of wall time, exit code ${exitCode}`, '');
+    const { verdict, ms, cpuMs, peakBytes } = await runCheckCommand(file, '--level', level);
+    const time = `${(ms / 1000).toFixed(1)} s, CPU ${(cpuMs / 1000).toFixed(1)} s`;
+    print(name, `${time}, ${(peakBytes / 1e6).toFixed(0)} MB, ${verdict}`, '');
   }
 }
 
-function writePieces(file: string, ops: readonly Op[], textOf: (ops: readonly Op[]) => string): void {
+function writePieces<T>(file: string, ops: readonly T[], textOf: (ops: readonly T[]) => string): void {
   const fd = openSync(file, 'w');
   for (let from = 0; from < ops.length; from += PIECE_OPS) {
     writeSync(fd, textOf(ops.slice(from, from + PIECE_OPS)));

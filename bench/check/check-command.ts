@@ -10,8 +10,12 @@ const LOOK_EVERY_MS = 20;
 /** Verdicts indexed by exit code. */
 const VERDICTS = ['valid', 'invalid'] as const;
 
-export function runCheckCommand(history: string, workload: string): Promise<Round> {
-  return timed(process.execPath, [MAIN, 'check', history, '--workload', workload]);
+/** Copies the output to stderr if the history is not valid, so that the explanation can be read. */
+export async function runCheckCommand(history: string, ...options: readonly string[]): Promise<Round> {
+  const output: Buffer[] = [];
+  const round = await timed(process.execPath, [MAIN, 'check', history, ...options], output);
+  if (round.verdict !== 'valid') process.stderr.write(Buffer.concat(output));
+  return round;
 }
 
 /** Runs a shell command with the history as its last argument. Exit code 0 means valid, and 1 invalid. */
@@ -19,9 +23,10 @@ export function runPeer(command: string, history: string): Promise<Round> {
   return timed('sh', ['-c', `exec ${command} "$1"`, 'sh', history]);
 }
 
-async function timed(program: string, args: readonly string[]): Promise<Round> {
+async function timed(program: string, args: readonly string[], output?: Buffer[]): Promise<Round> {
   const start = performance.now();
-  const child = spawn(program, args, { stdio: ['ignore', 'ignore', 'inherit'] });
+  const child = spawn(program, args, { stdio: ['ignore', output ? 'pipe' : 'ignore', 'inherit'] });
+  child.stdout?.on('data', (chunk: Buffer) => output?.push(chunk));
   const stop = (): void => void child.kill();
   process.once('exit', stop);
   let peakBytes = 0;
@@ -37,7 +42,7 @@ async function timed(program: string, args: readonly string[]): Promise<Round> {
       family.reduce((sum, pid) => sum + (processorTimeOf(pid) ?? 0), 0),
     );
   }, LOOK_EVERY_MS);
-  const [code] = (await once(child, 'exit')) as [number | null];
+  const [code] = (await once(child, 'close')) as [number | null];
   const ms = performance.now() - start;
   clearInterval(look);
   process.off('exit', stop);

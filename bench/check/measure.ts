@@ -38,6 +38,8 @@ export interface Figures {
   /** A warm check that also builds the counterexample. */
   readonly explained?: Figure;
   readonly counterexample?: number;
+  /** The CPU time of all threads of a command, sampled every 20 ms. */
+  readonly commandCpuMs?: number;
   readonly loadMs?: number;
   readonly operations?: number;
   /** Highest sampled memory of the process, including the history. */
@@ -176,7 +178,7 @@ async function measureCommand(one: CommandCase, path: string, means: Means): Pro
   const { name, goals, file } = one;
   const [runs, peerRuns]: [Round[], Round[]] = [[], []];
   for (let i = 0; i < means.times; i++) {
-    runs.push(await runCheckCommand(path, file.model));
+    runs.push(await runCheckCommand(path, '--workload', file.model));
     if (means.peer !== undefined) peerRuns.push(await runPeer(means.peer, path));
   }
   const ours = commandFigures(runs);
@@ -191,7 +193,8 @@ function commandFigures(runs: readonly Round[]): Figures {
     return { end: { kind: 'undecided', reason: 'no verdict' } };
   // Commands are compared by wall time alone.
   const cold = medians(runs.map((run) => ({ ...run, cpuMs: run.ms })));
-  return { end: { kind: 'finished' }, verdict: runs[0]!.verdict, cold };
+  const commandCpuMs = median(runs.map(({ cpuMs }) => cpuMs));
+  return { end: { kind: 'finished' }, verdict: runs[0]!.verdict, cold, commandCpuMs };
 }
 
 /** Verifies the verdicts. The simulated store is correct, so a history is invalid exactly if it has a stale read. */

@@ -3,16 +3,7 @@ import { timeOf, type Figure, type Figures, type Measured } from './measure.ts';
 
 const COLUMNS = [74, 10, 10, 10, 18, 14, 10, 10] as const;
 
-export const TITLE = columns(
-  'case',
-  'warm',
-  'cold',
-  'memory',
-  'counterexample',
-  'peer',
-  'memory',
-  'peer/ours',
-);
+export const TITLE = columns('case', 'warm', 'cold', 'memory', 'notes', 'peer', 'memory', 'peer/ours');
 
 export function lineOf(measured: Measured): string {
   const { name, ours, peer, times, decided, wrong } = measured;
@@ -83,8 +74,9 @@ function columns(...cells: string[]): string {
     .trimEnd();
 }
 
-/** Formats the counterexample's time and size, or an online check's throughput and retained memory. */
-function noteOf({ explained, counterexample, heldBytes, ...rest }: Figures): string {
+/** Formats a command's CPU time, the counterexample's time and size, or an online check's throughput and retained memory. */
+function noteOf({ explained, counterexample, heldBytes, commandCpuMs, ...rest }: Figures): string {
+  if (commandCpuMs !== undefined) return `CPU ${timeText(commandCpuMs)}`;
   if (explained) return `${timeText(timeOf(explained))}, ${counterexample ?? 'no'} ops`;
   const rate = eventsPerSecond(rest);
   if (heldBytes === undefined || rate === undefined) return '';

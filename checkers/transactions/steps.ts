@@ -54,6 +54,7 @@ export function keyOf(step: RawStep): string {
 
 function wordOf(value: Json): string {
   if (typeof value === 'string') return value;
+  if (typeof value === 'number') return String(value);
   if (typeof value === 'object' && value !== null && '#keyword' in value) return String(value['#keyword']);
   return formatValue(value);
 }

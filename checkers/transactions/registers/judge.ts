@@ -76,6 +76,8 @@ const GROWTH = 4;
  */
 const BRIEF = 300 * WORK_PER_MS;
 const BRIEF_PER_STEP = { holding: 60, otherwise: 1500 };
+/** With less work than this, an attempt builds its graph and then gives up. */
+const LEAST_PER_STEP = 100;
 
 export function judgeRegisters(recording: Recording, effort: Effort): Judged {
   return new RegisterJudge(recording).run(effort);
@@ -107,8 +109,10 @@ class RegisterJudge {
     const isAnyOpen = (): boolean => OTHERS.some((level) => this.#isOpen(level));
     if (this.#isKnown(requested) && isAnyOpen()) onDecided?.(this.#judged(requested));
     const perStep = BRIEF_PER_STEP[this.#holds(requested) ? 'holding' : 'otherwise'];
-    const brief = budget.part(BRIEF + perStep * this.#history.recording.stepKeys.length);
-    for (const level of OTHERS) this.#try(level, brief.part(brief.left / 2));
+    const steps = this.#history.recording.stepKeys.length;
+    const brief = budget.part(BRIEF + perStep * steps);
+    for (const level of OTHERS)
+      if (brief.left / 2 >= LEAST_PER_STEP * steps) this.#try(level, brief.part(brief.left / 2));
     if (otherLevels === 'unlimited') this.#inRounds(OTHERS, budget, isAnyOpen);
     return this.#judged(requested);
   }

@@ -1,0 +1,69 @@
+/** Simulates register transactions on a correct store with snapshot isolation, in which the first committer wins. */
+import type { Json, Op } from '../../history/op.ts';
+
+export interface Workload {
+  readonly transactions: number;
+  readonly clients: number;
+  readonly keys: number;
+  readonly steps: number;
+}
+
+export type Entry = Pick<Op, 'process' | 'type' | 'f' | 'value'>;
+
+interface Running {
+  readonly asked: readonly (readonly [string, number, Json])[];
+  /** The steps with the results of the reads, which see the store as it was at the invocation. */
+  readonly answered: Json;
+  readonly began: number;
+}
+
+export function snapshotHistory({ transactions, clients, keys, steps }: Workload): readonly Entry[] {
+  let random = 1;
+  const below = (limit: number): number => (random = (random * 48_271) % 2_147_483_647) % limit;
+  const values = new Array<Json>(keys).fill(null);
+  const committedAt = new Array<number>(keys).fill(-1);
+  const running = new Map<number, Running>();
+  const entries: Entry[] = [];
+  let [begun, written] = [0, 0];
+  while (begun < transactions || running.size > 0) {
+    const process = below(clients);
+    const open = running.get(process);
+    if (open !== undefined) {
+      running.delete(process);
+      const writes = open.asked.filter(([f]) => f === 'w');
+      const isAborted = writes.some(([, key]) => committedAt[key]! > open.began);
+      for (const [, key, value] of isAborted ? [] : writes)
+        [values[key], committedAt[key]] = [value, entries.length];
+      entries.push({
+        process,
+        type: isAborted ? 'fail' : 'ok',
+        f: 'txn',
+        value: isAborted ? open.asked : open.answered,
+      });
+    } else if (begun < transactions) {
+      begun++;
+      const asked = Array.from({ length: steps }, () =>
+        below(2) === 0 ? (['r', below(keys), null] as const) : (['w', below(keys), ++written] as const),
+      );
+      const own = new Map<number, Json>();
+      const answered = asked.map(([f, key, value]) => {
+        if (f === 'w') own.set(key, value);
+        return [f, key, own.get(key) ?? values[key]!];
+      });
+      running.set(process, { asked, answered, began: entries.length });
+      entries.push({ process, type: 'invoke', f: 'txn', value: asked });
+    }
+  }
+  return entries;
+}
+
+/** Two further readers that see two further writes in opposite orders. */
+export function longFork({ clients }: Workload): readonly Entry[] {
+  const read = (x: Json, y: Json): Json => [
+    ['r', 'x', x],
+    ['r', 'y', y],
+  ];
+  return [[['w', 'x', 1]], [['w', 'y', 1]], read(1, null), read(null, 1)].flatMap((value, at) =>
+    (['invoke', 'ok'] as const).map((type) => ({ process: clients + at, type, f: 'txn', value })),
+  );
+}
