@@ -3,13 +3,14 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import { availableParallelism } from 'node:os';
 import { LOSSES } from '../../../nemesis/entry.ts';
 import { AHEAD } from '../../explore/ahead.ts';
-import { formatDuration, parseDuration } from '../../fields/units.ts';
+import { formatDuration } from '../../fields/units.ts';
 import { addOptionsOfAnyHost } from '../options/overrides.ts';
 import { addShardOption } from '../options/shard-option.ts';
 import { PLAN } from '../options/plan-argument.ts';
 import { queueOption } from '../worker/command.ts';
 import { DEFAULTS, type ExploreCliOptions } from './options.ts';
 import { verboseOption } from '../options/verbose-option.ts';
+import { toCount, toDuration } from '../options/parsers.ts';
 
 export function exploreCommand(): Command {
   const command = new Command('explore')
@@ -118,11 +119,6 @@ was not found), 2 all seeds were unknown or one timed out, 130 interrupted, 254 
     });
 }
 
-function toCount(text: string): number {
-  if (!/^[1-9]\d{0,8}$/.test(text)) throw new InvalidArgumentError('expected a positive integer');
-  return Number(text);
-}
-
 function toVariant(text: string, previous: object = {}): object {
   const [, dimension, choice] = /^([^=]+)=(.+)$/.exec(text) ?? [];
   if (dimension === undefined) throw new InvalidArgumentError('expected dimension=choice');
@@ -133,10 +129,4 @@ function toJobs(text: string): number {
   const jobs = toCount(text);
   if (jobs > AHEAD) throw new InvalidArgumentError(`expected at most ${AHEAD}`);
   return jobs;
-}
-
-function toDuration(text: string): number {
-  const parsed = parseDuration(text, { positive: true });
-  if ('problem' in parsed) throw new InvalidArgumentError(parsed.problem);
-  return parsed.value;
 }

@@ -8,7 +8,7 @@ import { isPlanName, loadCatalogue, planJsonSchema } from '../../plan/index.ts';
 import { makeFolder } from '../../store/make-folder.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { complain, stdout } from '../output.ts';
-import { templateFolder } from '../templates.ts';
+import { templateFolder } from '../../templates.ts';
 import { shellWord } from '../../words/shell-words.ts';
 
 /** Replaced with the project name in template files. */

@@ -1,10 +1,10 @@
 /** `faultline worker --queue URL`: runs seeds from a Redis queue. */
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
 import { availableParallelism } from 'node:os';
-import { parseDuration } from '../../fields/units.ts';
 import { EXIT } from '../exit-codes.ts';
 import { complain } from '../output.ts';
 import type { WorkerCliOptions } from './worker.ts';
+import { toDuration } from '../options/parsers.ts';
 
 const MAX_JOBS = 1024;
 const QUEUE = 'FAULTLINE_QUEUE';
@@ -76,10 +76,4 @@ function toJobs(text: string): number {
   const count = Number(text);
   if (/^\d+$/.test(text) && count >= 1 && count <= MAX_JOBS) return count;
   throw new InvalidArgumentError(`expected an integer from 1 to ${MAX_JOBS}`);
-}
-
-function toDuration(text: string): number {
-  const parsed = parseDuration(text, { positive: true });
-  if ('problem' in parsed) throw new InvalidArgumentError(parsed.problem);
-  return parsed.value;
 }

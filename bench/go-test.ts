@@ -1,0 +1,42 @@
+/**
+ * `npm run bench:go-test [-- PACKAGE [SEEDS]]`: virtual seconds per second of CPU time, on the tests of the Raft
+ * fixture or of another package. Includes compiling the WebAssembly, but not the Go build. Exits with 1 below the goal.
+ */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { openPackage } from '../harness/go-test/go-package.ts';
+import { Tally, runSeeds } from '../harness/go-test/run-seeds.ts';
+import { wasmEngine } from '../harness/go-test/wasm/engine.ts';
+
+const GOAL = 20;
+const FIXTURE = fileURLToPath(new URL('../../harness/go-test/fixtures/lab/raft', import.meta.url));
+
+const [path = FIXTURE, seeds = '20'] = process.argv.slice(2);
+const scratch = mkdtempSync(join(tmpdir(), 'faultline-bench-go-test-'));
+const options = { pattern: '', jobs: 1, timeoutMs: 180_000, limitMs: 5000, scratch };
+const start = process.cpuUsage();
+try {
+  const engine = await wasmEngine(await openPackage(path, scratch), options);
+  const tally = new Tally();
+  const { signal } = new AbortController();
+  await runSeeds(engine, tally, {
+    firstSeed: 1,
+    seeds: Number(seeds),
+    jobs: 1,
+    failFast: false,
+    signal,
+    onRun() {},
+  });
+  const { user, system } = process.cpuUsage(start);
+  await engine.close();
+  const [virtual, cpu] = [tally.virtualMs / 1000, (user + system) / 1e6];
+  console.log(
+    `${tally.runs} runs, ${tally.failed} failed: ${virtual.toFixed(0)} virtual s in ${cpu.toFixed(1)} s of CPU, ` +
+      `${(virtual / cpu).toFixed(0)} per second (goal: ${GOAL})`,
+  );
+  if (virtual / cpu < GOAL) process.exitCode = 1;
+} finally {
+  rmSync(scratch, { recursive: true, force: true });
+}

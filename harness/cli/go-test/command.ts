@@ -1,0 +1,67 @@
+/** `faultline go-test PACKAGE`: runs a Go package's tests with many seeds, in virtual time. */
+import { Command, InvalidArgumentError, Option } from 'commander';
+import { availableParallelism } from 'node:os';
+import { formatDuration } from '../../fields/units.ts';
+import { toCount, toDuration } from '../options/parsers.ts';
+import type { Defaults, GoTestOptions } from './go-test.ts';
+
+const DEFAULT_SEEDS = 100;
+/** The course's testers fail a test that takes more than two minutes, but only once the test ends. */
+const DEFAULTS: Defaults = { timeout: 180_000, limit: 5000, out: 'results' };
+
+export function goTestCommand(): Command {
+  return new Command('go-test')
+    .description("run a Go package's tests, such as an MIT 6.5840 lab's, with many seeds in virtual time")
+    .argument('[package]', 'directory of the package', '.')
+    .option('--run <pattern>', 'run only the tests that match this regular expression, as in "go test -run"')
+    .option(
+      '--seeds <count>',
+      `number of seeds per test; defaults to ${DEFAULT_SEEDS}, or 1 with --seed`,
+      toCount,
+    )
+    .option(
+      '--seed <number>',
+      "first seed; without --seeds, run only this seed and print the tests' output",
+      toSeed,
+    )
+    .option('--fail-fast', 'stop at the first failure')
+    .option('--jobs <count>', 'number of tests to run at a time', toCount, availableParallelism())
+    .addOption(
+      new Option('--timeout <duration>', 'virtual time limit per test')
+        .argParser(toDuration)
+        .default(DEFAULTS.timeout, formatDuration(DEFAULTS.timeout)),
+    )
+    .addOption(
+      new Option('--limit <duration>', 'CPU time for which a goroutine may run without blocking')
+        .argParser(toDuration)
+        .default(DEFAULTS.limit, formatDuration(DEFAULTS.limit)),
+    )
+    .option('--out <dir>', 'directory for the output of failing seeds', DEFAULTS.out)
+    .option('--json', 'print the summary as JSON; other output goes to stderr')
+    .addHelpText(
+      'after',
+      `
+Compiles the tests unchanged to WebAssembly and runs each test once per seed. The seed determines random
+numbers and the order of goroutines, so a failure repeats exactly, even after you add prints. Requires Go 1.22
+or later. Data races are not detected: also run "go test -race".
+
+Examples:
+  faultline go-test src/raft --seeds 20
+  faultline go-test src/raft1 --run 3C --seeds 1000
+  faultline go-test src/raft1 --run TestFigure8Unreliable3C --seed 417    # repeat one seed
+
+Exit codes: 0 all runs passed, 1 a test failed, 130 interrupted, 254 invalid arguments or the package does
+not compile, 255 internal error.`,
+    )
+    .action(async (path: string, options: Omit<GoTestOptions, 'seeds'> & { seeds?: number }) => {
+      const { goTest } = await import('./go-test.ts');
+      const seeds = options.seeds ?? (options.seed === undefined ? DEFAULT_SEEDS : 1);
+      const showsOutput = options.seed !== undefined && options.seeds === undefined;
+      process.exitCode = await goTest(path, { ...options, seeds, showsOutput }, DEFAULTS);
+    });
+}
+
+function toSeed(text: string): number {
+  if (!/^\d{1,15}$/.test(text)) throw new InvalidArgumentError('expected a non-negative integer');
+  return Number(text);
+}

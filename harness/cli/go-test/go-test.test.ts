@@ -1,0 +1,142 @@
+import { existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { folderWith, needsGo } from '../../go-test/testing/go.ts';
+import { shellWords } from '../../words/shell-words.ts';
+import { faultlineIn } from '../testing/in-process.ts';
+import type { Summary } from './summary.ts';
+
+async function goTest(
+  folder: string,
+  ...args: string[]
+): Promise<Summary & { exitCode: number; text: string }> {
+  const { exitCode, stdout, stderr } = await faultlineIn(folder, 'go-test', ...args, '--json');
+  expect(stdout, stderr).not.toBe('');
+  return { ...(JSON.parse(stdout) as Summary), exitCode, text: stderr };
+}
+
+function edit(file: string, change: (text: string) => string): void {
+  writeFileSync(file, change(readFileSync(file, 'utf8')));
+}
+
+afterEach(() => void vi.unstubAllEnvs());
+
+test('a directory without tests is refused, and the packages with tests are named', async () => {
+  const { exitCode, stderr } = await faultlineIn(folderWith('lab'), 'go-test', 'lab');
+  expect([exitCode, stderr]).toEqual([
+    254,
+    'faultline: lab has no _test.go files; packages with tests: lab/raft',
+  ]);
+});
+
+test('a missing Go installation is reported', async () => {
+  vi.stubEnv('PATH', '');
+  const { exitCode, stderr } = await faultlineIn(folderWith('lab'), 'go-test', 'lab/raft');
+  expect([exitCode, stderr]).toEqual([254, expect.stringContaining('go is not on the PATH')]);
+});
+
+describe('with Go', { tags: ['deep'] }, () => {
+  beforeEach(needsGo);
+
+  test('busy loops, signal handlers and files work, and the package is not changed', async () => {
+    const folder = folderWith('cases');
+    const summary = await goTest(folder, 'cases', '--run', 'TestPass', '--seeds', '3');
+    expect(summary).toMatchObject({ exitCode: 0, runs: 12, failures: [] });
+    expect(readdirSync(folder, { recursive: true }).sort()).toEqual([
+      'cases',
+      'cases/cases_test.go',
+      'cases/go.mod',
+    ]);
+  });
+
+  test('each kind of failure has its own message', async () => {
+    const pattern = 'Panic|Fatal|Deadlock|Recursion';
+    const { exitCode, failures } = await goTest(
+      folderWith('cases'),
+      'cases',
+      '--run',
+      pattern,
+      '--seeds',
+      '2',
+    );
+    expect(exitCode).toBe(1);
+    expect(failures.map(({ test, seeds, message }) => [test, seeds, message])).toEqual([
+      ['TestFailDeadlock', [1, 2], expect.stringContaining('did not finish within 3m0s of virtual time')],
+      ['TestFailFatal', [1, 2], expect.stringMatching(/^apply error: index \d+$/)],
+      ['TestFailPanic', [1, 2], 'panic: assignment to entry in nil map'],
+      ['TestFailRecursion', [1, 2], 'fatal error: stack overflow'],
+    ]);
+  });
+
+  test('a goroutine that never blocks is located, and its test is not run again', async () => {
+    const folder = folderWith('cases');
+    const summary = await goTest(folder, 'cases', '--run', 'Hang', '--limit', '1s', '--jobs', '1');
+    const lines = readFileSync(join(folder, 'cases/cases_test.go'), 'utf8').split('\n');
+    const place = `cases_test.go:${lines.indexOf('\tfor !ready {')}`;
+    expect(summary).toMatchObject({ exitCode: 1, runs: 1, skipped: 99, failures: [{ place }] });
+    expect(readFileSync(join(folder, summary.failures[0]!.output), 'utf8')).toContain('before the loop');
+  });
+
+  test('failures keep their schedule after prints are added', async () => {
+    const folder = folderWith('cases');
+    const args = ['cases', '--run', 'Sometimes', '--seeds', '8'];
+    const before = await goTest(folder, ...args);
+    const [{ seeds, output, repeat }] = before.failures as [Summary['failures'][number]];
+    expect(seeds.length).toBeLessThan(8);
+    expect(existsSync(join(folder, output.replace('.log', '-files/evidence.txt')))).toBe(true);
+
+    // The allocation forces garbage collections that the first runs did not have.
+    const print =
+      'log.Printf("%v %v %d", time.Now(), map[int]int{1: 2, 3: 4}, len(append([]byte{}, make([]byte, 1e5)...)))';
+    edit(join(folder, 'cases/cases_test.go'), (text) => text.replace('// PRINT', print));
+    const one = await goTest(folder, ...shellWords(repeat)!.slice(2));
+    expect(one.text).toContain('map[1:2 3:4]');
+    expect(one.text).toContain('still fails, with the same message and the same schedule');
+    const after = await goTest(folder, ...args);
+    expect(after.failures).toEqual(before.failures);
+    expect(after.virtualMs).toBe(before.virtualMs);
+
+    edit(join(folder, 'cases/cases_test.go'), (text) => text.replace('sum%3 != 0', 'false'));
+    expect((await goTest(folder, ...shellWords(repeat)!.slice(2))).text).toContain('no longer fails');
+  });
+
+  test('compile errors and patterns that match nothing are usage errors', async () => {
+    const folder = folderWith('cases');
+    const none = await faultlineIn(folder, 'go-test', 'cases', '--run', 'Nothing');
+    expect([none.exitCode, none.stderr]).toEqual([254, 'faultline: no test in cases matches Nothing']);
+    edit(join(folder, 'cases/cases_test.go'), (text) => `${text}var _ = missing\n`);
+    const broken = await faultlineIn(folder, 'go-test', 'cases');
+    expect([broken.exitCode, broken.stderr]).toEqual([254, expect.stringContaining('undefined: missing')]);
+  });
+
+  test.each(['../helper', 'helper'])('a lab without go.mod that imports "%s" runs', async (path) => {
+    const folder = folderWith();
+    for (const name of ['helper', 'raft']) mkdirSync(join(folder, 'src', name), { recursive: true });
+    writeFileSync(join(folder, 'src/helper/helper.go'), 'package helper\nfunc Run() {}\n');
+    const source = `package raft\nimport "testing"\nimport "${path}"\nfunc TestA(*testing.T) { helper.Run() }\n`;
+    writeFileSync(join(folder, 'src/raft/a_test.go'), source);
+    expect(await goTest(folder, 'src/raft', '--seeds', '1')).toMatchObject({ exitCode: 0, runs: 1 });
+  });
+
+  test('the correct Raft passes', async () => {
+    expect(await goTest(folderWith('lab'), 'lab/raft', '--seeds', '10')).toMatchObject({
+      runs: 30,
+      failures: [],
+    });
+  });
+
+  test.each(['vote-ignores-log', 'follower-forgets-entries', 'stale-append-truncates'])(
+    'the seeded bug %s is found, and repeats from its seed',
+    async (bug) => {
+      vi.stubEnv('RAFT_BUG', bug);
+      const folder = folderWith('lab');
+      const { exitCode, failures } = await goTest(folder, 'lab/raft', '--fail-fast');
+      expect(exitCode).toBe(1);
+      const { output, repeat } = failures[0]!;
+      const first = readFileSync(join(folder, output), 'utf8');
+      rmSync(join(folder, 'results'), { recursive: true });
+      expect((await goTest(folder, ...shellWords(repeat)!.slice(2))).exitCode).toBe(1);
+      expect(readFileSync(join(folder, output), 'utf8')).toBe(first);
+    },
+  );
+});

@@ -1,0 +1,15 @@
+/** Parsers for option values. */
+import { InvalidArgumentError } from 'commander';
+import { parseDuration } from '../../fields/units.ts';
+
+export function toCount(text: string): number {
+  if (!/^[1-9]\d{0,8}$/.test(text)) throw new InvalidArgumentError('expected a positive integer');
+  return Number(text);
+}
+
+/** Returns milliseconds. */
+export function toDuration(text: string): number {
+  const parsed = parseDuration(text, { positive: true });
+  if ('problem' in parsed) throw new InvalidArgumentError(parsed.problem);
+  return parsed.value;
+}

@@ -1,0 +1,64 @@
+import { expect, test } from 'vitest';
+import { splitPattern, type TestRun } from './engine.ts';
+import { failureOf, messagePattern } from './failure.ts';
+import { Tally } from './run-seeds.ts';
+
+const STACK =
+  '\n\ngoroutine 7 [running]:\npanic({0x1, 0x2})\n\t/go/src/runtime/panic.go:9 +0x1\n' +
+  '6.5840/raft.(*Raft).apply(0x3)\n\t/home/lab/raft/raft.go:88 +0x2\n';
+
+test.each([
+  [
+    'the last of several log lines',
+    '    a_test.go:3: starting\n    config.go:601: one(7) failed\n--- FAIL: TestA (1s)\nFAIL\n',
+    { message: 'one(7) failed', place: 'config.go:601' },
+  ],
+  [
+    'the tester of 2025',
+    'Fatal: no leader\n        /home/lab/raft1/test.go:120\n        /home/lab/raft1/raft_test.go:9\n--- FAIL: TestA (1s)\n',
+    { message: 'no leader', place: 'test.go:120' },
+  ],
+  [
+    'a panic, at the first frame outside the standard library',
+    `    a_test.go:3: starting\n--- FAIL: TestA (1s)\npanic: index out of range [3] [recovered, repanicked]${STACK}`,
+    { message: 'panic: index out of range [3]', place: 'raft.go:88' },
+  ],
+  ['log.Fatalf', '=== RUN   TestA\n2024/01/02 03:04:05 apply error: 5\n', { message: 'apply error: 5' }],
+  ['os.Exit', '=== RUN   TestA\n', { message: 'exited without a message' }],
+])('finds the reason in %s', (_, output, failure) => {
+  expect(failureOf({ status: 'failed', output })).toEqual(failure);
+});
+
+test('messages that differ only in values have one pattern', () => {
+  expect(messagePattern('one(-7) got [1 2], "a" and x 0 1 y')).toBe(
+    messagePattern('one(4096) got [], "bc" and x 0 1 yx 0 2 y'),
+  );
+  expect(messagePattern('expected 1 leader')).not.toBe(messagePattern('expected 1 term'));
+});
+
+test('groups do not depend on the order in which runs finish', () => {
+  const groupsOf = (seeds: number[]) => {
+    const tally = new Tally();
+    for (const seed of seeds) {
+      const output = seed === 5 ? 'other' : `value ${seed}`;
+      tally.add({
+        test: 'TestA',
+        seed,
+        status: 'failed',
+        output,
+        virtualMs: 0,
+        files: new Map(),
+      } satisfies TestRun);
+    }
+    return tally.groups;
+  };
+  expect(groupsOf([9, 5, 2, 4])).toEqual([
+    { test: 'TestA', message: 'value 2', seeds: [2, 4, 9] },
+    { test: 'TestA', message: 'other', seeds: [5] },
+  ]);
+  expect(groupsOf([2, 4, 5, 9])).toEqual(groupsOf([9, 5, 2, 4]));
+});
+
+test('a pattern is split at its first slash outside brackets', () => {
+  expect(splitPattern('Test(A|[/])/sub/case')).toEqual(['Test(A|[/])', '/sub/case']);
+});

@@ -1,0 +1,78 @@
+/** Extracts the reason for a failure from a test's output. */
+import { elided } from '../words/text.ts';
+import type { TestRun } from './engine.ts';
+
+export interface Failure {
+  readonly message: string;
+  /** Such as `config.go:601`. */
+  readonly place?: string;
+}
+
+const LONGEST_MESSAGE = 200;
+const CRASH = /^(?:panic|fatal error): .*/m;
+const TIMEOUT = /^panic: test timed out after (\S+)/m;
+/** Printed by `t.Fatalf` and `t.Errorf`. */
+const TEST_LOG = /^ +(\w[\w.-]*\.go:\d+): (.*)/gm;
+/** Printed by the course's tester since 2025, followed by the calling lines. */
+const TESTER_FATAL = /Fatal: (.*)(?:[^]*?^ +\S.*?([\w.-]+\.go:\d+)$)?/m;
+const LOG_PREFIX = /^(\d{4}\/\d\d\/\d\d )?(\d\d:\d\d:\d\d(\.\d+)? )?/;
+/** A frame of a Go stack trace: the function, and its file on the next line. */
+const FRAME = /^(\S+)\(.*\)\n\t.*?([\w.-]+\.go:\d+)/gm;
+const STANDARD_FUNCTION =
+  /^(panic$|(runtime|testing|sync|time|reflect|log|fmt|os|internal|encoding|math|sort|slices)[./])/;
+
+export function failureOf({ status, output }: Pick<TestRun, 'status' | 'output'>): Failure {
+  const { message, place } = status === 'hung' ? hang(output) : reported(output);
+  return { message: elided(message.trim(), LONGEST_MESSAGE), ...(place !== undefined && { place }) };
+}
+
+interface Found {
+  readonly message: string;
+  readonly place?: string | undefined;
+}
+
+function hang(output: string): Found {
+  return {
+    message:
+      'a goroutine runs without ever blocking; look for a loop with no sleep, lock or channel operation',
+    place: firstOwnFrame(output.slice(output.lastIndexOf('\nfaultline: '))),
+  };
+}
+
+function reported(output: string): Found {
+  const timeout = TIMEOUT.exec(output);
+  const crash = CRASH.exec(output);
+  // A failed test often crashes or hangs while it cleans up, so an explicit failure takes precedence.
+  const fatal = TESTER_FATAL.exec(output);
+  const logged = [...output.matchAll(TEST_LOG)].at(-1);
+  if (fatal !== null && fatal[1] !== undefined && fatal[2] !== undefined)
+    return { message: fatal[1], place: fatal[2] };
+  if (timeout !== null) {
+    return {
+      message: `did not finish within ${timeout[1]} of virtual time; the output lists where each goroutine waits`,
+    };
+  }
+  if (crash !== null) {
+    const message = crash[0].replace(/ \[recovered.*\]$/, '');
+    return { message, place: firstOwnFrame(output.slice(crash.index)) };
+  }
+  const hasVerdict = /^--- FAIL/m.test(output);
+  if (hasVerdict && logged !== undefined) return { message: logged[2]!, place: logged[1] };
+  if (hasVerdict) return { message: fatal?.[1] ?? 'failed without a message' };
+  // log.Fatalf and os.Exit end the program without a verdict.
+  const last = output.trimEnd().split('\n').at(-1) ?? '';
+  return { message: last.startsWith('=== RUN') ? 'exited without a message' : last.replace(LOG_PREFIX, '') };
+}
+
+function firstOwnFrame(trace: string): string | undefined {
+  for (const [, name = '', place] of trace.matchAll(FRAME)) if (!STANDARD_FUNCTION.test(name)) return place;
+  return undefined;
+}
+
+/** Returns the message without the values that differ between seeds. */
+export function messagePattern(message: string): string {
+  return message
+    .replace(/\[[^\]]*(\]|$)|\{[^}]*(\}|$)|"[^"]*("|$)/g, '#')
+    .replace(/-?[\w-]*\d[\w.-]*/g, '#')
+    .replace(/(.{2,24}?)\1+/g, '$1');
+}

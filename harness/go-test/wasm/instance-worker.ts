@@ -1,0 +1,128 @@
+/** Runs one instance of a test binary to its end, in a worker thread. */
+import { createCipheriv, createHash } from 'node:crypto';
+import { parse, relative, sep } from 'node:path';
+import { OutputBuffer } from '../output-buffer.ts';
+import { fileCalls, type WasiCalls } from './file-calls.ts';
+import { FileSystem } from './file-system.ts';
+import { GuestMemory } from './guest-memory.ts';
+
+export interface InstanceTask {
+  readonly module: WebAssembly.Module;
+  readonly args: readonly string[];
+  readonly env: { readonly [name: string]: string | undefined };
+  /** The working directory. */
+  readonly folder: string;
+  /** Determines all random numbers. */
+  readonly seed: string;
+  /** Whether the scheduler slows RPCs down under load. */
+  readonly throttles: boolean;
+  /** Shared memory in which the worker counts the scheduler's steps. */
+  readonly steps: Float64Array;
+  /** At this step, print the stack of the goroutine that is about to run, and exit. */
+  readonly stopAt?: number;
+}
+
+export interface InstanceResult {
+  readonly exitCode: number;
+  readonly output: string;
+  readonly virtualNs: number;
+  /** Empty if the exit code is 0. */
+  readonly files: ReadonlyMap<string, Uint8Array>;
+}
+
+const ENOSYS = 52;
+
+class Exit extends Error {
+  readonly code: number;
+
+  constructor(code: number) {
+    super('exit');
+    this.code = code;
+  }
+}
+
+export default function runInstance(task: InstanceTask): InstanceResult {
+  const { module, args, env, folder, seed, throttles, steps, stopAt } = task;
+  const { root } = parse(folder);
+  const files = new FileSystem(root);
+  const output = new OutputBuffer();
+  const memory = new GuestMemory(() => instance.exports['memory'] as WebAssembly.Memory);
+  const keystream = createCipheriv(
+    'aes-256-ctr',
+    createHash('sha256').update(seed).digest(),
+    Buffer.alloc(16),
+  );
+  const random = (length: number): Buffer => keystream.update(Buffer.alloc(length));
+  const variables = { ...env, PWD: `/${relative(root, folder).replaceAll(sep, '/')}`, TMPDIR: '/tmp' };
+  let virtualNs = 0;
+
+  const calls: WasiCalls = {
+    ...fileCalls(memory, files, (bytes) => output.append(bytes)),
+    ...stringListCalls(memory, 'args', ['test', ...args]),
+    ...stringListCalls(
+      memory,
+      'environ',
+      Object.entries(variables).map((pair) => pair.join('=')),
+    ),
+    random_get: (address: number, length: number) => (random(length).copy(memory.bytes(address, length)), 0),
+    // The scheduler has its own clock, so the runtime's remaining waits end at once.
+    poll_oneoff: (_in: number, _out: number, _count: number, result: number) => memory.result32(result, 0),
+    sched_yield: () => 0,
+    proc_exit(code: number) {
+      throw new Exit(code);
+    },
+  };
+  const wasi = WebAssembly.Module.imports(module).map(({ name }) => [name, calls[name] ?? (() => ENOSYS)]);
+  const instance: WebAssembly.Instance = new WebAssembly.Instance(module, {
+    wasi_snapshot_preview1: Object.fromEntries(wasi),
+    faultline: {
+      seed: () => random(8).readBigInt64LE(),
+      throttles: () => Number(throttles),
+      step(now: number) {
+        virtualNs = now;
+        return ++steps[0]! === stopAt ? 1 : 0;
+      },
+    },
+  });
+
+  let exitCode = 0;
+  try {
+    (instance.exports['_start'] as () => void)();
+  } catch (error) {
+    if (!(error instanceof Exit)) output.append(Buffer.from(`fatal error: ${trapText(error)}\n`));
+    exitCode = error instanceof Exit ? error.code : 2;
+  }
+  return {
+    exitCode,
+    output: output.toString(),
+    virtualNs,
+    files: exitCode === 0 ? new Map() : files.written(),
+  };
+}
+
+/** Implements the two functions through which the guest reads its arguments or its environment. */
+function stringListCalls(memory: GuestMemory, name: string, texts: readonly string[]): WasiCalls {
+  const strings = texts.map((text) => Buffer.from(`${text}\0`));
+  return {
+    [`${name}_sizes_get`](count: number, size: number) {
+      memory.result32(count, strings.length);
+      return memory.result32(size, Buffer.concat(strings).length);
+    },
+    [`${name}_get`](pointers: number, buffer: number) {
+      let address = buffer;
+      for (const [index, string] of strings.entries()) {
+        memory.result32(pointers + 4 * index, address >>> 0);
+        address += string.copy(memory.bytes(address, string.length));
+      }
+      return 0;
+    },
+  };
+}
+
+/** Describes an error that the guest caused, and rethrows any other. */
+function trapText(error: unknown): string {
+  if (error instanceof RangeError && error.message.includes('call stack'))
+    return `stack overflow\n${error.stack}`;
+  if (error instanceof WebAssembly.RuntimeError) return `${error.message}\n${error.stack}`;
+  throw error;
+}
