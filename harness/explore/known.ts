@@ -2,8 +2,8 @@
  * A file of known findings: a YAML list of signatures, each with an optional note. A violation with a listed signature
  * does not fail an exploration.
  */
-import { appendFileSync, existsSync, readFileSync } from 'node:fs';
-import { parse, stringify } from 'yaml';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { isSeq, parse, parseDocument, type Document, type YAMLSeq } from 'yaml';
 import { z } from 'zod';
 import { hasVerdict, type FailureGroup } from './failures.ts';
 import type { Judged, Problem } from './outcome.ts';
@@ -32,9 +32,11 @@ export function addKnown(file: string, groups: readonly FailureGroup[]): number 
   const entries = groups
     .filter(({ checker }) => hasVerdict(checker))
     .map((group) => ({ signature: signatureOf(group), note: group.summary }));
-  const text = existsSync(file) ? readFileSync(file, 'utf8') : '';
-  const gap = text === '' || text.endsWith('\n') ? '' : '\n';
-  appendFileSync(file, entries.length === 0 ? '' : gap + stringify(entries, { lineWidth: 0 }));
+  const doc: Document = parseDocument(existsSync(file) ? readFileSync(file, 'utf8') : '');
+  if (!isSeq(doc.contents)) doc.contents = doc.createNode([]);
+  for (const entry of entries) doc.add(entry);
+  if (entries.length > 0) (doc.contents as YAMLSeq).flow = false;
+  writeFileSync(file, doc.toString({ lineWidth: 0 }));
   return entries.length;
 }
 

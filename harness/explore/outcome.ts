@@ -1,4 +1,5 @@
 /** Outcome of one seed. Kept small, so that it is cheap to send between threads and to store by the thousand. */
+import { failureText, type AssertionsDetails } from '../../checkers/run/assertions.ts';
 import type { Verdict } from '../../checkers/types.ts';
 import { failureIn } from '../judge/failed-check.ts';
 import type { Plan } from '../plan/index.ts';
@@ -52,6 +53,7 @@ export function outcomeOf(run: TrialRun): SeedOutcome {
   const pattern = recording?.verdict.explanation?.pattern;
   const problems = checks
     .filter((check) => check.verdict !== 'valid')
+    .flatMap(eachAssertion)
     .map((check) => ({
       checker: check.checker,
       verdict: check.verdict,
@@ -69,6 +71,13 @@ export function outcomeOf(run: TrialRun): SeedOutcome {
     faults: faultsIn(run.schedule),
     ...(recording && { observed: observedIn(recording.folder, run) }),
   };
+}
+
+/** Splits the check of a program's assertions, so that a known assertion does not hide a new one in the same run. */
+function eachAssertion(check: TrialRun['checks'][number]): TrialRun['checks'] {
+  if (check.checker !== 'assertions' || check.verdict !== 'invalid') return [check];
+  const { failed } = check.details as unknown as AssertionsDetails;
+  return failed.map((failure) => ({ ...check, summary: failureText(failure) }));
 }
 
 /** Returns the run folder that was kept for a seed, if any. */

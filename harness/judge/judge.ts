@@ -9,6 +9,7 @@ import { CheckerSet } from '../../checkers/compose.ts';
 import type { SystemInvariants } from '../../checkers/invariants/invariants.ts';
 import type { LinearizableOptions } from '../../checkers/linearizable/linearizable.ts';
 import type { LongOptions } from '../../checkers/linearizable/long/long-linearizable.ts';
+import { Assertions } from '../../checkers/run/assertions.ts';
 import type { LogLines } from '../../checkers/run/log-pattern.ts';
 import { afterEarlyEnd } from '../../checkers/run/early-end.ts';
 import { GoalsMet, type Goals } from '../../checkers/run/goals.ts';
@@ -20,7 +21,7 @@ import type { Limits } from '../../checkers/limits.ts';
 import { NotChecked } from '../../checkers/not-checked.ts';
 import { composeVerdicts, type Checker, type CheckResult } from '../../checkers/types.ts';
 import { builtModule } from '../built.ts';
-import { logsBeside } from './logs.ts';
+import { logsBeside, sdkOutputsBeside } from './logs.ts';
 import { canSegment, LongHistory, looksLong } from './long-history.ts';
 import { LONG_HISTORY_BYTES } from '../../history/long.ts';
 import { threadPool } from '../thread-pool.ts';
@@ -51,6 +52,8 @@ export interface Question {
   readonly logPattern?: string | undefined;
   /** Undefined if no logs are kept, as in an in-memory simulation. Logs are then not checked. */
   readonly logs?: () => Iterable<LogLines>;
+  /** Returns the files in which the program reported its own assertions. */
+  readonly sdkOutputs?: () => readonly LogLines[];
   /** The isolation level that transactions should have. */
   readonly level?: RequestedLevel;
   /** The check timeout in ms. */
@@ -91,7 +94,7 @@ export interface Judged extends Pick<RunVerdict, 'verdict' | 'ops' | 'checks'> {
 
 /** Throws `HistoryFormatError` if the file is not a history. */
 export async function judge(file: string, question: Question): Promise<Judged> {
-  const asked = { logs: () => logsBeside(file), ...question };
+  const asked = { logs: () => logsBeside(file), sdkOutputs: () => sdkOutputsBeside(file), ...question };
   // A witness lists every operation, so it cannot be built in bounded memory.
   const maySegment = canSegment(asked.checks, asked.workload.model) && !asked.linearizable?.witness;
   if (maySegment && looksLong(file)) return judgeInSegments(file, asked);
@@ -218,6 +221,7 @@ function checkersFor(
     expect,
     logPattern,
     logs,
+    sdkOutputs,
     timeout,
     limits,
     supervisor,
@@ -228,6 +232,7 @@ function checkersFor(
   long: LongOptions | undefined,
   onDecided: ((result: CheckResult) => void) | undefined,
 ): Record<string, Checker> {
+  const assertions = sdkOutputs?.() ?? [];
   return {
     ...Object.fromEntries(
       checks
@@ -252,6 +257,7 @@ function checkersFor(
               }),
         ]),
     ),
+    ...(assertions.length > 0 && { assertions: new Assertions(assertions) }),
     'non-vacuity': new NonVacuity(require ?? { okOps: 1, faults: 0 }),
     ...(require && { recovery: new Recovery({ isViolationExpected: expect === 'invalid' }) }),
     ...(goals && { goals: new GoalsMet(goals) }),

@@ -1,10 +1,11 @@
 /** Reads the node logs in a run folder, line by line. */
-import { closeSync, existsSync, openSync, readSync } from 'node:fs';
+import { closeSync, existsSync, openSync, readdirSync, readSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
 import type { LogLines } from '../../checkers/run/log-pattern.ts';
+import { SDK_OUTPUT } from '../hosts/program/sdk-output.ts';
 import { nodesIn } from '../store/node-logs.ts';
-import { whyUnsafe } from '../store/run-files.ts';
+import { isSafeFile, whyUnsafe } from '../store/run-files.ts';
 
 /** A node's log and its process output. */
 const FILES = ['node.log', 'output.log'];
@@ -21,6 +22,18 @@ export function* logsBeside(history: string): Generator<LogLines> {
       if (existsSync(path)) yield { node, file, lines: linesOf(dirname(history), path) };
     }
   }
+}
+
+/** Returns the files that the nodes wrote through an Antithesis SDK. */
+export function sdkOutputsBeside(history: string): readonly LogLines[] {
+  const run = dirname(history);
+  return nodesIn(join(run, 'nodes')).flatMap((node) => {
+    const folder = join(run, 'nodes', node, SDK_OUTPUT);
+    const files = existsSync(folder) && statSync(folder).isDirectory() ? readdirSync(folder).sort() : [];
+    return files
+      .filter((file) => isSafeFile(run, join(folder, file)))
+      .map((file) => ({ node, file, lines: linesOf(run, join(folder, file)) }));
+  });
 }
 
 function* linesOf(run: string, path: string): Generator<string> {

@@ -114,7 +114,7 @@ describe('who takes part', () => {
     const system = { ...plan.system, program: '/work/app/server', bin: '/work/apple' };
     const program: Plan = { ...plan, host: 'netns', system };
     expect(whyUnfit(asked, able)).toMatch(/--allow-programs DIR/);
-    expect(() => fittedPlan({ ...plan, host: 'netns' }, asked, able)).toThrow(/campaign/);
+    expect(() => fittedPlan({ ...plan, host: 'netns' }, asked, able)).toThrow(/invalid plan/);
     const allowing = { ...able, programs: '/copy' };
     expect(whyUnfit(asked, allowing)).toBeUndefined();
     expect(fittedPlan(program, asked, allowing).system).toMatchObject({

@@ -3,8 +3,9 @@
  * a worker never holds seeds of a campaign that it cannot serve.
  */
 import type { Job, Worker as BullWorker } from 'bullmq';
+import { randomUUID } from 'node:crypto';
 import { setMaxListeners } from 'node:events';
-import { chmodSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { builtModule } from '../built.ts';
@@ -84,10 +85,8 @@ export async function work(options: WorkerOptions): Promise<void> {
   const posted = notices.keep(name, notice, here.signal);
   let busy = 0;
   let last = performance.now();
-  /** Holds the folders of runs until they are packed. */
-  const out = mkdtempSync(join(tmpdir(), 'faultline-worker-'));
-  // A program that runs as another user must reach its data folder.
-  chmodSync(out, 0o711);
+  /** Holds the folders of runs until they are packed. The first run creates it. */
+  const out = join(tmpdir(), `faultline-worker-${randomUUID()}`);
 
   while (!signal.aborted && (busy > 0 || performance.now() - last < idle)) {
     const there = await unlessAborted(campaigns.read(), signal).catch(() => undefined);
@@ -174,8 +173,7 @@ export async function work(options: WorkerOptions): Promise<void> {
       packedPlan(campaign.project && able.programs ? movedPlan(plan, able.programs, campaign.project) : plan);
     const isCheap = trialOf(campaign).cost === 'thread';
     if (data.kind !== 'seeds') {
-      const task = { kind: data.kind, plan: fitted(data.plan), out: mkdtempSync(join(out, 'task-')) };
-      chmodSync(task.out, 0o711);
+      const task = { kind: data.kind, plan: fitted(data.plan), out: join(out, randomUUID()) };
       try {
         const run = await (isCheap ? inThread(task, options.memory, giveUp) : makeRunFolder(task, signal));
         if (!isCheap) signal.throwIfAborted();

@@ -5,6 +5,7 @@
  *
  * `unknown` is not a violation: a check that timed out, or a run without traffic, proves nothing.
  */
+import type { AssertionsDetails } from '../../checkers/run/assertions.ts';
 import type { InvariantsDetails } from '../../checkers/invariants/invariants.ts';
 import type { LinearizableDetails, OperationDetails } from '../../checkers/linearizable/linearizable.ts';
 import { listAt, memberOf } from '../../history/json.ts';
@@ -30,7 +31,7 @@ export function violationsOf(run: Pick<TrialRun, 'checks' | 'history'>): readonl
   });
 }
 
-/** The casts follow the documented details of `linearizable` and `invariants`. */
+/** The casts follow the documented details of these checks. */
 function kindsOf(checker: string, details: Json, history: readonly Op[]): readonly string[] {
   switch (checker) {
     case 'linearizable':
@@ -39,6 +40,8 @@ function kindsOf(checker: string, details: Json, history: readonly Op[]): readon
       const { invariants } = details as unknown as InvariantsDetails;
       return invariants.flatMap(({ name, broken }) => (broken === null ? [] : [name]));
     }
+    case 'assertions':
+      return (details as unknown as AssertionsDetails).failed.map(({ message }) => message);
     default:
       return WRONG.filter((name) => lists(details, name));
   }

@@ -54,7 +54,7 @@ async function record(
     checks,
     history,
     schedule: scheduleIn(folder),
-    marks: await marksIn(folder, plan),
+    marks: await marksIn(folder, plan, checks),
     virtual: (history.at(-1)?.time ?? 0) / 1e6,
     events: 0,
     recording,

@@ -18,6 +18,7 @@ const PATTERNS: { readonly [checker: string]: string } = {
   'mapreduce-output': 'wrong output',
   invariants: 'broken invariant',
   'log-pattern': 'forbidden log line',
+  assertions: 'failed assertion',
   recovery: 'stuck',
   goals: 'missed goal',
 };

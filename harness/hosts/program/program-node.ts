@@ -15,6 +15,7 @@ import { ProgramProcess, type ProgramProcessOptions } from './program-process.ts
 import type { Release } from './release.ts';
 import type { NodeDisk, NodeSandbox } from './backend.ts';
 import { runCommand } from '../sandbox/run-command.ts';
+import { SdkOutput } from './sdk-output.ts';
 import type { User } from './user.ts';
 
 /** Timeout of a setup step, in ms. `initdb` has taken 14 s on a busy machine. */
@@ -53,6 +54,7 @@ export class ProgramNode {
   readonly clockAndDisk: ClockAndDisk;
   readonly #holds: ProcessHolds = new Map();
   readonly #options: ProgramNodeOptions;
+  readonly #sdkOutput: SdkOutput;
   readonly #life: NodeLifecycle<ProgramProcess | ProcessSet>;
   #startedAt = 0;
   readonly #says: RegExp | undefined;
@@ -64,6 +66,7 @@ export class ProgramNode {
     this.program = options.program;
     this.release = options.release;
     this.#options = options;
+    this.#sdkOutput = new SdkOutput(options.logs);
     this.#life = new NodeLifecycle(this.id, {
       onEnd: (end) => this.#ended(end),
       endState: () => this.#endedBy(),
@@ -108,6 +111,7 @@ export class ProgramNode {
   }
 
   async setUp(): Promise<void> {
+    await this.#sdkOutput.create(this.#options.user);
     try {
       await this.program.setup?.(this.about, (command) => this.run(command));
     } catch (error) {
@@ -241,6 +245,7 @@ export class ProgramNode {
     // Stop the disk too, so that the program cannot stay blocked on it.
     await Promise.all([this.#life.stop(), this.clockAndDisk.stop()]);
     await this.#options.place.processes.kill();
+    this.#sdkOutput.removeIfEmpty();
   }
 
   /** Runs a command to completion in the node's environment and data folder, as the node's user. */
@@ -269,7 +274,7 @@ export class ProgramNode {
     return new ProgramProcess({
       ...options,
       node: this.id,
-      command: { argv: [...(disk?.wrapper ?? []), ...argv], env },
+      command: { argv: [...(disk?.wrapper ?? []), ...argv], env: { ...this.#sdkOutput.nextEnv(), ...env } },
       cwd: about.data,
       logs,
       onLine: (line) => {

@@ -1,0 +1,95 @@
+/**
+ * Checks the assertions that a program reported through an Antithesis SDK. The SDKs write one JSON object per line to the
+ * file in `ANTITHESIS_SDK_LOCAL_OUTPUT`, the first time that an assertion passes and the first time that it fails.
+ *
+ * A failed `always` and a reached `unreachable` are violations. A passed `sometimes` and a reached `reachable` are marks:
+ * they promise something about many runs, so one run cannot violate them.
+ *
+ * `details`: `AssertionsDetails`.
+ */
+import { memberOf } from '../../history/json.ts';
+import type { Json } from '../../history/op.ts';
+import type { Checker, CheckResult } from '../types.ts';
+import type { LogLines } from './log-pattern.ts';
+
+export type FailedAssertion = {
+  readonly node: string;
+  readonly message: string;
+  /** `file:line` in the program's source, if the SDK reported it. */
+  readonly location: string | null;
+  readonly details: Json;
+};
+
+export type AssertionsDetails = {
+  /** The first failure of each assertion. */
+  readonly failed: readonly FailedAssertion[];
+  /** Number of process starts that reached each mark. */
+  readonly marks: { readonly [message: string]: number };
+};
+
+/** Limits for programs that build messages from data. */
+const MAX_FAILED = 32;
+const MAX_MARKS = 1000;
+
+export class Assertions implements Checker {
+  readonly #outputs: readonly LogLines[];
+
+  constructor(outputs: readonly LogLines[]) {
+    this.#outputs = outputs;
+  }
+
+  push(): void {}
+
+  finish(): CheckResult {
+    const failed = new Map<string, FailedAssertion>();
+    const marks = new Map<string, number>();
+    const evaluated = new Set<string>();
+    for (const { node, lines } of this.#outputs)
+      for (const line of lines) {
+        const assertion = assertionIn(line);
+        // The SDKs list every assertion at startup, with `hit: false`.
+        if (memberOf(assertion, 'hit') !== true) continue;
+        const message = String(memberOf(assertion, 'message'));
+        const [type, holds] = [memberOf(assertion, 'assert_type'), memberOf(assertion, 'condition') === true];
+        evaluated.add(message);
+        if (holds && type !== 'always' && (marks.has(message) || marks.size < MAX_MARKS))
+          marks.set(message, (marks.get(message) ?? 0) + 1);
+        if (!holds && type !== 'sometimes' && !failed.has(message) && failed.size < MAX_FAILED)
+          failed.set(message, {
+            node,
+            message,
+            location: locationOf(assertion),
+            details: memberOf(assertion, 'details') ?? null,
+          });
+      }
+    const details: AssertionsDetails = { failed: [...failed.values()], marks: Object.fromEntries(marks) };
+    const [first] = details.failed;
+    if (first === undefined)
+      return {
+        checker: 'assertions',
+        verdict: 'valid',
+        summary: `none of the program's ${evaluated.size} evaluated assertions failed`,
+        details,
+      };
+    const more = failed.size > 1 ? `, and ${failed.size - 1} more` : '';
+    return { checker: 'assertions', verdict: 'invalid', summary: failureText(first) + more, details };
+  }
+}
+
+export function failureText({ node, message, location }: FailedAssertion): string {
+  return `an assertion failed on ${node}: ${message}${location === null ? '' : `; see ${location}`}`;
+}
+
+function assertionIn(line: string): Json | undefined {
+  try {
+    return memberOf(JSON.parse(line) as Json, 'antithesis_assert');
+  } catch {
+    return undefined; // a crash can cut off the last line
+  }
+}
+
+function locationOf(assertion: Json | undefined): string | null {
+  const location = memberOf(assertion, 'location');
+  const [file, line] = [memberOf(location, 'file'), memberOf(location, 'begin_line')];
+  return typeof file === 'string' && file !== '' ? `${file}:${String(line ?? 0)}` : null;
+}

@@ -1,0 +1,68 @@
+/** `explore` and `shrink` on a real program, in real time. */
+import { execaNode } from 'execa';
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import type { ExplorationReport } from '../../explore/report.ts';
+import { trySandbox } from '../../hosts/sandbox/support.ts';
+import type { ShrinkReport } from '../../shrink/report.ts';
+
+const MAIN = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
+const PLAN = fileURLToPath(new URL('fixtures/store.yaml', import.meta.url));
+const DEEP = { tags: ['deep'], timeout: 300_000 };
+const { works } = await trySandbox();
+
+let folder: string;
+beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), 'faultline-explore-'))));
+afterEach(() => rmSync(folder, { recursive: true }));
+
+const faultline = (...args: string[]) => execaNode(MAIN, args, { cwd: folder, reject: false });
+const runsOf = (plan: string): string[] =>
+  readdirSync(join(folder, 'results', plan)).filter((name) => !name.startsWith('explored-'));
+
+async function explore(...args: string[]): Promise<ExplorationReport & { exitCode: number | undefined }> {
+  const ran = await faultline(
+    'explore',
+    PLAN,
+    '--host',
+    'netns',
+    '--seed',
+    '1',
+    '--no-shrink',
+    '--json',
+    ...args,
+  );
+  expect(ran.stdout, ran.stderr).not.toBe('');
+  return { ...(JSON.parse(ran.stdout) as ExplorationReport), exitCode: ran.exitCode };
+}
+
+describe.skipIf(!works)('a server that does not sync', () => {
+  test('loses a write, and the shrunk run is tried again in real time', DEEP, async () => {
+    const found = await explore('--seeds', '12', '--jobs', '1');
+    expect(found).toMatchObject({ exitCode: 1, failures: [{ checker: 'linearizable' }] });
+    expect(found.marks).toMatchObject([{ mark: 'started' }]);
+    const args = ['--host', 'netns', '--budget', '20s', '--confirm', '1', '--json'];
+    const shrunk = await faultline('shrink', found.recorded[0]!.folder, ...args);
+    const { report } = JSON.parse(shrunk.stdout) as { report: ShrinkReport };
+    expect(report.to.faults).toBeLessThanOrEqual(report.from.faults);
+    expect(report.confirmation).toMatchObject({ host: 'netns', runs: 1 });
+    expect(runsOf('store-shrunk')).toHaveLength(1);
+  });
+
+  test('passes with --sync, and valid runs leave no folder', DEEP, async () => {
+    const { tally, unknowns } = await explore('--seeds', '3', '--set', 'system.args=[--sync]');
+    expect(tally).toMatchObject({ seeds: 3, invalid: 0, crashed: 0 });
+    expect(runsOf('store')).toHaveLength(unknowns.length);
+  });
+
+  test('a failed assertion fails the exploration until it is known', DEEP, async () => {
+    const args = ['--seeds', '1', '--set', 'system.args=[--sync, --misconfigured]', '--known', 'known.yaml'];
+    expect(await explore(...args, '--update-known')).toMatchObject({ exitCode: 1 });
+    expect(readFileSync(join(folder, 'known.yaml'), 'utf8')).toContain(
+      'assertions: an assertion failed on n#: is configured',
+    );
+    expect(await explore(...args)).toMatchObject({ exitCode: 0, tally: { invalid: 0, known: 1 } });
+  });
+});

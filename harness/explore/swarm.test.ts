@@ -1,0 +1,250 @@
+/** Swarms of programs, with runners that return outcomes without starting a process. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { FileTracer } from '../../nemesis/moments/file-trace.ts';
+import { parseOperation } from '../../nemesis/moments/moment.ts';
+import { formatProblems, type Plan } from '../plan/index.ts';
+import { resolvePlan } from '../plan/resolve.ts';
+import { explore, type ExploreOptions } from './explore.ts';
+import { withFallback } from './fallback.ts';
+import { catalogue } from './fixtures/plans.ts';
+import { addKnown, readKnown } from './known.ts';
+import { sequencesIn } from './observed.ts';
+import type { Judged, SeedOutcome } from './outcome.ts';
+import { kindOfCheck } from './signature.ts';
+import type { Space } from './space.ts';
+import { freshCandidate } from './strategy.ts';
+import { swarmOf, type SwarmOptions } from './swarm.ts';
+
+const SERVER = `
+system:
+  nodes: 3
+  command: server
+  ready: { port: 80 }
+  actions: { compact: { command: compact } }
+  client: { program: client, operations: [get, put] }
+host: netns
+workload: { name: kv }
+time: 10s
+seed: 1
+`;
+
+function swarm(text: string, set: readonly string[] = [], more: Partial<SwarmOptions> = {}): Space {
+  const resolve: SwarmOptions['resolve'] = (settings) =>
+    resolvePlan(SERVER + text, 'p.yaml', { set: [...set, ...settings] }, catalogue);
+  const resolved = resolve([]);
+  if ('problems' in resolved) throw new Error(formatProblems(resolved.problems));
+  return swarmOf(resolved.plan, { catalogue, host: 'netns', resolve, ...more });
+}
+
+const plansOf = (space: Space, count = 30): Plan[] =>
+  Array.from({ length: count }, (_, seed) => freshCandidate(space, seed).plan);
+const distinct = (values: readonly unknown[]): string[] => [...new Set(values.map(String))].sort();
+const faultsOf = (plans: readonly Plan[]): string[] =>
+  distinct(plans.flatMap(({ nemesis }) => nemesis.map(({ fault }) => fault)));
+
+const judged = (more: Partial<Judged> = {}): Judged => ({
+  kind: 'judged',
+  verdict: 'valid',
+  problems: [],
+  ops: 1,
+  marks: {},
+  virtual: 1,
+  events: 0,
+  ...more,
+});
+const invalid = (...kinds: string[]): Judged =>
+  judged({
+    verdict: 'invalid',
+    problems: kinds.map((kind) => ({ checker: 'set', verdict: 'invalid', summary: kind, kind })),
+  });
+
+function run(space: Space, answer: (plan: Plan) => SeedOutcome, more: Partial<ExploreOptions> = {}) {
+  return explore(space, {
+    runner: { run: (plan) => Promise.resolve(answer(plan)) },
+    first: 0,
+    seeds: 9,
+    duration: Infinity,
+    jobs: 1,
+    lag: 1,
+    steer: true,
+    keepGoing: false,
+    signal: new AbortController().signal,
+    marks: {},
+    save: ({ seed }) => `${seed}.yaml`,
+    ...more,
+  });
+}
+
+describe('defaults', () => {
+  test('a plan without faults gets those of a durable server, at a low rate', () => {
+    const plans = plansOf(swarm(''));
+    expect(faultsOf(plans)).toEqual(['crash', 'partition', 'pause', 'power-loss', 'shutdown']);
+    expect(plans.every(({ workload: { rate } }) => rate >= 10 && rate <= 50)).toBe(true);
+    expect(distinct(plans.map(({ system }) => system.nodes))).toEqual(['3']);
+    expect(plans.flatMap(({ nemesis }) => nemesis)).toContainEqual(
+      expect.objectContaining({ fault: 'crash', target: 'all' }),
+    );
+  });
+
+  test('periodic faults keep their types, and a plan with an action keeps its faults', () => {
+    expect(faultsOf(plansOf(swarm('nemesis: [{ fault: pause, every: 3s, for: 1s }]'), 5))).toEqual(['pause']);
+    const scripted = swarm(
+      'nemesis: [{ fault: crash, every: 3s, for: 1s }, { fault: do, run: compact, every: 4s }]',
+    );
+    for (const { nemesis } of plansOf(scripted, 3)) expect(nemesis).toEqual(scripted.base.nemesis);
+  });
+});
+
+describe('choices', () => {
+  const VARIANTS = `
+explore:
+  faults: [pause]
+  variants:
+    durability:
+      safe: { system.args: [--sync], explore.faults: [power-loss] }
+      fast: { system.args: [--no-sync], expect: invalid }
+`;
+
+  test('a variant changes a setting together with the faults that suit it', () => {
+    const plans = plansOf(swarm(VARIANTS), 12);
+    expect(distinct(plans.map((plan) => `${plan.system.args} ${faultsOf([plan])}`))).toEqual([
+      '--no-sync pause',
+      '--sync power-loss',
+    ]);
+  });
+
+  test('--variant and --set leave only the choices that agree with them', () => {
+    const pinned = swarm(VARIANTS, [], { pinned: { durability: 'fast' } });
+    const set = swarm(VARIANTS, ['system.args=[--no-sync]'], { fixed: ['system.args'] });
+    for (const space of [pinned, set])
+      expect(distinct(plansOf(space, 8).map(({ system }) => system.args))).toEqual(['--no-sync']);
+    expect(() => swarm(VARIANTS, [], { pinned: { durability: 'slow' } })).toThrow(
+      /has durability=safe, durability=fast/,
+    );
+  });
+
+  test('the violations of a variant that expects them are known', async () => {
+    const { tally } = await run(swarm(VARIANTS), (plan) =>
+      plan.expect === 'invalid' ? invalid('lost') : judged(),
+    );
+    expect(tally).toMatchObject({ seeds: 9, invalid: 0, known: 9 - tally.valid });
+  });
+
+  test('subsets are never empty, and optional faults are sometimes left out', () => {
+    const plans = plansOf(
+      swarm(`
+explore:
+  faults: []
+  subsets: { system.args: [-a, -b] }
+  nemesis: [{ fault: do, run: compact, every: 2s }]
+`),
+    );
+    expect(distinct(plans.map(({ system }) => system.args))).toEqual(['-a', '-a,-b', '-b']);
+    expect(distinct(plans.map((plan) => faultsOf([plan])))).toEqual(['', 'do']);
+  });
+
+  test.each([
+    ['variants: { a: { b: {}, c: { workload.clients: many } } }', /a=c: workload.clients/],
+    ['nemesis: [{ fault: do, run: compress, every: 1s }]', /compress/],
+    ['subsets: { system.argz: [a] }', /argz/],
+    ['variants: { a: { b: { seed: 2 } } }', /a path other than/],
+  ])('%s is rejected before any seed runs', (field, message) => {
+    expect(() => swarm(`explore: { ${field} }`)).toThrow(message);
+  });
+});
+
+test('two seeds in three repeat an earlier seed and cut the power, once at each sequence', async () => {
+  const tracer = new FileTracer();
+  const texts = [...Array<string>(6).fill('sync 1.wal'), 'write 1.wal', 'rename 2.tmp to db'];
+  for (const text of texts) tracer.add(parseOperation(text)!, 0);
+  const observed = { ...sequencesIn({ n1: tracer.trace }), features: [], wasMomentHit: true };
+  const plans: Plan[] = [];
+  await run(swarm(''), (plan) => (plans.push(plan), judged({ observed })));
+  const aimed = plans.filter(({ seeds }) => seeds.network !== undefined);
+  expect(aimed.map(({ seed }) => seed)).toEqual([1, 2, 4]);
+  for (const { nemesis, workload, seeds } of aimed) {
+    const parent = plans[seeds.network!]!;
+    expect([nemesis.slice(0, -1), workload]).toEqual([parent.nemesis, parent.workload]);
+  }
+  expect(aimed.map(({ nemesis }) => nemesis.at(-1)!.timing)).toContainEqual(
+    expect.objectContaining({
+      moment: {
+        when: 'before',
+        operation: 'rename',
+        file: '#.tmp',
+        to: 'db',
+        following: Array(3).fill('sync #.wal'),
+      },
+    }),
+  );
+});
+
+describe('findings', () => {
+  test('a known violation does not hide a new one in the same run, and only the first folder of each is kept', async () => {
+    const discarded: string[] = [];
+    const { tally, failures, known } = await run(
+      swarm(''),
+      ({ seed }) => ({
+        ...(seed === 2 ? invalid('lost', 'phantom') : invalid('lost')),
+        folder: `run-${seed}`,
+      }),
+      { known: new Set(['set: lost']), discard: (folder) => discarded.push(folder) },
+    );
+    expect(tally).toMatchObject({ seeds: 3, known: 2, invalid: 1 });
+    expect(failures.groups).toMatchObject([{ kind: 'phantom', failures: [{ seed: 2, folder: 'run-2' }] }]);
+    expect([known.groups[0]!.failures[0]!.folder, discarded]).toEqual(['run-0', ['run-1']]);
+  });
+
+  test.each(['# reviewed\n- "set: a"', '# reviewed\n["set: a"]\n'])(
+    'new findings are added to the file %j',
+    (text) => {
+      const folder = mkdtempSync(join(tmpdir(), 'faultline-known-'));
+      onTestFinished(() => rmSync(folder, { recursive: true }));
+      const file = join(folder, 'known.yaml');
+      writeFileSync(file, text);
+      addKnown(file, [{ checker: 'set', kind: 'b: #', summary: 'b: 1', count: 1, failures: [] }]);
+      expect(readKnown(file)).toEqual({ known: new Set(['set: a', 'set: b: #']) });
+      expect(readFileSync(file, 'utf8')).toContain('# reviewed');
+    },
+  );
+
+  test('a panic keeps its signature across nodes, times and paths, but not across messages', () => {
+    const kind = (node: string, text: string): string =>
+      kindOfCheck(
+        {
+          checker: 'nodes',
+          summary: `${node} exited at ${node[1]}.5 s: ${text}; see nodes/${node}/node.log`,
+        },
+        'x',
+      );
+    const missing = kind('n1', 'panic: open /tmp/a1/n1/00000000000000af.snap: no such file');
+    expect(kind('n3', 'panic: open /var/runs/n3/0000000000000c12.snap: no such file')).toBe(missing);
+    expect(kind('n1', 'panic: tocommit(7) is out of range')).not.toBe(missing);
+    expect(kind('n1', '{"ts":"12:01","msg":"bad wal"}')).toBe(
+      kind('n2', '{"ts":"13:07","msg":"bad wal","id":"e"}'),
+    );
+    expect(kind('n1', '{"msg":"bad wal"}')).not.toBe(kind('n1', '{"msg":"bad snapshot"}'));
+  });
+});
+
+test('a seed that its host cannot run is run on the fallback, and after three in a row at once', async () => {
+  const hosts: string[] = [];
+  const problems = [{ checker: 'netns', verdict: 'unknown', summary: 'unsupported' }] as const;
+  const runSeed = withFallback(
+    ({ host }) => (
+      hosts.push(host),
+      Promise.resolve(judged(host === 'netns' ? { verdict: 'unknown', problems } : {}))
+    ),
+    'proxies',
+    () => undefined,
+  );
+  for (const plan of plansOf(swarm(''), 4))
+    expect(await runSeed(plan, new AbortController().signal)).toMatchObject({
+      verdict: 'valid',
+      fallback: { host: 'proxies', why: 'unsupported' },
+    });
+  expect(hosts.join(' ')).toBe(`${'netns proxies '.repeat(3)}proxies`);
+});
