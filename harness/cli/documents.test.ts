@@ -1,21 +1,21 @@
-/** What documents and helps promise: examples with every command, links that lead somewhere, fields that exist. */
-import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+/** Checks the documentation and help texts: every command has examples, links resolve, and documented fields exist. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
 import { CHECKER_NAMES } from '../../checkers/catalogue.ts';
 import { runVerdictSchema } from '../store/verdict.ts';
 import { faultlineIn } from './testing/in-process.ts';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
-const documents = [
-  'README.md',
-  'systems/README.md',
-  ...readdirSync(join(root, 'docs'))
-    .filter((name) => name.endsWith('.md'))
-    .map((name) => `docs/${name}`),
-];
+
+/** The paths of all files in the published package. */
+const packaged = await execa('npm', ['pack', '--dry-run', '--json', '--ignore-scripts'], { cwd: root }).then(
+  ({ stdout }) => (JSON.parse(stdout) as [{ files: { path: string }[] }])[0].files.map(({ path }) => path),
+);
+const documents = packaged.filter((path) => path.endsWith('.md'));
 
 async function help(...args: string[]): Promise<string> {
   return (await faultlineIn(root, ...args, '--help')).stdout;
@@ -41,15 +41,16 @@ describe('every command', () => {
   });
 });
 
-test.each(documents)('%s: links lead to files and headings that are there', (file) => {
+test.each(documents)('%s: links resolve in the installed package', (file) => {
   const text = readFileSync(join(root, file), 'utf8').replaceAll(/^```.*?^```/gms, '');
   for (const [, target] of text.matchAll(/\]\(([^)\s]+)\)/g)) {
     if (/^https?:/.test(target!)) continue;
     const [path = '', heading] = target!.split('#');
-    const place = path === '' ? join(root, file) : join(root, dirname(file), path);
-    expect(existsSync(place), `${file}: ${target}`).toBe(true);
+    const place = path === '' ? file : join(dirname(file), path).replace(/\/$/, '');
+    const isPackaged = packaged.some((other) => other === place || other.startsWith(`${place}/`));
+    expect(isPackaged, `${file}: ${target} is not in the package; name a source file without a link`).toBe(true);
     if (heading === undefined) continue;
-    const anchors = [...readFileSync(place, 'utf8').matchAll(/^#+ (.+)$/gm)].map(([, title]) =>
+    const anchors = [...readFileSync(join(root, place), 'utf8').matchAll(/^#+ (.+)$/gm)].map(([, title]) =>
       title!
         .toLowerCase()
         .replaceAll(/[^\p{L}\p{N} -]/gu, '')
