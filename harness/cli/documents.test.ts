@@ -1,9 +1,8 @@
 /** Checks the documentation and help texts: every command has examples, links resolve, and documented fields exist. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { dirname, join, matchesGlob } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
 import { CHECKER_NAMES } from '../../checkers/catalogue.ts';
 import { runVerdictSchema } from '../store/verdict.ts';
@@ -11,10 +10,18 @@ import { faultlineIn } from './testing/in-process.ts';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
 
-/** The paths of all files in the published package. */
-const packaged = await execa('npm', ['pack', '--dry-run', '--json', '--ignore-scripts'], { cwd: root }).then(
-  ({ stdout }) => (JSON.parse(stdout) as [{ files: { path: string }[] }])[0].files.map(({ path }) => path),
-);
+/** The published files outside `dist`, from the `files` of package.json. `npm pack --dry-run` would take ten seconds. */
+const { files } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { files: string[] };
+const packaged = files
+  .filter((pattern) => !/^!?dist/.test(pattern))
+  .flatMap((pattern) => {
+    const folder = pattern.split('/*')[0]!;
+    if (!statSync(join(root, folder)).isDirectory()) return [pattern];
+    return readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
+      .map((path) => join(folder, path))
+      .filter((path) => pattern === folder || matchesGlob(path, pattern));
+  })
+  .concat('README.md', 'LICENSE', 'package.json');
 const documents = packaged.filter((path) => path.endsWith('.md'));
 
 async function help(...args: string[]): Promise<string> {
@@ -48,7 +55,9 @@ test.each(documents)('%s: links resolve in the installed package', (file) => {
     const [path = '', heading] = target!.split('#');
     const place = path === '' ? file : join(dirname(file), path).replace(/\/$/, '');
     const isPackaged = packaged.some((other) => other === place || other.startsWith(`${place}/`));
-    expect(isPackaged, `${file}: ${target} is not in the package; name a source file without a link`).toBe(true);
+    expect(isPackaged, `${file}: ${target} is not in the package; name a source file without a link`).toBe(
+      true,
+    );
     if (heading === undefined) continue;
     const anchors = [...readFileSync(join(root, place), 'utf8').matchAll(/^#+ (.+)$/gm)].map(([, title]) =>
       title!
