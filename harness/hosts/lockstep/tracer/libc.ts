@@ -73,6 +73,14 @@ export function interruptCallsWith(signal: number): void {
   libc.func('int siginterrupt(int, int)')(signal, 1);
 }
 
+/** Removes the handler that Node.js has installed for `signal`. Returns a function that restores it. */
+export function suspendHandler(signal: number): () => void {
+  const sigaction = libc.func('int sigaction(int, void *, void *)');
+  const saved = Buffer.alloc(256);
+  sigaction(signal, Buffer.alloc(256), saved);
+  return () => void sigaction(signal, saved, null);
+}
+
 /** Returns a view of the tracer's own memory. */
 export function view(address: number, length: number): ArrayBuffer {
   return koffi.view(BigInt(address), length);

@@ -19,7 +19,7 @@ import { MILLISECOND } from './clock.ts';
 import { controlOf } from './control.ts';
 import { Descriptor } from './descriptors.ts';
 import { isolate, stableEnvironment } from './isolation.ts';
-import { POLLIN } from './libc.ts';
+import { POLLIN, signals, suspendHandler } from './libc.ts';
 import { MemoryFolders } from './memory-folders.ts';
 import { startRoot } from './root.ts';
 import { Scheduler } from './scheduler.ts';
@@ -68,7 +68,11 @@ function run(): TracerEnd {
     if (error instanceof Unsupported) return { kind: 'unsupported', reason: `${argv[0]} ${error.message}` };
     return { kind: 'unsupported', reason: `the tracer cannot start on this machine: ${String(error)}` };
   }
-  return new Scheduler(world).run((timeout ?? Infinity) * MILLISECOND);
+  // Every stop of a thread raises SIGCHLD, and Node.js would handle each one.
+  const restore = suspendHandler(signals.SIGCHLD);
+  const end = new Scheduler(world).run((timeout ?? Infinity) * MILLISECOND);
+  restore();
+  return end;
 }
 
 function startDriver(ipc: number): void {
