@@ -15,6 +15,7 @@ import { experiment, hostEntry } from './experiment.ts';
 import { LineFile } from './line-file.ts';
 import { watchMachine } from './machine-load.ts';
 import { messageLine } from './message-line.ts';
+import { WatchedRecorder } from './watched-recorder.ts';
 import { RealTime } from './real-time.ts';
 import { recordReached } from './reached.ts';
 import type { Ending, RunOptions } from './running.ts';
@@ -48,42 +49,50 @@ export async function realRun(
   await prepareSystem(system, plan.system);
   const workload = await workloadNamed(plan.workload);
   const { model } = workload;
+  const { isVirtual } = hosts[plan.host];
   const timeline = new RealTime();
   const ms = (): number => timeline.now();
 
   let seen: SeenViolation | undefined;
-  const history = new HistoryWriter(
+  const file = new HistoryWriter(
     folder.history,
     () => Math.round(timeline.now() * 1e6),
     fail,
     (appended) => watch?.grown(appended),
   );
   // Flush the history to the run folder even if the harness exits unexpectedly.
-  const keep = (): void => history.flush();
+  const keep = (): void => file.flush();
   process.on('exit', keep);
   const asked = { checks: plan.checks, system: plan.system.name, isolation: plan.isolation };
-  const watch = onlineChecks({ ...asked, model, invariants: system.invariants })
-    ? new Watch(
-        {
-          ...{ ...asked, file: folder.history, workload: plan.workload },
-          ...{ tells: live !== undefined, leaderRole: system.leaderRole },
-        },
-        {
-          onViolation: (violation) => {
-            seen = violation;
-            onEvent({ kind: 'violation', violation, ms: ms(), stops: plan.onViolation === 'stop' });
-            if (plan.onViolation !== 'stop') return;
-            if (live?.mayEnd === undefined) stop.abort();
-            else void live.mayEnd(violation).then((ends) => ends && stop.abort(), fail);
+  const onViolation = (violation: SeenViolation): void => {
+    seen = violation;
+    onEvent({ kind: 'violation', violation, ms: ms(), stops: plan.onViolation === 'stop' });
+    if (plan.onViolation !== 'stop') return;
+    if (live?.mayEnd === undefined) stop.abort();
+    else void live.mayEnd(violation).then((ends) => ends && stop.abort(), fail);
+  };
+  const checks = onlineChecks({ ...asked, model, invariants: system.invariants });
+  // In virtual time checking delays nothing, so it needs no thread of its own.
+  const history = checks && isVirtual ? new WatchedRecorder(file, checks, onViolation) : file;
+  const watch =
+    checks && !isVirtual
+      ? new Watch(
+          {
+            ...asked,
+            file: folder.history,
+            workload: plan.workload,
+            tells: live !== undefined,
+            leaderRole: system.leaderRole,
           },
-          onLost: (reason) => onEvent({ kind: 'watch-lost', reason, ms: ms() }),
-          onFailure: fail,
-          onProgress: (progress) =>
-            onEvent({ kind: 'watched', progress, recorded: history.length, ms: ms() }),
-          onExplained: (explanation) => onEvent({ kind: 'explained', explanation, ms: ms() }),
-        },
-      )
-    : undefined;
+          {
+            onViolation,
+            onLost: (reason) => onEvent({ kind: 'watch-lost', reason, ms: ms() }),
+            onFailure: fail,
+            onProgress: (progress) => onEvent({ kind: 'watched', progress, recorded: file.length, ms: ms() }),
+            onExplained: (explanation) => onEvent({ kind: 'explained', explanation, ms: ms() }),
+          },
+        )
+      : undefined;
   const statements = new StatementLog(folder, timeline, fail);
   let strangers = 0;
   const exited = new Set<string>();
@@ -124,7 +133,7 @@ export async function realRun(
         { signal, onEvent, schedule, live, onFailure: (error) => fail(attributed(userCode, error)) },
       );
       // In virtual time the load has no effect, and recording it would make every history different.
-      if (!hosts[plan.host].isVirtual) history.record(machine());
+      if (!isVirtual) history.record(machine());
       folder.write(folder.schedule, `${JSON.stringify(happened, null, 2)}\n`);
       writeFileOperations(folder, (await host.fileTraces?.()) ?? {});
     }
@@ -136,7 +145,7 @@ export async function realRun(
     await host?.stop();
     if (strangers > 0) history.record({ process: 'host', type: 'info', f: 'strangers', value: strangers });
     statements.close();
-    history.close();
+    file.close();
     process.off('exit', keep);
     await watch?.close();
   }

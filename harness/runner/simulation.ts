@@ -2,12 +2,11 @@
  * Runs an experiment on the simulated host, using the caller's recorder. The plan, its seeds and the Faultline version
  * fully determine the run.
  */
-import { onlineChecks, type OnlineChecks } from '../../checkers/online-checks.ts';
+import { onlineChecks } from '../../checkers/online-checks.ts';
 import type { FoundViolation } from '../../checkers/linearizable/online.ts';
 import type { RecordedFault } from '../../nemesis/index.ts';
 import type { Json, NodeId } from '../../systems/contract.ts';
-import type { Entry, Recorder } from '../../history/recorder.ts';
-import type { Op } from '../../history/op.ts';
+import type { Recorder } from '../../history/recorder.ts';
 import type { Trace } from '../hosts/sim/draws.ts';
 import { prepareSystem } from '../hosts/prepare.ts';
 import { SimHost, type FateListener } from '../hosts/sim/index.ts';
@@ -17,6 +16,7 @@ import type { RunEvent } from './events.ts';
 import { experiment, hostEntry, longestDuration, type Stage } from './experiment.ts';
 import { watchRequired } from './reached.ts';
 import { seedOf } from './seeds.ts';
+import { WatchedRecorder } from './watched-recorder.ts';
 
 /** Slack after the longest possible run, ms of virtual time; past it the simulation counts as hung. */
 const MARGIN_MS = 300_000;
@@ -110,7 +110,7 @@ export function watched(
     ? onlineChecks({ checks: plan.checks, model, invariants, isolation: plan.isolation })
     : undefined;
   const history = checks
-    ? new Watched(recorder, checks, (violation) => {
+    ? new WatchedRecorder(recorder, checks, (violation) => {
         seen = violation;
         const stops = plan.onViolation === 'stop';
         options.onEvent?.({ kind: 'violation', violation, ms: timeline.now(), stops });
@@ -139,28 +139,5 @@ export async function virtually(
   } finally {
     // Node.js retains a derived signal while it has a listener, so waiting for an unreached mark would leak the run.
     over.abort('over');
-  }
-}
-
-/** Recorder that passes each op to the online checks, until the first violation. */
-class Watched implements Recorder {
-  readonly #recorder: Recorder;
-  readonly #onViolation: (violation: FoundViolation) => void;
-  #checks: OnlineChecks | undefined;
-
-  constructor(recorder: Recorder, checks: OnlineChecks, onViolation: (violation: FoundViolation) => void) {
-    this.#recorder = recorder;
-    this.#checks = checks;
-    this.#onViolation = onViolation;
-  }
-
-  record(entry: Entry): Op {
-    const op = this.#recorder.record(entry);
-    const violation = this.#checks?.push(op);
-    if (violation !== undefined) {
-      this.#checks = undefined;
-      this.#onViolation(violation);
-    }
-    return op;
   }
 }

@@ -15,6 +15,12 @@ export const SPIN_LIMIT = 10;
 /** The sandbox's IPC channel follows its lifeline. */
 const CHANNEL = LIFELINE + 1;
 
+/**
+ * Incremental marking paces itself by the clock, which stands still while the driver runs. Background threads would
+ * only add switches, and the optimizing compiler costs more than it saves in a short run.
+ */
+const DRIVER_FLAGS = ['--no-incremental-marking', '--single-threaded', '--no-opt'];
+
 export interface TracerLaunch {
   /** Start with `SANDBOX_STDIO`. */
   readonly argv: readonly string[];
@@ -45,8 +51,9 @@ export async function launchTracer(options: Omit<TracerOptions, 'cpu'>): Promise
 
 export async function launchDriver(argv: readonly string[], run: SandboxRun): Promise<SandboxLaunch> {
   const { folder, visiblePaths, seeds } = run;
+  const [node = process.execPath, ...args] = argv;
   const tracer = await launchTracer({
-    argv,
+    argv: [node, ...DRIVER_FLAGS, ...args],
     seed: seeds.network,
     channel: CHANNEL,
     folder,

@@ -13,8 +13,8 @@ export const DATA = {
   now: 0,
   /** Added to `now` by each reading, so that a loop that watches the clock ends. */
   tick: 8,
-  /** A thread that reads this time or later yields its turn. */
-  limit: 16,
+  /** The readings that are left before the thread yields its turn. */
+  budget: 16,
   /** Sixteen offsets from `now`, by clock id. */
   offsets: 64,
   /** Sixteen bytes that stay zero, used as an expired timeout. */
@@ -29,8 +29,8 @@ const FUNCTIONS = {
     '488b042500000070', // mov rax, [now]
     '4803042508000070', // add rax, [tick]
     '4889042500000070', // mov [now], rax
-    '483b042510000070', // cmp rax, [limit]
-    '720f', // jb 1f
+    '48ff0c2510000070', // dec qword ptr [budget]
+    '7f0f', // jg 1f
     'b818000000', // mov eax, 24; sched_yield
     '0f05', // syscall
     '488b042500000070', // mov rax, [now]

@@ -14,8 +14,8 @@ export const MONOTONIC = 1;
 const WALL_CLOCKS = [REALTIME, 5, 8, 11];
 const UPTIME_CLOCKS = [MONOTONIC, 4, 6, 7, 9];
 const TICK = 100;
-/** How long a thread may read the clock without a system call before it yields. */
-const SLICE = 2000 * TICK;
+/** How often a thread may read the clock without a system call before it yields. */
+const BUDGET = { program: 2000, driver: 100_000 } as const;
 /** Later deadlines count as none, which keeps times exact as doubles. */
 const HORIZON = 100 * 86_400 * SECOND;
 
@@ -45,7 +45,7 @@ export class Clock {
   show(owner: ClockOwner): void {
     writeLong(this.#page, DATA.now, this.now);
     writeLong(this.#page, DATA.tick, owner.isDriver ? 0 : TICK);
-    writeLong(this.#page, DATA.limit, this.now + SLICE);
+    writeLong(this.#page, DATA.budget, owner.isDriver ? BUDGET.driver : BUDGET.program);
     const skew = this.skewOf(owner);
     if (skew === this.#shownSkew) return;
     this.#shownSkew = skew;
@@ -56,6 +56,11 @@ export class Clock {
   /** Call after a thread has stopped. */
   collect(): void {
     this.now = Math.max(this.now, readLong(this.#page, DATA.now));
+  }
+
+  /** Whether the thread that has just stopped has used up its readings. */
+  get isBudgetSpent(): boolean {
+    return readLong(this.#page, DATA.budget) <= 0;
   }
 
   /** Advances the time as one reading does. */

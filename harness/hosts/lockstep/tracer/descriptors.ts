@@ -34,8 +34,6 @@ export class Descriptor {
   /** Identifies the file, pipe or socket. */
   readonly inode: string;
   substitute: Substitute | undefined;
-  /** Whether the process has waited on this descriptor with `epoll_wait`. */
-  isEpoll = false;
   /** Releases what other parts of the tracer keep for this descriptor. */
   onClose: (() => void) | undefined;
 
@@ -55,6 +53,10 @@ export class Descriptor {
 
   get isBlocking(): boolean {
     return (this.flags & constants.O_NONBLOCK) === 0;
+  }
+
+  get isEpoll(): boolean {
+    return this.kind === 'other' && this.path === 'anon_inode:[eventpoll]';
   }
 
   get path(): string {

@@ -75,7 +75,7 @@ export class Scheduler {
   #poll(timeout: number): void {
     let count = 0;
     for (const thread of this.#world.threads.all) {
-      const descriptors = thread.wait?.descriptors;
+      const descriptors = thread.watched;
       if (descriptors === undefined || thread.process.isStopped) continue;
       for (const [{ fd }, events] of descriptors) {
         if (count * 2 === this.#pollSet.length) this.#pollSet = doubled(this.#pollSet);

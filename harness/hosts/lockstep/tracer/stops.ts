@@ -4,6 +4,7 @@ import { checked, errno, interruptCallsWith, signals, sys } from './libc.ts';
 import { longs, SECOND } from './memory.ts';
 
 const WAIT_ALL = 0x40000000;
+const ANY = -1;
 export const EVENT = { fork: 1, vfork: 2, clone: 3, exec: 4, seccomp: 7, stop: 128 } as const;
 /** The signal of a stop at the entry or exit of a system call. */
 export const SYSCALL_STOP = signals.SIGTRAP | 0x80;
@@ -38,13 +39,17 @@ export class Stops {
     checked('setitimer', sys.setitimer(0, longs(0, WATCH_INTERVAL, 0, WATCH_INTERVAL), null));
   }
 
-  /** Returns the thread's next wait status. */
-  next(tid: number): number {
+  /**
+   * Returns the thread's next wait status. Waiting for one thread is faster than waiting for any, but the end of a main
+   * thread is reported only after its siblings were collected. Pass `mayEnd` to avoid a delay in that case.
+   */
+  next(tid: number, mayEnd = false): number {
     const early = this.early.get(tid);
     if (early !== undefined && this.early.delete(tid)) return early;
     let watchdog: (() => void) | undefined;
-    for (;;) {
-      const stopped = sys.wait4(-1, this.#status, WAIT_ALL, null);
+    for (let awaited = mayEnd ? ANY : tid; ; awaited = ANY) {
+      const stopped = sys.wait4(awaited, this.#status, WAIT_ALL, null);
+      if (stopped === -errno.ECHILD && awaited !== ANY) continue;
       if (stopped === -errno.EINTR) {
         (watchdog ??= this.#watchdog(tid))();
         continue;
@@ -60,7 +65,7 @@ export class Stops {
   /** Waits until a thread that is being killed has ended. Returns its status. */
   end(tid: number): number {
     for (;;) {
-      const status = this.next(tid);
+      const status = this.next(tid, true);
       if (!isStop(status)) return status;
     }
   }

@@ -79,6 +79,8 @@ export class Thread extends Tracee {
   readonly process: Process;
   /** Defined while the thread is parked. */
   wait: Wait | undefined;
+  /** The descriptors of `wait`, which the scheduler reads at every step. */
+  watched: Wait['descriptors'];
   /** The time at which the wait times out. */
   deadline = Infinity;
   /** The handler of the current system call, if it has waited. */
@@ -109,6 +111,7 @@ export class Thread extends Tracee {
 
   wake(wakeup: Wakeup): void {
     this.wait = undefined;
+    this.watched = undefined;
     this.deadline = Infinity;
     this.wakeup = wakeup;
   }

@@ -64,11 +64,11 @@ export class Tracee {
     sys.ptraceData(PTRACE.setRegs, this.tid, 0, this.#registers);
   }
 
-  /** Runs the thread until its next stop, and returns the wait status. */
-  resume(signal = 0): number {
+  /** Runs the thread until its next stop, and returns the wait status. `mayEnd` is passed to `Stops.next`. */
+  resume(signal = 0, mayEnd = false): number {
     this.position = 'elsewhere';
     sys.ptrace(PTRACE.cont, this.tid, 0, signal);
-    const status = this.#stops.next(this.tid);
+    const status = this.#stops.next(this.tid, mayEnd);
     if (stopEvent(status) === EVENT.seccomp) {
       this.loadRegisters();
       this.syscall = this.register(REGISTER.call);

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { syscallName, syscallNumber } from '../syscall-names.ts';
 import { handlerOf } from './calls/index.ts';
+import { MILLISECOND } from './clock.ts';
 import { afterExec } from './exec.ts';
 import { signals, sys } from './libc.ts';
 import { isInterrupted } from './signals.ts';
@@ -11,9 +12,12 @@ import { Ended, REGISTER } from './tracee.ts';
 import { Unsupported, type World } from './world.ts';
 
 const EXIT = syscallNumber('exit');
+const EXIT_GROUP = syscallNumber('exit_group');
 /** A thread that only makes quiet calls, such as one that polls for a file, gives way after this many. */
 const MAX_QUIET_CALLS = 10_000;
-/** Likewise for readings of the processor's cycle counter. */
+/** Time stands still while the driver runs, so a driver that never waits must sleep after this many calls. */
+const MAX_DRIVER_CALLS = 200_000;
+/** A thread also gives way after this many readings of the processor's cycle counter. */
 const MAX_COUNTER_READS = 1000;
 /** A timed wait lasts this much longer than requested, in ns. The variation gives each seed its own order of timers. */
 const SLACK = { least: 50_000, spread: 200_000 } as const;
@@ -23,7 +27,8 @@ export function takeTurn(thread: Thread, world: World): void {
     for (let calls = 0; ; calls++) {
       if (thread.position !== 'elsewhere' && !serve(thread, world)) return;
       if (!runToNextCall(thread, world) || thread.process.isStopped) return;
-      if (thread.isDriver) continue;
+      if (thread.isDriver && calls < MAX_DRIVER_CALLS) continue;
+      if (thread.isDriver) return park(thread, { until: world.clock.after(MILLISECOND) }, world);
       if (calls === MAX_QUIET_CALLS || handlerOf(thread.syscall)?.isQuiet(thread) !== true) return;
     }
   } catch (error) {
@@ -68,6 +73,7 @@ function park(thread: Thread, wait: Wait, { clock, random }: World): void {
   const until = Math.max(wait.until ?? Infinity, clock.now);
   const isExact = thread.isDriver || until === Infinity;
   thread.wait = wait;
+  thread.watched = wait.descriptors;
   thread.deadline = isExact ? until : until + SLACK.least + random.int(SLACK.spread);
 }
 
@@ -75,11 +81,13 @@ function park(thread: Thread, wait: Wait, { clock, random }: World): void {
 function runToNextCall(thread: Thread, world: World): boolean {
   const { clock, threads } = world;
   const { process } = thread;
-  const leavesProcess = thread.position === 'before' && thread.syscall === EXIT && process.threads.size > 1;
+  const isExiting =
+    thread.position === 'before' && (thread.syscall === EXIT || thread.syscall === EXIT_GROUP);
+  const leavesProcess = isExiting && thread.syscall === EXIT && process.threads.size > 1;
   if (leavesProcess && thread.tid === process.pid) return endMainThread(thread, world);
   for (let signal = 0, counterReads = 0; counterReads < MAX_COUNTER_READS;) {
     clock.show(process.group);
-    const status = thread.resume(signal);
+    const status = thread.resume(signal, signal !== 0 || isExiting);
     clock.collect();
     if (!isStop(status)) {
       if (leavesProcess) threads.threadEnded(thread);

@@ -1,4 +1,5 @@
 /** Closing descriptors. The tracer first drops its own copy. */
+import { readdirSync } from 'node:fs';
 import type { Descriptor } from '../descriptors.ts';
 import { sys } from '../libc.ts';
 import { PASS, type Outcome, type Process } from '../thread.ts';
@@ -34,9 +35,10 @@ function close(process: Process, { network }: World, fd: number): Outcome {
  * Removes a socket that the tracer keeps open from the process's epoll sets, as closing it would have. An entry is
  * identified by the file and its descriptor number, so the tracer briefly gives its copy the same number.
  */
-function leaveEpollSets({ descriptors }: Process, socket: Descriptor, number: number): void {
-  for (const epoll of descriptors.known.values()) {
-    if (!epoll.isEpoll) continue;
+function leaveEpollSets({ pid, descriptors }: Process, socket: Descriptor, number: number): void {
+  for (const name of readdirSync(`/proc/${pid}/fd`)) {
+    const epoll = descriptors.get(Number(name));
+    if (epoll?.isEpoll !== true) continue;
     const saved = sys.fcntl(number, F_DUPFD, number + 1);
     const set = epoll.fd === number ? saved : epoll.fd;
     sys.dup2(socket.fd, number);

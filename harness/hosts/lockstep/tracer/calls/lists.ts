@@ -15,7 +15,7 @@ sched_getparam sched_getscheduler sched_getattr sched_get_priority_max sched_get
 getuid geteuid getgid getegid getresuid getresgid getgroups setuid setgid setreuid setregid setresuid setresgid
 setgroups setfsuid setfsgid capget capset
 
-lseek dup pipe pipe2 ioctl access faccessat faccessat2 readlink readlinkat getdents getdents64 getcwd chdir fchdir chmod
+pread64 preadv lseek dup pipe pipe2 ioctl access faccessat faccessat2 readlink readlinkat getdents getdents64 getcwd chdir fchdir chmod
 fchmod fchmodat fchmodat2 chown fchown lchown fchownat utime utimes utimensat futimesat fadvise64 readahead getxattr
 lgetxattr fgetxattr listxattr llistxattr flistxattr setxattr lsetxattr fsetxattr removexattr lremovexattr fremovexattr
 inotify_init inotify_init1 inotify_add_watch inotify_rm_watch

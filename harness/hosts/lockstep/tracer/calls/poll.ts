@@ -11,16 +11,13 @@ import { remainingOf } from './time.ts';
 type Watched = [Descriptor, number][];
 
 const MAX_DESCRIPTORS = 65_536;
-/** An event loop of the driver that never waits would stop time, so it sleeps after this many rounds. */
-const MAX_BUSY_ROUNDS = 1000;
-const busy = { since: -1, rounds: 0 };
 
 export const pollCalls: Family = {
   epoll_wait: step((thread, world) => epoll(thread, world, inMilliseconds(thread, world, 3), 0)),
   epoll_pwait: step((thread, world) => epoll(thread, world, inMilliseconds(thread, world, 3), thread.arg(4))),
   epoll_pwait2: step((thread, world) => epoll(thread, world, inTimespec(thread, world, 3), thread.arg(4))),
   poll: step(function* (thread, world) {
-    const descriptors = thread.int(2) === 0 ? undefined : polled(thread);
+    const descriptors = polled(thread);
     if (descriptors === undefined) return PASS;
     const wakeup = yield* untilReady({ descriptors, until: inMilliseconds(thread, world, 2) });
     return wakeup === 'timeout' ? thread.execute({ 2: 0 }) : PASS;
@@ -51,23 +48,13 @@ function inTimespec(thread: Thread, { clock }: World, index: number, unit = 1): 
 
 function* epoll(thread: Thread, { clock }: World, until: number, mask: number): Task {
   const descriptor = thread.descriptor(0);
-  if (descriptor === undefined) return PASS;
-  descriptor.isEpoll = true;
-  if (until <= clock.now) {
-    if (thread.isDriver && isBusy(clock.now)) yield { until: clock.after(MILLISECOND), ignoresSignals: true };
-    return PASS;
-  }
+  if (descriptor === undefined || until <= clock.now) return PASS;
   const wakeup = yield* untilReady({
     descriptors: [[descriptor, POLLIN]],
     until,
     blocked: signalMaskAt(thread, mask),
   });
   return wakeup === 'timeout' ? 0 : PASS;
-}
-
-function isBusy(now: number): boolean {
-  if (busy.since !== now) Object.assign(busy, { since: now, rounds: 0 });
-  return ++busy.rounds > MAX_BUSY_ROUNDS;
 }
 
 /** For the calls that write the remaining time back to their timeout, which is argument `index`. */

@@ -24,14 +24,14 @@ const reading = (handle: Handle): Handler => ({
 });
 
 export const readCalls: Family = {
-  'read pread64': reading((thread, world) => {
+  read: reading((thread, world) => {
     if (thread.int(0) !== CONTROL_FD || world.control === undefined || !thread.isDriver)
       return read(thread, world, () => [[thread.arg(1), thread.arg(2)]]);
     const answer = world.control.answer();
     thread.memory.write(thread.arg(1), answer);
     return answer.length;
   }),
-  'readv preadv preadv2': reading((thread, world) =>
+  'readv preadv2': reading((thread, world) =>
     read(thread, world, () => thread.memory.vectors(thread.arg(1), thread.int(2))),
   ),
   recvfrom: step((thread, world) => receive(thread, world, thread.int(3), thread.arg(2))),

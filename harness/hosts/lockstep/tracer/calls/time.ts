@@ -1,5 +1,5 @@
 /** Reading clocks and sleeping. */
-import { REALTIME } from '../clock.ts';
+import { MILLISECOND, REALTIME } from '../clock.ts';
 import { errno } from '../libc.ts';
 import { longs, timespec } from '../memory.ts';
 import type { Task, Thread } from '../thread.ts';
@@ -33,8 +33,8 @@ export const timeCalls: Family = {
       : sleep(thread, world, world.clock.at(thread.int(0), process.group, memory, thread.arg(2)), 0);
   }),
   // A short sleep, so that time passes quickly while a thread yields in a loop.
-  sched_yield: step(function* (_thread, { clock }) {
-    yield { until: clock.now };
+  sched_yield: step(function* (thread, { clock }) {
+    yield { until: clock.after(thread.isDriver && clock.isBudgetSpent ? MILLISECOND : 0) };
     return 0;
   }),
 };
