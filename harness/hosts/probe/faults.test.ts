@@ -53,8 +53,12 @@ describe('every fault', { tags: ['deep'] }, () => {
   );
 });
 
+/** An upgrade needs two releases of a program; its own tests provide them. */
+const TESTED_ELSEWHERE: readonly string[] = ['upgrade'];
+
 test.each(HOSTS)('the table has a row for every fault of host %s', (host) => {
-  expect(new Set(rowsOf(host).map(({ entry }) => entry.fault))).toEqual(new Set(hosts[host].faults));
+  const expected = hosts[host].faults.filter((fault) => !TESTED_ELSEWHERE.includes(fault));
+  expect(new Set(rowsOf(host).map(({ entry }) => entry.fault))).toEqual(new Set(expected));
 });
 
 test('docs/faults.md shows the faults and cut modes of every host', () => {

@@ -1,4 +1,4 @@
-/** What a probe must see of faults of a node's processes and clock. */
+/** What a probe must see of faults of a node's processes and clock, and of the clients. */
 import { expect } from 'vitest';
 import { values, type Row } from './row.ts';
 import type { Seen } from './seen.ts';
@@ -10,6 +10,13 @@ const offsets = (select: Seen['during'], node: string): number[] =>
   values(select('n2', 'clock', node)).map((error) => Math.abs(Math.round(error / OFFSET)));
 const hasTrueTime = ({ after }: Seen): void =>
   expect(Math.abs(values(after('n2', 'clock', 'n1')).at(-1)!)).toBeLessThan(100);
+
+/** Requests that were sent before the fault may still arrive at its beginning. */
+function hearsNoClient({ during, completions }: Seen): void {
+  const recently = during('n1', 'beat').at(-6)!.began;
+  expect(during('n1', 'put').filter(({ began }) => began > recently)).toEqual([]);
+  expect(completions).toEqual([]);
+}
 
 export const nodeRows: readonly Row[] = [
   {
@@ -25,6 +32,8 @@ export const nodeRows: readonly Row[] = [
     during: ({ since }) => expect(since('n1', 'action')).toMatchObject([{ text: 'wave' }]),
     after: ({ since }) => expect([...since('n1', 'action'), ...since('n2', 'action')]).toHaveLength(1),
   },
+  { name: 'quiet', entry: { fault: 'quiet' }, during: hearsNoClient },
+  { name: 'stall', entry: { fault: 'stall', target: 'clients' }, during: hearsNoClient },
   // A module's own observations have the wrong time under these faults, so n2 reports on the clock of n1.
   {
     name: 'clock, bump',
