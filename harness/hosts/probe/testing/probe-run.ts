@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Op } from '../../../../history/op.ts';
 import { loadCatalogue, loadPlan, type Plan } from '../../../plan/index.ts';
-import { runPlan, type RunOutcome } from '../../../runner/run.ts';
+import { runPlan } from '../../../runner/run.ts';
 import type { RunOptions } from '../../../runner/running.ts';
 import type { SystemKind } from '../../definition.ts';
 import { HOSTS, hosts, type HostName } from '../../registry.ts';
@@ -64,8 +64,9 @@ export class ProbeRun {
     return loaded.plan;
   }
 
-  run(plan: Plan, options: Pick<RunOptions, 'signal' | 'onEvent' | 'live'>): Promise<RunOutcome> {
-    return runPlan(plan, {
+  /** Rejects if the host gave up the run. */
+  async run(plan: Plan, options: Pick<RunOptions, 'signal' | 'onEvent' | 'live'>): Promise<void> {
+    const { verdict } = await runPlan(plan, {
       ...options,
       out: join(this.folder, 'out'),
       reproduce: () => [],
@@ -74,6 +75,8 @@ export class ProbeRun {
         options.onEvent(event);
       },
     });
+    const abandoned = verdict.checks.find(({ checker }) => checker === this.host);
+    if (abandoned !== undefined) throw new Error(abandoned.summary);
   }
 
   /** Calls Maelstrom's `write` a `put`. */

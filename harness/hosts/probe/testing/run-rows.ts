@@ -12,9 +12,12 @@ import { arrivals, checkAfter, checkDuring, durations, type Entry, type Row } fr
 import { seenIn, type Seen, type Window } from './seen.ts';
 
 const MAX_ROUNDS = 10;
+/** Rounds in virtual time are scheduled in advance, and the seed fixes their outcome. */
+const VIRTUAL_ROUNDS = 3;
 const WAIT = { timeout: 60_000, interval: 200 };
 /** Virtual time in ms: the duration of each fault, and of the pause after it. */
-const SLOT = 2000;
+const SLOT = 1500;
+const PREPARATION = 100;
 const NOT_YET = { stopping: Infinity, stopped: Infinity, next: Infinity };
 
 export interface TableRun {
@@ -34,7 +37,7 @@ export async function runRows(host: HostName, rows: readonly Row[]): Promise<Tab
 }
 
 /** Calls `round` until the row's `once` check holds. Returns the error if the row fails. */
-async function attempt(row: Row, round: (index: number) => Promise<Seen>): Promise<unknown> {
+async function attempt(row: Row, rounds: number, round: (index: number) => Promise<Seen>): Promise<unknown> {
   try {
     for (let index = 0; ; index++) {
       const seen = await round(index);
@@ -42,7 +45,7 @@ async function attempt(row: Row, round: (index: number) => Promise<Seen>): Promi
         row.once?.(seen);
         return undefined;
       } catch (error) {
-        if (index + 1 === MAX_ROUNDS) throw error;
+        if (index + 1 === rounds) throw error;
       }
     }
   } catch (error) {
@@ -109,7 +112,7 @@ async function inRealTime(probe: ProbeRun, rows: readonly Row[]): Promise<TableR
     );
     const errors = new Map<Row, unknown>();
     for (const row of rows) {
-      const error = await attempt(row, async () => {
+      const error = await attempt(row, MAX_ROUNDS, async () => {
         if (row.prepare !== undefined) await apply(handle, row.prepare);
         const window = await apply(handle, row.entry, (seen) => checkDuring(row, seen));
         return until(window, (seen) => checkAfter(row, seen));
@@ -134,17 +137,21 @@ function checkControl(seen: Seen): void {
 }
 
 async function inVirtualTime(probe: ProbeRun, rows: readonly Row[]): Promise<TableRun> {
-  const lanes: Entry[] = [];
+  const nemesis: object[] = [];
+  let time = SLOT;
+  /** Returns the lane of the entry. */
+  const schedule = (entry: Entry, duration: number): number => {
+    nemesis.push({ ...entry, after: `${time}ms`, for: `${duration}ms`, every: '60m' });
+    time += 2 * duration;
+    return nemesis.length - 1;
+  };
   const rounds = rows.map(({ prepare, entry, once }) =>
-    Array.from({ length: once ? MAX_ROUNDS : 1 }, () => lanes.push(...(prepare ? [prepare] : []), entry) - 1),
+    Array.from({ length: once ? VIRTUAL_ROUNDS : 1 }, () => {
+      if (prepare !== undefined) schedule(prepare, PREPARATION);
+      return schedule(entry, SLOT);
+    }),
   );
-  const nemesis = lanes.map((entry, lane) => ({
-    ...entry,
-    after: `${(2 * lane + 1) * SLOT}ms`,
-    for: `${SLOT}ms`,
-    every: '60m',
-  }));
-  const plan = await probe.plan({ nemesis, time: `${(2 * lanes.length + 1) * SLOT}ms` });
+  const plan = await probe.plan({ nemesis, time: `${time}ms` });
   await probe.run(plan, { signal: new AbortController().signal, onEvent: () => {} });
   const [history, observations] = [probe.history(), probe.observations()];
   const origin = originOf(history, observations);
@@ -155,7 +162,7 @@ async function inVirtualTime(probe: ProbeRun, rows: readonly Row[]): Promise<Tab
 
   const errors = new Map<Row, unknown>();
   for (const [index, row] of rows.entries()) {
-    const error = await attempt(row, async (round) => {
+    const error = await attempt(row, VIRTUAL_ROUNDS, async (round) => {
       const lane = rounds[index]![round]!;
       const [request, start, stop, end] = stepsOf(lane) as [Op, Op, Op, Op];
       expect(end).toMatchObject({ value: { observed: true } });
