@@ -35,6 +35,8 @@ export interface Needs {
 const PLAIN_BYTES = 208;
 const COMPRESSED_BYTES = 40;
 const HELD_BYTES = 400;
+/** Shrinking keeps the ops of the failing run and of one candidate as objects. */
+const SHRINKING_BYTES = 800;
 /** About this share of what a check holds is on the JavaScript heap. */
 const HEAP_SHARE = 0.5;
 const SEGMENTED_MEMORY = 2 ** 30;
@@ -91,6 +93,13 @@ function shortages(needs: Pick<Needs, 'disk' | 'memory' | 'bounded'>, available:
     );
   }
   return warnings;
+}
+
+/** Returns why a recorded run cannot be shrunk in a heap of this size, or undefined if it can. */
+export function tooLongToShrink(operations: number, heap = getHeapStatistics().heap_size_limit): string | undefined {
+  const needed = operations * SHRINKING_BYTES;
+  if (needed <= heap) return undefined;
+  return `shrinking holds the run's ${count(operations)} operations in about ${size(needed)} of memory, but Node's heap has ${size(heap)}; set NODE_OPTIONS=--max-old-space-size=${Math.ceil(needed / 2 ** 20)}, or find a shorter failing run with faultline explore`;
 }
 
 /** What is available to a run whose folder is created under `out`, which need not exist yet. */

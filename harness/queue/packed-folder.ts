@@ -33,7 +33,9 @@ export function packFolder(folder: string, room = MAX_PACKED): PackedFolder {
   let free = room;
   for (const { path, size } of paths) {
     const name = path.slice(folder.length + 1).replaceAll(sep, '/');
-    const packed = size > MAX_FILE ? undefined : gzipSync(readFileSync(path)).toString('base64');
+    // A file that is already compressed gets no smaller.
+    const isTooLarge = size > (path.endsWith('.gz') ? free : MAX_FILE);
+    const packed = isTooLarge ? undefined : gzipSync(readFileSync(path)).toString('base64');
     if (packed === undefined || packed.length > free) left[name] = size;
     else {
       files[name] = packed;

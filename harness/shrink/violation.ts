@@ -20,11 +20,14 @@ export interface Violation {
   readonly kinds: readonly string[];
 }
 
+/** `history` may be iterated several times, and can be read from a file each time. */
+type CheckedRun = Pick<TrialRun, 'checks'> & { readonly history: Iterable<Op> };
+
 /** Fields under which the collection checkers list anomalies in their details. */
 const WRONG = ['lost', 'unexpected', 'phantom', 'duplicated', 'refused', 'stale', 'early', 'order', 'errors'];
 
 /** Returns one violation per check that found the history invalid, in check order. */
-export function violationsOf(run: Pick<TrialRun, 'checks' | 'history'>): readonly Violation[] {
+export function violationsOf(run: CheckedRun): readonly Violation[] {
   return run.checks.flatMap(({ checker, verdict, details }) => {
     if (verdict !== 'invalid') return [];
     return [{ checker, kinds: [...new Set(kindsOf(checker, details, run.history))].sort() }];
@@ -32,7 +35,7 @@ export function violationsOf(run: Pick<TrialRun, 'checks' | 'history'>): readonl
 }
 
 /** The casts follow the documented details of these checks. */
-function kindsOf(checker: string, details: Json, history: readonly Op[]): readonly string[] {
+function kindsOf(checker: string, details: Json, history: Iterable<Op>): readonly string[] {
   switch (checker) {
     case 'linearizable':
       return orderKinds(details as unknown as LinearizableDetails | null, history);
@@ -48,7 +51,7 @@ function kindsOf(checker: string, details: Json, history: readonly Op[]): readon
 }
 
 /** Whether a run shows this violation, whatever else it shows. */
-export function shows(run: Pick<TrialRun, 'checks' | 'history'>, { checker, kinds }: Violation): boolean {
+export function shows(run: CheckedRun, { checker, kinds }: Violation): boolean {
   return violationsOf(run).some(
     (other) =>
       other.checker === checker &&
@@ -75,7 +78,7 @@ export function violationText({ checker, kinds }: Violation): string {
  * that key. `twice`: a result contains an append more than once. `order`: all values were written, but no order of the
  * operations explains the results (a lost write, a stale read, a cas that should have failed).
  */
-function orderKinds(details: LinearizableDetails | null, history: readonly Op[]): string[] {
+function orderKinds(details: LinearizableDetails | null, history: Iterable<Op>): string[] {
   const kinds = (details?.keys ?? []).flatMap(({ key, verdict, counterexample }) => {
     if (verdict !== 'invalid' || counterexample === undefined) return [];
     const blocked = counterexample.operations.find(({ invoke }) => invoke === counterexample.blocked);
@@ -85,14 +88,14 @@ function orderKinds(details: LinearizableDetails | null, history: readonly Op[])
   return kinds.length > 0 ? kinds : ['order'];
 }
 
-function kindOf({ result }: OperationDetails, key: string, history: readonly Op[]): string {
+function kindOf({ result }: OperationDetails, key: string, history: Iterable<Op>): string {
+  const seen = new Map<string, number>();
+  for (const token of tokens(result)) seen.set(token, (seen.get(token) ?? 0) + 1);
   const asked = new Map<string, number>();
   for (const op of history) {
     if (!isClientOp(op) || op.type !== 'invoke' || (op.key ?? '') !== key) continue;
-    for (const token of tokens(op.value)) asked.set(token, (asked.get(token) ?? 0) + 1);
+    for (const token of tokens(op.value)) if (seen.has(token)) asked.set(token, (asked.get(token) ?? 0) + 1);
   }
-  const seen = new Map<string, number>();
-  for (const token of tokens(result)) seen.set(token, (seen.get(token) ?? 0) + 1);
   if ([...seen.keys()].some((token) => !asked.has(token))) return 'phantom';
   return [...seen].some(([token, times]) => times > asked.get(token)!) ? 'twice' : 'order';
 }

@@ -5,6 +5,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { relative } from 'node:path';
 import type { RecordedFault } from '../../../nemesis/index.ts';
+import type { Op } from '../../../history/op.ts';
 import { readHistory } from '../../../history/reader.ts';
 import type { Plan } from '../../plan/index.ts';
 import { runPlan, type RunOutcome } from '../../runner/run.ts';
@@ -75,7 +76,7 @@ export async function replayTimes(run: RunFolder, plan: Plan, options: TimesOpti
 }
 
 function judge({ folder, verdict }: RunOutcome, sought: Violation | undefined): Outcome {
-  const history = [...readHistory(new RunFolder(folder).history)];
+  const history = opsIn(new RunFolder(folder));
   const run = { checks: verdict.checks, history };
   const found = verdict.checks.find((check) => check.verdict === verdict.verdict) ?? verdict.checks[0];
   return {
@@ -92,9 +93,14 @@ function violationOfRun(run: RunFolder): Violation | undefined {
   try {
     const read = runVerdictSchema.safeParse(JSON.parse(readFileSync(run.verdict, 'utf8')));
     if (!read.success) return undefined;
-    return violationsOf({ checks: read.data.checks, history: [...readHistory(run.history)] })[0];
+    return violationsOf({ checks: read.data.checks, history: opsIn(run) })[0];
   } catch {
     // A killed run may have a truncated verdict. Any violation counts in that case.
     return undefined;
   }
+}
+
+/** Streams the history on each iteration, because that of a long run does not fit in memory. */
+function opsIn({ history }: RunFolder): Iterable<Op> {
+  return { [Symbol.iterator]: () => readHistory(history) };
 }

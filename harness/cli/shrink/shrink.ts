@@ -17,6 +17,8 @@ import { loadOnBestHost, withLockstepMessages, type Hosted } from '../shared/loa
 import { overridesOf } from '../options/overrides.ts';
 import { loadPlans } from '../shared/plans.ts';
 import { complain, stderr, stdout } from '../output.ts';
+import { tooLongToShrink } from '../../judge/needs.ts';
+import { readVerdict } from '../../store/read-verdict.ts';
 import { shellWord } from '../../words/shell-words.ts';
 import { shrinkLines } from './shrink-report.ts';
 import { count, milliseconds, plural } from '../../words/text.ts';
@@ -49,6 +51,11 @@ export async function shrink(path: string, options: ShrinkCliOptions): Promise<E
   const file = findRunFolder(path)?.plan ?? findPlans([path], [])[0]!;
   if (!existsSync(file)) {
     complain(`${path} is neither a run folder nor a plan`);
+    return EXIT.usage;
+  }
+  const tooLong = tooLongToShrink(operationsOf(path));
+  if (tooLong !== undefined) {
+    complain(`${path}: ${tooLong}`);
     return EXIT.usage;
   }
   const overrides = overridesOf(options);
@@ -186,4 +193,11 @@ function progressPrinter(): { show(progress: Progress): void; end(): void } {
     },
     end: () => void (isLive && stderr.status('')),
   };
+}
+
+/** Returns the number of operations of the recorded run at `path`, or 0 for a plan. */
+function operationsOf(path: string): number {
+  const run = findRunFolder(path);
+  const read = run && readVerdict(run.verdict);
+  return read !== undefined && 'verdict' in read ? read.verdict.ops : 0;
 }

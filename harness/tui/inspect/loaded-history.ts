@@ -25,6 +25,7 @@ export class LoadedHistory implements HistorySource {
   #torn: Row | undefined;
   readonly #size: number;
   #isClosed = false;
+  #loading: Promise<void> | undefined;
 
   /** `size` is the file size in bytes, used for progress. `reading` holds the parser options. */
   constructor(file: string, size: number, reading: ReadOptions = {}) {
@@ -41,7 +42,12 @@ export class LoadedHistory implements HistorySource {
     return this.#ops.at(-1)?.time ?? 0;
   }
 
-  async load(onChange: () => void): Promise<void> {
+  /** Reads the file once, however often it is called. */
+  load(onChange: () => void): Promise<void> {
+    return (this.#loading ??= this.#read(onChange));
+  }
+
+  async #read(onChange: () => void): Promise<void> {
     try {
       this.format = await readOps(this.file, (op) => this.#push(op), {
         ...this.#reading,
