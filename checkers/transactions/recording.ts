@@ -4,6 +4,7 @@
  * and is stored as a length; the rest are stored in full. A read of a register has one element.
  */
 import { isList } from '../../history/json.ts';
+import { formatValue } from '../../history/notation.ts';
 import type { Json } from '../../history/op.ts';
 import { identity } from '../identity.ts';
 import { initialValueOf } from './initial-values.ts';
@@ -60,6 +61,8 @@ export class Recording {
   /** By transaction: the first step of its invocation. */
   readonly #asked = new Integers();
   readonly #keysByName = new Map<string, number>();
+  /** By key: the key as its first step has it. */
+  readonly #writtenKeys: Json[] = [];
   #holds: 'lists' | 'registers' | undefined;
 
   /** For `initial`, see `initialValueOf`. */
@@ -91,7 +94,7 @@ export class Recording {
     this.#asked.push(this.stepKeys.length);
     for (const step of stepsOf(op, value)) {
       const f = functionOf(op, step);
-      const key = this.key(keyOf(step));
+      const key = this.#keyIn(op, step);
       this.stepKeys.push(key);
       if (f === 'read') {
         this.stepValues.push(UNANSWERED);
@@ -228,6 +231,16 @@ export class Recording {
         `op ${op}: these transactions are on ${this.#holds}, and this one is on ${what}; check them separately`,
       );
     }
+  }
+
+  /** Keys are identified by name, so `1` and `"1"` would otherwise be taken for one key. */
+  #keyIn(op: number, step: RawStep): number {
+    const key = this.key(keyOf(step));
+    const first = (this.#writtenKeys[key] ??= step[1]!);
+    if (typeof first === typeof step[1]) return key;
+    throw new UnfitTransactions(
+      `op ${op}: the key ${formatValue(step[1]!)} appears as ${formatValue(first)} earlier; write each key in one way`,
+    );
   }
 
   /** Returns the number of a key, and adds the key if it is new. */

@@ -62,8 +62,11 @@ describe.each([
   });
 
   test('report writes the same page', async () => {
-    for (const folder of [plain, compressed]) expect((await faultlineIn(folder, 'report', 'run')).exitCode).toBe(0);
-    const [expected, found] = [plain, compressed].map((folder) => readFileSync(join(folder, 'run/report.html'), 'utf8'));
+    for (const folder of [plain, compressed])
+      expect((await faultlineIn(folder, 'report', 'run')).exitCode).toBe(0);
+    const [expected, found] = [plain, compressed].map((folder) =>
+      readFileSync(join(folder, 'run/report.html'), 'utf8'),
+    );
     expect(found).toBe(expected);
   });
 
@@ -73,7 +76,14 @@ describe.each([
   });
 
   test('shrink finds a smaller run', async () => {
-    const { exitCode, stdout } = await faultlineIn(compressed, 'shrink', 'run', '--budget', '500ms', '--json');
+    const { exitCode, stdout } = await faultlineIn(
+      compressed,
+      'shrink',
+      'run',
+      '--budget',
+      '500ms',
+      '--json',
+    );
     expect(exitCode).toBe(0);
     expect(JSON.parse(stdout)).toMatchObject({ verdict: { verdict: 'invalid' } });
   });

@@ -194,6 +194,30 @@ describe('registers and transactions', () => {
     ['lin-kv with a first value', ['0 read [1 nil] -> [1 0]'], /^valid/, { workload: 'lin-kv', init: 0 }],
     ['a keyword as the first value', ['0 read nil -> :empty', '0 write :full'], /--init :empty/],
     [
+      'initial values per key, as an EDN map',
+      ['0 txn [[:r :x nil] [:r 2 nil]] -> [[:r :x 1] [:r 2 5]]'],
+      /^valid/,
+      {
+        init: {
+          '#map': [
+            [{ '#keyword': 'x' }, 1],
+            [2, 5],
+          ],
+        },
+      },
+    ],
+    [
+      'a keyword as the first value of single steps',
+      ['0 txn [[:r 1 nil]] -> [[:r 1 :empty]]'],
+      /^valid/,
+      { init: { '#keyword': 'empty' } },
+    ],
+    [
+      'a key that is written in two ways',
+      ['0 txn [[:w 1 5] [:w 2 5]]', '1 txn [[:r "1" nil] [:r 2 nil]] -> [[:r "1" nil] [:r 2 5]]'],
+      /^unknown[^]*the key "1" appears as 1/,
+    ],
+    [
       'long-fork',
       ['0 write [[:w 1 1]]', '1 read [[:r 1 nil] [:r 2 nil]] -> [[:r 1 1] [:r 2 nil]]'],
       /^valid/,

@@ -6,7 +6,8 @@
 import { refuseUnusedOptions } from './unused-options.ts';
 import { codesAdvice, fittingOptions } from './suggestions.ts';
 import { OUTCOME_ALIASES } from '../../history/formats/outcome-names.ts';
-import { isObject } from '../../history/json.ts';
+import { entriesOf, nameOf } from '../../history/edn-json.ts';
+import type { Json } from '../../history/op.ts';
 import { checkersByName, type CheckerName } from '../../checkers/catalogue.ts';
 import { DEFAULT_LEVEL } from '../../checkers/transactions/transactions.ts';
 import { KEY_MEMBER, type FormatName, type KeySource } from '../../history/reader.ts';
@@ -75,7 +76,10 @@ function interpret(
     hasKeys: survey.hasKeys || keys.value.from === 'value' || keys.value.from === 'steps',
     initial:
       said.init !== undefined
-        ? { value: said.init, from: 'option' }
+        ? {
+            value: isTransactional || model?.value === 'multi-register' ? byKey(said.init) : said.init,
+            from: 'option',
+          }
         : // In Porcupine's tests an unwritten key holds the empty string.
           format === 'porcupine-kv' && model?.value === 'kv' && !survey.hasNilAnswers
           ? { value: '', from: 'history' }
@@ -124,6 +128,14 @@ function checksOf(survey: Survey, plan: Plan | undefined, said: Said): readonly 
   const isTransactional =
     survey.transactions === 'many' || (survey.transactions === 'single' && said.level !== undefined);
   return isTransactional && !survey.hasOtherSteps && !hasModel ? ['transactions'] : ['linearizable'];
+}
+
+/** Converts an EDN map of initial values to an object. Any other value is returned as it is. */
+function byKey(init: Json): Json {
+  const entries = entriesOf(init);
+  return entries === undefined
+    ? init
+    : Object.fromEntries(entries.map(([key, value]) => [nameOf(key), value]));
 }
 
 function chosen<T>(said: T | undefined, otherwise: T): Decided<T> {
@@ -208,7 +220,7 @@ function guessed(survey: Survey, { map = new Map(), init }: Said): string {
   if (functions.size === 0) throw new Unclear('there is no client operation in this history');
   if (transactions === 'many') throw new Unclear(TRANSACTIONS);
   // Only `multi-register` supports per-key initial values.
-  if (transactions === 'single') return isObject(init) ? 'multi-register' : 'register';
+  if (transactions === 'single') return entriesOf(init) !== undefined ? 'multi-register' : 'register';
   const shapes = (has: 'asked' | 'answered', wanted: Shape): boolean =>
     [...functions.values()].some((use) => use[has].has(wanted));
   const names = [...functions.keys()].map((f) => map.get(f) ?? f);

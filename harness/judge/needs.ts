@@ -96,7 +96,10 @@ function shortages(needs: Pick<Needs, 'disk' | 'memory' | 'bounded'>, available:
 }
 
 /** Returns why a recorded run cannot be shrunk in a heap of this size, or undefined if it can. */
-export function tooLongToShrink(operations: number, heap = getHeapStatistics().heap_size_limit): string | undefined {
+export function tooLongToShrink(
+  operations: number,
+  heap = getHeapStatistics().heap_size_limit,
+): string | undefined {
   const needed = operations * SHRINKING_BYTES;
   if (needed <= heap) return undefined;
   return `shrinking holds the run's ${count(operations)} operations in about ${size(needed)} of memory, but Node's heap has ${size(heap)}; set NODE_OPTIONS=--max-old-space-size=${Math.ceil(needed / 2 ** 20)}, or find a shorter failing run with faultline explore`;

@@ -31,7 +31,23 @@ async function verdicts(history: (read: number) => string, options?: TextOptions
 /** After a write of 1 and a write of 2 with this outcome: the verdicts if a read returns 1, and if it returns 2. */
 const EXPECTED = { ok: 'invalid valid', fail: 'valid invalid', info: 'valid valid' };
 
+test('a duration in place of an end is refused by name', async () => {
+  expect(await checkText('client,start,latency_ms,f,value\n0,10,3,write,1')).toMatch(/^refused.*latency_ms/);
+});
+
 describe('the outcome of a write', () => {
+  test.each([
+    ['state', 'good', 'bad'],
+    ['verdict', '1', '0'],
+    ['dropped', '0', '1'],
+    ['lost_in_transit', 'no', 'yes'],
+    ['http', '200', '503'],
+    ['message', '', 'connection reset by peer'],
+  ])('column %s: %s, then %s is refused by name', async (column, good, second) => {
+    const history = table(`f,value,${column}`, `write,1,${good}`, `write,2,${second}`, `read,1,${good}`);
+    expect(await checkText(history)).toMatch(new RegExp(`^refused.*field ${column}`));
+  });
+
   test.each<[string, string, string, keyof typeof EXPECTED, string?]>([
     ['type', 'ok', 'ok', 'ok'],
     ['type', 'ok', 'fail', 'fail'],
@@ -55,6 +71,11 @@ describe('the outcome of a write', () => {
     ['result', 'OK', 'timeout', 'info'],
     ['dropped', 'false', 'true', 'fail', 'fail=dropped'],
     ['cached', 'false', 'true', 'ok', 'ignore=cached'],
+    ['dropped', '0', '1', 'fail', 'fail=dropped'],
+    ['retries', '0', '1', 'ok'],
+    ['latency_ms', '200', '503', 'ok'],
+    ['http', '200', '503', 'info', 'info=503'],
+    ['message', '', 'connection reset by peer', 'info', 'info=message'],
   ])('column %s: %s, then %s is %s', async (column, good, second, outcome, map) => {
     const history = (read: number): string =>
       table(`f,value,${column}`, `write,1,${good}`, `write,2,${second}`, `read,${read},${good}`);

@@ -27,6 +27,8 @@ function isHeader(names: readonly string[]): boolean {
   const members = new Members(Object.fromEntries(names.map((name) => [name, true])));
   if (members.get('f') === undefined && members.get('type') === undefined) return false;
   return (
-    (members.get('f') !== undefined && members.get('type') !== undefined) || members.times?.[1] !== undefined
+    (members.get('f') !== undefined && members.get('type') !== undefined) ||
+    members.times?.[1] !== undefined ||
+    (members.times !== undefined && members.duration !== undefined)
   );
 }

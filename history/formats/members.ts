@@ -99,6 +99,11 @@ export class Members {
     return this.#times && [this.named(this.#times[0])!, this.named(this.#times[1])];
   }
 
+  /** The name of a field that says how long an operation took, if there is one. */
+  get duration(): string | undefined {
+    return [...this.#names].find(([plain]) => /^(?:latency|duration|elapsed)/.test(plain))?.[1];
+  }
+
   /** `name` is the field that `--key` names, or `key`. */
   key(name: string): Json | undefined {
     if (Object.hasOwn(this.#members, name)) return this.#members[name];

@@ -41,6 +41,9 @@ export class Operations {
   readonly #options: ParserOptions;
   readonly #outcomes: Outcomes;
   readonly #rows: Row[] = [];
+  #hasEnds = false;
+  /** The field of the first record that holds a duration. */
+  #duration: string | undefined;
 
   constructor(maker: OpMaker, options: ParserOptions) {
     this.#maker = maker;
@@ -54,6 +57,8 @@ export class Operations {
     if (call === undefined) return;
     const started = momentOf(from);
     if (started === undefined) throw this.#error(line, 'expected the time of this call');
+    this.#hasEnds ||= until !== undefined;
+    if (this.#rows.length === 0) this.#duration = members.duration;
     const end = momentOf(until);
     const ended = end === undefined || end === NEVER || (end <= 0 && started > 0) ? undefined : end;
     if (ended !== undefined && ended < started)
@@ -66,6 +71,11 @@ export class Operations {
   end(): void {
     const unused = this.#outcomes.unusedAlias();
     if (unused !== undefined) throw this.#error(1, unused);
+    if (!this.#hasEnds && this.#duration !== undefined)
+      throw this.#error(
+        this.#rows[0]!.line,
+        `expected the time at which each operation ended, but found only ${this.#duration}, whose unit is unknown: add a field named end`,
+      );
     this.#requireResults();
     const events = this.#rows.splice(0).flatMap((row, operation) => this.#eventsOf(row, operation));
     if (events.length === 0) return;

@@ -34,7 +34,12 @@ const FLAGS: readonly (readonly [FlagRole, RegExp])[] = [
 /** If one of these is false the client got no response, so the operation may still have taken effect. */
 const ACKNOWLEDGED = /^(?:is)?(?:ack|acked|acknowledged|done|completed|finished)$/;
 const ERROR_FIELD = /^(?:is|has)?(?:err|error|exception|failure)(?:msg|message|text|code|no|type)?$/;
-const STATUS_FIELD = /^(?:outcome|rc|(?:http|op|txn|tx)?status(?:code)?|(?:result|return|exit)?code)$/;
+const STATUS_FIELD =
+  /^(?:outcome|verdict|rc|(?:op|txn|tx)?state|(?:http|op|txn|tx)?status(?:code)?|(?:result|return|exit|http|resp|response)?code)$/;
+/** Fields that count or identify something, and may hold only 0 and 1 in a short history. */
+const COUNT_FIELD =
+  /(?:(?<!val)id|no|num|number|count|seq|ver|version|rev|revision|term|epoch|round|step|attempts?|retry|retries|tries|shard|partition|replica|server|host|leader|session|conn|connection|region|zone|size|len|length|bytes|latency|duration|elapsed|[mnu]s)$/;
+const HTTP_STATUS = /^(?:20[0-4]|30[1-8]|40[0-9]|41[0-2]|42[239]|499|50[0-7])$/;
 
 /** Matched against the letters of a value in lower case. */
 const WORDS: readonly (readonly [Status, RegExp])[] = [
@@ -55,6 +60,10 @@ export function flagRole(name: string): FlagRole | undefined {
 export const isAcknowledgement = (name: string): boolean => ACKNOWLEDGED.test(name);
 export const isErrorField = (name: string): boolean => ERROR_FIELD.test(name);
 export const isStatusField = (name: string): boolean => STATUS_FIELD.test(name);
+
+export const isCountField = (name: string): boolean => COUNT_FIELD.test(name);
+export const isHttpStatus = (value: Json): boolean =>
+  typeof value !== 'object' && HTTP_STATUS.test(String(value));
 
 export function isOutcomeName(name: string): boolean {
   return flagRole(name) !== undefined || isAcknowledgement(name) || isErrorField(name) || isStatusField(name);

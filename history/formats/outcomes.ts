@@ -13,7 +13,9 @@ import {
   booleanOf,
   flagRole,
   isAcknowledgement,
+  isCountField,
   isErrorField,
+  isHttpStatus,
   isIndefinite,
   isStatusField,
   looksLikeError,
@@ -38,6 +40,9 @@ interface Usage {
   trueOnWrites: number;
   falseOnWrites: number;
   hasStatusWords: boolean;
+  /** Whether all values that are not empty are booleans in any spelling, or are HTTP status codes. */
+  isFlag: boolean;
+  isHttp: boolean;
 }
 
 /** A flag that is false on at least this many writes and true on none is not set by writes. */
@@ -68,11 +73,22 @@ export class Outcomes {
       if (usage === undefined)
         this.#usage.set(
           name,
-          (usage = { trues: 0, trueOnWrites: 0, falseOnWrites: 0, hasStatusWords: false }),
+          (usage = {
+            trues: 0,
+            trueOnWrites: 0,
+            falseOnWrites: 0,
+            hasStatusWords: false,
+            isFlag: true,
+            isHttp: true,
+          }),
         );
-      if (value === true) usage.trues++;
-      const flag = isWrite ? booleanOf(value) : undefined;
-      if (flag !== undefined) usage[flag ? 'trueOnWrites' : 'falseOnWrites']++;
+      const flag = booleanOf(value);
+      if (flag === true) usage.trues++;
+      if (value !== null && value !== '') {
+        usage.isFlag &&= flag !== undefined;
+        usage.isHttp &&= isHttpStatus(value);
+      }
+      if (isWrite && flag !== undefined) usage[flag ? 'trueOnWrites' : 'falseOnWrites']++;
       const isReturned = name === result?.name && kind === 'read';
       usage.hasStatusWords ||= !isReturned && this.#status(value) !== undefined;
       this.#hasFoundFlag ||= flagRole(plain) === 'found';
@@ -130,6 +146,7 @@ export class Outcomes {
     if (role === 'ignore' || value === null || value === '') return undefined;
     const flag = booleanOf(value);
     if (role !== undefined && flag !== undefined) return this.#flagSignal(role, flag, field, call);
+    if ((role === 'fail' || role === 'info') && this.#aliases.has(name)) return role;
     if (isAcknowledgement(plain) && flag !== undefined) return flag ? 'ok' : 'info';
     if (isErrorField(plain)) {
       const isEmpty = flag === false || (typeof value === 'string' && NO_ERROR.test(value));
@@ -140,9 +157,15 @@ export class Outcomes {
     }
     const usage = this.#usage.get(name)!;
     if (isStatusField(plain) || usage.hasStatusWords) return this.#requiredStatus(field);
-    if (value === true && usage.trues < this.#calls)
+    const isCount = isCountField(plain);
+    if (usage.isHttp && !isCount) return this.#requiredStatus(field);
+    if (looksLikeError(value))
       throw new FieldError(
-        `the field ${name} is true for some operations only, so it may be their outcome. Say what true means with --map ok=${name}, fail=${name} or info=${name}, or use --map ignore=${name}`,
+        `the field ${name} has ${excerpt(value)}, which may be an error. Use --map info=${name} if an operation with a text there may or may not have taken effect, fail=${name} if it did not, or --map ignore=${name}`,
+      );
+    if ((value === true || (flag === true && usage.isFlag && !isCount)) && usage.trues < this.#calls)
+      throw new FieldError(
+        `the field ${name} is ${String(value)} for some operations only, so it may be their outcome. Say what ${String(value)} means with --map ok=${name}, fail=${name} or info=${name}, or use --map ignore=${name}`,
       );
     return undefined;
   }
