@@ -45,6 +45,7 @@ const COMMANDS: { readonly [name: string]: (names: Names) => Promise<Command> } 
   run: async () => (await import('./run/command.ts')).runCommand(),
   maelstrom: async () => (await import('./maelstrom/command.ts')).maelstromCommand(),
   'go-test': async () => (await import('./go-test/command.ts')).goTestCommand(),
+  exec: async () => (await import('./exec/command.ts')).execCommand(),
   check: async (names) => (await import('./check/command.ts')).checkCommand(await names()),
   explore: async () => (await import('./explore/command.ts')).exploreCommand(),
   worker: async () => (await import('./worker/command.ts')).workerCommand(),

@@ -23,7 +23,7 @@ export const networkSchema = fields({
   lockstep: z
     .boolean()
     .optional()
-    .describe('Deliver one message at a time, which makes runs reproducible for nodes that use no timers.'),
+    .describe('Run in virtual time, one thread at a time, so that a seed repeats exactly.'),
 })
   .optional()
   .describe('The network between Maelstrom nodes while no fault is active.');

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { isClientOp } from '../../history/op.ts';
 import { readOps } from '../../history/reader.ts';
-import { isVirtual } from '../hosts/registry.ts';
+import { logEpochOf } from '../store/log-epoch.ts';
 import { plural } from '../words/text.ts';
 import { AskedOps } from '../messages/asked.ts';
 import { version } from '../runner/environment.ts';
@@ -55,7 +55,7 @@ async function reportData(folder: RunFolder): Promise<ReportData> {
   const around = counterexample
     ? rangeOf(counterexample)
     : focus && { from: focus.from, until: focus.until ?? focus.from };
-  const epoch = isVirtual(verdict.host) ? undefined : Date.parse(verdict.started);
+  const epoch = logEpochOf(folder.path, verdict);
   return {
     plan: verdict.plan,
     about: aboutOf(verdict),

@@ -49,7 +49,7 @@ export async function realRun(
   await prepareSystem(system, plan.system);
   const workload = await workloadNamed(plan.workload);
   const { model } = workload;
-  const { isVirtual } = hosts[plan.host];
+  const isVirtual = hosts[plan.host].isVirtual || plan.network?.lockstep === true;
   const timeline = new RealTime();
   const ms = (): number => timeline.now();
 

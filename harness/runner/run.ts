@@ -76,7 +76,7 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
     format: __,
     changes: ___,
     ...judged
-  } = withUnknown(confirming(seen, checked), plan.host, abandoned);
+  } = withUnknown(confirming(seen, checked), 'lockstep', abandoned);
   const explanation = await explainFile(
     folder.history,
     judged.checks as readonly CheckResult[],

@@ -25,6 +25,8 @@ export interface RunOptions {
   readonly live?: Live;
   /** Which output of Maelstrom nodes to report as `log` events. */
   readonly log?: readonly LogSource[];
+  /** Keeps Maelstrom nodes in lockstep from running under the tracer, to repeat a run that was recorded without it. */
+  readonly avoidsTracer?: boolean;
   /** Returns the commands that reproduce the run in `folder`. */
   readonly reproduce: (folder: string) => readonly string[];
 }

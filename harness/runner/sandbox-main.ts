@@ -10,6 +10,8 @@ import { planTopology, type Plan } from '../plan/index.ts';
 import { connect, serializeError } from '../rpc.ts';
 import { RunFolder } from '../store/run-folder.ts';
 import type { Live, RunHandle } from './live.ts';
+import { hosts } from '../hosts/registry.ts';
+import type { Running } from './running.ts';
 import { realRun } from './process-run.ts';
 import type { RunRequest, SandboxApi, SandboxOwner } from './sandbox-protocol.ts';
 import { sandboxRunOf, sandboxStartOf, upgradesIn } from './sandbox-run-of.ts';
@@ -49,7 +51,12 @@ async function startHost(
   });
 }
 
-async function execute({ plan, folder, schedule, isLive, asks }: RunRequest): Promise<void> {
+const onPrograms: Running = (plan, folder, options) => {
+  const run = sandboxRunOf(plan, folder.path, options.schedule);
+  return realRun((...given) => startHost(...given, run, options.schedule), plan, folder, options);
+};
+
+async function execute({ plan, folder, schedule, log, isLive, asks }: RunRequest): Promise<void> {
   const live: Live = {
     onHandle: (given) => {
       handle = given;
@@ -58,20 +65,17 @@ async function execute({ plan, folder, schedule, isLive, asks }: RunRequest): Pr
     ...(asks && { mayEnd: (violation) => harness.call('mayEnd', violation) }),
   };
   try {
-    const run = sandboxRunOf(plan, folder, schedule);
-    const ending = await realRun(
-      (...given) => startHost(...given, run, schedule),
-      plan,
-      new RunFolder(folder),
-      {
-        out: folder,
-        signal: stop.signal,
-        onEvent: (event) => void harness.emit('event', event),
-        reproduce: () => [],
-        ...(schedule && { schedule }),
-        ...(isLive && { live }),
-      },
-    );
+    const running =
+      hosts[plan.host].runs === 'maelstrom' ? (await import('./stdio-run.ts')).onTracedStdio : onPrograms;
+    const ending = await running(plan, new RunFolder(folder), {
+      out: folder,
+      signal: stop.signal,
+      onEvent: (event) => void harness.emit('event', event),
+      reproduce: () => [],
+      log,
+      ...(schedule && { schedule }),
+      ...(isLive && { live }),
+    });
     await harness.emit('over', ending);
   } catch (error) {
     await harness.emit('failed', serializeError(error));

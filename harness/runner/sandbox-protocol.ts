@@ -7,7 +7,7 @@ import type { RecordedFault } from '../../nemesis/index.ts';
 import type { SeenViolation } from '../judge/watch-protocol.ts';
 import type { Plan } from '../plan/index.ts';
 import type { SerializedError } from '../rpc.ts';
-import type { RunEvent } from './events.ts';
+import type { LogSource, RunEvent } from './events.ts';
 import type { RunHandle } from './live.ts';
 import type { Ending } from './running.ts';
 
@@ -16,6 +16,7 @@ export interface RunRequest {
   /** The run folder. */
   readonly folder: string;
   readonly schedule: readonly RecordedFault[] | undefined;
+  readonly log: readonly LogSource[];
   /** Whether there is a live observer. If `asks` is true, the observer is asked before a violation ends the run. */
   readonly isLive: boolean;
   readonly asks: boolean;

@@ -6,8 +6,9 @@ import { hosts } from '../hosts/registry.ts';
 import { nodeNames, type Plan } from '../plan/index.ts';
 import { seedOf } from './seeds.ts';
 
-export function sandboxStartOf({ host }: Plan): SandboxStart {
-  const { start } = hosts[host];
+/** Maelstrom nodes in lockstep use the sandbox and the tracer of host `lockstep`. */
+export function sandboxStartOf({ host, network }: Plan): SandboxStart {
+  const { start } = network?.lockstep === true ? hosts.lockstep : hosts[host];
   if (start.driver !== 'sandbox') throw new Error(`host ${host} has no sandbox`);
   return start;
 }

@@ -28,7 +28,7 @@ const END_TIMEOUT = 15_000;
 export const inSandbox: Running = async (plan, folder, options) => {
   const { signal, schedule, onEvent } = options;
   // Commands from the dashboard arrive in real time, so the run could not be repeated.
-  const live = hosts[plan.host].isDeterministic ? undefined : options.live;
+  const live = hosts[plan.host].isDeterministic || plan.network?.lockstep === true ? undefined : options.live;
   const run = sandboxRunOf(plan, folder.path, schedule);
   const launch = await sandboxStartOf(plan).launch([process.execPath, MAIN], run);
   const [program = '', ...args] = launch.argv;
@@ -65,6 +65,7 @@ export const inSandbox: Running = async (plan, folder, options) => {
     plan,
     schedule,
     folder: folder.path,
+    log: options.log ?? [],
     isLive: live !== undefined,
     asks: live?.mayEnd !== undefined,
   });
@@ -77,8 +78,15 @@ export const inSandbox: Running = async (plan, folder, options) => {
   signal.removeEventListener('abort', end);
   clearTimeout(endTimer);
   peer.close(new Error('the sandbox has ended'));
-  const abandoned = launch.finish?.();
-  if (abandoned !== undefined) return { interrupted: signal.aborted, seen: undefined, abandoned };
+  const reason = launch.finish?.();
+  if (reason !== undefined) {
+    const advice = hosts[plan.host].runs === 'maelstrom' ? 'run it without lockstep' : 'use --host netns';
+    return {
+      interrupted: signal.aborted,
+      seen: undefined,
+      abandoned: `${reason}; lockstep cannot repeat that, so ${advice}`,
+    };
+  }
   if (failure !== undefined)
     throw failure.name === 'Unprepared' ? new Unprepared(failure.message) : errorFrom(failure);
   if (ending !== undefined) return { ...ending, interrupted: signal.aborted };

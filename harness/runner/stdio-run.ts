@@ -1,16 +1,31 @@
 /** Runs a plan whose nodes speak Maelstrom's protocol over stdin and stdout. */
+import { lockstepAvailability } from '../hosts/lockstep/support.ts';
 import { startStdioHost } from '../hosts/stdio/host.ts';
 import { LineFile } from './line-file.ts';
 import { recordedInLockstep } from './lockstep-run.ts';
 import { messageLine } from './message-line.ts';
 import { realRun } from './process-run.ts';
-import type { Running } from './running.ts';
+import type { Ending, Running } from './running.ts';
 import { stdioOptions, type StdioListeners } from './stdio-options.ts';
 
 /** The size limit of `messages.jsonl`, in characters. */
 const MAX_MESSAGES = 256 * 1024 * 1024;
 
+/** In lockstep, the tracer runs the nodes where it can. Elsewhere only their messages are delivered in lockstep. */
 export const onStdio: Running = async (plan, folder, options) => {
+  if (plan.network?.lockstep !== true) return withNodes('real time', plan, folder, options);
+  if (options.avoidsTracer === true || !(await lockstepAvailability()).available)
+    return withNodes('lockstep messages', plan, folder, options);
+  return (await import('./sandboxed-run.ts')).inSandbox(plan, folder, options);
+};
+
+/** Call in the tracer's driver, where timers run in virtual time. */
+export const onTracedStdio: Running = (...run) => withNodes('traced', ...run);
+
+async function withNodes(
+  mode: 'real time' | 'lockstep messages' | 'traced',
+  ...[plan, folder, options]: Parameters<Running>
+): Promise<Ending> {
   let failure: unknown;
   const messages = new LineFile(folder.messages, MAX_MESSAGES, (error) => (failure = error));
   const { log = [], signal } = options;
@@ -24,10 +39,17 @@ export const onStdio: Running = async (plan, folder, options) => {
     onOutput: log.includes('stderr') ? print : undefined,
   };
   try {
-    if (plan.network?.lockstep === true) return await recordedInLockstep(plan, folder, options, listeners);
+    if (mode === 'lockstep messages') return await recordedInLockstep(plan, folder, options, listeners);
     return await realRun(
       (_system, { now = () => performance.now(), ...host }) =>
-        startStdioHost({ ...host, now, signal, ...stdioOptions(plan), ...listeners }),
+        startStdioHost({
+          ...host,
+          now,
+          signal,
+          isSandboxed: mode === 'traced',
+          ...stdioOptions(plan),
+          ...listeners,
+        }),
       plan,
       folder,
       options,
@@ -36,7 +58,7 @@ export const onStdio: Running = async (plan, folder, options) => {
     messages.close();
     if (failure !== undefined) throw failure;
   }
-};
+}
 
 function nanoseconds(ms: number): number {
   return Math.round(ms * 1e6);

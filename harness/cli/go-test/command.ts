@@ -1,8 +1,8 @@
 /** `faultline go-test PACKAGE`: runs a Go package's tests with many seeds, in virtual time. */
-import { Command, InvalidArgumentError, Option } from 'commander';
+import { Command, Option } from 'commander';
 import { availableParallelism } from 'node:os';
 import { formatDuration } from '../../fields/units.ts';
-import { toCount, toDuration } from '../options/parsers.ts';
+import { toCount, toDuration, toSeed } from '../options/parsers.ts';
 import type { Defaults, GoTestOptions } from './go-test.ts';
 
 const DEFAULT_SEEDS = 100;
@@ -59,9 +59,4 @@ not compile, 255 internal error.`,
       const showsOutput = options.seed !== undefined && options.seeds === undefined;
       process.exitCode = await goTest(path, { ...options, seeds, showsOutput }, DEFAULTS);
     });
-}
-
-function toSeed(text: string): number {
-  if (!/^\d{1,15}$/.test(text)) throw new InvalidArgumentError('expected a non-negative integer');
-  return Number(text);
 }

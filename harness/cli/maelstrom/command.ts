@@ -73,10 +73,7 @@ export function maelstromCommand(): Command {
       amount,
       15,
     )
-    .option(
-      '--lockstep',
-      'deliver one message at a time, which makes runs reproducible for nodes that use no timers',
-    )
+    .option('--lockstep', 'run in virtual time, one thread at a time, so that a seed repeats exactly')
     .option('--test-count <n>', 'number of runs, with consecutive seeds', whole(1), 1)
     .option('--log-stderr', 'print the stderr of the nodes')
     .option('--log-net-send', 'print each message when it is sent')

@@ -5,6 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { loadCatalogue, loadPlan } from '../../plan/index.ts';
+import { runPlan } from '../../runner/run.ts';
 import { faultlineIn } from '../testing/in-process.ts';
 
 const program = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
@@ -139,23 +141,39 @@ describe('a node that speaks the protocol', () => {
         ...['network.lockstep=true', ...set].flatMap((one) => ['--set', one]),
       );
 
-    test('does the same again, message by message', { tags: ['deep'] }, async () => {
-      const run = await lockstep();
+    test('repeats exactly, even with randomness of its own', { tags: ['deep'] }, async () => {
+      const run = await lockstep('system.command=[./node.mjs, luck]');
       expect(run.exitCode, run.stderr).toBe(1);
       const again = await start('replay');
-      expect(again.stdout, again.stderr).toMatch(/the same \d{3,} messages in the same order$/);
+      expect(again.stdout, again.stderr).toMatch(/the same [\d,]+ steps .*\nidentical, byte for byte$/);
       expect(again.exitCode).toBe(0);
     });
 
-    test(
-      'that decides by itself is told with the first message that differs',
+    test.for([
+      ['plain', /the same \d{3,} messages in the same order$/],
+      [
+        'luck',
+        /left the recorded order after \d+ messages.*\n +recorded: .* luck 0\.\d+.*\n +now: .* luck 0\.\d+/,
+      ],
+    ] as const)(
+      'that was recorded without the tracer is compared by its messages: %s',
       { tags: ['deep'] },
-      async () => {
-        await lockstep('system.command=[./node.mjs, luck]');
+      async ([mode, expected]) => {
+        const file = join(folder, 'plan.yaml');
+        const overrides = { seed: 3, set: ['network.lockstep=true', `system.command=[./node.mjs, ${mode}]`] };
+        const loaded = loadPlan(file, overrides, await loadCatalogue([file], overrides));
+        if (!('plan' in loaded)) throw new Error(JSON.stringify(loaded.problems));
+        const { signal } = new AbortController();
+        const out = join(folder, 'results');
+        await runPlan(loaded.plan, {
+          out,
+          signal,
+          avoidsTracer: true,
+          onEvent: () => {},
+          reproduce: () => [],
+        });
         const again = await start('replay');
-        expect(again.stdout, again.stderr).toMatch(
-          /left the recorded order after \d+ messages.*\n +recorded: .* luck 0\.\d+.*\n +now: .* luck 0\.\d+/,
-        );
+        expect(again.stdout, again.stderr).toMatch(expected);
       },
     );
 

@@ -13,3 +13,8 @@ export function toDuration(text: string): number {
   if ('problem' in parsed) throw new InvalidArgumentError(parsed.problem);
   return parsed.value;
 }
+
+export function toSeed(text: string): number {
+  if (!/^\d{1,15}$/.test(text)) throw new InvalidArgumentError('expected a non-negative integer');
+  return Number(text);
+}

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { runChunks } from '../../../history/chunks.ts';
 import { builtModule } from '../../built.ts';
+import { compareRuns, type Comparison } from '../../hosts/lockstep/comparison.ts';
 import { isSimulator } from '../../hosts/registry.ts';
 import { trialOf } from '../../trial/index.ts';
 import { stringifyPlan } from '../../plan/index.ts';
@@ -18,6 +19,7 @@ import { interruption } from '../interruption.ts';
 import { overridesOf, type OverrideOptions } from '../options/overrides.ts';
 import { complain, stderr, stdout } from '../output.ts';
 import { loadOnBestHost, withLockstepMessages } from '../shared/load-on-host.ts';
+import { comparisonLines } from '../shared/comparison-lines.ts';
 import { fileOfPlan } from '../shared/plans.ts';
 import { count, plural } from '../../words/text.ts';
 
@@ -32,6 +34,7 @@ interface Repetition {
   readonly bytes: number;
   readonly trace: string;
   readonly history: string;
+  readonly folder: string;
 }
 
 const MAIN = fileURLToPath(builtModule(import.meta.url, '../main'));
@@ -85,7 +88,7 @@ export async function repeat(asked: string | undefined, options: RepeatOptions):
         bytes += chunk.length;
       }
       const sha256 = hash.digest('hex');
-      runs.push({ sha256, bytes, trace: folder.trace, history: folder.history });
+      runs.push({ sha256, bytes, trace: folder.trace, history: folder.history, folder: folder.path });
       stderr.line(`run ${n + 1} of ${times}: ${count(bytes)} bytes, sha256 ${sha256}`);
     }
     const [first, ...others] = runs as [Repetition, ...Repetition[]];
@@ -94,27 +97,43 @@ export async function repeat(asked: string | undefined, options: RepeatOptions):
       other &&
       ((existsSync(first.trace) ? await firstDivergence(first.trace, other.trace) : undefined) ??
         (await firstDivergence(first.history, other.history)));
-    report(first, times, where, options.json === true);
-    return other === undefined ? EXIT.met : EXIT.violated;
+    const schedule = others
+      .map(({ folder }) => compareRuns(first.folder, folder))
+      .find((each) => each?.isExact === false);
+    report(first, times, { where, schedule }, options.json === true);
+    return other === undefined && schedule === undefined ? EXIT.met : EXIT.violated;
   } finally {
     interrupt.dispose();
     rmSync(scratch, { recursive: true, force: true });
   }
 }
 
-function report(first: Repetition, times: number, where: Divergence | undefined, json: boolean): void {
+interface Differences {
+  readonly where: Divergence | undefined;
+  /** Set if runs under the tracer differ in their schedules or in the bytes written. */
+  readonly schedule: Comparison | undefined;
+}
+
+function report(first: Repetition, times: number, { where, schedule }: Differences, json: boolean): void {
+  const identical = where === undefined && schedule === undefined;
   if (json) {
-    const answer = { identical: where === undefined, times, sha256: first.sha256, divergence: where ?? null };
-    stdout.json(answer);
+    stdout.json({
+      identical,
+      times,
+      sha256: first.sha256,
+      divergence: where ?? null,
+      ...(schedule && { schedule }),
+    });
     return;
   }
-  if (where === undefined) {
+  if (identical) {
     stdout.line(
       `${chalk.green('✓')} ${plural(times, 'run')}, ${count(first.bytes)} bytes of history: identical, byte for byte`,
     );
     return;
   }
-  stdout.lines(divergenceLines(where));
+  if (schedule !== undefined) stdout.lines(comparisonLines(schedule, 'the first run'));
+  if (where !== undefined) stdout.lines(divergenceLines(where));
 }
 
 function divergenceLines({ line, first, second, before }: Divergence): readonly string[] {

@@ -21,7 +21,7 @@ export function replayCommand(): Command {
     )
     .option(
       '--lockstep',
-      'for Maelstrom nodes: deliver one message at a time, which is reproducible if the nodes use no timers',
+      'for Maelstrom nodes: run in lockstep, which is reproducible, even if the recording was made in real time',
     )
     .addOption(binOption())
     .option('--out <dir>', 'directory for run folders', 'results')
@@ -34,12 +34,12 @@ A simulated run repeats exactly, and the new history is compared with the record
 On real processes the operations and faults are the same but OS scheduling differs, so a violation may take
 several attempts to reproduce. The plan's durations apply unchanged in both virtual and real time.
 
-A lockstep run of Maelstrom nodes repeats message by message. If a node's timer changes the order, the
-replay reports the first message that differs.
+A lockstep run of programs or Maelstrom nodes also repeats exactly, and its schedule and all bytes written
+are compared too. A replay that diverges reports the first step that differs.
 
 Exit codes:
   simulation            0 identical, 255 different, 2 different and recorded by another Faultline version
-  lockstep              0 if all messages were the same
+  lockstep              0 identical, 2 diverged
   --host or --times     0 the violation occurred at least once, 1 it never occurred
   otherwise             the same as for "run"
   any replay            254 run not found, or the host does not support the plan

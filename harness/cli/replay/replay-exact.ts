@@ -1,9 +1,11 @@
 /**
- * Replays a simulated run and compares the histories. The same plan, seed and version must produce identical bytes, so
- * a difference is a bug in Faultline unless another version made the recording.
+ * Replays a deterministic run and compares the histories. Under the tracer, the schedules and all bytes written are
+ * compared too. A simulation that differs is a bug in Faultline, unless another version made the recording.
  */
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { relative } from 'node:path';
+import { compareRuns } from '../../hosts/lockstep/comparison.ts';
+import { readSummary } from '../../hosts/lockstep/launch.ts';
 import type { Plan } from '../../plan/index.ts';
 import { firstDivergence } from '../../runner/divergence.ts';
 import { version } from '../../runner/environment.ts';
@@ -12,6 +14,7 @@ import { RunFolder } from '../../store/run-folder.ts';
 import { runVerdictSchema } from '../../store/verdict.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { rememberingFolder } from '../failure.ts';
+import { comparisonLines } from '../shared/comparison-lines.ts';
 import { plainPrinter } from '../shared/plain.ts';
 import { shellWord } from '../../words/shell-words.ts';
 import { elided } from '../../words/text.ts';
@@ -36,7 +39,7 @@ interface Difference {
 export async function replayExactly(run: RunFolder, plan: Plan, options: ExactOptions): Promise<ExitCode> {
   const { out, signal, json, write } = options;
   // `run` may be the link `latest`, which the new run moves.
-  const recorded = realpathSync(run.history);
+  const recorded = new RunFolder(realpathSync(run.path));
   const { folder, verdict } = await runPlan(plan, {
     out,
     signal,
@@ -44,29 +47,41 @@ export async function replayExactly(run: RunFolder, plan: Plan, options: ExactOp
     reproduce: (folder) => [`faultline replay ${shellWord(relative(process.cwd(), folder) || '.')}`],
   });
   if (signal.aborted) return EXIT.interrupted;
-  const difference = await firstDifference(recorded, new RunFolder(folder).history);
-  const [made, now] = [madeBy(run), version()];
+  const difference = await firstDifference(recorded.history, new RunFolder(folder).history);
+  const schedule = compareRuns(recorded.path, folder);
+  const identical = difference === null && schedule?.isExact !== false;
+  const [made, now] = [madeBy(recorded), version()];
   if (json) {
-    stdout.json({ folder, identical: difference === null, difference, madeBy: made, verdict });
+    stdout.json({ folder, identical, difference, ...(schedule && { schedule }), madeBy: made, verdict });
   }
-  if (difference === null) {
+  if (schedule !== undefined) for (const line of comparisonLines(schedule, 'the recording')) write(line);
+  if (identical) {
     write('identical, byte for byte');
     return EXIT.met;
   }
-  const side = (line: string | null): string => (line === null ? 'the history has ended' : elided(line));
-  write(`not the same: line ${difference.line} is the first that differs`);
-  write(`  recorded:  ${side(difference.recorded)}`);
-  write(`  now:       ${side(difference.now)}`);
+  for (const line of differenceLines(difference)) write(line);
   if (made !== undefined && made !== now) {
     write(
       `The run was recorded by Faultline ${made} and this is ${now}. Only the same version repeats a run exactly.`,
     );
     return EXIT.unknown;
   }
+  // A program has inputs that Faultline does not control.
+  if (readSummary(folder) !== undefined) return EXIT.unknown;
   write(
     'The same version should repeat a run exactly. This is a bug in Faultline; please report it with both run folders.',
   );
   return EXIT.harness;
+}
+
+function differenceLines(difference: Difference | null): readonly string[] {
+  if (difference === null) return ['the histories are the same'];
+  const side = (line: string | null): string => (line === null ? 'the history has ended' : elided(line));
+  return [
+    `not the same: line ${difference.line} is the first that differs`,
+    `  recorded:  ${side(difference.recorded)}`,
+    `  now:       ${side(difference.now)}`,
+  ];
 }
 
 async function firstDifference(recorded: string, now: string): Promise<Difference | null> {

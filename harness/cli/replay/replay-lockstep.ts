@@ -1,4 +1,4 @@
-/** Replays a run of Maelstrom nodes in lockstep mode and compares the messages with the recorded ones. */
+/** Replays Maelstrom nodes in lockstep from a recording made without the tracer, and compares the messages. */
 import { realpathSync } from 'node:fs';
 import { relative } from 'node:path';
 import { bodyText } from '../../messages/drawn.ts';
@@ -24,16 +24,15 @@ export async function replayInLockstep(
   const { out, signal, json, write } = options;
   // Resolve the path now, because the `latest` link will point to the new run.
   const run = new RunFolder(realpathSync(path));
+  const isComparable = messagesBeside(run.history) !== undefined && (await wasInLockstep(run));
   const { folder, verdict } = await runPlan(plan, {
+    avoidsTracer: isComparable,
     out,
     signal,
     onEvent: rememberingFolder(plainPrinter(write, options)),
     reproduce: (folder) => [`faultline replay ${shellWord(relative(process.cwd(), folder) || '.')}`],
   });
-  const parting =
-    messagesBeside(run.history) !== undefined && (await wasInLockstep(run))
-      ? await partingOf(run.messages, new RunFolder(folder).messages)
-      : undefined;
+  const parting = isComparable ? await partingOf(run.messages, new RunFolder(folder).messages) : undefined;
   if (json) stdout.json({ folder, parting: parting ?? null, verdict });
   if (signal.aborted) return EXIT.interrupted;
   if (parting === undefined) {

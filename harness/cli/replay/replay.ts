@@ -6,6 +6,7 @@ import { chalkStderr } from 'chalk';
 import { existsSync, readFileSync } from 'node:fs';
 import { relative } from 'node:path';
 import { parseSchedule, type RecordedFault } from '../../../nemesis/index.ts';
+import { readSummary } from '../../hosts/lockstep/launch.ts';
 import { hosts, isSimulator } from '../../hosts/registry.ts';
 import { formatProblems, loadCatalogue, loadPlan, type Plan } from '../../plan/index.ts';
 import { runPlan } from '../../runner/run.ts';
@@ -72,7 +73,8 @@ export async function replay(path: string, options: ReplayCliOptions): Promise<E
   try {
     const isSameRun =
       host === undefined && bin === undefined && (isSimulator(plan.host) || options.times === undefined);
-    if (hosts[plan.host].isDeterministic && isSameRun) return await replayExactly(run, plan, shared);
+    const isExact = hosts[plan.host].isDeterministic || readSummary(run.path) !== undefined;
+    if (isExact && isSameRun) return await replayExactly(run, plan, shared);
     if (plan.network?.lockstep === true && options.times === undefined)
       return await replayInLockstep(run, plan, shared);
     if (host !== undefined || options.times !== undefined) {

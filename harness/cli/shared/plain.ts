@@ -143,7 +143,7 @@ function header(event: Started): readonly string[] {
       isVirtual(plan.host)
         ? 'simulated in virtual time: the same plan and seed give an identical history'
         : plan.network?.lockstep === true
-          ? 'in lock step and virtual time: the same plan and seed give the same run if nodes use no timers'
+          ? 'in lockstep and virtual time: the same plan and seed give the same run'
           : 'the seed determines operations, faults, targets and times, but not how the OS schedules processes',
     ),
     '',

@@ -64,8 +64,7 @@ export async function launchDriver(argv: readonly string[], run: SandboxRun): Pr
     argv: tracer.argv,
     finish() {
       const end = tracer.finish()?.end;
-      if (end?.kind !== 'unsupported') return undefined;
-      return `${end.reason}. Host lockstep cannot run this program; use --host netns`;
+      return end?.kind === 'unsupported' ? end.reason : undefined;
     },
   };
 }

@@ -46,6 +46,8 @@ export interface StdioHostOptions extends Pick<
   readonly signal?: AbortSignal | undefined;
   /** Undefined for a run in real time. */
   readonly lockstep?: Lockstep;
+  /** Nodes in a sandbox end with it, and need no supervisor. */
+  readonly isSandboxed?: boolean;
 }
 
 /** Starts every node and resolves when all have answered `init`. Stops them all before it rejects. */
@@ -64,7 +66,7 @@ class StdioHost implements Host {
   readonly nodes: readonly NodeId[];
   readonly #options: StdioHostOptions;
   readonly #nodes = new Map<NodeId, Node>();
-  readonly #supervisor = new Supervisor();
+  readonly #supervisor: Supervisor | undefined;
   readonly #network: Network;
   readonly #clients: Clients;
   /** Sends `init` and `topology`. */
@@ -85,6 +87,7 @@ class StdioHost implements Host {
   };
 
   constructor(options: StdioHostOptions) {
+    this.#supervisor = options.isSandboxed === true ? undefined : new Supervisor();
     const {
       nodes,
       network: settings,
@@ -153,7 +156,7 @@ class StdioHost implements Host {
   }
 
   async start(): Promise<void> {
-    await this.#supervisor.ready();
+    await this.#supervisor?.ready();
     for (const [id, node] of this.#nodes) {
       this.#starting.add(id);
       node.start();
@@ -248,7 +251,7 @@ class StdioHost implements Host {
     this.#clients.close();
     await Promise.allSettled([...this.#nodes.values()].map((node) => node.stop()));
     this.#network.close();
-    await this.#supervisor.stop();
+    await this.#supervisor?.stop();
     process.off('exit', this.#onExit);
   }
 

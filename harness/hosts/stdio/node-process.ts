@@ -12,6 +12,7 @@ import type { EndOfTurn } from '../os/end-of-turn.ts';
 import { ProcessTree } from '../os/process-tree.ts';
 import { ProcessGroup } from '../os/process-group.ts';
 import { threadStates } from '../os/process-table.ts';
+import { NODE_VARIABLE } from '../lockstep/protocol.ts';
 import type { Supervisor } from '../os/supervisor.ts';
 
 /** Messages to a node are dropped while more than this many characters wait on its stdin. */
@@ -27,7 +28,7 @@ export interface NodeProcessOptions {
   readonly cwd: string;
   /** The folder of its logs. */
   readonly logs: string;
-  readonly supervisor: Supervisor;
+  readonly supervisor: Supervisor | undefined;
   readonly turn: EndOfTurn;
   /** The clock of its log, in ms since 1970. Defaults to the system clock. */
   readonly now?: (() => number) | undefined;
@@ -64,7 +65,7 @@ export class NodeProcess {
     const [program = '', ...args] = command.argv;
     const child = spawn(program, args, {
       cwd,
-      env: { ...sandboxEnvironment(), ...command.env },
+      env: { ...sandboxEnvironment(), [NODE_VARIABLE]: options.node, ...command.env },
       stdio: ['pipe', 'pipe', fd],
       detached: true,
     }) as ChildProcessWithoutNullStreams;
@@ -73,7 +74,7 @@ export class NodeProcess {
     const { pid } = child;
     if (pid !== undefined) {
       this.#group = new ProcessGroup(pid);
-      supervisor.register(pid);
+      supervisor?.register(pid);
     }
     this.#output = new OutputLog(this.#file, log, (line) => onOutput?.(line));
     child.stdin.on('error', () => undefined); // The `close` handler reports the exit.
@@ -89,7 +90,7 @@ export class NodeProcess {
         // Kill its children too, or they would keep stdout open.
         this.#group?.kill();
         this.#group?.ended();
-        supervisor.unregister(pid!);
+        supervisor?.unregister(pid!);
       });
       child.once('close', (code, signal) => {
         if (pid === undefined) return;

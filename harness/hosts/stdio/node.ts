@@ -15,7 +15,7 @@ export interface NodeOptions {
   readonly command: Command;
   /** The node's folder. The node runs in `data/` below it. */
   readonly directory: string;
-  readonly supervisor: Supervisor;
+  readonly supervisor: Supervisor | undefined;
   readonly turn: EndOfTurn;
   readonly now?: (() => number) | undefined;
   readonly onMessage: (message: Message, line: string) => void;

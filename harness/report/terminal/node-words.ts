@@ -3,7 +3,7 @@ import chalk from 'chalk';
 import { join } from 'node:path';
 import type { LinearizableDetails, OperationDetails } from '../../../checkers/linearizable/linearizable.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
-import { isVirtual } from '../../hosts/registry.ts';
+import { logEpochOf } from '../../store/log-epoch.ts';
 import { printableLine } from '../../words/printable.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import { logsAround } from '../node-logs.ts';
@@ -16,7 +16,7 @@ const MARGIN = 50;
 export function nodeWordLines(run: RunVerdict, folder: string): readonly string[] {
   const wrong = wrongAnswer(run.checks as readonly CheckResult[]);
   if (wrong?.node == null || wrong.completed === null) return [];
-  const epoch = isVirtual(run.host) ? undefined : Date.parse(run.started);
+  const epoch = logEpochOf(folder, run);
   const [from, until] = [wrong.invoked / 1e6, wrong.completed / 1e6];
   const logs = logsAround(join(folder, 'nodes'), from - MARGIN, until + MARGIN, epoch);
   const lines = Object.hasOwn(logs, wrong.node) ? logs[wrong.node]! : [];

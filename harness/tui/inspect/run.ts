@@ -1,7 +1,7 @@
 /** A run folder or history file opened for inspection. Counterexamples and logs are loaded on demand. */
 import { existsSync, statSync } from 'node:fs';
 import { basename, relative } from 'node:path';
-import { isVirtual } from '../../hosts/registry.ts';
+import { logEpochOf } from '../../store/log-epoch.ts';
 import { shellWord } from '../../words/shell-words.ts';
 import { historyAt } from '../../../history/find.ts';
 import { NoHistoryError } from '../../../history/malformed.ts';
@@ -123,10 +123,8 @@ export class Run {
   /** Returns each node's log lines between `from` and `until`, in ns. */
   logs(from: number, until: number): { readonly [node: string]: readonly LogLine[] } {
     if (this.folder === undefined) return {};
-    const isVirtualTime = isVirtual(this.verdict?.host);
-    const started = this.verdict === undefined ? NaN : Date.parse(this.verdict.started);
-    if (!isVirtualTime && Number.isNaN(started)) return {};
-    return logsAround(this.folder.nodes, from / 1e6, until / 1e6, isVirtualTime ? undefined : started);
+    const epoch = this.verdict === undefined ? NaN : logEpochOf(this.folder.path, this.verdict);
+    return Number.isNaN(epoch) ? {} : logsAround(this.folder.nodes, from / 1e6, until / 1e6, epoch);
   }
 
   #note({ checks }: Findings, seen: number | undefined): void {

@@ -1,0 +1,40 @@
+/** Reads the file that receives a command's output. */
+import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+
+const CHUNK = 64 * 1024;
+const INTERVAL_MS = 50;
+
+/** Passes whole lines to `onText` as they are written. Returns a function that passes the rest and stops. */
+export function followOutput(file: string, onText: (text: string) => void): () => void {
+  const fd = openSync(file, 'a+');
+  const decoder = new TextDecoder();
+  const buffer = Buffer.alloc(CHUNK);
+  let [offset, partial] = [0, ''];
+  const read = (): void => {
+    for (const { size } = fstatSync(fd); offset < size;) {
+      const length = readSync(fd, buffer, 0, CHUNK, offset);
+      if (length === 0) return;
+      offset += length;
+      const text = partial + decoder.decode(buffer.subarray(0, length), { stream: true });
+      const end = text.length > 2 * CHUNK ? text.length : text.lastIndexOf('\n');
+      if (end >= 0) onText(text.slice(0, end));
+      partial = text.slice(end + 1);
+    }
+  };
+  const timer = setInterval(read, INTERVAL_MS);
+  return () => {
+    clearInterval(timer);
+    read();
+    if (partial !== '') onText(partial);
+    closeSync(fd);
+  };
+}
+
+export function lastLines(file: string, count: number): readonly string[] {
+  const fd = openSync(file, 'r');
+  const buffer = Buffer.alloc(CHUNK);
+  const length = readSync(fd, buffer, 0, CHUNK, Math.max(0, fstatSync(fd).size - CHUNK));
+  closeSync(fd);
+  const text = buffer.toString('utf8', 0, length).trimEnd();
+  return text === '' ? [] : text.split('\n').slice(-count);
+}

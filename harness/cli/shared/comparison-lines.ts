@@ -1,0 +1,30 @@
+/** Describes how a run under the tracer compares with an earlier one. */
+import type { Comparison } from '../../hosts/lockstep/comparison.ts';
+import type { Step } from '../../hosts/lockstep/step-log.ts';
+import { count, elided, moment, plural } from '../../words/text.ts';
+
+/** `earlier` names the other run, such as "the recording". */
+export function comparisonLines(
+  { isExact, steps, hash, difference, variables }: Comparison,
+  earlier: string,
+): readonly string[] {
+  if (isExact) return [`the same ${plural(steps, 'step')} and the same bytes as ${earlier} (hash ${hash})`];
+  const where =
+    difference === null
+      ? [`not exact: the schedule or the bytes written differ from ${earlier}`]
+      : [
+          `not exact: diverged from ${earlier} at step ${count(difference.step)}`,
+          `  recorded:  ${stepText(difference.recorded)}`,
+          `  now:       ${stepText(difference.now)}`,
+        ];
+  const cause =
+    variables.length > 0
+      ? `These environment variables differ: ${elided(variables.join(', '))}`
+      : 'An input differs: a program, a library, a file that it reads, the kernel or the processor.';
+  return [...where, cause];
+}
+
+function stepText(step: Step | null): string {
+  if (step === null) return 'the run has ended';
+  return `${moment(step.ms)}  ${step.group}  ${step.syscall ?? 'starts or continues a thread'}`;
+}

@@ -1,0 +1,32 @@
+/** Compares two runs of the tracer that should be the same. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { readSummary } from './launch.ts';
+import { STEPS_FILE } from './protocol.ts';
+import { firstDifferentStep, type StepDifference } from './step-log.ts';
+
+export interface Comparison {
+  /** Whether the schedule and all bytes written were the same. */
+  readonly isExact: boolean;
+  readonly steps: number;
+  readonly hash: string;
+  /** Null if the runs are the same, or if the step logs do not reach the difference. */
+  readonly difference: StepDifference | null;
+  /** The names of the environment variables that differ. */
+  readonly variables: readonly string[];
+}
+
+/** Returns undefined unless the tracer completed a run in both folders. */
+export function compareRuns(recordedFolder: string, folder: string): Comparison | undefined {
+  const [recorded, now] = [readSummary(recordedFolder), readSummary(folder)];
+  if (recorded === undefined || now === undefined) return undefined;
+  const isExact = recorded.hash === now.hash && recorded.steps === now.steps;
+  const [before, after] = [join(recordedFolder, STEPS_FILE), join(folder, STEPS_FILE)];
+  const difference =
+    isExact || !existsSync(before)
+      ? undefined
+      : firstDifferentStep({ file: before, groups: recorded.groups }, { file: after, groups: now.groups });
+  const names = Object.keys({ ...recorded.environment, ...now.environment });
+  const variables = names.filter((name) => recorded.environment[name] !== now.environment[name]);
+  return { isExact, steps: now.steps, hash: now.hash, difference: difference ?? null, variables };
+}

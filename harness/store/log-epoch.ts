@@ -1,0 +1,15 @@
+/** Relates the timestamps in node logs to the times of a history. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { EPOCH, SUMMARY_FILE } from '../hosts/lockstep/protocol.ts';
+import { isVirtual } from '../hosts/registry.ts';
+import type { RunVerdict } from './verdict.ts';
+
+/** Returns the logs' time at the start of the run in ms since 1970, or undefined if the logs count from that start. */
+export function logEpochOf(
+  folder: string,
+  { host, started }: Pick<RunVerdict, 'host' | 'started'>,
+): number | undefined {
+  if (existsSync(join(folder, SUMMARY_FILE))) return EPOCH * 1000;
+  return isVirtual(host) ? undefined : Date.parse(started);
+}
