@@ -12,6 +12,7 @@ import { RECORD_FUNCTIONS, recordAppend } from './gfs/record-append.ts';
 import { STALENESS } from './gfs/staleness.ts';
 import { Invariants, type SystemInvariants } from './invariants/invariants.ts';
 import { DRAWS_FUNCTIONS, Draws } from './objects/draws.ts';
+import { LEASE_FUNCTIONS, Leases } from './leases/lease.ts';
 import { Linearizable, type LinearizableOptions } from './linearizable/linearizable.ts';
 import { LongLinearizable, type LongOptions } from './linearizable/long/long-linearizable.ts';
 import { Answers } from './run/answers.ts';
@@ -23,6 +24,7 @@ import { setFull, type SetFullOptions } from './objects/set-full.ts';
 import { set, SET_FUNCTIONS } from './objects/set.ts';
 import { TICKS_FUNCTIONS, ticks } from './objects/ticks.ts';
 import { QUEUE_FUNCTIONS, totalQueue, type TotalQueueOptions } from './objects/total-queue.ts';
+import { Watch, WATCH_FUNCTIONS } from './streams/watch.ts';
 import { Durability } from './transactions/durability.ts';
 import type { RequestedLevel } from './transactions/levels.ts';
 import { Transactions } from './transactions/transactions.ts';
@@ -209,6 +211,18 @@ const catalogue = {
     summary: 'timestamps returned by the system never decrease',
     functions: TICKS_FUNCTIONS,
     make: ticks,
+  },
+  watch: {
+    name: 'watch',
+    summary: 'each change stream delivers every change once, in order and at the position its writer got',
+    functions: WATCH_FUNCTIONS,
+    make: () => new WellFormed('watch', new Watch()),
+  },
+  lease: {
+    name: 'lease',
+    summary: 'no lock changes hands before its lease can have ended, and tokens rise',
+    functions: LEASE_FUNCTIONS,
+    make: () => new WellFormed('lease', new Leases()),
   },
   answers: {
     name: 'answers',

@@ -7,6 +7,7 @@ import { bank } from './bank.ts';
 import { counter } from './counter.ts';
 import { draw } from './draw.ts';
 import { kv } from './kv.ts';
+import { lease } from './lease.ts';
 import { lock } from './lock.ts';
 import { gCounter, pnCounter } from './maelstrom/counters.ts';
 import { echo } from './maelstrom/echo.ts';
@@ -21,6 +22,7 @@ import { set } from './set.ts';
 import { tick } from './tick.ts';
 import { listAppend, longFork, rwRegister } from './transactions.ts';
 import { uniqueIds } from './unique-ids.ts';
+import { watch } from './watch.ts';
 import { ownWorkload, type OwnWorkload } from './own.ts';
 import type { Workload } from './types.ts';
 import { predicate } from './predicate.ts';
@@ -43,6 +45,7 @@ export const workloads: Record<string, Workload> = {
   counter,
   draw,
   kv,
+  lease,
   'list-append': listAppend,
   lock,
   'long-fork': longFork,
@@ -54,6 +57,7 @@ export const workloads: Record<string, Workload> = {
   set,
   tick,
   'unique-ids': uniqueIds,
+  watch,
 };
 
 /** Returns the workload that a plan names or defines inline. */

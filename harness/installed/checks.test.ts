@@ -101,6 +101,8 @@ const CASES: readonly Case[] = [
   ['unique-ids', 'unique-ids', store('unique-ids')],
   ['bank', 'bank', store('bank')],
   ['ticks', 'ticks', store('tick')],
+  ['watch', 'watch', store('watch', { ops: { put: 2, poll: 1 } })],
+  ['lease', 'lease', store('lease', { ops: { release: 1 } })],
   ['log-pattern', 'log-pattern', store('set')],
   ['gfs-regions', 'gfs-regions', seeded('gfs/no-checksum', { time: '20s' })],
   ['record-append', 'record-append', store('gfs-append')],

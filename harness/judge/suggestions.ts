@@ -30,6 +30,8 @@ export function fittingOptions(survey: Survey, map: FunctionNames = new Map()): 
     const { functions, importedFunctions = [] } = checkersByName[check];
     if (typeof functions !== 'object' || (hasKeys && WITHOUT_KEYS.includes(check))) return false;
     if (check === 'transactions') return survey.transactions !== 'none' && !survey.hasOtherSteps;
+    if (check === 'watch' && !names.includes('open')) return false;
+    if (check === 'lease' && !names.includes('renew')) return false;
     if (check === 'logs' && !names.includes('send') && !names.includes('assign')) return false;
     return (
       fitsReads(check) && names.every((f) => wordFor(f, [...functions, ...importedFunctions]) !== undefined)

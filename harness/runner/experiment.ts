@@ -155,6 +155,10 @@ export async function experiment(
   }
 }
 
+function isWrite(request: Invocation): boolean {
+  return !isRead(request) && !(request.object === 'stream' && ['open', 'poll', 'close'].includes(request.f));
+}
+
 function haveAllEnded(host: Host): boolean {
   return host.nodes.every((node) => ['halted', 'exited'].includes(host.state(node)));
 }
@@ -299,7 +303,7 @@ function makeLoad(
       }
       seconds?.add(completion, latency);
       const node = completion.node ?? (host.nodes.length === 1 ? host.nodes[0] : undefined);
-      if (completion.type === 'ok' && node !== undefined && !isRead(request)) replies.add(node);
+      if (completion.type === 'ok' && node !== undefined && isWrite(request)) replies.add(node);
     },
   });
 }

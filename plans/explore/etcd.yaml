@@ -1,12 +1,46 @@
-# A swarm for any release of etcd: one or three members that take snapshots often, under every fault they must survive.
+# A swarm for any release of etcd: every kind of request and maintenance operation, under every fault it must survive.
 name: etcd-swarm
-system: { name: etcd, nodes: 3 }
+system: { name: etcd, nodes: 3, options: { electionTimeout: 500ms } }
 workload: { name: kv, clients: 4, keys: 3 }
-time: 10s
+time: 8s
 explore:
-  nodes: [1, 3, 3]
-  faults: [partition, pause, crash, power-loss, shutdown]
+  nodes: [3]
+  faults: [partition, pause, crash, power-loss, shutdown, quiet, stall]
+  options:
+    snapshotCount: [20, 20, 100]
+    compactionBatch: [0, 1]
+    commitInterval: [0s, 1s]
+    progressInterval: [0s, 200ms]
+    auth: [false, false, false, true]
+  nemesis:
+    - { fault: do, run: compact, every: 2s }
+    - { fault: do, run: defrag, every: 3s }
+    - { fault: do, run: snapshot, every: 5s }
   variants:
-    snapshots:
-      often: { system.args: [--snapshot-count, '20'] }
-      sometimes: { system.args: [--snapshot-count, '100'] }
+    cluster:
+      single: { explore.nodes: [1] }
+      replicated: { explore.nemesis.3: { fault: do, run: move-leader, target: leader, every: 3s } }
+      # A leader that has restarted keeps no entries before its last snapshot, so n3 can catch up only by a snapshot.
+      lagging:
+        explore.options.snapshotCount: [20]
+        explore.rate: { min: 60/s, max: 120/s }
+        explore.faults: []
+        explore.nemesis: []
+        nemesis:
+          - { fault: partition, target: n3, after: 1500ms, for: 4500ms, every: 1h }
+          - { fault: crash, target: n1, after: 4s, for: 0s, every: 1h }
+          - { fault: crash, target: n2, after: 4s, for: 0s, every: 1h }
+    workload:
+      kv: { workload.ops: { get: 4, put: 3, cas: 2, delete: 1 } }
+      set: { workload.name: set, workload.keys: 1 }
+      lists: { workload.name: list-append }
+      lease: { workload.name: lease }
+      # The check must know of every compaction, so this workload compacts by itself.
+      watch:
+        workload.name: watch
+        workload.clients: 6
+        explore.ops:
+          { put: [2, 20], delete: [2, 20], batch: [0, 4], trim: [0, 1, 8], poll: [20], open: [1], close: [0] }
+        explore.nemesis:
+          - { fault: do, run: defrag, every: 3s }
+          - { fault: crash, on: compacted, target: trigger, every: 500ms, for: 0s }

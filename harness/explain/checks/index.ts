@@ -7,6 +7,7 @@ import { actOf, type Act } from '../act.ts';
 import { periodOf, WHOLE_RUN, type Period } from '../power-losses.ts';
 import type { Finding } from '../say.ts';
 import { bankTopic } from './bank.ts';
+import { breachTopic } from './breaches.ts';
 import { citedTopic } from './cited.ts';
 import { queueTopic, setTopic } from './collections.ts';
 import { counterTopic, finalSumTopic } from './counters.ts';
@@ -28,6 +29,8 @@ const TOPICS: { readonly [checker: string]: (check: CheckResult) => Topic } = {
   echo: echoTopic,
   sequential: sequentialTopic,
   draws: drawsTopic,
+  watch: breachTopic,
+  lease: breachTopic,
 };
 
 /** Takes all ops of the history in order. */

@@ -3,9 +3,9 @@ import type { Invocation } from '../../../systems/contract.ts';
 
 const WITHOUT_RESULT = ['put', 'append', 'delete', 'add', 'enqueue', 'transfer'];
 
-/** Whether the operation is an unconditional write that returns nothing. An append to a log returns an offset. */
+/** Whether the operation is an unconditional write that returns nothing. Writes to logs and streams return a position. */
 export function hasNoResult({ f, object }: Invocation): boolean {
-  return WITHOUT_RESULT.includes(f) && !(f === 'append' && object === 'log');
+  return WITHOUT_RESULT.includes(f) && object !== 'stream' && !(f === 'append' && object === 'log');
 }
 
 const MAX_DEPTH = 100;

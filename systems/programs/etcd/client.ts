@@ -3,8 +3,7 @@ import type { Invocation, Json } from '../../contract.ts';
 import type { ProgramEnv } from '../../program.ts';
 import type { Attempt } from '../kit/attempt.ts';
 import type { Adapter } from '../kit/client.ts';
-import { HttpSender } from '../kit/http.ts';
-import { DECLINED, type Outcome } from '../kit/outcome.ts';
+import { DECLINED, isRead, type Outcome } from '../kit/outcome.ts';
 import {
   decodeElement,
   decodeNumber,
@@ -13,9 +12,9 @@ import {
   storeOperation,
   type StoreOperation,
 } from '../kit/store.ts';
+import { Gateway, INVALID_TOKEN } from './gateway.ts';
+import { performOnLease } from './leases.ts';
 import {
-  fieldOf,
-  pathOn,
   found,
   get,
   holds,
@@ -33,36 +32,44 @@ import {
   type Request,
   type Step,
 } from './requests.ts';
-
-export const CLIENT_PORT = 2379;
-const HEADERS = { 'content-type': 'application/json' };
+import { performOnStream } from './streams.ts';
+import { planTransaction } from './transactions.ts';
 
 /**
  * Errors that the server returns before it proposes a write; README.md gives the source. Even "no leader" is not among
  * them: a leader that steps down reports it for a write that the next leader can commit.
  */
-const REJECTED = ['etcdserver: too many requests', 'etcdserver: request is too large'];
+const REJECTED = ['etcdserver: too many requests', 'etcdserver: request is too large', INVALID_TOKEN];
 
 export interface EtcdOptions {
   /** If true, the contacted node serves reads from its local state. */
   readonly serializable: boolean;
+  readonly hasAuth: boolean;
 }
 
 export class EtcdAdapter implements Adapter {
   readonly routing = 'any-node';
   readonly #env: ProgramEnv;
   readonly #serializable: boolean;
-  readonly #http = new HttpSender();
+  readonly #gateway: Gateway;
   readonly #name = newClientName();
   #enqueued = 0;
 
-  constructor(env: ProgramEnv, { serializable }: EtcdOptions) {
+  constructor(env: ProgramEnv, { serializable, hasAuth }: EtcdOptions) {
+    this.#gateway = new Gateway(env, hasAuth);
     this.#env = env;
     this.#serializable = serializable;
   }
 
   async invoke(invocation: Invocation, attempt: Attempt): Promise<Outcome> {
+    const { f, object, value = null } = invocation;
     try {
+      if (object === 'stream') return await performOnStream(invocation, this.#env, this.#gateway, attempt);
+      if (object === 'lease') return await performOnLease(invocation, this.#gateway, attempt);
+      if (f === 'txn') {
+        const { request, resultOf } = planTransaction(value, object === 'lists', this.#serializable);
+        return ok(resultOf(await this.#gateway.post(request, attempt, !isRead(invocation))));
+      }
       return await this.#perform(storeOperation(invocation, this.#name), attempt);
     } catch (error) {
       if (error instanceof Error && REJECTED.includes(error.message))
@@ -72,16 +79,16 @@ export class EtcdAdapter implements Adapter {
   }
 
   close(): void {
-    this.#http.close();
+    this.#gateway.close();
   }
 
   async #perform(operation: StoreOperation, attempt: Attempt): Promise<Outcome> {
     const { key } = operation;
     const serializable = this.#serializable;
     const read = async (request: Request): Promise<readonly KeyValue[]> =>
-      found(await this.#post(request, attempt, false));
+      found(await this.#gateway.post(request, attempt, false));
     const write = async (request: Request): Promise<Outcome> => {
-      await this.#post(request, attempt, true);
+      await this.#gateway.post(request, attempt, true);
       return { kind: 'ok' };
     };
     const writeIf = async (
@@ -90,7 +97,7 @@ export class EtcdAdapter implements Adapter {
       error: string,
       valueOf?: (response: Json) => Json,
     ): Promise<Outcome> => {
-      const response = await this.#post(transaction(compare, steps), attempt, true);
+      const response = await this.#gateway.post(transaction(compare, steps), attempt, true);
       if (!succeeded(response)) return { kind: 'declined', error };
       return valueOf === undefined ? { kind: 'ok' } : ok(valueOf(response));
     };
@@ -130,7 +137,7 @@ export class EtcdAdapter implements Adapter {
           ),
         );
       case 'generate':
-        return ok(revisionOf(await this.#post(put('ids', ''), attempt, true)));
+        return ok(revisionOf(await this.#gateway.post(put('ids', ''), attempt, true)));
       case 'acquire':
         return writeIf(
           [isUnchanged(key, '0')],
@@ -166,23 +173,6 @@ export class EtcdAdapter implements Adapter {
       case 'append':
         throw new Error('etcd has no operation append');
     }
-  }
-
-  async #post({ path, body }: Request, attempt: Attempt, canTakeEffect: boolean): Promise<Json> {
-    const request = {
-      method: 'POST',
-      path: pathOn(this.#env, attempt.node!, path),
-      body: JSON.stringify(body),
-      headers: HEADERS,
-    };
-    const address = this.#env.reach(attempt.node!, CLIENT_PORT);
-    const response = await this.#http.send(address, request, attempt, canTakeEffect);
-    const json = decodeElement(response.body);
-    if (response.status === 200 && typeof json === 'object' && fieldOf(json, 'header') !== null) return json;
-    const message = fieldOf(json, 'message') ?? fieldOf(json, 'error');
-    throw new Error(
-      typeof message === 'string' ? message : `unexpected response with status ${response.status}`,
-    );
   }
 }
 

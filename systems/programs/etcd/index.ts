@@ -1,16 +1,22 @@
 /** An unmodified etcd cluster in which every node is a member. Clients use the JSON gateway. */
-import type { Json, NodeId, ProgramStatus } from '../../contract.ts';
+import type { Json, NodeId, OptionValues, ProgramStatus } from '../../contract.ts';
 import type { ProgramEnv, ProgramSystem } from '../../program.ts';
 import { clientOf } from '../kit/client.ts';
 import { sendOnce, statusText } from '../kit/http.ts';
 import { STORE_OBJECTS } from '../kit/store.ts';
 import { isAtLeast } from '../kit/version.ts';
-import { CLIENT_PORT, EtcdAdapter } from './client.ts';
+import { actions } from './actions.ts';
+import { EtcdAdapter } from './client.ts';
+import { CLIENT_PORT, enableAuth } from './gateway.ts';
 import { fieldOf, pathOn } from './requests.ts';
 
 const PEER_PORT = 2380;
 /** Status timeout in ms, generous for slow machines. */
 const STATUS_TIMEOUT = 3000;
+
+const count = (about: string) =>
+  ({ about: `${about}; 0 is etcd's default`, kind: 'count', default: 0, min: 0, max: 1e9 }) as const;
+const duration = (about: string) => ({ ...count(about), kind: 'duration', max: 50_000 }) as const;
 
 export const system: ProgramSystem = {
   name: 'etcd',
@@ -18,7 +24,10 @@ export const system: ProgramSystem = {
   roles: ['leader', 'follower'],
   leaderRole: 'leader',
   nodes: { default: 3, min: 1, max: 9 },
-  operations: 'get put cas delete add read generate acquire release enqueue dequeue transfer'.split(' '),
+  operations: [
+    ...'get put cas delete add read generate acquire release enqueue dequeue transfer txn'.split(' '),
+    ...'renew batch trim open poll close'.split(' '),
+  ],
   objects: STORE_OBJECTS,
   bugs: {},
   options: {
@@ -28,14 +37,32 @@ export const system: ProgramSystem = {
       default: 'linearizable',
       values: ['linearizable', 'serializable'],
     },
+    auth: {
+      about: 'enable authentication; clients log in as an ordinary user',
+      kind: 'flag',
+      default: false,
+    },
+    snapshotCount: count('entries between snapshots of the Raft log'),
+    compactionBatch: count('versions that a compaction removes at a time'),
+    commitInterval: duration('longest time between commits of the database file'),
+    electionTimeout: duration('election timeout; the heartbeat interval is a tenth of it'),
+    progressInterval: duration('time between progress notices on an idle watch (3.4.13 and later)'),
+  },
+  marks: {
+    compacted: 'a compaction has removed old versions',
+    defragmenting: 'a defragmentation has begun',
+    'saved snapshot': 'the member has taken a snapshot of its Raft log',
+    'applying snapshot': "the member has begun to install the leader's snapshot",
+    'became leader': 'the member has won an election',
   },
   ineffectiveOptions: ({ operations }) => ({
-    reads: !operations.some((f) => f === 'get' || f === 'read') && 'this workload has no `get` or `read`',
+    reads:
+      !operations.some((f) => ['get', 'read', 'txn'].includes(f)) && 'this workload has no `get` or `read`',
   }),
   program: {
     needs: [{ name: 'etcd', package: 'etcd-server', version: ['--version'] }],
     ports: [CLIENT_PORT, PEER_PORT],
-    command: ({ id, nodes, at, address, data, version }) => ({
+    command: ({ id, nodes, at, address, data, version, options }) => ({
       argv: [
         'etcd',
         ...['--name', id, '--data-dir', `${data}/etcd`],
@@ -45,8 +72,18 @@ export const system: ProgramSystem = {
         ...['--advertise-client-urls', `http://${at(id, CLIENT_PORT)}`],
         ...['--initial-cluster', nodes.map((node) => `${node}=http://${at(node, PEER_PORT)}`).join(',')],
         ...(isAtLeast(version, '3.4') ? ['--logger', 'zap', '--log-outputs', 'stderr'] : []),
+        ...flagsOf(options, version),
       ],
     }),
+    shows: {
+      compacted: 'finished scheduled compaction',
+      defragmenting: '"defragmenting"|starting to defragment',
+      'saved snapshot': 'saved snapshot',
+      'applying snapshot': 'applying snapshot',
+      'became leader': 'became leader at term',
+    },
+    actions,
+    prepare: async (env, _, options) => (options['auth'] === true ? enableAuth(env) : undefined),
     async ready(env, nodes) {
       const all = await Promise.all(nodes.map((node) => statusOf(env, node)));
       return all.every((status) => Number(fieldOf(status, 'leader')) > 0);
@@ -54,8 +91,35 @@ export const system: ProgramSystem = {
     status: async (env, node) => describe(node, await statusOf(env, node)),
   },
   createClient: (env, { options }) =>
-    clientOf(env, new EtcdAdapter(env as ProgramEnv, { serializable: options['reads'] === 'serializable' })),
+    clientOf(
+      env,
+      new EtcdAdapter(env as ProgramEnv, {
+        serializable: options['reads'] === 'serializable',
+        hasAuth: options['auth'] === true,
+      }),
+    ),
 };
+
+/** Returns the flags for the options that are set and that the release has. */
+function flagsOf(options: OptionValues, version: string | undefined): readonly string[] {
+  const flag = (option: string, since: string, text: (value: number) => string): readonly string[] => {
+    const value = Math.round(Number(options[option] ?? 0));
+    return value > 0 && isAtLeast(version, since) ? text(value).split(' ') : [];
+  };
+  const experimental = version !== undefined && isAtLeast(version, '3.6') ? '--' : '--experimental-';
+  return [
+    ...flag('auth', '3.4', () => '--bcrypt-cost=4'),
+    ...flag('snapshotCount', '3', (entries) => `--snapshot-count=${entries}`),
+    ...flag('compactionBatch', '3.4', (versions) => `${experimental}compaction-batch-limit=${versions}`),
+    ...flag('commitInterval', '3.4', (ms) => `--backend-batch-interval=${ms}ms`),
+    ...flag(
+      'electionTimeout',
+      '3',
+      (ms) => `--election-timeout=${ms} --heartbeat-interval=${Math.ceil(ms / 10)}`,
+    ),
+    ...flag('progressInterval', '3.4.13', (ms) => `${experimental}watch-progress-notify-interval=${ms}ms`),
+  ];
+}
 
 async function statusOf(env: ProgramEnv, node: NodeId): Promise<Json> {
   const request = { method: 'POST', path: pathOn(env, node, '/v3/maintenance/status'), body: '{}' };

@@ -25,8 +25,8 @@ export function pathOn(env: ProgramEnv, node: NodeId, path: string): string {
   return isAtLeast(env.versionOf?.(node), '3.4') ? path : path.replace('/v3/', '/v3beta/');
 }
 
-const encoded = (text: string): string => Buffer.from(text).toString('base64');
-const decoded = (text: unknown): string =>
+export const encoded = (text: string): string => Buffer.from(text).toString('base64');
+export const decoded = (text: unknown): string =>
   typeof text === 'string' ? Buffer.from(text, 'base64').toString() : '';
 
 /** Reads one key. If `serializable` is true, the contacted node answers from its local state. */
@@ -48,6 +48,11 @@ export function put(key: string, value: string): Request {
 
 export function remove(key: string): Request {
   return { path: '/v3/kv/deleterange', body: { key: encoded(key) } };
+}
+
+/** Discards the history before `revision`. Answers before the old versions are removed from the disk. */
+export function compaction(revision: number): Request {
+  return { path: '/v3/kv/compaction', body: { revision } };
 }
 
 /** A transaction that runs all of `success` if every condition in `compare` holds, and otherwise does nothing. */

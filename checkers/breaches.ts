@@ -1,0 +1,22 @@
+/** The result of a checker that tests a list of rules, each of which a few operations can break. */
+import { listed, type Listed } from './listed.ts';
+import type { CheckResult } from './types.ts';
+
+export type Breach = {
+  /** The name of the anomaly, such as `missed event`. */
+  readonly kind: string;
+  readonly what: string;
+  /** The invocations of the operations that prove the breach. */
+  readonly ops: readonly number[];
+};
+
+export type BreachDetails = { readonly breaches: Listed<Breach> };
+
+/** Returns the invalid result for a non-empty list, with the earliest breach first. */
+export function breached(checker: string, breaches: readonly Breach[]): CheckResult {
+  const sorted = breaches.toSorted((a, b) => Math.max(...a.ops) - Math.max(...b.ops));
+  const { kind, what } = sorted[0]!;
+  const details: BreachDetails = { breaches: listed(sorted, (breach) => breach) };
+  const more = sorted.length > 1 ? `, and ${sorted.length - 1} more` : '';
+  return { checker, verdict: 'invalid', summary: `${kind}: ${what}${more}`, details };
+}

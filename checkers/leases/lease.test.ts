@@ -1,0 +1,133 @@
+import { expect, test } from 'vitest';
+import type { Op } from '../../history/op.ts';
+import { randomOf } from '../../nemesis/random.ts';
+import { draws } from '../../testing/same-draws.ts';
+import type { BreachDetails } from '../breaches.ts';
+import { Leases } from './lease.ts';
+
+/** In seconds. Operations begin and end at whole seconds. */
+const TTL = 4;
+
+interface Call {
+  readonly holder: number;
+  readonly f: 'acquire' | 'renew' | 'release';
+  readonly from: number;
+  readonly until: number;
+  readonly type: 'ok' | 'fail' | 'info';
+  readonly token?: number;
+}
+
+function check(calls: readonly Call[], extra: readonly Partial<Op>[] = []) {
+  const ops = calls.flatMap(({ holder, f, from, until, type, token }, process) => {
+    const op = { process, f, key: 'k1', value: { holder: `h${holder}`, ttl: TTL * 1000 } };
+    return [
+      { ...op, type: 'invoke', time: from * 1e9 },
+      { ...op, type, time: until * 1e9 + 1, ...(f === 'acquire' && { value: token ?? null }) },
+    ];
+  });
+  const checker = new Leases();
+  for (const [index, op] of [...extra, ...ops.sort((a, b) => a.time - b.time)].entries())
+    checker.push({ time: 0, ...op, index } as Op);
+  return checker.finish();
+}
+
+/** Tries every order of the calls on a correct server. Each call takes effect as early as it can. */
+function isPossible(left: readonly Call[], now = 0, lock = { holder: -1, expires: 0, token: -1 }): boolean {
+  if (left.every(({ type }) => type !== 'ok')) return true;
+  return left.some((call) => {
+    const { holder, f, from, until, type, token = lock.token } = call;
+    const time = Math.max(now, from, f === 'acquire' ? lock.expires : 0);
+    if (type === 'fail' || (type === 'ok' && time > until)) return false;
+    const next = (state: typeof lock): boolean =>
+      isPossible(
+        left.filter((one) => one !== call),
+        time,
+        state,
+      );
+    if (f === 'acquire')
+      return (call.token === undefined || token > lock.token) && next({ holder, expires: time + TTL, token });
+    // A server may expire a lease late, and may acknowledge the release of one that is gone.
+    if (f === 'renew') return lock.holder === holder && next({ ...lock, expires: time + TTL });
+    return next(lock.holder === holder ? { ...lock, holder: -1, expires: 0 } : lock);
+  });
+}
+
+/** Three holders, each with an acquire, a renewal and a release or some of them, in random relation to the others. */
+function randomCalls(seed: number, longest: number, hasTokens: boolean): readonly Call[] {
+  const { int } = randomOf(seed);
+  return [0, 1, 2].flatMap((holder) => {
+    let time = 5 * holder + int(5);
+    const functions = (['acquire', 'renew', 'release'] as const).filter(
+      (f) => f === 'acquire' || int(2) === 0,
+    );
+    return functions.map((f): Call => {
+      const [from, until] = [time, time + int(longest + 1)];
+      time = until + 1 + int(2);
+      const type = f === 'acquire' || longest === 0 ? 'ok' : ((['fail', 'info'] as const)[int(8)] ?? 'ok');
+      const token = f === 'acquire' && hasTokens && { token: int(8) === 0 ? int(3) : holder };
+      return { holder, f, from, until, type, ...token };
+    });
+  });
+}
+
+test.for([true, false])(
+  'a history that a correct server can produce is valid; tokens: %s',
+  { tags: ['drawn'] },
+  (hasTokens) => {
+    const verdicts = new Set<string>();
+    for (let seed = 1; seed <= draws(10_000); seed++) {
+      const calls = randomCalls(seed, 5, hasTokens);
+      const { verdict, summary } = check(calls);
+      verdicts.add(verdict);
+      if (verdict !== 'valid') expect(isPossible(calls), `${summary}\n${JSON.stringify(calls)}`).toBe(false);
+    }
+    expect(verdicts).toEqual(new Set(['valid', 'invalid']));
+  },
+);
+
+test.for([true, false])(
+  'instant operations are valid only if a correct server can produce them; tokens: %s',
+  { tags: ['drawn'] },
+  (hasTokens) => {
+    for (let seed = 1; seed <= draws(10_000); seed++) {
+      const calls = randomCalls(seed, 0, hasTokens);
+      if (check(calls).verdict === 'valid') expect(isPossible(calls), JSON.stringify(calls)).toBe(true);
+    }
+  },
+);
+
+const call = (holder: number, f: Call['f'], at: number, token?: number): Call => ({
+  holder,
+  f,
+  from: at,
+  until: at,
+  type: 'ok',
+  ...(token !== undefined && { token }),
+});
+
+test.each<[string, Call[]]>([
+  [
+    'two holders: h2 got k1 by 6.000 s (op 4), but the earlier lease of h1 lasted at least until 6.960 s (op 2)',
+    [call(1, 'renew', 3), call(2, 'acquire', 6, 8)],
+  ],
+  [
+    'stale renewal: h2 got k1 by 6.000 s (op 2), but h1 then renewed its earlier lease (op 4)',
+    [call(2, 'acquire', 6, 8), call(1, 'renew', 7)],
+  ],
+  ['duplicate token: op 0 and op 2 both got token 7', [call(2, 'acquire', 6, 7)]],
+  ['token went back: op 2 got token 3, although op 0 had already got 7', [call(2, 'acquire', 6, 3)]],
+])('%s', (summary, calls) => {
+  const result = check([call(1, 'acquire', 1, 7), ...calls]);
+  expect(result.summary).toBe(summary);
+  expect((result.details as BreachDetails).breaches.count).toBe(1);
+});
+
+test('clock faults excuse an early handover, with a warning', () => {
+  const calls = [call(1, 'acquire', 1, 7), call(2, 'acquire', 2, 8)];
+  expect(check(calls).verdict).toBe('invalid');
+  const clock: Partial<Op> = { process: 'nemesis-0', type: 'invoke', f: 'clock.start' };
+  expect(check(calls, [clock])).toMatchObject({
+    verdict: 'valid',
+    warnings: [expect.stringContaining('clock')],
+  });
+});

@@ -1,0 +1,130 @@
+/**
+ * The changes of a store that are known to have happened, by position. A change is known if its write was acknowledged
+ * or a watcher received it. Only known changes can show a violation, so positions may have gaps and writes may time out.
+ */
+import { isList } from '../../history/json.ts';
+import { formatValue } from '../../history/notation.ts';
+import type { Json, Op } from '../../history/op.ts';
+import type { Breach } from '../breaches.ts';
+import { NotUnderstood } from '../objects/objects.ts';
+import { positionOf, type ChangeEvent } from './items.ts';
+
+type Change = Omit<ChangeEvent, 'position'>;
+
+interface Write {
+  readonly op: number;
+  readonly changes: readonly Change[];
+  outcome: 'ok' | 'fail' | 'unknown';
+  position?: number;
+}
+
+export interface Known {
+  readonly position: number;
+  readonly changes: readonly Change[];
+  /** The acknowledged write, or else the first poll that returned the change. */
+  readonly op: number;
+  /** Undefined for a deletion that only watchers have reported. */
+  readonly write: Write | undefined;
+}
+
+const idOf = ({ key, value }: Change): string => JSON.stringify([key, value]);
+
+export const changeText = ({ key, value }: Change): string =>
+  value === null ? `the deletion of ${key}` : `${key}=${formatValue(value)}`;
+
+export class Changes {
+  readonly known = new Map<number, Known>();
+  /** The acknowledged write with the highest position so far. */
+  highest: Known | undefined;
+  readonly #onBreach: (breach: Breach) => void;
+  readonly #puts = new Map<string, Write>();
+  /** The deletions of each key that are pending or have an unknown outcome, oldest first. */
+  readonly #unsettledDeletes = new Map<string, Set<Write>>();
+  readonly #pending = new Map<number, { readonly write: Write; readonly floor: Known | undefined }>();
+
+  constructor(onBreach: (breach: Breach) => void) {
+    this.#onBreach = onBreach;
+  }
+
+  /** Takes the invocation of a `put`, `delete` or `batch`. */
+  invoked(invocation: Op): void {
+    const write: Write = { op: invocation.index, changes: changesOf(invocation), outcome: 'unknown' };
+    for (const change of write.changes) {
+      if (change.value === null) {
+        const deletes = this.#unsettledDeletes.get(change.key) ?? new Set();
+        this.#unsettledDeletes.set(change.key, deletes.add(write));
+      } else if (this.#puts.has(idOf(change))) throw new NotUnderstood(invocation, 'expected a unique value');
+      else this.#puts.set(idOf(change), write);
+    }
+    this.#pending.set(write.op, { write, floor: this.highest });
+  }
+
+  completed(invocation: Op, completion: Op): void {
+    const { write, floor } = this.#pending.get(invocation.index)!;
+    this.#pending.delete(write.op);
+    if (completion.type === 'info') return;
+    write.outcome = completion.type === 'ok' ? 'ok' : 'fail';
+    this.#unsettledDeletes.get(invocation.key ?? '')?.delete(write);
+    // Deleting a missing key changes nothing.
+    if (write.outcome === 'fail' || (invocation.f === 'delete' && completion.value == null)) return;
+    const position = positionOf(completion.value);
+    if (position === undefined) throw new NotUnderstood(completion, 'expected a position, as an integer');
+    const other = this.known.get(position);
+    if (floor !== undefined && position <= floor.position) {
+      const what = `op ${write.op} got position ${position}, although op ${floor.op} had already got ${floor.position}`;
+      this.#onBreach({ kind: 'position went back', what, ops: [floor.op, write.op] });
+    } else if (other !== undefined) {
+      const what = `op ${other.op} and op ${write.op} both got position ${position}`;
+      this.#onBreach({ kind: 'position reused', what, ops: [other.op, write.op] });
+    }
+    const known = this.#learn(position, write.changes, write.op, write);
+    if (position > (this.highest?.position ?? -Infinity)) this.highest = known;
+  }
+
+  /** Takes an event of the poll from op `poll` to op `end`. Call after all writes. */
+  received(event: ChangeEvent, poll: number, end: number): void {
+    const { position, key, value } = event;
+    const got = `op ${poll} received ${changeText(event)} at position ${position}`;
+    const breach = (kind: string, why: string, other?: number): void =>
+      this.#onBreach({ kind, what: `${got}, ${why}`, ops: other === undefined ? [poll] : [other, poll] });
+    const known = this.known.get(position);
+    if (known !== undefined && !known.changes.some((change) => idOf(change) === idOf(event)))
+      return breach(
+        'conflicting event',
+        `where op ${known.op} has ${changeText(known.changes[0]!)}`,
+        known.op,
+      );
+    const write =
+      value === null
+        ? (known?.write ?? this.#unsettledDeletes.get(key)?.values().next().value)
+        : this.#puts.get(idOf(event));
+    if (write === undefined) return breach('phantom event', 'which no operation can have written there');
+    if (write.outcome === 'fail') return breach('phantom event', `although op ${write.op} failed`, write.op);
+    if (write.op > end) return breach('phantom event', `before op ${write.op} was invoked`, write.op);
+    if (known !== undefined) return;
+    if (value === null) return void this.#learn(position, [event], poll, undefined);
+    if (write.position === undefined) return void this.#learn(position, write.changes, poll, write);
+    const { op } = this.known.get(write.position)!;
+    breach('conflicting event', `which op ${op} has at position ${write.position}`, op);
+  }
+
+  #learn(position: number, changes: readonly Change[], op: number, write: Write | undefined): Known {
+    if (write !== undefined) write.position = position;
+    const known = { position, changes, op, write };
+    if (!this.known.has(position)) this.known.set(position, known);
+    return known;
+  }
+}
+
+function changesOf(invocation: Op): readonly Change[] {
+  const { f, key, value = null } = invocation;
+  const isPair = (pair: Json): boolean => isList(pair) && typeof pair[0] === 'string' && pair[1] != null;
+  if (f === 'batch') {
+    if (!isList(value) || value.length === 0 || !value.every(isPair))
+      throw new NotUnderstood(invocation, 'expected a list of [key, value] pairs');
+    return (value as readonly (readonly [string, Json])[]).map(([key, value]) => ({ key, value }));
+  }
+  if (key === undefined || (f === 'put' && value === null))
+    throw new NotUnderstood(invocation, f === 'put' ? 'expected a key and a value' : 'expected a key');
+  return [{ key, value: f === 'put' ? value : null }];
+}

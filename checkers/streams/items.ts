@@ -1,0 +1,46 @@
+/** The result of a `poll`: what has arrived on a change stream, in order. */
+import { isList, memberOf } from '../../history/json.ts';
+import type { Json } from '../../history/op.ts';
+
+/** `value` is null for a deletion. */
+export type ChangeEvent = { readonly position: number; readonly key: string; readonly value: Json };
+
+export type StreamItem =
+  /** Events that arrived together. */
+  | readonly ChangeEvent[]
+  /** Every change up to this position has been delivered. */
+  | { readonly progress: number }
+  /** The stream is closed. With `oldest`, the reason is that earlier positions were trimmed. */
+  | { readonly ended: true; readonly oldest?: number };
+
+/** Accepts the decimal strings that many servers use for 64-bit numbers. */
+export function positionOf(value: Json | undefined): number | undefined {
+  const number = typeof value === 'string' && /^\d+$/.test(value) ? Number(value) : value;
+  return typeof number === 'number' && Number.isSafeInteger(number) ? number : undefined;
+}
+
+/** Returns undefined if `result` is malformed. A single event counts as a batch of one. */
+export function itemsOf(result: Json | undefined): readonly StreamItem[] | undefined {
+  if (!isList(result)) return undefined;
+  const items = result.map(itemOf);
+  return items.every((item) => item !== undefined) ? items : undefined;
+}
+
+function itemOf(item: Json): StreamItem | undefined {
+  const [progress, oldest] = [positionOf(memberOf(item, 'progress')), positionOf(memberOf(item, 'oldest'))];
+  if (progress !== undefined) return { progress };
+  if (memberOf(item, 'ended')) return { ended: true, ...(oldest !== undefined && { oldest }) };
+  const events = (isList(item) ? item : [item]).map((event) => {
+    const [position, key] = [positionOf(memberOf(event, 'position')), memberOf(event, 'key')];
+    if (position === undefined || typeof key !== 'string') return undefined;
+    return { position, key, value: memberOf(event, 'value') ?? null };
+  });
+  return events.every((event) => event !== undefined) ? events : undefined;
+}
+
+/** Returns the position that follows `item` in a stream whose next position was `next`. */
+export function positionAfter(item: StreamItem, next: number): number {
+  if ('ended' in item) return next;
+  if ('progress' in item) return Math.max(next, item.progress + 1);
+  return item.reduce((highest, { position }) => Math.max(highest, position + 1), next);
+}

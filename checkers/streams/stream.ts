@@ -1,0 +1,110 @@
+/** Checks what one change stream delivered against the known changes: order, gaps, progress and whole batches. */
+import type { Breach } from '../breaches.ts';
+import { changeText, type Known } from './changes.ts';
+import { positionAfter, type ChangeEvent, type StreamItem } from './items.ts';
+
+/** What a stream is checked against. */
+export interface Store {
+  /** In ascending order of position. */
+  readonly known: readonly Known[];
+  /** Returns whether a trim up to `position` was invoked before op `index` and did not fail. */
+  wasTrimmed(position: number, index: number): boolean;
+  onBreach(breach: Breach): void;
+}
+
+export class Stream {
+  /** The lowest position that may come next. */
+  next: number;
+  isOpen = true;
+  readonly #name: string;
+  readonly #store: Store;
+  /** The operation that determined `next`, and how. */
+  #since: { readonly op: number; readonly what: string };
+  /** True after a poll that may have taken items without returning them. */
+  #mayHaveMissed = false;
+
+  constructor(name: string, from: number, open: number, store: Store) {
+    this.#name = name;
+    this.next = from;
+    this.#store = store;
+    this.#since = { op: open, what: `was opened from position ${from}` };
+  }
+
+  pollFailed(): void {
+    this.#mayHaveMissed = true;
+  }
+
+  /** Takes an item of the poll from op `poll` to op `end`. */
+  take(item: StreamItem, poll: number, end: number): void {
+    if ('ended' in item) return this.#end(item.oldest, poll, end);
+    if ('progress' in item) return this.#advance(item, item.progress + 1, `progress ${item.progress}`, poll);
+    const groups: ChangeEvent[][] = [];
+    for (const event of item) {
+      if (groups.at(-1)?.[0]!.position === event.position) groups.at(-1)!.push(event);
+      else groups.push([event]);
+    }
+    for (const events of groups) this.#deliver(events, poll);
+  }
+
+  /** Takes consecutive events of one batch that have the same position. */
+  #deliver(events: readonly ChangeEvent[], poll: number): void {
+    const { position } = events[0]!;
+    const got = `position ${position}`;
+    if (position < this.next) return this.#breach('event out of order', `received ${got}`, poll);
+    this.#advance(events, position, got, poll);
+    const keys = new Set(events.map(({ key }) => key));
+    const known = this.#firstKnownFrom(position);
+    const absent = known?.position === position ? known.changes.find(({ key }) => !keys.has(key)) : undefined;
+    const subject = `stream ${this.#name} received ${got} in op ${poll}`;
+    if (keys.size < events.length)
+      this.#store.onBreach({ kind: 'duplicate event', what: `${subject} with a key twice`, ops: [poll] });
+    else if (absent !== undefined) {
+      const what = `${subject} without ${changeText(absent)}, which op ${known!.write!.op} wrote in the same batch`;
+      this.#store.onBreach({ kind: 'partial batch', what, ops: [known!.write!.op, poll] });
+    }
+  }
+
+  /** Moves past `item`, which claims that no change is left below `limit`. */
+  #advance(item: StreamItem, limit: number, got: string, poll: number): void {
+    const missed = this.#mayHaveMissed ? undefined : this.#firstKnownFrom(this.next);
+    if (missed !== undefined && missed.position < limit) {
+      const change = `${changeText(missed.changes[0]!)} at position ${missed.position} (op ${missed.op})`;
+      this.#breach('missed event', `received ${got}`, poll, `, skipping ${change}`, missed.op);
+    }
+    const next = positionAfter(item, this.next);
+    if (next === this.next) return;
+    this.next = next;
+    this.#since = { op: poll, what: `received ${got}` };
+    this.#mayHaveMissed = false;
+  }
+
+  #end(oldest: number | undefined, poll: number, end: number): void {
+    this.isOpen = false;
+    if (oldest === undefined) return;
+    const told = `was told that the oldest position is ${oldest}`;
+    if (oldest <= this.next)
+      this.#breach('wrong end of stream', told, poll, ', although it needs nothing older');
+    else if (!this.#store.wasTrimmed(oldest, end))
+      this.#breach('wrong end of stream', told, poll, ', although nothing had trimmed that far');
+  }
+
+  #breach(kind: string, what: string, poll: number, rest = '', ...others: readonly number[]): void {
+    const since = this.#since;
+    this.#store.onBreach({
+      kind,
+      what: `stream ${this.#name} ${since.what} in op ${since.op}, and then ${what} in op ${poll}${rest}`,
+      ops: [...new Set([...others, since.op, poll])],
+    });
+  }
+
+  #firstKnownFrom(position: number): Known | undefined {
+    const { known } = this.#store;
+    let [low, high] = [0, known.length];
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if (known[middle]!.position < position) low = middle + 1;
+      else high = middle;
+    }
+    return known[low];
+  }
+}

@@ -1,0 +1,110 @@
+import { expect, test } from 'vitest';
+import { historyOf } from '../../harness/explain/testing/explained.ts';
+import type { Json, Op } from '../../history/op.ts';
+import { randomOf } from '../../nemesis/random.ts';
+import type { Completion, Invocation } from '../../systems/contract.ts';
+import { draws } from '../../testing/same-draws.ts';
+import { watch } from '../../workloads/watch.ts';
+import type { ChangeEvent } from './items.ts';
+import { Watch } from './watch.ts';
+
+function judged(ops: readonly Op[]): string {
+  const checker = new Watch();
+  for (const op of ops) checker.push(op);
+  const { verdict, summary } = checker.finish();
+  return verdict === 'invalid' ? summary : verdict;
+}
+
+const event = (position: number, key: string, value: string | null): Json => ({ position, key, value });
+const [A, B] = [event(2, 'x', 'a'), event(5, 'y', 'b')];
+const poll = (...items: Json[]): string => `1 poll @s; 1 ok ${JSON.stringify(items)}`;
+const START = '0 put @x "a"; 0 ok 2; 0 put @y "b"; 0 ok 5; 1 open @s {"from":1}; 1 ok';
+const BATCH = '0 batch [["x","c"],["y","d"]]; 0 ok 6';
+
+test.each([
+  [poll(A, B), 'valid'],
+  [poll(), 'unknown'],
+  ['1 poll @s; 1 ok 7', 'unknown'],
+  [
+    poll(B),
+    'missed event: stream s was opened from position 1 in op 4, and then received position 5 in op 6, skipping x="a" at position 2 (op 0)',
+  ],
+  [poll(A, { progress: 5 }), 'missed event'],
+  [`1 poll @s; 1 fail timeout; ${poll(B)}`, 'valid'],
+  [
+    `${poll(A, B)}; ${poll(A)}`,
+    'event out of order: stream s received position 5 in op 6, and then received position 2 in op 8',
+  ],
+  [`${poll(A, B, { progress: 9 })}; 0 put @x "c"; 0 ok 9; ${poll(event(9, 'x', 'c'))}`, 'missed event'],
+  [poll([A, A]), 'duplicate event'],
+  [poll(event(2, 'y', 'b')), 'conflicting event'],
+  [poll(A, event(3, 'y', 'b')), 'conflicting event'],
+  [poll(A, event(3, 'x', 'z')), 'phantom event'],
+  [poll(A, event(3, 'x', null)), 'phantom event'],
+  [`2 delete @x; 2 info; ${poll(A, B, event(6, 'x', null))}`, 'valid'],
+  [`0 put @x "c"; 0 fail; ${poll(A, B, event(6, 'x', 'c'))}`, 'phantom event'],
+  [`${poll(A, B, event(6, 'x', 'c'))}; 0 put @x "c"; 0 ok 6`, 'phantom event'],
+  [`${BATCH}; ${poll(A, B, [event(6, 'x', 'c'), event(6, 'y', 'd')])}`, 'valid'],
+  [`${BATCH}; ${poll(A, B, [event(6, 'x', 'c')])}`, 'partial batch'],
+  [`0 trim 5; 0 ok; ${poll(A, { ended: true, oldest: 5 })}`, 'valid'],
+  [poll(A, { ended: true, oldest: 5 }), 'wrong end of stream'],
+  [`0 trim 5; 0 ok; ${poll(A, B, { ended: true, oldest: 5 })}`, 'wrong end of stream'],
+  ['0 put @x "c"; 0 ok 4', 'position went back: op 6 got position 4, although op 2 had already got 5'],
+  ['0 put @x "c"; 2 put @x "d"; 0 ok 7; 2 ok 7', 'position reused'],
+])('after two puts, %s: %s', (rest, expected) => {
+  expect(judged(historyOf(`${START}; ${rest}`.split('; '))).slice(0, expected.length)).toBe(expected);
+});
+
+/** Runs the workload against a store whose operations overlap, fail and time out. `damage` changes what polls return. */
+function simulate(seed: number, damage: (batches: Json[]) => Json[]): readonly Op[] {
+  const random = randomOf(seed);
+  const generator = watch.generator({ keys: 3, ops: watch.functions }, random);
+  const log: ChangeEvent[][] = [];
+  const cursors = new Map<string, number>();
+  let oldest = 0;
+  const write = (pairs: readonly (readonly [string, Json])[]): number => {
+    const position = 2 * log.length + 1 + random.int(2);
+    log.push(pairs.map(([key, value]) => ({ position, key, value })));
+    return position;
+  };
+  const perform = ({ f, key = '', value = null }: Invocation): Json => {
+    if (f === 'put' || f === 'delete') return write([[key, value]]);
+    if (f === 'batch') return write(value as [string, Json][]);
+    if (f === 'trim') oldest = Math.max(oldest, Number(value));
+    if (f === 'open') cursors.set(key, (value as { from: number }).from);
+    if (f !== 'poll') return null;
+    if (cursors.get(key)! < oldest) return [{ ended: true, oldest }];
+    const batches = log.filter(([first]) => first!.position >= cursors.get(key)!);
+    const progress = log.at(-1)?.[0]!.position ?? -1;
+    cursors.set(key, Math.max(cursors.get(key)!, progress + 1));
+    return [...damage(batches), ...(progress < 0 ? [] : [{ progress }])];
+  };
+  const ops: Omit<Op, 'index' | 'time'>[] = [];
+  const clients = [0, 1, 2, 3].map((process) => ({ process, pending: undefined as Invocation | undefined }));
+  while (ops.length < 600) {
+    const client = clients[random.int(clients.length)]!;
+    const { process, pending } = client;
+    client.pending = pending === undefined ? generator.next(process) : undefined;
+    if (pending === undefined) {
+      ops.push({ process, type: 'invoke', ...client.pending! });
+      continue;
+    }
+    const type: Completion['type'] = (['fail', 'info'] as const)[random.int(20)] ?? 'ok';
+    const value = type === 'ok' || (type === 'info' && random.int(2) === 0) ? perform(pending) : null;
+    const completion = { type, ...(type === 'ok' && { value }) };
+    ops.push({ process, ...pending, ...completion });
+    generator.completed!(pending, completion);
+    if (type === 'info') client.process += clients.length;
+  }
+  return ops.map((op, index) => ({ ...op, index, time: index }));
+}
+
+test.for<[string, (batches: Json[]) => Json[], RegExp]>([
+  ['is correct', (batches) => batches, /^valid$/],
+  ['drops a change', (batches) => batches.toSpliced(1, 1), /^missed event/],
+  ['repeats a change', (batches) => [...batches, ...batches.slice(0, 1)], /^event out of order/],
+  ['splits batches', (batches) => batches.flat(), /^(partial batch|event out of order)/],
+])('the workload against a store that %s', { tags: ['drawn'] }, ([, damage, expected]) => {
+  for (let seed = 1; seed <= draws(300); seed++)
+    expect(judged(simulate(seed, damage)), `seed ${seed}`).toMatch(expected);
+});

@@ -1,0 +1,143 @@
+/**
+ * Checks change streams: every stream delivers every change from its starting position, once, in order and at the position
+ * that its writer was told. `docs/watch-and-lease.md` has the operations and the rules.
+ *
+ * Holds all events in memory. `details`: `BreachDetails` if the verdict is invalid.
+ */
+import { memberOf } from '../../history/json.ts';
+import type { Op } from '../../history/op.ts';
+import { breached, type Breach } from '../breaches.ts';
+import { counted } from '../listed.ts';
+import { NotUnderstood } from '../objects/objects.ts';
+import { Pairing } from '../pairing.ts';
+import type { Checker, CheckResult } from '../types.ts';
+import { Changes } from './changes.ts';
+import { itemsOf, positionOf, type StreamItem } from './items.ts';
+import { Stream, type Store } from './stream.ts';
+
+const WRITES = ['put', 'delete', 'batch'];
+export const WATCH_FUNCTIONS = [...WRITES, 'trim', 'open', 'poll', 'close'];
+
+/** An operation on a stream, from op `op` to op `end`. A poll without `items` did not succeed. */
+type Step = { readonly stream: string; readonly op: number; readonly end: number } & (
+  | { readonly f: 'open'; readonly from: number }
+  | { readonly f: 'poll'; readonly items: readonly StreamItem[] | undefined }
+  | { readonly f: 'close' }
+);
+
+export class Watch implements Checker {
+  readonly #pairing = new Pairing();
+  readonly #breaches: Breach[] = [];
+  readonly #changes = new Changes((breach) => this.#breaches.push(breach));
+  readonly #steps: Step[] = [];
+  /** The position of each trim that has not failed, by invocation. */
+  readonly #trims = new Map<number, number>();
+  #finalReads = Infinity;
+  #problem: string | undefined;
+
+  push(op: Op): void {
+    if (op.process === 'runner' && op.f === 'final-reads') this.#finalReads = op.index;
+    const paired = this.#pairing.push(op);
+    if (paired === undefined || this.#problem !== undefined) return;
+    try {
+      if (paired.kind === 'invoked') this.#invoked(op);
+      else this.#completed(paired.invocation, op);
+    } catch (error) {
+      if (!(error instanceof NotUnderstood)) throw error;
+      this.#problem = error.message;
+    }
+  }
+
+  finish(): CheckResult {
+    if (this.#problem !== undefined) return result('unknown', this.#problem);
+    const events = this.#learnEvents();
+    const { streams, final } = this.#followStreams();
+    if (this.#breaches.length > 0) return breached('watch', this.#breaches);
+    if (events === 0) return result('unknown', 'no stream delivered an event');
+    const last = this.#changes.highest?.position ?? -Infinity;
+    const behind = [...final].find(([, { isOpen, next }]) => isOpen && next <= last);
+    if (behind !== undefined)
+      return result('unknown', `stream ${behind[0]} had not received position ${last} by the end of the run`);
+    if (this.#finalReads < Infinity && ![...final.values()].some(({ next }) => next > last))
+      return result('unknown', `no stream had received position ${last} by the end of the run`);
+    const changes = counted(this.#changes.known.size, 'change');
+    return result(
+      'valid',
+      `${counted(streams, 'stream')} delivered ${counted(events, 'event')} of ${changes}, in order and without gaps`,
+    );
+  }
+
+  #invoked(invocation: Op): void {
+    const { f, index, value } = invocation;
+    if (!WATCH_FUNCTIONS.includes(f))
+      throw new NotUnderstood(invocation, `expected ${WATCH_FUNCTIONS.join(', ')}`);
+    if (WRITES.includes(f)) this.#changes.invoked(invocation);
+    else if (f === 'trim') this.#trims.set(index, positionOf(value) ?? malformed(invocation, 'a position'));
+  }
+
+  #completed(invocation: Op, completion: Op): void {
+    const { f, key = '', index, value } = invocation;
+    const isOk = completion.type === 'ok';
+    const step = { stream: key, op: index, end: completion.index };
+    if (WRITES.includes(f)) this.#changes.completed(invocation, completion);
+    else if (f === 'trim' && completion.type === 'fail') this.#trims.delete(index);
+    else if (f === 'close') this.#steps.push({ ...step, f });
+    else if (f === 'open' && isOk) {
+      const from = positionOf(memberOf(value, 'from')) ?? malformed(invocation, '{ from: position }');
+      this.#steps.push({ ...step, f, from });
+    } else if (f === 'poll') {
+      const expected = 'a list of events, lists of events, { progress } or { ended }';
+      const items = isOk ? (itemsOf(completion.value) ?? malformed(completion, expected)) : undefined;
+      this.#steps.push({ ...step, f, items });
+    }
+  }
+
+  /** Returns the number of events. */
+  #learnEvents(): number {
+    let count = 0;
+    for (const step of this.#steps) {
+      const items = step.f === 'poll' ? (step.items ?? []) : [];
+      for (const event of items.flatMap((item) => ('length' in item ? item : []))) {
+        this.#changes.received(event, step.op, step.end);
+        count++;
+      }
+    }
+    return count;
+  }
+
+  /** `final` has the streams that the final reads polled. */
+  #followStreams(): { readonly streams: number; readonly final: ReadonlyMap<string, Stream> } {
+    const trims = [...this.#trims];
+    const store: Store = {
+      known: [...this.#changes.known.values()].sort((a, b) => a.position - b.position),
+      wasTrimmed: (position, index) =>
+        trims.findLast(([op, trimmed]) => op < index && trimmed >= position) !== undefined,
+      onBreach: (breach) => this.#breaches.push(breach),
+    };
+    const [open, final] = [new Map<string, Stream>(), new Map<string, Stream>()];
+    let streams = 0;
+    // A poll may return before the `open` that it overlaps, so an `open` counts from its invocation.
+    const startOf = (step: Step): number => (step.f === 'open' ? step.op : step.end);
+    for (const step of this.#steps.toSorted((a, b) => startOf(a) - startOf(b))) {
+      const stream = open.get(step.stream);
+      if (step.f === 'open') {
+        open.set(step.stream, new Stream(step.stream, step.from, step.op, store));
+        streams++;
+      } else if (step.f === 'close') open.delete(step.stream);
+      else if (step.items === undefined) stream?.pollFailed();
+      else if (stream !== undefined) {
+        for (const item of step.items) stream.take(item, step.op, step.end);
+        if (step.op > this.#finalReads) final.set(step.stream, stream);
+      }
+    }
+    return { streams, final };
+  }
+}
+
+function malformed(op: Op, expected: string): never {
+  throw new NotUnderstood(op, `expected ${expected}`);
+}
+
+function result(verdict: CheckResult['verdict'], summary: string): CheckResult {
+  return { checker: 'watch', verdict, summary, details: null };
+}

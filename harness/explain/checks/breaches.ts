@@ -1,0 +1,49 @@
+/** Explains a broken rule of the checks `watch` and `lease`. */
+import type { BreachDetails } from '../../../checkers/breaches.ts';
+import type { CheckResult } from '../../../checkers/types.ts';
+import type { Act } from '../act.ts';
+import { completedAt, invokedAt } from '../say.ts';
+import { capital, type Topic } from './topic.ts';
+
+const RULES: { readonly [kind: string]: string } = {
+  'position went back': 'A write that is invoked after another was acknowledged must get a higher position.',
+  'position reused': 'Each write must get a position of its own.',
+  'conflicting event': 'Writers and all watchers must agree on the change at each position.',
+  'phantom event': 'Every event must come from a write that was invoked earlier and did not fail.',
+  'event out of order': 'Positions in a stream must rise, starting at the position from which it was opened.',
+  'duplicate event': 'A stream must deliver each change once.',
+  'missed event': 'A stream must deliver every change up to the position that it has reached.',
+  'partial batch': 'The changes of one position must arrive together.',
+  'wrong end of stream':
+    'A stream may end for lack of history only if a trim has removed positions that it needs.',
+  'duplicate token': 'Each lease must get a token of its own.',
+  'token went back': 'An acquire that is invoked after another was acknowledged must get a higher token.',
+  'two holders':
+    'A lease must last for its time to live after the request that acquired or renewed it, unless it is released.',
+  'stale renewal': 'A lease must not be renewed once its lock has changed hands.',
+};
+
+const OUTCOMES = {
+  ok: 'was answered',
+  refused: 'failed',
+  mismatch: 'failed',
+  unknown: 'ended with an unknown outcome',
+};
+
+export function breachTopic({ details }: CheckResult): Topic {
+  const { kind, what, ops } = (details as BreachDetails).breaches.first[0]!;
+  return {
+    keep: (act) => (ops.includes(act.op) ? act : undefined),
+    explain: (cited) => ({
+      pattern: kind,
+      sentences: [`${/^h\d/.test(what) ? what : capital(what)}.`, ...cited.map(identify), RULES[kind]!],
+      cited,
+    }),
+  };
+}
+
+function identify(act: Act): string {
+  const { op, process, f, key, outcome, node } = act;
+  const ended = `${OUTCOMES[outcome]}${node === undefined ? '' : ` on ${node}`}${completedAt(act)}`;
+  return `Op ${op} is process ${process}'s ${f}${key === undefined ? '' : ` of ${key}`}${invokedAt(act)}; it ${ended}.`;
+}

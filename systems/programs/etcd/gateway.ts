@@ -1,0 +1,123 @@
+/** Requests to one member's JSON gateway, with authentication. Each request is sent once. */
+import type { Json, NodeId } from '../../contract.ts';
+import type { ProgramEnv } from '../../program.ts';
+import type { Attempt } from '../kit/attempt.ts';
+import { HttpSender, sendOnce, type HttpRequest, type HttpResponse } from '../kit/http.ts';
+import { decodeElement } from '../kit/store.ts';
+import { fieldOf, pathOn, type Request } from './requests.ts';
+
+export const CLIENT_PORT = 2379;
+export const USER = 'faultline';
+/** The password of both users. The cluster is reachable only from within the run. */
+export const PASSWORD = 'test';
+/** Timeout of an administrative request, in ms. */
+const ADMIN_TIMEOUT = 10_000;
+
+export const INVALID_TOKEN = 'etcdserver: invalid auth token';
+
+/** The token for each member, shared by all clients because authenticating is slow. Every run has its own process. */
+export const tokens = new Map<NodeId, string>();
+
+export function httpRequest(
+  env: ProgramEnv,
+  node: NodeId,
+  { path, body }: Request,
+  token?: string,
+): HttpRequest {
+  const headers = {
+    'content-type': 'application/json',
+    ...(token !== undefined && { authorization: token }),
+  };
+  return { method: 'POST', path: pathOn(env, node, path), body: JSON.stringify(body), headers };
+}
+
+/** Returns the body of a successful response, or throws the server's error. */
+function resultOf({ status, body }: HttpResponse): Json {
+  const json = decodeElement(body);
+  // A streaming call wraps each message.
+  const result = fieldOf(json, 'result') ?? json;
+  if (status === 200 && fieldOf(result, 'header') !== null) return result;
+  const error = fieldOf(json, 'error');
+  const message = fieldOf(json, 'message') ?? fieldOf(error, 'message') ?? error;
+  throw new Error(typeof message === 'string' ? message : `unexpected response with status ${status}`);
+}
+
+const login = (name: string): Request => ({
+  path: '/v3/auth/authenticate',
+  body: { name, password: PASSWORD },
+});
+
+export class Gateway {
+  readonly #env: ProgramEnv;
+  readonly #hasAuth: boolean;
+  readonly #http = new HttpSender();
+
+  constructor(env: ProgramEnv, hasAuth: boolean) {
+    this.#env = env;
+    this.#hasAuth = hasAuth;
+  }
+
+  /** `canTakeEffect` is false for a request that only reads. */
+  async post(request: Request, attempt: Attempt, canTakeEffect: boolean): Promise<Json> {
+    const token = this.#hasAuth ? await this.token(attempt) : undefined;
+    try {
+      return await this.#send(request, attempt, canTakeEffect, token);
+    } catch (error) {
+      // A member forgets its tokens when it restarts.
+      if (error instanceof Error && /auth/.test(error.message)) tokens.delete(attempt.node!);
+      throw error;
+    }
+  }
+
+  /** Returns the token for the attempt's member, or undefined without authentication. */
+  async token(attempt: Attempt): Promise<string | undefined> {
+    const node = attempt.node!;
+    if (this.#hasAuth && !tokens.has(node))
+      tokens.set(node, String(fieldOf(await this.#send(login(USER), attempt, false), 'token')));
+    return tokens.get(node);
+  }
+
+  close(): void {
+    this.#http.close();
+  }
+
+  async #send(request: Request, attempt: Attempt, canTakeEffect: boolean, token?: string): Promise<Json> {
+    const [env, node] = [this.#env, attempt.node!];
+    const message = httpRequest(env, node, request, token);
+    return resultOf(await this.#http.send(env.reach(node, CLIENT_PORT), message, attempt, canTakeEffect));
+  }
+}
+
+let isAuthEnabled = false;
+
+/** Sends a request as root, and returns the raw response. */
+export async function sendAsRoot(env: ProgramEnv, node: NodeId, request: Request): Promise<HttpResponse> {
+  const send = (one: Request, token?: string): Promise<HttpResponse> =>
+    sendOnce(env.reach(node, CLIENT_PORT), httpRequest(env, node, one, token), ADMIN_TIMEOUT);
+  if (!isAuthEnabled) return send(request);
+  return send(request, String(fieldOf(resultOf(await send(login('root'))), 'token')));
+}
+
+export async function administer(env: ProgramEnv, node: NodeId, request: Request): Promise<Json> {
+  const response = await sendAsRoot(env, node, request);
+  // Some maintenance calls answer without a header.
+  return response.status === 200 && response.body.trim() === '{}' ? {} : resultOf(response);
+}
+
+/** Creates root and a user who may read and write every key, and enables authentication. */
+export async function enableAuth(env: ProgramEnv): Promise<void> {
+  const perm = { permType: 'READWRITE', key: 'AA==', range_end: 'AA==' };
+  const steps: readonly (readonly [string, Json])[] = [
+    ...['root', USER].flatMap((name) => [
+      ['user/add', { name, password: PASSWORD }] as const,
+      ['role/add', { name }] as const,
+      ['user/grant', { user: name, role: name }] as const,
+    ]),
+    ['role/grant', { name: USER, perm }],
+    ['enable', {}],
+  ];
+  for (const [call, body] of steps) await administer(env, env.nodes[0]!, { path: `/v3/auth/${call}`, body });
+  isAuthEnabled = true;
+}
+
+export const hasAuth = (): boolean => isAuthEnabled;

@@ -1,0 +1,158 @@
+/** The operations of the workload `watch`. A position is a revision. */
+import { request, type ClientRequest, type IncomingMessage } from 'node:http';
+import type { Invocation, Json, NodeId } from '../../contract.ts';
+import type { ProgramEnv } from '../../program.ts';
+import type { Attempt } from '../kit/attempt.ts';
+import type { Outcome } from '../kit/outcome.ts';
+import { decodeElement } from '../kit/store.ts';
+import { CLIENT_PORT, httpRequest, tokens, type Gateway } from './gateway.ts';
+import {
+  compaction,
+  decoded,
+  encoded,
+  fieldOf,
+  put,
+  putting,
+  remove,
+  revisionOf,
+  transaction,
+} from './requests.ts';
+
+const PREFIX = 'watch/';
+/** The first key after those with the prefix. */
+const PREFIX_END = 'watch0';
+
+/** The open streams by name. They belong to no client, because a client is replaced after a timeout. */
+const streams = new Map<string, WatchStream>();
+
+export async function performOnStream(
+  { f, key = '', value = null }: Invocation,
+  env: ProgramEnv,
+  gateway: Gateway,
+  attempt: Attempt,
+): Promise<Outcome> {
+  const ok = (result: Json): Outcome => ({ kind: 'ok', value: result });
+  const position = (response: Json): Outcome => ok(Number(revisionOf(response)));
+  const stream = streams.get(key);
+  switch (f) {
+    case 'put':
+      return position(await gateway.post(put(PREFIX + key, String(value)), attempt, true));
+    case 'batch': {
+      const puts = (value as readonly (readonly string[])[]).map(([name, text]) =>
+        putting(PREFIX + name, text!),
+      );
+      return position(await gateway.post(transaction([], puts), attempt, true));
+    }
+    case 'delete': {
+      const response = await gateway.post(remove(PREFIX + key), attempt, true);
+      return fieldOf(response, 'deleted') === null ? ok(null) : position(response);
+    }
+    case 'trim':
+      await gateway.post(compaction(Number(value)), attempt, true);
+      return { kind: 'ok' };
+    case 'open': {
+      const token = await gateway.token(attempt);
+      attempt.onAbort(() => undefined); // throws after the deadline
+      const opened = new WatchStream(env, attempt.node!, Number(fieldOf(value, 'from')), token);
+      attempt.onAbort(() => opened.close());
+      await opened.created;
+      attempt.connected();
+      streams.set(key, opened);
+      return { kind: 'ok' };
+    }
+    case 'close':
+      stream?.close();
+      streams.delete(key);
+      return { kind: 'ok' };
+    default:
+      if (stream === undefined) return { kind: 'declined', error: 'the stream is not open' };
+      attempt.node = stream.node;
+      return ok(stream.take());
+  }
+}
+
+/** One watch. Its socket is read only in `take`, so a watcher that does not poll exerts backpressure on the member. */
+class WatchStream {
+  readonly node: NodeId;
+  /** Resolves when the member has created the watch. */
+  readonly created: Promise<void>;
+  readonly #request: ClientRequest;
+  #response: IncomingMessage | undefined;
+  #items: Json[] = [];
+  #partialLine = '';
+  #hasEnded = false;
+
+  constructor(env: ProgramEnv, node: NodeId, from: number, token: string | undefined) {
+    this.node = node;
+    // Revision 0 would mean the current revision.
+    const range = { key: encoded(PREFIX), range_end: encoded(PREFIX_END), start_revision: Math.max(1, from) };
+    const body = { create_request: { ...range, progress_notify: true } };
+    const { body: text, ...message } = httpRequest(env, node, { path: '/v3/watch', body }, token);
+    this.#request = request({ ...env.reach(node, CLIENT_PORT), ...message, agent: false });
+    this.created = new Promise((resolve, reject) => {
+      const ended = (error: Error): void => {
+        this.#read();
+        this.#end({ ended: true });
+        reject(error);
+      };
+      this.#request.on('socket', (socket) => socket.unref());
+      this.#request.on('error', ended).on('close', () => ended(new Error('the watch was closed')));
+      this.#request.on('response', (response) => {
+        this.#response = response.setEncoding('utf8').on('error', ended);
+        const confirm = (): void => {
+          const first = this.#read()[0];
+          if (first === undefined) return;
+          response.off('readable', confirm);
+          const result = fieldOf(first, 'result');
+          if (fieldOf(result, 'created') === true && fieldOf(result, 'canceled') !== true) return resolve();
+          tokens.delete(node);
+          reject(new Error(String(fieldOf(result, 'cancel_reason') ?? JSON.stringify(first))));
+        };
+        response.on('readable', confirm);
+      });
+    });
+    this.#request.end(text);
+  }
+
+  /** Returns what has arrived since the last call. */
+  take(): readonly Json[] {
+    this.#read();
+    return this.#items.splice(0);
+  }
+
+  close(): void {
+    this.#request.destroy();
+  }
+
+  /** Converts the buffered messages to items, and returns the messages. */
+  #read(): readonly Json[] {
+    const lines = (this.#partialLine + ((this.#response?.read() as string | null) ?? '')).split('\n');
+    this.#partialLine = lines.pop()!;
+    const messages = lines.map(decodeElement);
+    for (const message of messages) this.#convert(fieldOf(message, 'result'));
+    return messages;
+  }
+
+  #convert(result: Json): void {
+    const [events, oldest] = [fieldOf(result, 'events'), Number(fieldOf(result, 'compact_revision'))];
+    if (this.#hasEnded) return;
+    if (oldest > 0) this.#end({ ended: true, oldest });
+    else if (result === null || fieldOf(result, 'canceled') === true) this.#end({ ended: true });
+    else if (Array.isArray(events)) this.#items.push(events.map(eventOf));
+    else if (fieldOf(result, 'created') !== true) this.#items.push({ progress: Number(revisionOf(result)) });
+  }
+
+  #end(item: Json): void {
+    if (!this.#hasEnded) this.#items.push(item);
+    this.#hasEnded = true;
+  }
+}
+
+function eventOf(event: Json) {
+  const kv = fieldOf(event, 'kv');
+  return {
+    position: Number(fieldOf(kv, 'mod_revision')),
+    key: decoded(fieldOf(kv, 'key')).slice(PREFIX.length),
+    value: fieldOf(event, 'type') === 'DELETE' ? null : decoded(fieldOf(kv, 'value')),
+  };
+}

@@ -1,0 +1,61 @@
+/** Runs the steps of a `txn` operation as one etcd transaction. */
+import type { Json } from '../../contract.ts';
+import { isReadStep } from '../kit/outcome.ts';
+import { decodeElement } from '../kit/store.ts';
+import { fieldOf, found, get, list, putting, transaction, type Request, type Step } from './requests.ts';
+
+type MicroOp = readonly [f: string, key: Json, value: Json];
+
+export interface Planned {
+  readonly request: Request;
+  /** Returns the steps with the results of their reads. */
+  resultOf(response: Json): Json;
+}
+
+/** Each element of a list is a key of its own, so an append needs no read. */
+export function planTransaction(value: Json, areLists: boolean, serializable: boolean): Planned {
+  const steps = value as readonly MicroOp[];
+  const isLocal = serializable && steps.every(([f]) => isReadStep(f));
+  const requests: Step[] = [];
+  /** etcd refuses two puts of one key, so only the last is sent. These are the values of the omitted ones. */
+  const omitted = new Map<Json, Json>();
+  const results = steps.map(([f, key, argument], index): ((responses: readonly Json[]) => Json) => {
+    const name = `txn/${String(key)}`;
+    if (f === 'append')
+      requests.push(
+        putting(
+          `${name}/${String(index).padStart(4, '0')}/${JSON.stringify(argument)}`,
+          JSON.stringify(argument),
+        ),
+      );
+    else if (f === 'w' || f === 'write') {
+      omitted.set(key, argument);
+      if (steps.findLastIndex(([other, same]) => !isReadStep(other) && same === key) === index) {
+        omitted.delete(key);
+        requests.push(putting(name, JSON.stringify(argument)));
+      }
+    } else if (!isReadStep(f)) throw new Error(`etcd has no transaction step ${f}`);
+    else if (omitted.has(key)) {
+      const own = omitted.get(key)!;
+      return () => own;
+    } else {
+      const place =
+        requests.push({ requestRange: (areLists ? list(`${name}/`, isLocal) : get(name, isLocal)).body }) - 1;
+      return (responses) => {
+        const kvs = found(fieldOf(responses[place], 'response_range'));
+        const values = kvs
+          .toSorted((a, b) => Number(a.revision) - Number(b.revision) || (a.key < b.key ? -1 : 1))
+          .map((kv) => decodeElement(kv.value));
+        return areLists ? values : (values[0] ?? null);
+      };
+    }
+    return () => argument;
+  });
+  return {
+    request: transaction([], requests),
+    resultOf(response) {
+      const responses = (fieldOf(response, 'responses') ?? []) as readonly Json[];
+      return steps.map(([f, key], index) => [f, key, results[index]!(responses)]);
+    },
+  };
+}

@@ -1,0 +1,77 @@
+/**
+ * The lease workload. A client acquires a lock with a time to live, renews it a few times, and then releases the lock or
+ * lets it expire. A client that is stalled or whose operation times out stops renewing.
+ */
+import { extended } from '../history/extended.ts';
+import type { Completion, Invocation } from '../systems/contract.ts';
+import { integer, keyName } from './objects.ts';
+import type { Generator, Random, Workload, WorkloadOptions } from './types.ts';
+import { Weights } from './weights.ts';
+
+/** A client without a lock always acquires. For a holder, drawing `acquire` abandons the lease. */
+const FUNCTIONS = { acquire: 1, renew: 12, release: 3 };
+/** In ms. The shortest lease that common servers grant with their default settings. */
+const TTL = 2000;
+
+export const lease: Workload = {
+  name: 'lease',
+  about:
+    'acquire, renew and release locks that expire; no lock changes hands before its lease can have ended',
+  functions: FUNCTIONS,
+  defaultKeys: 2,
+  needs: ['acquire', 'renew', 'release'],
+  object: 'lease',
+  checks: ['lease'],
+  generator: (options, random) => new LeaseGenerator(options, random),
+  toClient: (invocation) => invocation,
+  fromClient({ f }, { value, ...completion }) {
+    if (completion.type !== 'ok') return completion;
+    if (f === 'renew' && value === false) return { ...completion, type: 'fail', error: 'not held' };
+    return f === 'acquire' ? extended(completion, { value: integer(value ?? null) }) : completion;
+  },
+};
+
+class LeaseGenerator implements Generator {
+  readonly takesTurns = true;
+  readonly #weights: Weights;
+  readonly #random: Random;
+  readonly #keys: number;
+  #leases = 0;
+  /** The `acquire` of the lease that each process believes it holds. */
+  readonly #held = new Map<number, Invocation>();
+  readonly #processes = new WeakMap<Invocation, number>();
+
+  constructor({ keys, ops }: WorkloadOptions, random: Random) {
+    this.#weights = new Weights(ops, Object.keys(FUNCTIONS));
+    this.#random = random;
+    this.#keys = keys;
+  }
+
+  next(process: number): Invocation {
+    const f = this.#weights.draw(this.#random);
+    const held = this.#held.get(process);
+    const invocation =
+      held === undefined || f === 'acquire'
+        ? this.#acquire(1 + this.#random.int(this.#keys))
+        : { ...held, f };
+    if (invocation.f !== 'renew') this.#held.delete(process);
+    this.#processes.set(invocation, process);
+    return invocation;
+  }
+
+  completed(invocation: Invocation, { type }: Completion): void {
+    const process = this.#processes.get(invocation);
+    if (process === undefined) return;
+    if (type !== 'ok') this.#held.delete(process);
+    else if (invocation.f === 'acquire') this.#held.set(process, invocation);
+  }
+
+  /** Every lock must become free once nobody renews it. */
+  final(): readonly Invocation[] {
+    return Array.from({ length: this.#keys }, (_, index) => this.#acquire(index + 1));
+  }
+
+  #acquire(key: number): Invocation {
+    return { f: 'acquire', key: keyName(key), value: { holder: `h${++this.#leases}`, ttl: TTL } };
+  }
+}

@@ -1,0 +1,136 @@
+/**
+ * The change stream workload. Writers put unique values and delete keys, while a few watchers follow all keys. A watcher
+ * outlives the client that opened its stream, and any client may poll that stream.
+ */
+import { itemsOf, positionAfter, positionOf } from '../checkers/streams/items.ts';
+import { extended } from '../history/extended.ts';
+import type { Completion, Invocation } from '../systems/contract.ts';
+import { keyName } from './objects.ts';
+import type { Generator, Random, Workload, WorkloadOptions } from './types.ts';
+import { Weights } from './weights.ts';
+
+/** Watchers open and close streams as needed. The weights of `open` and `close` add further reconnections. */
+const FUNCTIONS = { put: 40, delete: 16, batch: 8, trim: 2, poll: 40, open: 1, close: 1 };
+const WATCHERS = 6;
+/** How far behind the newest position a trim or a rewound stream may be. */
+const DEPTH = 20;
+const FINAL_STREAM = 'final';
+
+export const watch: Workload = {
+  name: 'watch',
+  about: 'write keys and follow change streams; each stream has every change once and in order',
+  functions: FUNCTIONS,
+  defaultKeys: 5,
+  needs: ['put', 'open', 'poll', 'close'],
+  object: 'stream',
+  checks: ['watch'],
+  generator: (options, random) => new WatchGenerator(options, random),
+  toClient: (invocation) => invocation,
+  fromClient({ f }, completion) {
+    if (completion.type !== 'ok' || !['put', 'delete', 'batch'].includes(f)) return completion;
+    // Without a value, the history would repeat the argument as the result.
+    return extended(completion, { value: positionOf(completion.value) ?? completion.value ?? null });
+  },
+};
+
+interface Watcher {
+  stream: string;
+  /** `broken`: the stream must be closed, because it has ended or may have lost items. */
+  state: 'closed' | 'open' | 'broken';
+  next: number;
+  isBusy: boolean;
+}
+
+class WatchGenerator implements Generator {
+  readonly takesTurns = true;
+  readonly #weights: Weights;
+  readonly #random: Random;
+  readonly #keys: number;
+  readonly #watchers: readonly Watcher[];
+  #values = 0;
+  #streams = 0;
+  /** The highest acknowledged position, and the highest position that a trim has named. */
+  #newest = 0;
+  #trimmed = 0;
+
+  constructor({ keys, ops }: WorkloadOptions, random: Random) {
+    this.#weights = new Weights(ops, Object.keys(FUNCTIONS));
+    this.#random = random;
+    this.#keys = keys;
+    this.#watchers = Array.from({ length: WATCHERS }, () => ({
+      stream: '',
+      state: 'closed',
+      next: 0,
+      isBusy: false,
+    }));
+  }
+
+  next(): Invocation {
+    const f = this.#weights.draw(this.#random);
+    const first = this.#random.int(this.#keys);
+    const key = keyName(first + 1);
+    if (f === 'delete') return { f, key };
+    if (f === 'batch') {
+      const keys = Array.from({ length: Math.min(3, this.#keys) }, (_, at) =>
+        keyName(((first + at) % this.#keys) + 1),
+      );
+      return { f, value: keys.map((one) => [one, this.#value()]) };
+    }
+    if (f === 'trim' && this.#newest > this.#trimmed) {
+      const lag = this.#random.int(2) * this.#random.int(DEPTH);
+      this.#trimmed = Math.max(this.#trimmed + 1, this.#newest - lag);
+      return { f, value: this.#trimmed };
+    }
+    const free = this.#watchers.filter(({ isBusy }) => !isBusy);
+    if (f === 'put' || f === 'trim' || free.length === 0) return { f: 'put', key, value: this.#value() };
+    return this.#step(free[this.#random.int(free.length)]!, f !== 'poll');
+  }
+
+  completed({ f, key }: Invocation, { type, value }: Completion): void {
+    if (type === 'ok' && ['put', 'delete', 'batch'].includes(f))
+      this.#newest = Math.max(this.#newest, positionOf(value) ?? 0);
+    const watcher = this.#watchers.find(({ stream }) => stream === key);
+    if (watcher === undefined) return;
+    watcher.isBusy = false;
+    if (f === 'close' || (f === 'open' && type === 'fail')) watcher.state = 'closed';
+    else watcher.state = type === 'ok' ? 'open' : 'broken';
+    if (f !== 'poll' || type !== 'ok') return;
+    for (const item of itemsOf(value) ?? []) {
+      watcher.next = positionAfter(item, watcher.next);
+      if (!('ended' in item)) continue;
+      watcher.state = 'broken';
+      watcher.next = Math.max(watcher.next, item.oldest ?? 0);
+    }
+  }
+
+  /** Drains the open streams, and reads everything that was not trimmed on a new one. */
+  final(): readonly Invocation[] {
+    const open = this.#watchers.flatMap(({ state, stream }) => (state === 'open' ? stream : []));
+    return [
+      { f: 'open', key: FINAL_STREAM, value: { from: this.#trimmed } },
+      ...[...open, FINAL_STREAM].map((key) => ({ f: 'poll', key })),
+    ];
+  }
+
+  isSettled({ f, key }: Invocation, { value }: Completion): boolean {
+    if (f !== 'poll') return true;
+    const items = itemsOf(value) ?? [];
+    const before = this.#watchers.find(({ stream }) => stream === key)?.next ?? 0;
+    const next = items.reduce((position, item) => positionAfter(item, position), before);
+    return this.#newest === 0 || next > this.#newest || items.some((item) => 'ended' in item);
+  }
+
+  #step(watcher: Watcher, reconnects: boolean): Invocation {
+    watcher.isBusy = true;
+    if (watcher.state === 'open' && !reconnects) return { f: 'poll', key: watcher.stream };
+    if (watcher.state !== 'closed') return { f: 'close', key: watcher.stream };
+    // Servers deliver old changes by another path than new ones.
+    if (this.#random.int(3) === 0) watcher.next = Math.max(0, watcher.next - this.#random.int(DEPTH));
+    watcher.stream = `s${++this.#streams}`;
+    return { f: 'open', key: watcher.stream, value: { from: watcher.next } };
+  }
+
+  #value(): string {
+    return `v${++this.#values}`;
+  }
+}
