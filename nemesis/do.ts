@@ -60,7 +60,9 @@ export const doing: Fault<DoEntry, z.infer<typeof effect>> = {
       try {
         answers[node] = await act.call(host, node, run);
       } catch (error) {
-        (error instanceof NothingToDo ? idle : errors)[node] = errorText(error);
+        // A program's `ActionSkipped` is recognized by its name, because a bundle has its own copy of the class.
+        const isIdle = error instanceof NothingToDo || (error as Error | undefined)?.name === 'ActionSkipped';
+        (isIdle ? idle : errors)[node] = errorText(error);
       }
     }
     return {

@@ -248,6 +248,14 @@ export interface SentStatement {
   readonly rows?: readonly (readonly Json[])[];
   readonly count?: number;
   readonly error?: string;
+  /** The position of the transaction's step to which the statement belongs. */
+  readonly step?: number;
+  /** Whether the step continued depended on whether this statement changed a row. */
+  readonly changes?: true;
+  /** The transaction continued after this statement's error. */
+  readonly recovers?: true;
+  /** The transaction is committed if this statement succeeds. */
+  readonly commits?: true;
 }
 
 /** A logical client that performs one operation at a time. After an `info` outcome it is closed and not reused. */

@@ -110,6 +110,11 @@ export interface ProgramEnv extends ClientEnv {
  */
 export type RunOn = (node: NodeId, command: Command) => Promise<string>;
 
+/** An action could not start through no fault of the system, for example because its node is recovering. */
+export class ActionSkipped extends Error {
+  override readonly name = 'ActionSkipped';
+}
+
 /** A named action that a plan can run with the `do` fault, such as promoting a standby or adding a member. */
 export interface Action {
   readonly about: string;

@@ -1,7 +1,7 @@
 /** Executes and records a run on real processes, for any host that uses them. */
 import { onlineChecks } from '../../checkers/online-checks.ts';
 import type { SystemTraits } from '../../systems/contract.ts';
-import { isProgram } from '../../systems/program.ts';
+import { isProgram, type ProgramEnv } from '../../systems/program.ts';
 import { HistoryWriter } from '../../history/writer.ts';
 import type { Host, HostOptions } from '../hosts/host.ts';
 import { prepareSystem } from '../hosts/prepare.ts';
@@ -97,6 +97,7 @@ export async function realRun(
   let strangers = 0;
   const exited = new Set<string>();
   let host: Host | undefined;
+  let result: unknown;
   try {
     const hostOptions: HostOptions = {
       system: plan.system.name,
@@ -126,7 +127,10 @@ export async function realRun(
     host = await startHost(system, hostOptions, plan);
     onEvent({ kind: 'up', ms: ms() });
     const machine = watchMachine();
-    if (!signal.aborted) {
+    if (options.task !== undefined) {
+      const { performTask } = await import('../sql/task.ts');
+      result = await performTask(options.task, system, host.clientEnv(0, 0, 0) as ProgramEnv, signal);
+    } else if (!signal.aborted) {
       const happened = await experiment(
         plan,
         { system, workload, host, timeline, history, statements },
@@ -150,7 +154,7 @@ export async function realRun(
     await watch?.close();
   }
   if (failure !== undefined) throw failure;
-  return { interrupted: options.signal.aborted, seen };
+  return { interrupted: options.signal.aborted, seen, result };
 }
 
 /** Writes the messages between nodes to the run folder, for hosts that provide them only at the end. */

@@ -5,6 +5,7 @@ import type { RunFolder } from '../store/run-folder.ts';
 import type { LogSource, RunEvent } from './events.ts';
 import type { Live } from './live.ts';
 import type { SeenViolation } from '../judge/watch-protocol.ts';
+import type { SqlTask } from '../sql/task.ts';
 
 export interface RunOptions {
   /** Parent directory of run folders. */
@@ -27,6 +28,8 @@ export interface RunOptions {
   readonly log?: readonly LogSource[];
   /** Keeps Maelstrom nodes in lockstep from running under the tracer, to repeat a run that was recorded without it. */
   readonly avoidsTracer?: boolean;
+  /** Performed on the running system in place of the experiment. */
+  readonly task?: SqlTask | undefined;
   /** Returns the commands that reproduce the run in `folder`. */
   readonly reproduce: (folder: string) => readonly string[];
 }
@@ -39,6 +42,8 @@ export interface Ending {
   readonly seen: SeenViolation | undefined;
   /** The reason, if the host could not continue the run. */
   readonly abandoned?: string;
+  /** The result of `RunOptions.task`. */
+  readonly result?: unknown;
 }
 
 /** Executes and records a run on one kind of host. */

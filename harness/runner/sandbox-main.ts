@@ -56,7 +56,7 @@ const onPrograms: Running = (plan, folder, options) => {
   return realRun((...given) => startHost(...given, run, options.schedule), plan, folder, options);
 };
 
-async function execute({ plan, folder, schedule, log, isLive, asks }: RunRequest): Promise<void> {
+async function execute({ plan, folder, schedule, log, task, isLive, asks }: RunRequest): Promise<void> {
   const live: Live = {
     onHandle: (given) => {
       handle = given;
@@ -73,6 +73,7 @@ async function execute({ plan, folder, schedule, log, isLive, asks }: RunRequest
       onEvent: (event) => void harness.emit('event', event),
       reproduce: () => [],
       log,
+      task,
       ...(schedule && { schedule }),
       ...(isLive && { live }),
     });

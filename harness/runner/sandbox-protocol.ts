@@ -10,6 +10,7 @@ import type { SerializedError } from '../rpc.ts';
 import type { LogSource, RunEvent } from './events.ts';
 import type { RunHandle } from './live.ts';
 import type { Ending } from './running.ts';
+import type { SqlTask } from '../sql/task.ts';
 
 export interface RunRequest {
   readonly plan: Plan;
@@ -17,6 +18,7 @@ export interface RunRequest {
   readonly folder: string;
   readonly schedule: readonly RecordedFault[] | undefined;
   readonly log: readonly LogSource[];
+  readonly task: SqlTask | undefined;
   /** Whether there is a live observer. If `asks` is true, the observer is asked before a violation ends the run. */
   readonly isLive: boolean;
   readonly asks: boolean;

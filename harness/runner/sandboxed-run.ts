@@ -64,6 +64,7 @@ export const inSandbox: Running = async (plan, folder, options) => {
   void peer.emit('run', {
     plan,
     schedule,
+    task: options.task,
     folder: folder.path,
     log: options.log ?? [],
     isLive: live !== undefined,

@@ -24,6 +24,10 @@ const recordSchema = z.object({
       rows: z.array(z.array(z.json())).optional(),
       count: z.number().optional(),
       error: z.string().optional(),
+      step: z.int().optional(),
+      changes: z.literal(true).optional(),
+      recovers: z.literal(true).optional(),
+      commits: z.literal(true).optional(),
     }),
   ),
 });

@@ -20,14 +20,15 @@ export function addOverrideOptions(command: Command): Command {
 /** Adds the override options except `--host`. `seed` is the help text for `--seed`. */
 export function addOptionsOfAnyHost(command: Command, seed: string): Command {
   return command
-    .option(
-      '--set <path=value>',
-      'override a plan field, such as workload.rate=100/s; can be repeated',
-      collect,
-    )
+    .addOption(setOption())
     .option('--seed <number>', seed)
     .option('--time <duration>', "override the plan's duration, such as 10s")
     .addOption(binOption());
+}
+
+export function setOption(): Option {
+  const about = 'override a plan field, such as workload.rate=100/s; can be repeated';
+  return new Option('--set <path=value>', about).argParser(collect);
 }
 
 export function binOption(): Option {

@@ -24,6 +24,8 @@ saved as a new run in <out>/<plan>-shrunk/. Its plan.yaml lists every operation 
 and shrink.json lists the reductions. Ctrl-C keeps the smallest case found so far.
 Maelstrom nodes are shrunk in lockstep mode, at about one attempt per second. A program loses its faults
 first; the result is then run in real time, and the report says how often it fails there.
+A run of the SQL client that violates its isolation level is reduced to a script, reproducer.sql in the
+run's folder. If no fixed order of statements shows the anomaly, or with --host, the plan is shrunk.
 
 Exit codes: 0 a minimal case was saved, 2 the plan does not fail, 254 invalid arguments or plan.
 

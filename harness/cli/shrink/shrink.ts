@@ -23,6 +23,7 @@ import { shellWord } from '../../words/shell-words.ts';
 import { shrinkLines } from './shrink-report.ts';
 import { count, milliseconds, plural } from '../../words/text.ts';
 import type { VerboseOptions } from '../options/verbose-option.ts';
+import { shrinkToScript } from '../sql/reproducer.ts';
 
 export interface ShrinkCliOptions extends VerboseOptions {
   readonly budget?: string;
@@ -53,6 +54,8 @@ export async function shrink(path: string, options: ShrinkCliOptions): Promise<E
     complain(`${path} is neither a run folder nor a plan`);
     return EXIT.usage;
   }
+  const scripted = await shrinkSql(findRunFolder(path), options, budget?.value ?? BUDGET.program);
+  if (scripted !== undefined) return scripted;
   const tooLong = tooLongToShrink(operationsOf(path));
   if (tooLong !== undefined) {
     complain(`${path}: ${tooLong}`);
@@ -97,6 +100,23 @@ export async function shrink(path: string, options: ShrinkCliOptions): Promise<E
   }
 }
 
+/** Returns undefined unless the command is done, because a script shows the violation of an SQL run. */
+async function shrinkSql(
+  folder: RunFolder | undefined,
+  options: ShrinkCliOptions,
+  budget: number,
+): Promise<ExitCode | undefined> {
+  if (folder === undefined || options.host !== undefined || options.seed !== undefined) return undefined;
+  const { signal, dispose } = interruption(stderr.line);
+  const found = await shrinkToScript(folder, options, { budget, signal, write: stderr.line }).finally(
+    dispose,
+  );
+  if (found !== undefined && options.json)
+    stdout.json({ folder: folder.path, file: found.file, script: found.script });
+  else if (found !== undefined) stdout.lines(found.lines);
+  return signal.aborted ? EXIT.interrupted : found && EXIT.met;
+}
+
 /** Shrinks a failing run that `explore` has recorded, on the host that found the failure. */
 export const shrinkFound: ShrinkFound = async (folder, { out, signal, write, verbose }) => {
   const { plan: file } = new RunFolder(folder);
@@ -106,6 +126,9 @@ export const shrinkFound: ShrinkFound = async (folder, { out, signal, write, ver
   const { plan } = loaded.plans[0]!;
   const budget = FOUND.budget[trialOf(plan).cost];
   write(`shrinking, for at most ${budget / 1000} s …`);
+  const script = await shrinkToScript(new RunFolder(folder), {}, { budget, signal, write });
+  for (const line of script?.lines ?? []) write(line);
+  if (script !== undefined) return true;
   const { confirmations } = FOUND;
   const result = await shrinkFirstFailing([plan], { catalogue, out, budget, confirmations, signal, write });
   if (result === undefined) return false;

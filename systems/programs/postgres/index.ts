@@ -89,7 +89,7 @@ const server: Server = {
     stop: 'SIGINT', // on SIGTERM the server waits for its clients
     async setup({ id, nodes, at, data }, run) {
       if (id === nodes[0]) {
-        const words = ['-U', USER, '-A', 'trust', '-E', 'UTF8', '--locale=C'];
+        const words = ['-U', USER, '-A', 'trust', '-E', 'UTF8', '--locale=C', '-N'];
         await run({ argv: ['initdb', '-D', `${data}/pg`, ...words] });
         return;
       }

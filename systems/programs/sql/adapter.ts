@@ -1,4 +1,5 @@
 /** The adapter for all SQL databases: one statement or one transaction for each operation. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Invocation, NodeId } from '../../contract.ts';
 import type { ProgramEnv } from '../../program.ts';
 import type { Attempt } from '../kit/attempt.ts';
@@ -8,11 +9,14 @@ import { homeOf } from '../kit/node-choice.ts';
 import { errorText, isRead, type Outcome } from '../kit/outcome.ts';
 import { newClientName, storeOperation } from '../kit/store.ts';
 import type { Database } from './database.ts';
-import { limited, type Result } from './dialect.ts';
+import { limited } from './dialect.ts';
 import { statementFor } from './operations.ts';
 import { CONNECT_TIMEOUT, findServer, type Server } from './servers.ts';
-import { traced } from './trace.ts';
+import { traced, type Query } from './trace.ts';
 import { Abandoned, Transaction } from './transaction.ts';
+
+/** How long a client waits after it could not connect, ms. */
+const RECONNECT_PAUSE = 200;
 
 /** A node, the primary, or the first standby starting from the client's home node. */
 type Target = `node ${NodeId}` | 'primary' | 'standby';
@@ -21,8 +25,6 @@ interface Session extends Server {
   /** The statements that configured the connection. */
   readonly setup: readonly string[];
 }
-
-type Query = (text: string, values?: readonly unknown[]) => Promise<Result>;
 
 export class SqlAdapter implements Adapter {
   readonly routing: Adapter['routing'];
@@ -52,8 +54,8 @@ export class SqlAdapter implements Adapter {
       (attempt.trace = { session: session.setup, statements: [] }),
     );
     let isUnreplicated = false;
-    const query: Query = async (text, values) => {
-      const result = await send(text, values);
+    const query: Query = async (text, purpose, values) => {
+      const result = await send(text, purpose, values);
       isUnreplicated ||= attempt.wasSent && result.isUnreplicated === true;
       return result;
     };
@@ -79,7 +81,7 @@ export class SqlAdapter implements Adapter {
     const statement = statementFor(catalogue.store, storeOperation(invocation, this.#name));
     attempt.sending();
     try {
-      return statement.outcome(await query(statement.text, statement.values));
+      return statement.outcome(await query(statement.text, {}, statement.values));
     } catch (error) {
       return dialect.noEffect(error, !isRead(invocation)) ?? Promise.reject(error);
     }
@@ -135,7 +137,10 @@ export class SqlAdapter implements Adapter {
   }
 
   async #open(target: Target, onClose: () => void): Promise<Session> {
-    const server = await this.#find(target);
+    // Without a pause, a server that is starting would spend its time on rejecting connections.
+    const server = await this.#find(target).catch((error: unknown) =>
+      sleep(RECONNECT_PAUSE).then(() => Promise.reject(error)),
+    );
     const { connection } = server;
     const setup = this.#database.sessionStatements(() => this.#env.random('setting'));
     const configure = async (): Promise<void> => {

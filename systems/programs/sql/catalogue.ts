@@ -57,6 +57,13 @@ export interface Catalogue {
   readonly store: StoreStatements;
   /** `list` returns the names of prepared transactions in its last column, and `rollback` ends `{txn}`. */
   readonly prepared: { readonly list: string; readonly rollback: string };
+  readonly scripts: {
+    /** Creates an empty schema for a script, and makes a session use it. */
+    readonly reset: readonly string[];
+    readonly enter: string;
+    /** How often `Connection.isWaiting` may be asked, ms. */
+    readonly pollInterval: number;
+  };
 }
 
 export function form(

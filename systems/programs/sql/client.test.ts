@@ -48,6 +48,7 @@ function start(
       close: () => undefined,
       onClose: () => undefined,
       cancel: '',
+      isWaiting: '',
     }),
   };
   const env = envOf(0);

@@ -1,6 +1,6 @@
 /** The state that the clients, actions and scripts of one run share: the selected statements and the schema. */
 import type { Json, NodeId } from '../../contract.ts';
-import type { ProgramEnv } from '../../program.ts';
+import { ActionSkipped, type ProgramEnv } from '../../program.ts';
 import { errorText } from '../kit/outcome.ts';
 import {
   forEachTable,
@@ -101,7 +101,10 @@ export class Database {
         await this.once(env, node, [...this.catalogue.maintenanceSession, ...sent]);
         return sent;
       } catch (error) {
-        if (tries === TRIES || !this.dialect.isConflict(error)) throw error;
+        const code = this.dialect.codeOf(error);
+        if (code !== undefined && !this.dialect.conflicts.includes(code)) throw error;
+        // Another fault has made the node unavailable, or transactions keep winning the locks.
+        if (code === undefined || tries === TRIES) throw new ActionSkipped(errorText(error));
       }
     }
   }
@@ -122,7 +125,7 @@ export class Database {
         errors.push(`${next.name}: ${errorText(error)}`);
       }
     }
-    throw new Error(errors.join('; '));
+    throw new ActionSkipped(errors.join('; '));
   }
 }
 

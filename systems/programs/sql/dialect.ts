@@ -22,6 +22,8 @@ export interface Connection {
   onClose(listener: () => void): void;
   /** Cancels this connection's current statement when sent on another connection. */
   readonly cancel: string;
+  /** Returns a row, when sent on another connection, if this connection waits for a lock. */
+  readonly isWaiting: string;
 }
 
 export interface Login {
@@ -50,8 +52,8 @@ export interface Dialect {
   /** The allow-list: returns an outcome only if the error guarantees that nothing was committed. */
   noEffect(error: unknown, wasCommitSent: boolean): NoEffect | undefined;
   isDuplicate(error: unknown): boolean;
-  /** Whether a statement lost a race for a lock, so that a later try may succeed. */
-  isConflict(error: unknown): boolean;
+  /** The codes of errors that mean a conflict with another transaction, so that a later try may succeed. */
+  readonly conflicts: readonly string[];
 }
 
 /** Closes the connection if `work` takes longer than `timeout` ms, which makes its pending query reject. */

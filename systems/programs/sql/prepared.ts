@@ -31,22 +31,27 @@ export class PreparedTransactions {
 
   /** The operations of abandoned transactions were recorded as `fail` or `info`, which both allow a rollback. */
   async rollBackAbandoned(connection: Connection): Promise<void> {
-    const { prepared, forms } = this.#catalogue();
+    const { forms } = this.#catalogue();
     if (!forms.commit.some(({ send }) => send.some((one) => textOf(one).includes('{txn}')))) return;
-    await this.rollBack(connection, prepared, (name) => name.startsWith(PREFIX) && !this.#active.has(name));
+    await rollBackPrepared(
+      this.#dialect,
+      connection,
+      (name) => name.startsWith(PREFIX) && !this.#active.has(name),
+    );
   }
+}
 
-  async rollBack(
-    connection: Connection,
-    { list, rollback }: Catalogue['prepared'],
-    isAbandoned: (name: string) => boolean,
-  ): Promise<void> {
-    // Another connection may end the same transaction first, and some servers have no two-phase commit.
-    const ignoreAnswer = (error: unknown): undefined => {
-      if (this.#dialect.codeOf(error) === undefined) throw error;
-    };
-    const { rows = [] } = (await connection.query(list).catch(ignoreAnswer)) ?? {};
-    for (const txn of rows.map((row) => String(Object.values(row).at(-1))).filter(isAbandoned))
-      await connection.query(filled(rollback, { txn })).catch(ignoreAnswer);
-  }
+export async function rollBackPrepared(
+  dialect: Dialect,
+  connection: Connection,
+  isAbandoned: (name: string) => boolean,
+): Promise<void> {
+  const { list, rollback } = dialect.catalogue.prepared;
+  // Another connection may end the same transaction first, and some servers have no two-phase commit.
+  const ignoreAnswer = (error: unknown): undefined => {
+    if (dialect.codeOf(error) === undefined) throw error;
+  };
+  const { rows = [] } = (await connection.query(list).catch(ignoreAnswer)) ?? {};
+  for (const txn of rows.map((row) => String(Object.values(row).at(-1))).filter(isAbandoned))
+    await connection.query(filled(rollback, { txn })).catch(ignoreAnswer);
 }

@@ -116,5 +116,6 @@ function isSpecial({ only, aborts, weight }: Form): boolean {
 function sample(forms: readonly Form[], seed: string): readonly Form[] {
   const rank = (name: string): number => createHash('sha1').update(`${seed} ${name}`).digest().readUInt32BE();
   const size = 1 + (rank('size') % MAX_SUBSET);
-  return forms.toSorted((a, b) => rank(a.name) - rank(b.name)).slice(0, size);
+  const ranks = new Map(forms.map((form) => [form, rank(form.name)]));
+  return forms.toSorted((a, b) => ranks.get(a)! - ranks.get(b)!).slice(0, size);
 }

@@ -3,15 +3,22 @@ import type { ClientEnv, Json, SentStatement, Trace } from '../../contract.ts';
 import { errorText } from '../kit/outcome.ts';
 import type { Connection, Dialect, Result } from './dialect.ts';
 
+/** The part that a statement plays in its transaction. */
+export type Purpose = Pick<SentStatement, 'step' | 'changes' | 'commits'> & {
+  readonly mayBeDuplicate?: boolean;
+};
+
+export type Query = (text: string, purpose?: Purpose, values?: readonly unknown[]) => Promise<Result>;
+
 /** Returns a `query` function that appends to `trace`. */
 export function traced(
   clock: Pick<ClientEnv, 'now'>,
   dialect: Dialect,
   connection: Connection,
   trace: Trace,
-): Connection['query'] {
-  return async (text, values) => {
-    const statement: SentStatement = { text: withLiterals(text, values), sent: clock.now() };
+): Query {
+  return async (text, { mayBeDuplicate, ...purpose } = {}, values) => {
+    const statement: SentStatement = { text: withLiterals(text, values), sent: clock.now(), ...purpose };
     trace.statements.push(statement);
     try {
       const result = await connection.query(text, values);
@@ -20,6 +27,7 @@ export function traced(
     } catch (error) {
       if (dialect.codeOf(error) !== undefined)
         Object.assign(statement, { answered: clock.now(), error: errorText(error) });
+      if (mayBeDuplicate === true && dialect.isDuplicate(error)) Object.assign(statement, { recovers: true });
       throw error;
     }
   };

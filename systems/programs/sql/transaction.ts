@@ -5,6 +5,7 @@ import { isRead, isReadStep, type Outcome } from '../kit/outcome.ts';
 import { decodeElement } from '../kit/store.ts';
 import { filled, textOf, type Form, type Forms, type Group, type Values } from './catalogue.ts';
 import type { Dialect, Result } from './dialect.ts';
+import type { Purpose, Query } from './trace.ts';
 
 export interface Context {
   readonly dialect: Dialect;
@@ -18,7 +19,7 @@ export interface Context {
   /** Returns the values of the placeholders `{key}` and `{table}`. */
   locate(key: Json): Values;
   random(): number;
-  query(text: string): Promise<Result>;
+  readonly query: Query;
   /** Called before the first statement that can commit. Throws if the operation has timed out. */
   committing(): void;
 }
@@ -58,11 +59,17 @@ export class Transaction {
     const results: Json[] = [];
     for (const [at, step] of this.#steps.entries()) {
       await this.#pause();
-      results.push(await this.#perform(step, forms[at]!));
+      results.push(
+        await this.#perform(step, forms[at]!, {
+          step: at,
+          ...(commit.send.length === 0 && { commits: true }),
+        }),
+      );
     }
     if (commit.aborts !== true) committing();
-    for (const statement of commit.send) {
-      await query(filled(textOf(statement), values));
+    for (const [at, statement] of commit.send.entries()) {
+      const commits = at === commit.send.length - 1 && commit.aborts !== true;
+      await query(filled(textOf(statement), values), commits ? { commits } : {});
       this.isPastPrepare = true;
     }
     return commit.aborts === true
@@ -89,52 +96,53 @@ export class Transaction {
     if (time >= 1 && this.#invocation.final !== true) await sleep(time);
   }
 
-  async #perform(step: Step, form: Form): Promise<Json> {
+  async #perform(step: Step, form: Form, purpose: Purpose): Promise<Json> {
     const [f, target, value] = step;
-    const { locate, values } = this.#context;
+    const { locate, values, query } = this.#context;
     if (!isReadStep(f)) {
       if (!Number.isInteger(value)) throw new Abandoned('transactions can only write integers');
-      await this.#write(form, { ...values, ...locate(target), value: value as number });
+      await this.#write(form, purpose, { ...values, ...locate(target), value: value as number });
       return step;
     }
     const [key, low, high] = groupOf(step) === 'range' ? (target as [Json, number, number]) : [target, 0, 0];
-    const cells = await this.#read(form, { ...values, ...locate(key), low, high });
-    const elements = cells.flatMap((cell) => cell.split(',')).map(decodeElement);
-    if (f === 'select') return [f, target, elements.toSorted((a, b) => Number(a) - Number(b))];
-    if (elements.length === 0) return [f, target, null];
-    if (this.#invocation.object === 'lists') return [f, target, elements];
-    // Two rows for one register are a value that nobody wrote, which the checker reports.
-    return [f, target, elements.length === 1 ? elements[0]! : cells.join(',')];
-  }
-
-  /** Returns the first column of the last result set, without nulls and empty strings. */
-  async #read({ send }: Form, values: Values): Promise<readonly string[]> {
+    const placeholders = { ...values, ...locate(key), low, high };
     let rows: Result['rows'];
-    for (const statement of send)
-      rows = (await this.#context.query(filled(textOf(statement), values))).rows ?? rows;
+    for (const statement of form.send)
+      rows = (await query(filled(textOf(statement), placeholders), purpose)).rows ?? rows;
     if (rows === undefined) throw new Abandoned('the statements of a read returned no result set');
-    return rows.map((row) => String(Object.values(row)[0] ?? '')).filter((cell) => cell !== '');
+    const cells = rows.map((row) => Object.values(row)[0]);
+    return [f, target, resultOfRead(f, cells, this.#invocation.object === 'lists')];
   }
 
-  async #write({ send }: Form, values: Values): Promise<void> {
+  async #write({ send }: Form, purpose: Purpose, values: Values): Promise<void> {
     const { query, dialect } = this.#context;
     for (const statement of send) {
       const text = filled(textOf(statement), values);
       if (typeof statement === 'string') {
-        if ((await query(text)).count > 0) return;
-      } else if ('always' in statement) await query(text);
+        if ((await query(text, { ...purpose, changes: true })).count > 0) return;
+      } else if ('always' in statement) await query(text, purpose);
       else {
-        await query('savepoint s');
+        await query('savepoint s', purpose);
         try {
-          if ((await query(text)).count > 0) return;
+          if ((await query(text, { ...purpose, changes: true, mayBeDuplicate: true })).count > 0) return;
         } catch (error) {
           if (!dialect.isDuplicate(error)) throw error;
-          await query('rollback to savepoint s');
+          await query('rollback to savepoint s', purpose);
         }
       }
     }
     throw new Abandoned('no row changed');
   }
+}
+
+/** Decodes the first column of a read's result set. */
+export function resultOfRead(f: string, column: readonly unknown[], isOfLists: boolean): Json {
+  const cells = column.map((cell) => String(cell ?? '')).filter((cell) => cell !== '');
+  const elements = cells.flatMap((cell) => cell.split(',')).map(decodeElement);
+  if (f === 'select') return elements.toSorted((a, b) => Number(a) - Number(b));
+  if (elements.length === 0) return null;
+  // Two rows for one register are a value that nobody wrote, which the checker reports.
+  return isOfLists ? elements : elements.length === 1 ? elements[0]! : cells.join(',');
 }
 
 function groupOf([f, target]: Step): Group {

@@ -24,6 +24,12 @@ export const catalogue: Catalogue = {
   maintenanceSession: ['set session lock_wait_timeout = 2'],
   store: STORE,
   prepared: { list: 'xa recover', rollback: `xa rollback '{txn}'` },
+  scripts: {
+    reset: ['drop database if exists faultline_script', 'create database faultline_script'],
+    enter: 'use faultline_script',
+    // InnoDB refreshes its table of transactions only if the table has not been read for 100 ms.
+    pollInterval: 120,
+  },
   forms: {
     table: [
       tables('plain-table'),

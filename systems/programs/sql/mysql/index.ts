@@ -58,7 +58,7 @@ export const mysql: Dialect = {
     return Object.hasOwn(NO_EFFECT, code) ? { kind: NO_EFFECT[code]!, error: code } : undefined;
   },
   isDuplicate: (error) => codeOf(error) === 'ER_DUP_ENTRY',
-  isConflict: (error) => ['ER_LOCK_DEADLOCK', 'ER_LOCK_WAIT_TIMEOUT'].includes(codeOf(error) ?? ''),
+  conflicts: ['ER_LOCK_DEADLOCK', 'ER_LOCK_WAIT_TIMEOUT', 'ER_CHECKREAD'],
 };
 
 async function connect(
@@ -87,6 +87,7 @@ async function connect(
     // The driver's own `destroy` would leave a pending query unsettled.
     close: () => void socket?.destroy(new Error('connection closed')),
     onClose: (listener) => connection.on('error', listener),
+    isWaiting: `select 1 from information_schema.innodb_trx where trx_state = 'LOCK WAIT' and trx_mysql_thread_id = ${connection.threadId}`,
     cancel: `kill query ${connection.threadId}`,
   };
 }

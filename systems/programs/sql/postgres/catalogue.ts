@@ -84,6 +84,11 @@ export const catalogue: Catalogue = {
   maintenanceSession: [`set lock_timeout = '2s'`],
   store: STORE,
   prepared: { list: 'select gid from pg_prepared_xacts', rollback: `rollback prepared '{txn}'` },
+  scripts: {
+    reset: ['drop schema if exists faultline_script cascade', 'create schema faultline_script'],
+    enter: 'set search_path = faultline_script',
+    pollInterval: 10,
+  },
   forms: {
     table: TABLES,
     setting: SETTINGS,

@@ -78,7 +78,7 @@ export const postgres: Dialect = {
     return Object.hasOwn(NO_EFFECT, code) ? { kind: NO_EFFECT[code]!, error: code } : undefined;
   },
   isDuplicate: (error) => codeOf(error) === '23505',
-  isConflict: (error) => ['40001', '40P01', '55P03'].includes(codeOf(error) ?? ''),
+  conflicts: ['40001', '40P01', '55P03'],
 };
 
 async function connect(
@@ -118,6 +118,7 @@ async function connect(
     },
     close: () => client.connection.stream.destroy(),
     onClose: (listener) => client.on('end', listener),
+    isWaiting: `select 1 from pg_locks where not granted and pid = ${client.processID}`,
     cancel: `select pg_cancel_backend(${client.processID})`,
   };
 }

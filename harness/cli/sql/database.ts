@@ -1,0 +1,68 @@
+/** Resolves the database that a command names, and performs a task on it. */
+import { chalkStderr } from 'chalk';
+import { systems } from '../../../systems/index.ts';
+import { isSqlSystem } from '../../../systems/programs/sql/system.ts';
+import { Unprepared } from '../../hosts/prepare.ts';
+import { hosts } from '../../hosts/registry.ts';
+import { findPlans, formatProblems, loadCatalogue, resolvePlan, type Plan } from '../../plan/index.ts';
+import { systemOf } from '../../programs/system-of.ts';
+import { runSqlTask, type TaskOutcome } from '../../runner/sql-task.ts';
+import type { SqlResults, SqlTask } from '../../sql/task.ts';
+import { findRunFolder } from '../../store/run-folder.ts';
+import { interruption } from '../interruption.ts';
+import { overridesOf, type OverrideOptions } from '../options/overrides.ts';
+import type { VerboseOptions } from '../options/verbose-option.ts';
+import { stderr } from '../output.ts';
+import { loadPlans } from '../shared/plans.ts';
+
+export interface SqlCliOptions extends OverrideOptions, VerboseOptions {
+  readonly json?: boolean;
+}
+
+/** Returns undefined after printing the plan's errors. */
+export async function planOfDatabase(name: string, options: OverrideOptions): Promise<Plan | undefined> {
+  const plan = await (Object.hasOwn(systems, name) ? builtIn(name, options) : ofFile(name, options));
+  if (plan === undefined || isSqlSystem(await systemOf(plan.system))) return plan;
+  throw new Unprepared(
+    `${name} has no SQL client; expected postgres, mysql, galera, or a plan with \`client: { sql: … }\``,
+  );
+}
+
+async function builtIn(name: string, options: OverrideOptions): Promise<Plan | undefined> {
+  const { system } = await systems[name]!();
+  if (!isSqlSystem(system))
+    throw new Unprepared(`${name} is not an SQL database; expected postgres, mysql or galera`);
+  const source = {
+    file: `${name}.yaml`,
+    text: `system: { name: ${name}, nodes: 1 }\nworkload: { name: list-append }`,
+  };
+  const overrides = overridesOf(options);
+  const resolved = resolvePlan(source.text, source.file, overrides, await loadCatalogue([source], overrides));
+  if ('plan' in resolved) return resolved.plan;
+  stderr.block(formatProblems(resolved.problems, chalkStderr));
+  return undefined;
+}
+
+async function ofFile(path: string, options: OverrideOptions): Promise<Plan | undefined> {
+  const file = findRunFolder(path)?.plan ?? findPlans([path], [])[0]!;
+  const loaded = await loadPlans([file], overridesOf(options));
+  if (loaded === undefined) return undefined;
+  const { plan } = loaded.plans[0]!;
+  // The player needs real time.
+  if (!hosts[plan.host].isDeterministic) return plan;
+  return { ...plan, host: loaded.catalogue.hosts['netns']?.available ? 'netns' : 'proxies' };
+}
+
+/** The result is undefined after Ctrl-C. */
+export async function performOn<Task extends SqlTask>(
+  plan: Plan,
+  task: Task,
+): Promise<TaskOutcome<SqlResults[Task['kind']]>> {
+  const interrupt = interruption(stderr.line);
+  try {
+    const outcome = await runSqlTask(plan, task, interrupt.signal);
+    return interrupt.signal.aborted ? { ...outcome, result: undefined } : outcome;
+  } finally {
+    interrupt.dispose();
+  }
+}

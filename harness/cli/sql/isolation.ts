@@ -1,0 +1,52 @@
+/** Implements `faultline isolation`. */
+import chalk from 'chalk';
+import { PROBES, type Cell, type LevelRow } from '../../sql/isolation.ts';
+import { scriptLines } from '../../sql/script.ts';
+import { printableLine } from '../../words/printable.ts';
+import { EXIT, type ExitCode } from '../exit-codes.ts';
+import { stdout } from '../output.ts';
+import { performOn, planOfDatabase, type SqlCliOptions } from './database.ts';
+
+const SYMBOLS: { readonly [cell in Cell]: string } = { prevented: '✓', allowed: '✗', 'read-only': 'R/O' };
+
+export async function isolation(database: string, options: SqlCliOptions): Promise<ExitCode> {
+  const plan = await planOfDatabase(database, options);
+  if (plan === undefined) return EXIT.usage;
+  const { result: levels, release } = await performOn(plan, { kind: 'isolation' });
+  if (levels === undefined) return EXIT.interrupted;
+  if (options.json) stdout.json({ release, levels });
+  else stdout.lines([...(options.verbose ? levels.flatMap(scriptsOf) : []), ...tableLines(release, levels)]);
+  return EXIT.met;
+}
+
+function tableLines(release: string, levels: readonly LevelRow[]): readonly string[] {
+  const about = new Map(PROBES.map((probe) => [probe.anomaly, probe.about]));
+  const header = [printableLine(release), ...about.keys()];
+  const rows = levels.map(({ level, anomalies }) => [
+    level,
+    ...[...about.keys()].map((name) => SYMBOLS[anomalies[name]!]),
+  ]);
+  const widths = header.map((_, column) => Math.max(...[header, ...rows].map((row) => row[column]!.length)));
+  const line = (row: readonly string[]): string =>
+    row
+      .map((cell, column) => cell.padEnd(widths[column]!))
+      .join('  ')
+      .trimEnd();
+  return [
+    chalk.bold(line(header)),
+    ...rows.map(line),
+    '',
+    chalk.dim('✓ prevented   ✗ occurred   R/O prevented only in transactions that do not write'),
+    ...[...about].map(([name, text]) => chalk.dim(`${name.padEnd(9)} ${text}`)),
+  ];
+}
+
+function scriptsOf({ level, scripts }: LevelRow): readonly string[] {
+  return scripts
+    .filter(({ occurred }) => occurred)
+    .flatMap(({ anomaly, steps }) => [
+      chalk.bold(`-- ${anomaly} at ${level}`),
+      ...scriptLines(steps).map((one) => printableLine(one)),
+      '',
+    ]);
+}

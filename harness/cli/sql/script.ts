@@ -1,0 +1,58 @@
+/** Implements `faultline script`. */
+import chalk from 'chalk';
+import { readFileSync } from 'node:fs';
+import { errorText } from '../../../systems/programs/kit/outcome.ts';
+import { parseScript, scriptLines } from '../../sql/script.ts';
+import { printableLine } from '../../words/printable.ts';
+import { plural } from '../../words/text.ts';
+import { EXIT, type ExitCode } from '../exit-codes.ts';
+import { complain, stdout } from '../output.ts';
+import { performOn, planOfDatabase, type SqlCliOptions } from './database.ts';
+
+export async function script(database: string, file: string, options: SqlCliOptions): Promise<ExitCode> {
+  let source: string;
+  try {
+    source = readFileSync(file, 'utf8');
+  } catch (error) {
+    complain(`cannot read ${file}: ${errorText(error)}`);
+    return EXIT.usage;
+  }
+  const steps = parseScript(source);
+  if (!steps.some(({ session }) => session !== undefined)) {
+    complain(`${file} names no session; end a line with a comment such as "-- T1"`);
+    return EXIT.usage;
+  }
+  const plan = await planOfDatabase(database, options);
+  if (plan === undefined) return EXIT.usage;
+  const { result, release } = await performOn(plan, { kind: 'script', steps });
+  if (result === undefined) return EXIT.interrupted;
+  const compared = steps.map((step, at) => {
+    // A step behind one that was never answered is not sent, so later results are found by their session.
+    const position = steps.slice(0, at).filter(({ session }) => session === step.session).length;
+    const actual = result.filter(({ session }) => session === step.session)[position]?.expected ?? 'not sent';
+    const isFailure = /^(waits, then )?(error|no answer)|^not sent/.test(actual);
+    return {
+      ...step,
+      actual,
+      differs: step.expected === undefined ? isFailure : gist(step.expected) !== gist(actual),
+    };
+  });
+  const differences = compared.filter(({ differs }) => differs).length;
+  if (options.json) stdout.json({ release, steps: compared });
+  else {
+    for (const { text, session, expected = 'success', actual, differs } of compared) {
+      const line = printableLine(scriptLines([{ text, session, expected: actual }])[0]!);
+      const note = session === undefined ? ` -- ${actual}` : `  (expected: ${expected})`;
+      stdout.line(differs ? chalk.red(`${line}${printableLine(note)}`) : line);
+    }
+    const summary =
+      differences === 0 ? 'every result is as expected' : `${plural(differences, 'unexpected result')}`;
+    stdout.line(chalk.bold(`-- ${printableLine(release)}: ${summary}`));
+  }
+  return differences === 0 ? EXIT.met : EXIT.violated;
+}
+
+/** Ignores waiting, and the text of an error after its code, which differ between releases. */
+function gist(result: string): string {
+  return result.replace(/^waits(, then )?/, '').replace(/^(error \w+):.*/, '$1');
+}

@@ -1,0 +1,81 @@
+/** Collects from a run folder what a reproducer needs. */
+import { titleOf } from '../../checkers/transactions/explain.ts';
+import type { TransactionsDetails } from '../../checkers/transactions/transactions.ts';
+import { isList, memberOf } from '../../history/json.ts';
+import type { Op } from '../../history/op.ts';
+import { readOps } from '../../history/reader.ts';
+import { isReadStep } from '../../systems/programs/kit/outcome.ts';
+import { readStatements, statementsBeside } from '../store/statements.ts';
+import type { RunVerdict } from '../store/verdict.ts';
+import type { Evidence, Recorded } from './reproducer.ts';
+
+/** The most transactions besides those of the proof; the latest are kept. */
+const MAX_OTHERS = 150;
+
+/** Returns undefined unless the run has recorded statements and violates its isolation level. */
+export async function evidenceOf(
+  history: string,
+  { checks }: RunVerdict,
+  budget: number,
+): Promise<Evidence | undefined> {
+  const check = checks.find(({ checker, verdict }) => checker === 'transactions' && verdict === 'invalid');
+  const file = statementsBeside(history);
+  if (check === undefined || file === undefined) return undefined;
+  const { level, broken } = check.details as unknown as TransactionsDetails;
+  const proof = broken[0]!;
+  const until = Math.max(...proof.transactions.map(({ begin, end }) => end ?? begin));
+  const invocations = new Map<number, Op>();
+  const actions: Op[] = [];
+  await readOps(history, (op) => {
+    if (op.f.startsWith('do.')) actions.push(op);
+    else if (op.type === 'invoke' && op.f === 'txn' && op.index <= until) invocations.set(op.index, op);
+  });
+  const stepsAt = (index: number) => (invocations.get(index)?.value ?? []) as unknown as Recorded['steps'];
+  const keyOf = ([, key]: Recorded['steps'][number]): string => String(isList(key) ? key[0] : key);
+  const members = proof.transactions.map(({ begin }) => begin);
+  const keys = new Set(members.flatMap((index) => stepsAt(index).map(keyOf)));
+  const writers = [...invocations.keys()].filter(
+    (index) =>
+      !members.includes(index) &&
+      stepsAt(index).some((step) => !isReadStep(step[0]) && keys.has(keyOf(step))),
+  );
+  const wanted = [...members, ...writers.slice(-MAX_OTHERS)];
+  const isWanted = new Set(wanted);
+  const records = await readStatements(file, (index) => isWanted.has(index));
+  const transactions = wanted.flatMap((index) =>
+    records
+      .filter(({ op, statements }) => op === index && statements.length > 0)
+      .map(({ session, statements }) => ({ steps: stepsAt(index), session, statements })),
+  );
+  const times = transactions.flatMap(({ statements }) => statements.map(({ sent }) => sent));
+  return {
+    level,
+    anomaly: titleOf(proof),
+    isOfLists: [...invocations.keys()].some((index) => stepsAt(index).some(([f]) => f === 'append')),
+    transactions: [...transactions, ...maintenanceIn(actions, Math.min(...times), Math.max(...times))],
+    budget,
+  };
+}
+
+/** Returns the SQL actions that overlap the interval, given in ms. An action's answer lists its statements. */
+function maintenanceIn(ops: readonly Op[], from: number, to: number): readonly Recorded[] {
+  const started = new Map<Op['process'], { sent: number; answered: number }>();
+  return ops.flatMap(({ process, f, type, time, value }): Recorded[] => {
+    const ms = time / 1e6;
+    if (f === 'do.start')
+      started.set(process, {
+        sent: type === 'invoke' ? ms : (started.get(process)?.sent ?? ms),
+        answered: ms,
+      });
+    const { sent = Infinity, answered = 0 } = started.get(process) ?? {};
+    const [texts] = Object.values(memberOf(memberOf(value, 'evidence'), 'answers') ?? {});
+    if (!Array.isArray(texts) || texts.length === 0 || sent > to || answered < from) return [];
+    const each = (answered - sent) / texts.length;
+    const statements = texts.map((text, at) => ({
+      text: String(text),
+      sent: sent + at * each,
+      answered: sent + (at + 1) * each,
+    }));
+    return [{ steps: [], session: [], statements }];
+  });
+}

@@ -1,0 +1,216 @@
+/** Finds out which anomalies each isolation level allows, with one script for each. The columns are those of Hermitage. */
+import { filled, textOf } from '../../systems/programs/sql/catalogue.ts';
+import { Unprepared } from '../hosts/prepare.ts';
+import { answerText } from '../words/statements.ts';
+import { play, type Played, type Server } from './player.ts';
+import type { ScriptStep } from './script.ts';
+
+export interface Probe {
+  readonly anomaly: string;
+  readonly about: string;
+  /** True for the variant in which the transaction that sees the anomaly also writes. */
+  readonly isByWriter?: boolean;
+  /** `T1 SQL`. The anomaly occurred if every commit succeeded and the steps with ` → RESULT` returned that result. */
+  readonly steps: readonly string[];
+}
+
+const set = (id: number, amount: number): string => `update stock set amount = ${amount} where id = ${id}`;
+const get = (id: number): string => `select amount from stock where id = ${id}`;
+const ALL = 'select amount from stock order by id';
+const LARGE = 'select id from stock where amount >= 300';
+const add = (id: number): string => `insert into stock values (${id}, 300)`;
+
+const SETUP = [
+  'create table stock (id int primary key, amount int)',
+  'insert into stock values (1, 100), (2, 200)',
+];
+
+const CHANGE_BOTH = [`T2 ${set(1, 102)}`, `T2 ${set(2, 202)}`, 'T2 commit'];
+
+export const PROBES: readonly Probe[] = [
+  {
+    anomaly: 'G0',
+    about: 'write cycle',
+    steps: [`T1 ${set(1, 101)}`, ...CHANGE_BOTH, `T1 ${set(2, 201)}`, 'T1 commit', `T3 ${ALL} → (102) (201)`],
+  },
+  {
+    anomaly: 'G1a',
+    about: 'aborted read',
+    steps: [`T1 ${set(1, 101)}`, `T2 ${get(1)} → (101)`, 'T1 rollback', 'T2 commit'],
+  },
+  {
+    anomaly: 'G1b',
+    about: 'intermediate read',
+    steps: [`T1 ${set(1, 101)}`, `T2 ${get(1)} → (101)`, `T1 ${set(1, 111)}`, 'T1 commit', 'T2 commit'],
+  },
+  {
+    anomaly: 'G1c',
+    about: 'circular information flow',
+    steps: [
+      `T1 ${set(1, 101)}`,
+      `T2 ${set(2, 202)}`,
+      `T1 ${get(2)} → (202)`,
+      `T2 ${get(1)} → (101)`,
+      'T1 commit',
+      'T2 commit',
+    ],
+  },
+  {
+    anomaly: 'OTV',
+    about: 'observed transaction vanishes',
+    steps: [
+      `T1 ${set(1, 101)}`,
+      `T3 ${get(1)} → (101)`,
+      `T3 ${get(2)} → (200)`,
+      `T1 ${set(2, 201)}`,
+      'T1 commit',
+      'T3 commit',
+    ],
+  },
+  {
+    anomaly: 'PMP',
+    about: 'predicate-many-preceders',
+    steps: [`T1 ${LARGE} → no rows`, `T2 ${add(3)}`, 'T2 commit', `T1 ${LARGE} → (3)`, 'T1 commit'],
+  },
+  {
+    anomaly: 'PMP',
+    about: 'predicate-many-preceders',
+    isByWriter: true,
+    steps: [
+      `T1 ${LARGE} → no rows`,
+      `T2 ${add(3)}`,
+      'T2 commit',
+      'T1 delete from stock where amount >= 300 → 1 row',
+      'T1 commit',
+    ],
+  },
+  {
+    anomaly: 'P4',
+    about: 'lost update',
+    steps: [
+      `T1 ${get(1)} → (100)`,
+      `T2 ${get(1)} → (100)`,
+      `T1 ${set(1, 101)}`,
+      `T2 ${set(1, 102)}`,
+      'T1 commit',
+      'T2 commit',
+    ],
+  },
+  {
+    anomaly: 'G-single',
+    about: 'read skew',
+    steps: [`T1 ${get(1)} → (100)`, ...CHANGE_BOTH, `T1 ${get(2)} → (202)`, 'T1 commit'],
+  },
+  {
+    anomaly: 'G-single',
+    about: 'read skew',
+    isByWriter: true,
+    steps: [
+      `T1 ${get(1)} → (100)`,
+      ...CHANGE_BOTH,
+      'T1 delete from stock where amount = 202 → 1 row',
+      'T1 commit',
+    ],
+  },
+  {
+    anomaly: 'G2-item',
+    about: 'write skew',
+    steps: [
+      `T1 ${get(2)} → (200)`,
+      `T2 ${get(1)} → (100)`,
+      `T1 ${set(1, 101)}`,
+      `T2 ${set(2, 202)}`,
+      'T1 commit',
+      'T2 commit',
+    ],
+  },
+  {
+    anomaly: 'G2',
+    about: 'write skew on a predicate',
+    steps: [
+      `T1 ${LARGE} → no rows`,
+      `T2 ${LARGE} → no rows`,
+      `T1 ${add(3)}`,
+      `T2 ${add(4)}`,
+      'T1 commit',
+      'T2 commit',
+    ],
+  },
+];
+
+/** `read-only`: the anomaly is prevented only in transactions that do not write. */
+export type Cell = 'prevented' | 'allowed' | 'read-only';
+
+export interface LevelRow {
+  readonly level: string;
+  readonly anomalies: { readonly [anomaly: string]: Cell };
+  /** Each script with its actual results. */
+  readonly scripts: readonly {
+    readonly anomaly: string;
+    readonly occurred: boolean;
+    readonly steps: readonly ScriptStep[];
+  }[];
+}
+
+export async function isolationTable(server: Server, signal: AbortSignal): Promise<readonly LevelRow[]> {
+  const rows: LevelRow[] = [];
+  for (const level of server.dialect.levels) {
+    const anomalies: Record<string, Cell> = {};
+    const scripts: LevelRow['scripts'][number][] = [];
+    for (const { anomaly, isByWriter, steps } of PROBES) {
+      if (signal.aborted) return rows;
+      const played = await play(server, scriptOf(server, level, steps), {
+        aborts: ({ error }) => error !== undefined,
+      });
+      refuseFailures(server, played);
+      const occurred = played.every(
+        (one) =>
+          one.answered !== undefined &&
+          one.error === undefined &&
+          (one.step.expected ?? answerText(one)) === answerText(one),
+      );
+      if (isByWriter !== true) anomalies[anomaly] = occurred ? 'allowed' : 'prevented';
+      else if (occurred && anomalies[anomaly] === 'prevented') anomalies[anomaly] = 'read-only';
+      scripts.push({ anomaly, occurred, steps: played.map(withResult) });
+    }
+    rows.push({ level, anomalies, scripts });
+  }
+  return rows;
+}
+
+/** Returns the step with its actual result as the expected one. */
+export function withResult(played: Played<ScriptStep>): ScriptStep {
+  const answer = answerText(played);
+  const expected = played.waited ? `waits${answer === '' ? '' : `, then ${answer}`}` : answer;
+  return { text: played.text, session: played.step.session, expected };
+}
+
+function scriptOf(
+  { dialect: { catalogue } }: Server,
+  isolation: string,
+  lines: readonly string[],
+): readonly ScriptStep[] {
+  const begin = [...catalogue.session, ...catalogue.forms.begin[0]!.send.map(textOf)].map((text) =>
+    filled(text, { isolation }),
+  );
+  const begun = new Set<string>();
+  const steps = lines.flatMap((line): ScriptStep[] => {
+    const [, session = '', text = '', expected] = /^(T\d) (.*?)(?: → (.*))?$/.exec(line)!;
+    const first = begun.has(session) ? [] : begin.map((one) => ({ text: one, session }));
+    begun.add(session);
+    return [...first, { text, session, expected }];
+  });
+  return [...SETUP.map((text) => ({ text })), ...steps];
+}
+
+/** Only a conflict prevents an anomaly. Any other error or a missing answer means that the script was not really tried. */
+function refuseFailures({ dialect }: Server, played: readonly Played<ScriptStep>[]): void {
+  const failed = played.find(
+    ({ error, answered }) =>
+      answered === undefined || (error !== undefined && !dialect.conflicts.includes(error.split(':')[0]!)),
+  );
+  if (failed !== undefined)
+    throw new Unprepared(
+      `the isolation test cannot continue after \`${failed.text}\`: ${answerText(failed)}`,
+    );
+}

@@ -1,0 +1,123 @@
+/** Sends the statements of a script in order, each on its session's connection, and continues when one waits for a lock. */
+import type { SentStatement } from '../../systems/contract.ts';
+import { errorText } from '../../systems/programs/kit/outcome.ts';
+import type { Connection, Dialect } from '../../systems/programs/sql/dialect.ts';
+import { rollBackPrepared } from '../../systems/programs/sql/prepared.ts';
+import { answerOf } from '../../systems/programs/sql/trace.ts';
+import { within } from '../../systems/programs/wire/within.ts';
+import type { ScriptStep } from './script.ts';
+
+/** How long a statement may run without a visible lock wait before the script continues, ms. */
+const SLOW = 3000;
+/** How long statements may still take after the last step, ms. */
+const DRAIN = 10_000;
+
+export interface Server {
+  readonly dialect: Dialect;
+  connect(): Promise<Connection>;
+}
+
+/** `sent` and `answered` count events, so they give the order in which the server was seen to act. */
+export interface Played<Step> extends Omit<SentStatement, 'step'> {
+  readonly step: Step;
+  readonly waited: boolean;
+}
+
+export interface PlayOptions<Step> {
+  /** After such a statement, the session rolls back and skips its remaining steps. */
+  readonly aborts?: (played: Played<Step>) => boolean;
+  /** Sessions that are closed as soon as their last step has been answered. */
+  readonly isFinished?: (played: Played<Step>) => boolean;
+}
+
+type Entry<Step> = { -readonly [Field in keyof Played<Step>]: Played<Step>[Field] };
+
+interface Session<Step> {
+  readonly connection: Connection;
+  queue: Promise<void>;
+  current: Entry<Step> | undefined;
+  isOver: boolean;
+}
+
+/** Plays the script in a new, empty schema. Returns the statements that were sent, in the script's order. */
+export async function play<Step extends ScriptStep>(
+  server: Server,
+  steps: readonly Step[],
+  { aborts, isFinished }: PlayOptions<Step> = {},
+): Promise<readonly Played<Step>[]> {
+  const { dialect } = server;
+  const { scripts } = dialect.catalogue;
+  const observer = await server.connect();
+  const sessions = new Map<string | undefined, Session<Step>>();
+  const entries: Entry<Step>[][] = steps.map(() => []);
+  let clock = 0;
+
+  async function send(session: Session<Step>, step: Step, log: Entry<Step>[]): Promise<Entry<Step>> {
+    const entry: Entry<Step> = { step, text: step.text, sent: ++clock, waited: false };
+    log.push((session.current = entry));
+    try {
+      Object.assign(entry, answerOf(await session.connection.query(step.text)), { answered: ++clock });
+    } catch (error) {
+      if (!session.isOver) Object.assign(entry, { error: errorText(error), answered: ++clock });
+    }
+    session.current = undefined;
+    return entry;
+  }
+
+  async function perform(session: Session<Step>, step: Step, log: Entry<Step>[]): Promise<void> {
+    if (session.isOver) return;
+    const entry = await send(session, step, log);
+    if (session.isOver) return;
+    if (aborts?.(entry) === true) await send(session, { ...step, text: 'rollback' }, log);
+    else if (isFinished?.(entry) !== true) return;
+    close(session);
+  }
+
+  /** Returns when the session is idle or waits for a lock. */
+  async function settle(session: Session<Step>): Promise<void> {
+    const deadline = performance.now() + SLOW;
+    const idle = session.queue.then(() => true);
+    while ((await within(scripts.pollInterval, idle)) === undefined) {
+      const { current } = session;
+      const { count } = await observer.query(session.connection.isWaiting).catch(() => ({ count: 0 }));
+      if (current === undefined || current !== session.current) continue;
+      if (count > 0 || performance.now() > deadline) return void (current.waited = true);
+    }
+  }
+
+  try {
+    await rollBackPrepared(dialect, observer, (name) => name.startsWith('faultline_'));
+    for (const text of scripts.reset) await observer.query(text);
+    for (const [at, step] of steps.entries()) {
+      let session = sessions.get(step.session);
+      if (session === undefined) {
+        session = {
+          connection: await server.connect(),
+          queue: Promise.resolve(),
+          current: undefined,
+          isOver: false,
+        };
+        sessions.set(step.session, session);
+        await session.connection.query(scripts.enter);
+      }
+      const own = session;
+      own.queue = own.queue.then(() => perform(own, step, entries[at]!));
+      await settle(own);
+      // The step may have released locks, and the statements that waited for them come before the next step.
+      for (const other of sessions.values())
+        if (other !== own && other.current !== undefined) await settle(other);
+    }
+    // Closing the idle sessions releases their locks.
+    const drained = [...sessions.values()].map((session) => session.queue.then(() => close(session)));
+    await within(DRAIN, Promise.all(drained));
+  } finally {
+    for (const session of sessions.values()) close(session);
+    observer.close();
+  }
+  return entries.flat();
+}
+
+function close(session: Session<unknown>): void {
+  session.isOver = true;
+  session.connection.close();
+}

@@ -1,0 +1,210 @@
+/**
+ * Turns the recorded statements around a proof into a short script that shows the same anomaly. The proof's own
+ * transactions are often not enough: the cause can be a third transaction, even one that failed.
+ */
+import { titleOf } from '../../checkers/transactions/explain.ts';
+import type { RequestedLevel } from '../../checkers/transactions/levels.ts';
+import { Transactions, type TransactionsDetails } from '../../checkers/transactions/transactions.ts';
+import type { Json, Op } from '../../history/op.ts';
+import { randomOf } from '../../nemesis/random.ts';
+import type { SentStatement } from '../../systems/contract.ts';
+import { isReadStep } from '../../systems/programs/kit/outcome.ts';
+import { resultOfRead } from '../../systems/programs/sql/transaction.ts';
+import { withResult } from './isolation.ts';
+import { play, type Played, type Server } from './player.ts';
+import type { ScriptStep } from './script.ts';
+
+/** How many orders of the statements are tried. */
+const ORDERS = 30;
+
+type TxnStep = readonly [f: string, key: Json, value: Json];
+
+/** A recorded transaction, or maintenance, which has no steps. */
+export interface Recorded {
+  readonly steps: readonly TxnStep[];
+  readonly session: readonly string[];
+  readonly statements: readonly SentStatement[];
+}
+
+export interface Evidence {
+  readonly level: RequestedLevel;
+  readonly anomaly: string;
+  readonly isOfLists: boolean;
+  /** The transactions of the proof come first. */
+  readonly transactions: readonly Recorded[];
+  /** Time limit in ms. */
+  readonly budget: number;
+}
+
+export type Reproduction =
+  | { readonly script: readonly ScriptStep[]; readonly sentences: readonly string[]; readonly tries: number }
+  | { readonly script: undefined; readonly tries: number };
+
+interface Step extends ScriptStep {
+  /** The position in `Evidence.transactions`; undefined for the schema. */
+  readonly owner?: number;
+  /** Undefined for the schema and for session settings. */
+  readonly recorded?: SentStatement;
+}
+
+export async function reproduce(
+  server: Server,
+  schema: readonly string[],
+  evidence: Evidence,
+  signal: AbortSignal,
+): Promise<Reproduction> {
+  const deadline = performance.now() + evidence.budget;
+  const isOver = (): boolean => signal.aborted || performance.now() > deadline;
+  let tries = 0;
+  let best: readonly Played<Step>[] | undefined;
+  const shows = async (steps: readonly Step[]): Promise<boolean> => {
+    if (isOver()) return false;
+    tries++;
+    const played = await play(server, steps, {
+      aborts: diverges,
+      isFinished: (one) => hasCommitted(one) || one.text === 'rollback',
+    });
+    if (proofOf(evidence, played) === undefined) return false;
+    best = played;
+    return true;
+  };
+  for (let order = 0; order < ORDERS && best === undefined; order++)
+    await shows([...schema.map((text) => ({ text })), ...ordered(evidence.transactions, order)]);
+  if (best === undefined) return { script: undefined, tries };
+
+  const current = (): readonly Step[] =>
+    best!.map(({ step, text }) =>
+      text === step.text ? step : { ...step, text, recorded: { text, sent: 0 } },
+    );
+  /** Removes the groups of steps that `groupOf` names, in chunks of decreasing size. */
+  const reduce = async (groupOf: (step: Step) => unknown): Promise<void> => {
+    const groups = (): readonly unknown[] =>
+      [...new Set(current().map(groupOf))].filter((group) => group !== undefined);
+    for (let size = Math.ceil(groups().length / 2); size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2)) {
+      const all = groups().toReversed();
+      for (let from = 0; from < all.length; from += size) {
+        const chunk = new Set(all.slice(from, from + size));
+        const fewer = current().filter((step) => !chunk.has(groupOf(step)));
+        if (fewer.length < current().length) await shows(fewer);
+      }
+    }
+  };
+  await reduce(({ recorded, text }) => (recorded === undefined && !isEssential(text) ? text : undefined));
+  for (let length = Infinity; current().length < length && !isOver();) {
+    length = current().length;
+    await reduce(({ owner }) => owner);
+    await reduce(({ owner, recorded }) =>
+      recorded?.step === undefined ? undefined : `${owner} ${recorded.step}`,
+    );
+    await reduce(({ owner, recorded, text }) => {
+      const isOptional =
+        text === 'rollback' || (owner !== undefined && evidence.transactions[owner]!.steps.length === 0);
+      return isOptional
+        ? `${owner} ${text}`
+        : recorded === undefined && !isEssential(text)
+          ? text
+          : undefined;
+    });
+  }
+  return { ...scriptOf(evidence, best), tries };
+}
+
+/** Without its isolation level or a unique index, an anomaly would prove nothing. */
+function isEssential(text: string): boolean {
+  return /isolation|unique|add primary/i.test(text);
+}
+
+/** A statement took effect between its request and its answer. Order 0 takes the first, 1 the second, others a random time. */
+function ordered(transactions: readonly Recorded[], order: number): readonly Step[] {
+  const random = randomOf(order);
+  const timed = transactions.flatMap(({ session: settings, statements }, owner) => {
+    const session = `S${owner}`;
+    const last = statements.at(-1)!;
+    const isOpen = last.commits !== true && last.text !== 'rollback';
+    const rollback = { text: 'rollback', sent: last.answered ?? last.sent };
+    const sent = [...statements, ...(isOpen ? [rollback] : [])].map((recorded: SentStatement) => {
+      const share = order < 2 ? order : random.int(1000) / 1000;
+      const time = recorded.sent + ((recorded.answered ?? recorded.sent) - recorded.sent) * share;
+      return { time, step: { text: recorded.text, session, owner, recorded } };
+    });
+    return [...settings.map((text) => ({ time: sent[0]!.time, step: { text, session, owner } })), ...sent];
+  });
+  return timed.sort((a, b) => a.time - b.time).map(({ step }) => step);
+}
+
+/** Which statements a write sends depends on their results, so a script holds only while the results are alike. */
+function diverges({ step: { recorded, session }, error, count, rows }: Played<Step>): boolean {
+  if (session === undefined || recorded === undefined) return false;
+  if (error !== undefined) return recorded.recovers !== true;
+  if (recorded.recovers === true) return true;
+  if (recorded.changes !== true) return false;
+  const wasChanged = (recorded.count ?? recorded.rows?.length ?? 1) > 0;
+  return wasChanged !== (count ?? rows!.length) > 0;
+}
+
+function hasCommitted(played: Played<Step>): boolean {
+  const { step, text, answered } = played;
+  return step.recorded?.commits === true && text === step.text && answered !== undefined && !diverges(played);
+}
+
+/** Builds the history of a script that was played, and returns its proof of the anomaly. */
+function proofOf({ transactions, level, anomaly, isOfLists }: Evidence, played: readonly Played<Step>[]) {
+  const isBroken = played.some(
+    ({ step, error, answered }) =>
+      answered === undefined || (step.recorded === undefined && error !== undefined),
+  );
+  if (isBroken) return undefined;
+  const events = transactions.flatMap(({ steps }, process) => {
+    const own = played.filter(({ step }) => step.owner === process && step.recorded !== undefined);
+    const results = steps.flatMap(([f, key, value], at): Json[] => {
+      const sent = own.filter(({ step }) => step.recorded!.step === at);
+      const rows = sent.findLast((one) => one.rows !== undefined)?.rows ?? [];
+      if (sent.length === 0) return [];
+      return [
+        [
+          f,
+          key,
+          isReadStep(f)
+            ? resultOfRead(
+                f,
+                rows.map(([cell]) => cell),
+                isOfLists,
+              )
+            : value,
+        ],
+      ];
+    });
+    if (results.length === 0) return [];
+    const type = own.some(hasCommitted) ? 'ok' : 'fail';
+    return [
+      { time: own[0]!.sent, process, type: 'invoke', value: results },
+      { time: own.at(-1)!.answered!, process, type, value: results },
+    ];
+  });
+  const checker = new Transactions(level);
+  events
+    .sort((a, b) => a.time - b.time)
+    .forEach((event, index) => checker.push({ ...event, f: 'txn', index } as Op));
+  const { verdict, details } = checker.finish();
+  if (verdict !== 'invalid') return undefined;
+  const { broken, others } = details as unknown as TransactionsDetails;
+  return [broken[0]!, ...others].find((proof) => titleOf(proof) === anomaly);
+}
+
+/** Names the sessions as the proof names its transactions. */
+function scriptOf(evidence: Evidence, played: readonly Played<Step>[]) {
+  const { transactions, sentences } = proofOf(evidence, played)!;
+  const owners = [
+    ...new Set([
+      ...transactions.map(({ process }) => process),
+      ...played.flatMap(({ step }) => step.owner ?? []),
+    ]),
+  ];
+  const script = played.map((one) => {
+    const { owner } = one.step;
+    return owner === undefined
+      ? { text: one.text }
+      : { ...withResult(one), session: `T${owners.indexOf(owner) + 1}` };
+  });
+  return { script, sentences: sentences.map((sentence) => sentence.replaceAll(/ \(op \d+\)/g, '')) };
+}

@@ -1,0 +1,40 @@
+/** Work that uses a running SQL server in place of an experiment. Tasks and results cross into and out of the sandbox. */
+import type { ProgramEnv } from '../../systems/program.ts';
+import { isSqlSystem } from '../../systems/programs/sql/system.ts';
+import { Unprepared } from '../hosts/prepare.ts';
+import { isolationTable, withResult, type LevelRow } from './isolation.ts';
+import { play } from './player.ts';
+import { reproduce, type Evidence, type Reproduction } from './reproducer.ts';
+import type { ScriptStep } from './script.ts';
+
+export type SqlTask =
+  | { readonly kind: 'isolation' }
+  | { readonly kind: 'script'; readonly steps: readonly ScriptStep[] }
+  | { readonly kind: 'reproduce'; readonly evidence: Evidence };
+
+export interface SqlResults {
+  readonly isolation: readonly LevelRow[];
+  /** Each step with its actual result. */
+  readonly script: readonly ScriptStep[];
+  readonly reproduce: Reproduction;
+}
+
+export async function performTask(
+  task: SqlTask,
+  system: object,
+  env: ProgramEnv,
+  signal: AbortSignal,
+): Promise<SqlResults[SqlTask['kind']]> {
+  if (!isSqlSystem(system)) throw new Unprepared('this system has no SQL client');
+  const database = system.sql.database();
+  const node = await database.writer(env);
+  const server = { dialect: database.dialect, connect: () => database.connect(env, node) };
+  switch (task.kind) {
+    case 'isolation':
+      return isolationTable(server, signal);
+    case 'script':
+      return (await play(server, task.steps)).map(withResult);
+    case 'reproduce':
+      return reproduce(server, database.schema, task.evidence, signal);
+  }
+}

@@ -1,0 +1,63 @@
+# A swarm for any release of PostgreSQL. Each seed draws a few forms of each kind of statement, and expects what the manual's
+# chapter "Concurrency Control" promises at its isolation level.
+name: postgres-swarm
+system: { name: postgres, nodes: 1, options: { statements: all } }
+workload: { name: list-append, opTimeout: 3s }
+time: 12s
+settle: 30s
+explore:
+  clients: { min: 8, max: 24 }
+  rate: { min: 150/s, max: 500/s }
+  keys: { min: 3, max: 12 }
+  options:
+    subset: { min: 1000, max: 1000000000 }
+    tables: [1, 1, 2, 3]
+    pause: [2ms, 10ms, 10ms, 30ms]
+  faults: []
+  nemesis:
+    - { fault: do, run: maintain, target: leader, every: 500ms }
+  variants:
+    isolation:
+      # Serializable has by far the most code, so half of the seeds use it.
+      serializable: { system.options.isolation: serializable, isolation: serializable }
+      serializable-long:
+        { system.options.isolation: serializable, isolation: serializable, workload.txnLength: 8 }
+      serializable-short:
+        { system.options.isolation: serializable, isolation: serializable, workload.txnLength: 3 }
+      repeatable-read: { system.options.isolation: repeatable read, isolation: snapshot-isolation }
+      read-committed: { system.options.isolation: read committed, isolation: monotonic-atomic-view }
+      # A standby makes commits visible in the order of the log, which can differ from the primary's order.
+      standby:
+        system.nodes: 2
+        system.options.isolation: repeatable read
+        system.options.reads: any
+        isolation: parallel-snapshot-isolation
+    workload:
+      new-rows: { workload.writesPerKey: 2 }
+      short-lists: { workload.writesPerKey: 4 }
+      long-lists: { workload.writesPerKey: 32 }
+      registers: { workload.name: rw-register, workload.writesPerKey: 4 }
+      predicates: { workload.name: predicate }
+    server:
+      default: {}
+      small-buffers: { system.options.settings: shared_buffers=1MB wal_buffers=32kB bgwriter_delay=10ms }
+      small-log:
+        { system.options.settings: min_wal_size=32MB max_wal_size=32MB wal_log_hints=on wal_level=logical }
+      few-predicate-locks: { system.options.settings: max_pred_locks_per_transaction=10 }
+      eager-vacuum:
+        {
+          system.options.settings: autovacuum_naptime=1s autovacuum_vacuum_threshold=1 vacuum_freeze_min_age=0,
+        }
+    faults:
+      none: {}
+      # Restarts take time from the transactions, so most seeds have none.
+      none-2: {}
+      none-3: {}
+      none-4: {}
+      none-5: {}
+      processes: { explore.faults: [crash, pause, shutdown], explore.lanes: 1 }
+      power-loss:
+        {
+          explore.nemesis:
+            [{ fault: power-loss, every: 5s, for: 200ms }, { fault: do, run: checkpoint, every: 1s }],
+        }
