@@ -35,7 +35,7 @@ export type SystemEntry = Pick<
   /** True if the program's ports are known, so that it can run behind proxies without a network namespace. */
   readonly hasPorts?: boolean;
   /** The protocol that the nodes use on stdin and stdout. Such nodes run on the `stdio` host. */
-  readonly protocol?: 'maelstrom';
+  readonly protocol?: 'maelstrom' | 'labrpc';
   /** The actions available to the `do` fault. */
   readonly actions?: readonly string[];
   readonly shape?: ProgramShape;

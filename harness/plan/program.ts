@@ -82,15 +82,16 @@ function namesCount(system: unknown): number | undefined {
 }
 
 function entryOfMaelstrom(system: unknown): SystemEntry {
-  const { nodes, operations } = maelstromSystem({ name: '', folder: '/' });
+  const protocol = own(system, 'protocol') === 'labrpc' ? 'labrpc' : 'maelstrom';
+  const { nodes, operations, roles } = maelstromSystem({ name: '', folder: '/', protocol });
   return {
     nodes: { ...nodes, default: namesCount(system) ?? nodes.default },
     bugs: {},
     options: {},
     hasInvariants: false,
     isProgram: true,
-    protocol: 'maelstrom',
-    roles: [],
+    protocol,
+    roles,
     operations,
   };
 }

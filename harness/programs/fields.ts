@@ -211,9 +211,11 @@ export const programFields = {
       "Nodes of different kinds, such as masters and workers. Each kind's fields override those of the system.",
     ),
   protocol: z
-    .enum(['maelstrom'], { error: 'maelstrom' })
+    .enum(['maelstrom', 'labrpc'], { error: 'maelstrom or labrpc' })
     .optional()
-    .describe('Protocol that the program uses on stdin and stdout. Maelstrom nodes need no `client`.'),
+    .describe(
+      'Protocol that the program uses on stdin and stdout. Such nodes need no `client`. `labrpc` is for [lab code](labs.md).',
+    ),
   topology: z
     .enum(TOPOLOGIES)
     .optional()

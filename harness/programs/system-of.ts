@@ -26,7 +26,7 @@ export async function systemOf(named: NamedSystem): Promise<SystemTraits> {
 
 async function withFields({ name, described, extension, args }: NamedSystem): Promise<SystemTraits> {
   if (described !== undefined)
-    return described.protocol === 'maelstrom'
+    return described.protocol !== undefined
       ? maelstromSystem(described)
       : withPlanSql(describedSystem(described, args), described);
   const system = await systemNamed(name);

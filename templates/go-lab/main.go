@@ -1,4 +1,4 @@
-// One node: the server of the lab, and clerks that do what Faultline's clients ask.
+// Faultline starts this program once for each server, and once more for all clerks.
 package main
 
 import (
@@ -12,15 +12,14 @@ import (
 
 func main() {
 	kvsrv.Wrong = len(os.Args) > 1
-	faultline.Serve(
-		func(ends []*labrpc.ClientEnd, me int, persister *tester.Persister) (services []any) {
-			for _, service := range kvsrv.StartKVServer(ends, tester.GRP0, me, persister) {
-				services = append(services, service)
-			}
-			return services
+	persister := tester.MakePersister()
+	faultline.Serve(faultline.Lab{
+		Persister: persister,
+		Server: func(ends []*labrpc.ClientEnd, me int) interface{} {
+			return kvsrv.StartKVServer(ends, tester.GRP0, me, persister)
 		},
-		func(_ []*labrpc.ClientEnd, clnt *tester.Clnt) any {
-			return kvsrv.MakeClerk(clnt, tester.ServerName(tester.GRP0, 0))
+		Clerk: func(ends []*labrpc.ClientEnd) interface{} {
+			return kvsrv.MakeClerk(tester.MakeClnt(ends), tester.ServerName(tester.GRP0, 0))
 		},
-	)
+	})
 }

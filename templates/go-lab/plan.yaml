@@ -1,13 +1,12 @@
 # yaml-language-server: $schema=./plan.schema.json
 #
-# The lab's servers, each a process, on a network that loses messages; they are cut off and killed. It must stay linearizable.
+# One server on a network that loses messages. The server also crashes, and must stay linearizable.
 name: NAME
-system: { protocol: maelstrom, command: ./server, nodes: 3 }
-network: { latency: 2ms, loss: 5% }
-workload: { name: lin-kv, clients: 6, rate: 50/s, keys: 5, opTimeout: 5s }
+system: { protocol: labrpc, command: ./server, nodes: 1 }
+network: { latency: 5ms, spread: uniform, loss: 10% }
+workload: { name: kv, ops: { get: 2, put: 1, append: 2 }, clients: 4, rate: 30/s, keys: 3, opTimeout: 5s }
 nemesis:
-  - { fault: partition, shape: one, every: 4s, for: 1s, after: 1s }
-  - { fault: crash, target: random, every: 4s, for: 200ms, after: 3s }
+  - { fault: crash, target: leader, every: 3s, for: 200ms, after: 2s }
 time: 10s
-require: { okOps: 50 } # else the run proves nothing
+require: { okOps: 20 } # fewer operations would prove nothing
 expect: valid

@@ -1,10 +1,18 @@
 /** `faultline init NAME`: creates a starter project. */
 import { Command, Option } from 'commander';
 
+const LAB_NAME = 'faultline-lab';
+
+interface InitOptions {
+  readonly program?: boolean;
+  readonly for?: 'go-lab';
+  readonly from?: string;
+}
+
 export function initCommand(): Command {
   return new Command('init')
     .description('create a starter project: a replicated key-value store, its client and test plans')
-    .argument('<name>', 'directory to create; must not exist')
+    .argument('[name]', `directory to create; must not exist. Defaults to ${LAB_NAME} for lab code`)
     .option('--program', 'create a Python server instead, as a template for testing an existing program')
     .addOption(
       new Option(
@@ -12,23 +20,44 @@ export function initCommand(): Command {
         'create a Go project instead, with the RPC and persister packages that MIT 6.5840 (6.824) labs use',
       ).choices(['go-lab']),
     )
+    .addOption(
+      new Option(
+        '--from <path>',
+        'with --for go-lab, copy the solution in this repository or package into the project',
+      )
+        .implies({ for: 'go-lab' })
+        .conflicts('program'),
+    )
     .addHelpText(
       'after',
       `
 Creates NAME/ with a system in plain JavaScript (NAME/system), a passing plan, a plan with a seeded bug, a
 plan for "faultline explore" and a README. The project has no dependencies to install.
 
-Exit codes: 0 created, 254 the name is invalid or already exists (nothing is written).
+With --from, the repository is only read. Repeat the command to update the project's copy of the code.
+
+Exit codes: 0 created, 254 the name is invalid or already exists (nothing is written), or the solution is
+not found or does not build.
 
 Examples:
   faultline init demo
   cd demo && faultline run plan.yaml && faultline run bug.yaml
   faultline init systems/ledger
   faultline init mine --program && cd mine && faultline run plan.yaml
-  faultline init mylab --for go-lab && cd mylab && go build -o server . && faultline run plan.yaml`,
+  faultline init mylab --for go-lab && cd mylab && go build -o server . && faultline run plan.yaml
+  faultline init --for go-lab --from ~/6.5840`,
     )
-    .action(async (name: string, { program, for: what }: { program?: boolean; for?: 'go-lab' }) => {
-      const { init } = await import('./init.ts');
-      process.exitCode = await init(name, what ?? (program === true ? 'program' : 'system'));
-    });
+    .action(
+      async (given: string | undefined, { program, for: what, from }: InitOptions, command: Command) => {
+        const name =
+          given ?? (what === 'go-lab' ? LAB_NAME : command.error("error: missing required argument 'name'"));
+        if (from !== undefined) {
+          const { initFromLab } = await import('./go-lab/from-lab.ts');
+          process.exitCode = await initFromLab(name, from);
+          return;
+        }
+        const { init } = await import('./init.ts');
+        process.exitCode = await init(name, what ?? (program === true ? 'program' : 'system'));
+      },
+    );
 }

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { jsonText } from '../../../history/numbers.ts';
 import type { CutMode, Link, LinkCounters, NodeState, Shape } from '../../../nemesis/host.ts';
 import { subSeed } from '../../../nemesis/random.ts';
-import type { ClientEnv, Json, NodeId } from '../../../systems/contract.ts';
+import type { ClientEnv, Json, NodeId, ProgramStatus } from '../../../systems/contract.ts';
 import type { Command } from '../../../systems/program.ts';
 import { describeFailure } from '../../words/failure-cause.ts';
 import type { Host, HostOptions } from '../host.ts';
@@ -16,6 +16,7 @@ import { EndOfTurn } from '../os/end-of-turn.ts';
 import { uniform } from '../os/random.ts';
 import { Supervisor } from '../os/supervisor.ts';
 import { Clients } from './clients.ts';
+import { CLERKS, LabRpc, STATUS } from './labrpc.ts';
 import type { Lockstep } from './lockstep.ts';
 import { verbatimMessage, withId, type Body, type Message } from './message.ts';
 import { GREETER, Network, type NetworkOptions } from './network.ts';
@@ -34,6 +35,8 @@ export interface StdioHostOptions extends Pick<
   'nodes' | 'directory' | 'seed' | 'onEvent' | 'onMisfit'
 > {
   readonly command: Command;
+  /** Whether the nodes use `protocol: labrpc`. */
+  readonly isLab?: boolean;
   readonly network: NetworkSettings;
   /** Sent to each node after `init`. Undefined if the workload has no topology. */
   readonly topology: TopologyName | undefined;
@@ -69,6 +72,7 @@ class StdioHost implements Host {
   readonly #supervisor: Supervisor | undefined;
   readonly #network: Network;
   readonly #clients: Clients;
+  readonly #lab: LabRpc | undefined;
   /** Sends `init` and `topology`. */
   readonly #ask: ClientEnv['request'];
   /** The protocol errors that were reported, by node and kind. */
@@ -105,6 +109,10 @@ class StdioHost implements Host {
     const schedule =
       lockstep && ((time: number, arrive: () => void) => void lockstep.queue.at(time, 'message', arrive));
     const isAtOnce = (name: string): boolean => name === GREETER || this.#starting.has(name);
+    const lab = options.isLab
+      ? new LabRpc(uniform(subSeed(seed, 'labrpc')), (message, delay) => this.#network.notify(message, delay))
+      : undefined;
+    this.#lab = lab;
     this.#network = new Network({
       nodes,
       settings,
@@ -112,14 +120,19 @@ class StdioHost implements Host {
       now,
       schedule,
       isAtOnce,
-      onFate,
+      onFate: lab
+        ? (fate, sent, at, message, line) => {
+            lab.onFate(fate, message);
+            onFate?.(fate, sent, at, message, line);
+          }
+        : onFate,
       onSend,
     });
     this.#clients = new Clients(nodes, this.#network, lockstep?.timeline);
     this.#ask = this.#clients.greeter();
     lockstep?.carriedBy(({ from, message, line }) => this.#carry(from, message, line));
     const turn = new EndOfTurn();
-    for (const id of nodes) {
+    for (const id of lab ? [...nodes, CLERKS] : nodes) {
       const node = new Node({
         id,
         command,
@@ -129,7 +142,8 @@ class StdioHost implements Host {
         now: lockstep?.wallTime,
         onOutput: onOutput && ((line) => onOutput(id, line)),
         onMessage: (message, line) => {
-          if (lockstep === undefined || isAtOnce(id) || isAtOnce(message.dest))
+          if (lab && message.dest === STATUS) lab.onStatus(id, message);
+          else if (lockstep === undefined || isAtOnce(id) || isAtOnce(message.dest))
             this.#carry(id, message, line);
           else lockstep.hear(id, message, line);
         },
@@ -161,9 +175,9 @@ class StdioHost implements Host {
       this.#starting.add(id);
       node.start();
     }
-    await Promise.all(this.nodes.map((node) => this.#greet(node)));
+    await Promise.all([...this.#nodes.keys()].map((node) => this.#greet(node)));
     await Promise.all(this.nodes.map((node) => this.#introduce(node)));
-    for (const node of this.nodes) this.#checkAlive(node);
+    for (const node of this.#nodes.keys()) this.#checkAlive(node);
     this.#starting.clear();
     this.#isUp = true;
   }
@@ -173,6 +187,7 @@ class StdioHost implements Host {
   }
 
   cut(links: readonly Link[], mode: CutMode): Promise<void> {
+    this.#lab?.onCut(links);
     return Promise.resolve(this.#network.cut(links, mode));
   }
 
@@ -198,7 +213,8 @@ class StdioHost implements Host {
   }
 
   crash(node: NodeId): Promise<void> {
-    return this.#during(this.#node(node).kill());
+    const killed = this.#node(node).kill();
+    return this.#during(killed.then(() => this.#lab?.onExit(node)));
   }
 
   restart(node: NodeId): Promise<void> {
@@ -225,9 +241,9 @@ class StdioHost implements Host {
     return this.#node(node).state;
   }
 
-  /** The protocol has no status request. */
-  status(): Promise<undefined> {
-    return Promise.resolve(undefined);
+  /** Maelstrom's protocol has no status. */
+  status(node: NodeId): Promise<ProgramStatus | undefined> {
+    return Promise.resolve(this.state(node) === 'up' ? this.#lab?.status(node) : undefined);
   }
 
   reached(_mark: string, signal: AbortSignal): Promise<undefined> {
@@ -320,6 +336,7 @@ class StdioHost implements Host {
 
   #ended(node: NodeId, reason: string): void {
     this.#failures.set(node, reason);
+    this.#lab?.onExit(node);
     this.#greeting.get(node)?.();
     if (this.#isUp) this.#options.onEvent({ node, state: 'exited', reason });
   }

@@ -16,6 +16,7 @@ import type { NodeId } from '../../../systems/contract.ts';
 import type { Fate } from '../host.ts';
 import { uniform } from '../os/random.ts';
 import { EventQueue } from '../sim/event-queue.ts';
+import { CLERKS } from './labrpc.ts';
 import { Link } from './link.ts';
 import type { Message } from './message.ts';
 import { PERFECT, type NetworkSettings } from './settings.ts';
@@ -83,7 +84,7 @@ export class Network {
 
   send(message: Message, line = jsonText(message)): void {
     const { src, dest, body } = message;
-    const isNear = this.#isClient(src) || this.#isClient(dest);
+    const isNear = (src !== CLERKS && this.#isClient(src)) || (dest !== CLERKS && this.#isClient(dest));
     if (!isNear) {
       const type = typeof body['type'] === 'string' ? body['type'] : '';
       this.#types.set(type, (this.#types.get(type) ?? 0) + 1);
@@ -103,6 +104,12 @@ export class Network {
       else if (delay === 0) arrive();
       else this.#later(sent + delay, arrive);
     }
+  }
+
+  /** Delivers a message from the host after `delay` ms. It crosses no link and is not recorded. */
+  notify(message: Message, delay: number): void {
+    const { now, schedule = this.#later.bind(this) } = this.#options;
+    schedule(now() + delay, () => this.#inboxes.get(message.dest)?.(message, jsonText(message)));
   }
 
   cut(links: readonly Ends[], mode: CutMode): void {

@@ -1,4 +1,4 @@
-/** Builds a system from a command that speaks Maelstrom's protocol. All such systems use the same client. */
+/** Builds a system from a command that speaks Maelstrom's protocol. */
 import { accessSync, closeSync, constants, existsSync, openSync, readSync, statSync } from 'node:fs';
 import { relative } from 'node:path';
 import type { SystemTraits } from '../../../systems/contract.ts';
@@ -7,6 +7,7 @@ import { sandboxEnvironment } from '../../hosts/sandbox/enter.ts';
 import { Unprepared } from '../../hosts/prepare.ts';
 import type { Described } from '../described.ts';
 import { locate, needsOf, placed } from '../../hosts/executables.ts';
+import { CLERK_OPERATIONS, clerkClient } from './clerk-client.ts';
 import { MaelstromClient } from './client.ts';
 import { LOG_FUNCTIONS } from './log-client.ts';
 import { REQUESTS } from './requests.ts';
@@ -14,23 +15,24 @@ import { REQUESTS } from './requests.ts';
 const MAX_NODES = 1000;
 
 export function maelstromSystem(described: Described): SystemTraits {
+  const isLab = described.protocol === 'labrpc';
   return {
     name: described.name,
-    about: `speaks Maelstrom's protocol: ${described.command?.join(' ')}`,
-    roles: [],
+    about: `${isLab ? 'lab code in Go' : "speaks Maelstrom's protocol"}: ${described.command?.join(' ')}`,
+    roles: isLab ? ['leader', 'follower'] : [],
     leaderRole: 'leader',
     nodes: { default: 5, min: 1, max: MAX_NODES },
-    operations: [...Object.keys(REQUESTS), ...LOG_FUNCTIONS],
+    operations: isLab ? CLERK_OPERATIONS : [...Object.keys(REQUESTS), ...LOG_FUNCTIONS],
     bugs: {},
     options: {},
-    readsEachNode: true,
+    readsEachNode: !isLab,
     prepare: () => {
       const [program = ''] = commandOf(described).argv;
       if (program.includes('/')) checkExecutable(program);
       else locate(needsOf([program]), sandboxEnvironment()['PATH'] ?? '');
       return Promise.resolve();
     },
-    createClient: (env) => new MaelstromClient(env),
+    createClient: (env) => (isLab ? clerkClient(env) : new MaelstromClient(env)),
   };
 }
 

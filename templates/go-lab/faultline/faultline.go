@@ -1,115 +1,44 @@
-// Package faultline asks clerks what Faultline's clients ask of this node.
+// Package faultline runs lab code as one process of a Faultline run: either a server, or the process with all clerks.
 package faultline
 
 import (
-	"encoding/json"
-	"fmt"
-	"sync"
+	"sync/atomic"
 
-	"6.5840/kvsrv1/rpc"
 	"6.5840/labrpc"
-	tester "6.5840/tester1"
 )
 
-// KV is a clerk of the labs up to 2024. A key that is not there has the value "".
-type KV interface {
-	Get(key string) string
-	Put(key string, value string)
+// Lab connects the code under test.
+type Lab struct {
+	// Persister is the *Persister that Server uses. Its content survives a crash. It may be nil.
+	Persister interface{}
+	// Server returns the RPC service, or a slice of them.
+	Server func(ends []*labrpc.ClientEnd, me int) interface{}
+	// Clerk returns a clerk with Get, Put and Append (up to 2024), or with versioned Get and Put (since 2025).
+	Clerk func(ends []*labrpc.ClientEnd) interface{}
 }
 
-// VersionedKV is a clerk of the labs since 2025.
-type VersionedKV interface {
-	Get(key string) (string, rpc.Tversion, rpc.Err)
-	Put(key, value string, version rpc.Tversion) rpc.Err
-}
+type handler func(src string, request labrpc.Body) labrpc.Body
 
-// Numbers of errors as Faultline knows them.
-const (
-	unknown      = 0
-	notSupported = 10
-	noKey        = 20
-	otherValue   = 22
-)
-
-// Serve runs this node: the services that start gives, and a clerk, a KV or a VersionedKV, for each of Faultline's clients.
-func Serve(
-	start func(ends []*labrpc.ClientEnd, me int, persister *tester.Persister) []any,
-	clerk func(ends []*labrpc.ClientEnd, clnt *tester.Clnt) any,
-) {
-	var known []*labrpc.ClientEnd
-	var mu sync.Mutex
-	clerks := map[string]any{}
-	labrpc.Serve(func(ends []*labrpc.ClientEnd, me int) []any {
-		known = ends
-		return start(ends, me, tester.MakePersister())
-	}, func(client string, ask map[string]any) map[string]any {
-		mu.Lock()
-		if clerks[client] == nil {
-			clerks[client] = clerk(known, tester.MakeClnt(known))
+// Serve runs until Faultline ends the process.
+func Serve(lab Lab) {
+	var started atomic.Value
+	labrpc.Listen(func(src string, request labrpc.Body) labrpc.Body {
+		if request.Type == "init" {
+			started.Store(start(lab, request.NodeID, request.NodeIDs))
+			return labrpc.Body{Type: "init_ok"}
 		}
-		mine := clerks[client]
-		mu.Unlock()
-		key := fmt.Sprint(ask["key"])
-		switch ck := mine.(type) {
-		case KV:
-			return plain(ck, key, ask)
-		case VersionedKV:
-			return versioned(ck, key, ask)
+		if handle, ok := started.Load().(handler); ok {
+			return handle(src, request)
 		}
-		panic(fmt.Sprintf("%T is no clerk: it lacks Get or Put, or they have other arguments", mine))
+		return labrpc.Body{Type: "error"}
 	})
 }
 
-func plain(ck KV, key string, ask map[string]any) map[string]any {
-	switch ask["type"] {
-	case "read":
-		return found(ck.Get(key))
-	case "write":
-		ck.Put(key, text(ask["value"]))
-		return map[string]any{"type": "write_ok"}
-	}
-	return failed(notSupported)
-}
-
-// versioned does what was asked on the version that it read, again and again until no other put came between.
-func versioned(ck VersionedKV, key string, ask map[string]any) map[string]any {
-	for {
-		value, version, err := ck.Get(key)
-		if err == rpc.ErrNoKey {
-			value, version = "", 0
-		}
-		wanted := ask["value"]
-		switch ask["type"] {
-		case "read":
-			return found(value)
-		case "cas":
-			if value == "" {
-				return failed(noKey)
-			}
-			if value != text(ask["from"]) {
-				return failed(otherValue)
-			}
-			wanted = ask["to"]
-		}
-		switch ck.Put(key, text(wanted), version) {
-		case rpc.OK:
-			return map[string]any{"type": fmt.Sprint(ask["type"], "_ok")}
-		case rpc.ErrMaybe:
-			return failed(unknown)
+func start(lab Lab, self string, servers []string) handler {
+	for me, server := range servers {
+		if server == self {
+			return startServer(lab, servers, me)
 		}
 	}
-}
-
-func found(value string) map[string]any {
-	if value == "" {
-		return failed(noKey)
-	}
-	return map[string]any{"type": "read_ok", "value": json.RawMessage(value)}
-}
-
-func failed(code int) map[string]any { return map[string]any{"type": "error", "code": code} }
-
-func text(value any) string {
-	data, _ := json.Marshal(value)
-	return string(data)
+	return startClerks(lab, servers)
 }

@@ -5,8 +5,7 @@ import (
 	tester "6.5840/tester1"
 )
 
-// Wrong is the seeded bug: a clerk that sent a put twice takes the second answer at its word, though the first request may
-// have been done.
+// Wrong enables the seeded bug: after a retry, the clerk reports ErrVersion although the first request may have succeeded.
 var Wrong = false
 
 type Clerk struct {

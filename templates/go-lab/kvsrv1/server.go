@@ -1,4 +1,4 @@
-// Package kvsrv is written as lab code is: a key-value store on one server, and its clerk. Yours takes its place.
+// Package kvsrv is an example in the shape of the course's lab: a key-value store on one server, and its clerk.
 package kvsrv
 
 import (
@@ -42,7 +42,7 @@ func (kv *KVServer) Get(args *rpc.GetArgs, reply *rpc.GetReply) {
 	}
 }
 
-// Put is done if the key has this version; a new key has version 0.
+// Put succeeds if the key has this version; a new key has version 0.
 func (kv *KVServer) Put(args *rpc.PutArgs, reply *rpc.PutReply) {
 	kv.mu.Lock()
 	defer kv.mu.Unlock()

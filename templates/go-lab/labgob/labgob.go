@@ -1,4 +1,4 @@
-// Package labgob stands in for the labs' package of that name.
+// Package labgob replaces the course's package of that name.
 package labgob
 
 import (

@@ -1,180 +1,98 @@
-// Package labrpc stands in for the labs' package of that name. Its calls are lines on stdin and stdout, so that each server
-// is a process of its own and Faultline is the network between them.
+// Package labrpc replaces the course's package of that name. Calls travel as JSON lines on stdin and stdout, so each
+// server is a separate process and Faultline is the network between them.
 package labrpc
 
 import (
-	"bufio"
 	"bytes"
 	"encoding/gob"
-	"encoding/json"
 	"fmt"
-	"os"
+	"log"
 	"reflect"
-	"strings"
 	"sync"
 	"time"
-	"unsafe"
 )
 
-// patience is how long a call waits for its answer.
-const patience = time.Second
+// The course's delays in milliseconds, which some solutions refer to.
+const (
+	SHORTDELAY = 27
+	LONGDELAY  = 7000
+	MAXDELAY   = LONGDELAY + 100
+)
 
-// ClientEnd is the way to one server.
-type ClientEnd struct{ node string }
+// ClientEnd is a connection to one server.
+type ClientEnd struct {
+	server  string
+	onReply func(server string)
+}
 
-type body map[string]any
-
-type message struct {
-	Src  string `json:"src"`
-	Dest string `json:"dest"`
-	Body body   `json:"body"`
+// Connect returns an end for each server. onReply is called with the server's name after every successful call.
+func Connect(servers []string, onReply func(server string)) []*ClientEnd {
+	ends := make([]*ClientEnd, len(servers))
+	for i, server := range servers {
+		ends[i] = &ClientEnd{server, onReply}
+	}
+	return ends
 }
 
 var (
-	mu      sync.Mutex
-	me      string
-	last    int
-	waiting = map[int]chan []byte{}
+	callsMu sync.Mutex
+	// lastID starts at the current time, so that a reply to an earlier incarnation matches no call.
+	lastID = time.Now().UnixMicro()
+	calls  = map[int64]chan Body{}
 )
 
-func send(dest string, said body) {
-	line, err := json.Marshal(message{me, dest, said})
-	if err != nil {
-		panic(err)
-	}
-	mu.Lock()
-	defer mu.Unlock()
-	fmt.Println(string(line))
-}
-
-// Call is false when no answer came: the request may have been served all the same.
+// Call returns false if the request or the reply was lost. As in the course, there is no timeout: Faultline reports a
+// loss within 100 ms, and a slow handler is waited for.
 func (e *ClientEnd) Call(method string, args interface{}, reply interface{}) bool {
-	var data bytes.Buffer
-	if err := gob.NewEncoder(&data).Encode(args); err != nil {
-		panic(fmt.Sprintf("%s: its arguments can't be sent: %v", method, err))
-	}
-	answer := make(chan []byte, 1)
-	mu.Lock()
-	last++
-	id := last
-	waiting[id] = answer
-	mu.Unlock()
-	defer func() {
-		mu.Lock()
-		delete(waiting, id)
-		mu.Unlock()
-	}()
-	send(e.node, body{"type": method, "msg_id": id, "args": shown(reflect.ValueOf(args)), "wire": data.Bytes()})
-	select {
-	case data := <-answer:
-		return gob.NewDecoder(bytes.NewReader(data)).Decode(reply) == nil
-	case <-time.After(patience):
+	request := Body{Type: method, Args: describe(reflect.ValueOf(args)), Wire: encode(method, reflect.ValueOf(args))}
+	replies := make(chan Body, 1)
+	callsMu.Lock()
+	lastID++
+	request.ID = lastID
+	calls[request.ID] = replies
+	callsMu.Unlock()
+
+	Send(e.server, request)
+	response := <-replies
+	if response.Type == "error" {
 		return false
 	}
+	if err := gob.NewDecoder(bytes.NewReader(response.Wire)).Decode(reply); err != nil {
+		log.Fatalf("%s: cannot decode the reply: %v", method, err)
+	}
+	e.onReply(e.server)
+	return true
 }
 
-// Serve starts this node's servers once Faultline has said who is who, and serves until the end. What Faultline's own
-// clients ask goes to handle, which gives the members of the answer.
-func Serve(start func(ends []*ClientEnd, me int) []any, handle func(client string, ask map[string]any) map[string]any) {
-	services := map[string]reflect.Value{}
-	in := bufio.NewReader(os.Stdin)
-	for {
-		line, err := in.ReadBytes('\n')
-		if err != nil {
-			return
-		}
-		var m message
-		if err := json.Unmarshal(line, &m); err != nil {
-			panic(err)
-		}
-		id, _ := m.Body["msg_id"].(float64)
-		kind, _ := m.Body["type"].(string)
-		switch {
-		case m.Body["in_reply_to"] != nil:
-			to, _ := m.Body["in_reply_to"].(float64)
-			mu.Lock()
-			answer := waiting[int(to)]
-			delete(waiting, int(to))
-			mu.Unlock()
-			if answer != nil {
-				answer <- bytesOf(m.Body["wire"])
-			}
-		case kind == "init":
-			me = m.Body["node_id"].(string)
-			number := 0
-			var ends []*ClientEnd
-			for i, node := range m.Body["node_ids"].([]any) {
-				ends = append(ends, &ClientEnd{node.(string)})
-				if node == me {
-					number = i
-				}
-			}
-			for _, service := range start(ends, number) {
-				register(services, reflect.ValueOf(service))
-			}
-			send(m.Src, body{"type": "init_ok", "in_reply_to": id})
-		case strings.Contains(kind, "."):
-			go func() {
-				text, data := call(services, kind, bytesOf(m.Body["wire"]))
-				send(m.Src, body{"type": kind + " ok", "in_reply_to": id, "reply": text, "wire": data})
-			}()
-		default:
-			go func() {
-				answer := handle(m.Src, m.Body)
-				answer["in_reply_to"] = id
-				send(m.Src, answer)
-			}()
-		}
+func deliverReply(response Body) {
+	callsMu.Lock()
+	defer callsMu.Unlock()
+	if replies, ok := calls[response.InReplyTo]; ok {
+		delete(calls, response.InReplyTo)
+		replies <- response
 	}
 }
 
-// register knows a service by the name of its type. Servers of the labs up to 2024 keep their Raft to themselves.
-func register(services map[string]reflect.Value, service reflect.Value) {
-	held := service.Elem()
-	services[held.Type().Name()] = service
-	if held.Kind() != reflect.Struct {
-		return
+// Dispatch calls a handler such as Raft.RequestVote and returns the response.
+func Dispatch(handler reflect.Value, request Body) Body {
+	args, reply := reflect.New(handler.Type().In(0)), reflect.New(handler.Type().In(1).Elem())
+	// The course's labrpc ignores this error too, and passes zero values.
+	if err := gob.NewDecoder(bytes.NewReader(request.Wire)).DecodeValue(args); err != nil {
+		log.Printf("%s: cannot decode the arguments: %v", request.Type, err)
 	}
-	for i := 0; i < held.NumField(); i++ {
-		field := held.Field(i)
-		if field.Kind() == reflect.Ptr && field.Type().Elem().Name() == "Raft" && !field.IsNil() {
-			services["Raft"] = reflect.NewAt(field.Type(), unsafe.Pointer(field.UnsafeAddr())).Elem()
-		}
-	}
+	handler.Call([]reflect.Value{args.Elem(), reply})
+	return Body{Type: request.Type + " ok", Reply: describe(reply), Wire: encode(request.Type, reply)}
 }
 
-func call(services map[string]reflect.Value, name string, data []byte) (string, []byte) {
-	service, method, _ := strings.Cut(name, ".")
-	var f reflect.Value
-	if known, ok := services[service]; ok {
-		f = known.MethodByName(method)
+func encode(method string, value reflect.Value) []byte {
+	var wire bytes.Buffer
+	if err := gob.NewEncoder(&wire).EncodeValue(value); err != nil {
+		panic(fmt.Sprintf("%s: cannot encode %s: %v", method, value.Type(), err))
 	}
-	if !f.IsValid() {
-		panic(fmt.Sprintf("no server here has %s", name))
-	}
-	kind := f.Type()
-	args, reply := reflect.New(kind.In(0)), reflect.New(kind.In(1).Elem())
-	if err := gob.NewDecoder(bytes.NewReader(data)).DecodeValue(args); err != nil {
-		panic(fmt.Sprintf("%s: its arguments can't be read: %v", name, err))
-	}
-	f.Call([]reflect.Value{args.Elem(), reply})
-	var out bytes.Buffer
-	if err := gob.NewEncoder(&out).EncodeValue(reply); err != nil {
-		panic(fmt.Sprintf("%s: its reply can't be sent: %v", name, err))
-	}
-	return shown(reply), out.Bytes()
+	return wire.Bytes()
 }
 
-// shown is for people who look at messages.
-func shown(value reflect.Value) string {
+// describe returns the text that message diagrams show.
+func describe(value reflect.Value) string {
 	return fmt.Sprintf("%.200s", fmt.Sprintf("%+v", reflect.Indirect(value)))
-}
-
-// bytesOf reads what encoding/json makes of bytes.
-func bytesOf(field any) (data []byte) {
-	text, _ := json.Marshal(field)
-	if err := json.Unmarshal(text, &data); err != nil {
-		panic(err)
-	}
-	return data
 }

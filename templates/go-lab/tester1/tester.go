@@ -1,36 +1,50 @@
-// Package tester has what lab code, not its tests, uses of the labs' package of that name.
+// Package tester has the parts of the course's package of that name that lab code uses.
 package tester
 
 import (
 	"fmt"
-	"strconv"
-	"strings"
 
 	"6.5840/labrpc"
 )
 
-// Tgid is the number of a group of servers.
+// Tgid identifies a group of servers.
 type Tgid int
 
-// GRP0 is the group of servers that there is.
+// GRP0 is the only group.
 const GRP0 = Tgid(0)
 
-// IService is what a server is made of.
 type IService interface{ Kill() }
 
-// ServerName is how a Clnt knows a server.
+// TesterClnt, MaxRaftState and UseRaftStateMachine appear in the labs since 2026.
+type TesterClnt struct{}
+
+var (
+	MaxRaftState        = -1
+	UseRaftStateMachine = false
+)
+
 func ServerName(gid Tgid, server int) string { return fmt.Sprintf("server-%d-%d", gid, server) }
 
-// Clnt calls servers by their names.
-type Clnt struct{ ends []*labrpc.ClientEnd }
+// Clnt calls servers by name.
+type Clnt struct {
+	Servers []string
+	ends    map[string]*labrpc.ClientEnd
+}
 
-func MakeClnt(ends []*labrpc.ClientEnd) *Clnt { return &Clnt{ends} }
+func MakeClnt(ends []*labrpc.ClientEnd) *Clnt {
+	clnt := &Clnt{ends: map[string]*labrpc.ClientEnd{}}
+	for i, end := range ends {
+		clnt.Servers = append(clnt.Servers, ServerName(GRP0, i))
+		clnt.ends[ServerName(GRP0, i)] = end
+	}
+	return clnt
+}
 
-// Call is false when no answer came: the request may have been served all the same.
+// Call returns false if the request or the reply was lost.
 func (clnt *Clnt) Call(server, method string, args interface{}, reply interface{}) bool {
-	number, err := strconv.Atoi(server[strings.LastIndex(server, "-")+1:])
-	if err != nil || number >= len(clnt.ends) {
+	end, found := clnt.ends[server]
+	if !found {
 		panic("there is no server " + server)
 	}
-	return clnt.ends[number].Call(method, args, reply)
+	return end.Call(method, args, reply)
 }

@@ -1,4 +1,4 @@
-// Package rpc is what clerks and servers say to each other.
+// Package rpc defines the messages between clerks and servers.
 package rpc
 
 type Err string
@@ -7,7 +7,7 @@ const (
 	OK         Err = "OK"
 	ErrNoKey   Err = "ErrNoKey"
 	ErrVersion Err = "ErrVersion"
-	// ErrMaybe comes from a clerk alone: the put may have been done.
+	// ErrMaybe is returned only by a clerk: the put may have succeeded.
 	ErrMaybe Err = "ErrMaybe"
 )
 

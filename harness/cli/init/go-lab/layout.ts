@@ -1,0 +1,117 @@
+/** Finds the labs in a student's repository, and determines their year and the service to test. */
+import { existsSync, readFileSync, readdirSync, statSync } from 'node:fs';
+import { basename, dirname, join, relative, resolve, sep } from 'node:path';
+import { withoutComments } from './go-source.ts';
+
+/** A problem with the given repository. The message tells the user what to change. */
+export class LabError extends Error {
+  override readonly name = 'LabError';
+}
+
+/** Lists the files that `init --from` wrote, and so marks a directory as its project. */
+export const MANIFEST = '.faultline-lab.json';
+
+/** The packages that can be tested, most complete first. Names that end in 1 exist since 2025. */
+const SERVICES = ['kvraft1', 'kvraft', 'raft1', 'raft', 'kvsrv1', 'kvsrv'] as const;
+export type Service = (typeof SERVICES)[number];
+
+export interface Layout {
+  /** The directory that contains `labrpc`. */
+  readonly root: string;
+  /** The directory of `go.mod`. Undefined for labs before 2021, which have none. */
+  readonly moduleRoot: string | undefined;
+  /** The import path of `root`. */
+  readonly prefix: string;
+  readonly service: Service;
+  /** Whether servers receive a `TesterClnt`, as they do since 2026. */
+  readonly hasTesterClient: boolean;
+}
+
+const DEFAULT_MODULE = '6.824';
+const SEARCH_DEPTH = 4;
+
+export function readLayout(path: string): Layout {
+  if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true)
+    throw new LabError(`${path}: no such directory`);
+  const folder = resolve(path);
+  const root = labRoot(path);
+  const moduleRoot = ancestors(root).find((parent) => existsSync(join(parent, 'go.mod')));
+  const prefix = moduleRoot === undefined ? DEFAULT_MODULE : importPath(moduleRoot, root);
+  const hasTesterClient = goFiles(join(root, 'tester1')).some(({ source }) =>
+    /^type TesterClnt\b/m.test(source),
+  );
+  return { root, moduleRoot, prefix, service: serviceOf(root, folder), hasTesterClient };
+}
+
+export interface GoFile {
+  readonly name: string;
+  readonly source: string;
+}
+
+/** Returns the files that Go compiles into the package, or none if the directory does not exist. */
+export function goFiles(folder: string): readonly GoFile[] {
+  if (!existsSync(folder)) return [];
+  return readdirSync(folder)
+    .filter((name) => /^[^._].*(?<!_test)\.go$/.test(name))
+    .map((name) => ({ name, source: readFileSync(join(folder, name), 'utf8') }));
+}
+
+/** The course's helpers take a `testing.T`, apart from its test servers and their proxies since 2025. */
+export function isTestHelper({ source }: GoFile): boolean {
+  return /\btesting\.T\b|^type (rfsrv|rsmSrv) struct|\btester\.DaemonClnt\b|\btc\.Call\(/m.test(
+    withoutComments(source),
+  );
+}
+
+function labRoot(path: string): string {
+  const isRoot = (folder: string): boolean =>
+    existsSync(join(folder, 'labrpc')) && !existsSync(join(folder, MANIFEST));
+  const below = (folder: string, depth: number): string[] => {
+    if (isRoot(folder)) return [folder];
+    if (depth === 0) return [];
+    return readdirSync(folder, { withFileTypes: true })
+      .filter((entry) => entry.isDirectory() && !/^(\.|node_modules$|pkg$)/.test(entry.name))
+      .flatMap((entry) => below(join(folder, entry.name), depth - 1));
+  };
+  const above = ancestors(resolve(path)).slice(0, 3).find(isRoot);
+  const [first, ...others] = above === undefined ? below(path, SEARCH_DEPTH) : [above];
+  if (first === undefined) throw new LabError(`${path} does not contain the labs: found no labrpc directory`);
+  if (others.length > 0)
+    throw new LabError(
+      `${path} contains several copies of the labs; choose one of ${[first, ...others].join(', ')}`,
+    );
+  return resolve(first);
+}
+
+/** `folder` selects a service if it is that service's directory. */
+function serviceOf(root: string, folder: string): Service {
+  const [asked = ''] = relative(root, folder).split(sep);
+  const candidates = asked === '' || asked === '..' ? SERVICES : SERVICES.filter((name) => name === asked);
+  if (candidates.length === 0) {
+    throw new LabError(
+      `only Raft and the key-value labs run as separate servers; use "faultline go-test" for ${basename(folder)}`,
+    );
+  }
+  const found = candidates.find((name) => isImplemented(root, name));
+  if (found !== undefined) return found;
+  throw new LabError(`found no solution in ${root}: no RPCs are sent in ${candidates.join(', ')}`);
+}
+
+/** The course's skeletons send no RPC, except for Raft's RequestVote. */
+function isImplemented(root: string, service: Service): boolean {
+  const files = goFiles(join(root, service)).filter((file) => !isTestHelper(file));
+  const code = files.map(({ source }) => withoutComments(source)).join('\n');
+  const calls = code.match(/\.Call\(/g)?.length ?? 0;
+  return service.startsWith('raft') ? calls > 1 || /AppendEntr/i.test(code) : calls > 0;
+}
+
+function importPath(moduleRoot: string, folder: string): string {
+  const file = join(moduleRoot, 'go.mod');
+  const name = /^\s*module\s+"?([^\s"]+)/m.exec(readFileSync(file, 'utf8'))?.[1];
+  if (name === undefined) throw new LabError(`${file} has no module line`);
+  return [name, ...relative(moduleRoot, folder).split(sep)].filter((part) => part !== '').join('/');
+}
+
+function ancestors(folder: string): readonly string[] {
+  return dirname(folder) === folder ? [folder] : [folder, ...ancestors(dirname(folder))];
+}

@@ -1,0 +1,91 @@
+/** Collects the Go files of a project: `main.go`, and every package that it imports, from the labs or the template. */
+import { existsSync, readFileSync } from 'node:fs';
+import { join, posix, relative, resolve, sep } from 'node:path';
+import { templateFolder } from '../../../templates.ts';
+import { extractDeclarations, importsOf, mapImports } from './go-source.ts';
+import { goFiles, isTestHelper, type GoFile, type Layout } from './layout.ts';
+import { mainFile } from './main-file.ts';
+
+/** The packages that come from a template, and the template of each. */
+const SUPPLIED: { readonly [name: string]: string | undefined } = {
+  faultline: 'go-lab',
+  labrpc: 'go-lab',
+  tester1: 'go-lab',
+  kvtest1: 'go-lab',
+  raftkv: 'go-lab-from',
+};
+const TEMPLATE_MODULE = '6.5840';
+/** Go compiles code without a `go.mod` as this version of the language. */
+const GOPATH_LANGUAGE = '1.21';
+
+/**
+ * Returns file contents by relative path. `needed` holds identifiers as `DIRECTORY NAME`; their declarations are kept
+ * from the files that are left out. With `*` as the directory, a declaration is kept from any package.
+ */
+export function projectFiles(layout: Layout, needed: ReadonlySet<string>): Map<string, string> {
+  const { root, moduleRoot = root, prefix } = layout;
+  const rootPath = relative(moduleRoot, root).split(sep).join('/');
+  const moduleName = rootPath === '' ? prefix : prefix.slice(0, -rootPath.length - 1);
+  const files = new Map(moduleFiles(layout));
+  const visited = new Set<string>();
+
+  function add(path: string, source: string): void {
+    files.set(path, source);
+    for (const { path: imported } of importsOf(source))
+      if (imported.startsWith(`${moduleName}/`)) addPackage(imported.slice(moduleName.length + 1));
+  }
+
+  function addPackage(path: string): void {
+    if (visited.has(path)) return;
+    visited.add(path);
+    const name = posix.relative(`/${rootPath}`, `/${path}`);
+    const supplied = suppliedFiles(name, prefix);
+    const names = new Set(
+      [...needed].flatMap((entry) =>
+        [path, '*'].includes(entry.split(' ')[0]!) ? [entry.split(' ')[1]!] : [],
+      ),
+    );
+    for (const file of supplied) add(`${path}/${file.name}`, file.source);
+    for (const file of goFiles(join(moduleRoot, path))) {
+      const source =
+        layout.moduleRoot === undefined ? withModuleImports(file.source, path, layout) : file.source;
+      // The persister is always the lab's own, because its methods differ between years and students add to them.
+      const isKept = file.name === 'persister.go' || (supplied.length === 0 && !isTestHelper(file));
+      const kept = isKept ? source : extractDeclarations(source, names);
+      if (kept !== undefined)
+        add(`${path}/${isKept ? file.name : file.name.replace(/\.go$/, '_helpers.go')}`, kept);
+    }
+  }
+
+  add('main.go', mainFile(layout));
+  return files;
+}
+
+function suppliedFiles(name: string, prefix: string): readonly GoFile[] {
+  const template = SUPPLIED[name];
+  if (template === undefined) return [];
+  return goFiles(join(templateFolder(template), name)).map((file) => ({
+    ...file,
+    source: file.source.replaceAll(`"${TEMPLATE_MODULE}/`, `"${prefix}/`),
+  }));
+}
+
+/** Keeps the lab's `go.mod`, whose Go version determines the semantics of loop variables. */
+function moduleFiles({ moduleRoot, prefix }: Layout): [string, string][] {
+  if (moduleRoot === undefined) return [['go.mod', `module ${prefix}\n\ngo ${GOPATH_LANGUAGE}\n`]];
+  const absolute = (_: string, path: string): string => `=> ${JSON.stringify(resolve(moduleRoot, path))}`;
+  return ['go.mod', 'go.sum']
+    .filter((name) => existsSync(join(moduleRoot, name)))
+    .map((name) => [
+      name,
+      readFileSync(join(moduleRoot, name), 'utf8').replace(/=> (\.\.?\/\S*)/g, absolute),
+    ]);
+}
+
+/** Rewrites `../labrpc` and `labrpc`, as labs without a `go.mod` import their packages. */
+function withModuleImports(source: string, from: string, { root, prefix }: Layout): string {
+  return mapImports(source, (path) => {
+    if (path.startsWith('.')) return `${prefix}/${posix.join(from, path)}`;
+    return goFiles(join(root, path)).length > 0 ? `${prefix}/${path}` : path;
+  });
+}
