@@ -30,6 +30,8 @@ import type { RequestedLevel } from './transactions/levels.ts';
 import { Transactions } from './transactions/transactions.ts';
 import type { Checker, CheckResult } from './types.ts';
 import { audited } from './user-model/audit.ts';
+import { WorkloadCheck, type HistoryCheck } from './workload-check.ts';
+import { withDurableAfter, type DurableAfterOptions } from './objects/durable-after.ts';
 import { WellFormed } from './well-formed.ts';
 import { UNIQUE_IDS_FUNCTIONS, uniqueIds } from './objects/unique-ids.ts';
 
@@ -37,12 +39,15 @@ import { UNIQUE_IDS_FUNCTIONS, uniqueIds } from './objects/unique-ids.ts';
 export interface MakeOptions
   extends
     SetFullOptions,
+    DurableAfterOptions,
     TotalQueueOptions,
     Omit<CounterOptions, 'initial'>,
     LogPatternOptions,
     Omit<LinearizableOptions, 'timeout'> {
   /** The model of one key. Checkers whose `functions` is undefined throw a RangeError without a model. */
   readonly model: Model | undefined;
+  /** The `check` function of the user's workload module. */
+  readonly check?: HistoryCheck | undefined;
   /** Undefined if the system is unknown. */
   readonly invariants?: SystemInvariants | undefined;
   /** The isolation level of transactions. Defaults to strict serializable. */
@@ -96,13 +101,13 @@ const catalogue = {
     name: 'set',
     summary: 'the final read contains every added element and nothing else',
     functions: SET_FUNCTIONS,
-    make: set,
+    make: withDurableAfter(set),
   },
   'set-full': {
     name: 'set-full',
     summary: 'no read shows a lost or unexpected element; also measures stale reads',
     functions: SET_FUNCTIONS,
-    make: setFull,
+    make: withDurableAfter(setFull),
   },
   everywhere: {
     name: 'everywhere',
@@ -235,6 +240,12 @@ const catalogue = {
     summary: 'no line of a node’s log matches a pattern; the default pattern matches panics',
     functions: 'any',
     make: ({ logPattern = PANICS, logs = () => [] }) => new LogPattern(new RegExp(logPattern), logs),
+  },
+  workload: {
+    name: 'workload',
+    summary: 'the history passes the `check` function of the workload module',
+    functions: 'any',
+    make: ({ check }) => new WellFormed('workload', new WorkloadCheck(check)),
   },
 } satisfies { readonly [name: string]: CatalogueEntry };
 

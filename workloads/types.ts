@@ -1,6 +1,7 @@
 /** Types for workloads. A workload defines the operations that clients perform and how their results are checked. */
 import type { Model } from 'porcupine-ts';
 import type { CheckerName } from '../checkers/catalogue.ts';
+import type { HistoryCheck } from '../checkers/workload-check.ts';
 import type { Invocation, Completion } from '../systems/contract.ts';
 
 /** The workload's own seeded stream of uniform random numbers. */
@@ -66,4 +67,6 @@ export interface Workload {
    * Without a model, only checkers that do not need one can be used.
    */
   readonly model?: Model;
+  /** A check over the whole history, which runs as the check `workload`. */
+  readonly check?: HistoryCheck;
 }

@@ -54,6 +54,8 @@ export type SetFullDetails = {
   readonly acknowledged: number;
   readonly reads: number;
   readonly stable: number;
+  /** The number of lost elements that `mayBeLost` allows. Absent if there are none. */
+  readonly excused?: number;
   readonly neverRead: number;
   /** The number of acknowledged elements that were never read. */
   readonly unproven: number;
@@ -158,13 +160,22 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
     const asked = all.filter(({ element }) => element.wasAskedFor);
     const ended = (kind: Outcome['kind']): Judged[] => asked.filter(({ outcome }) => outcome.kind === kind);
     const from = (provenance: Provenance): Judged[] => all.filter((one) => provenanceOf(one) === provenance);
-    const [stable, stale, lost, neverRead] = [
+    const [stable, stale, missing, neverRead] = [
       ended('stable'),
       ended('stale'),
       ended('lost'),
       ended('never-read'),
     ];
+    const lost = missing.filter(
+      ({ element: { mayBeFrom, line } }) =>
+        !this.#options.mayBeLost?.({
+          added: mayBeFrom,
+          known: line.known!.index,
+          missed: line.lastAbsent!.index,
+        }),
+    );
     return {
+      ...(lost.length < missing.length && { excused: missing.length - lost.length }),
       linearizable: this.#options.linearizable === true,
       attempted: asked.length,
       acknowledged: asked.filter(({ element }) => element.mustBeFrom < Infinity).length,
@@ -265,11 +276,13 @@ export function stabilitySummary({
   unproven,
   reads,
   linearizable,
+  excused,
 }: SetFullDetails): string {
   if (stable === 0) return `no element became stable in ${counted(reads, 'read')}`;
   const parts = [`${counted(stable, 'element')} stable in ${counted(reads, 'read')}`];
   if (linearizable) parts.push('linearizable');
   if (stale.count > 0) parts.push(`${stale.count} stale for up to ${stale.first[0]!.latency!.toFixed(1)} ms`);
+  if (excused !== undefined) parts.push(`${excused} lost within \`durableAfter\``);
   if (recovered.count > 0) parts.push(`${recovered.count} recovered`);
   if (neverRead > 0) parts.push(`${neverRead} never read, ${unproven} of them acknowledged`);
   return parts.join(', ');

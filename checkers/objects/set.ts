@@ -28,6 +28,15 @@ export const SET_FUNCTIONS = ['add', 'read'] as const;
 export interface SetOptions {
   /** How to treat a read element whose adds all failed. Defaults to `violation`. */
   readonly refused?: 'violation' | 'report';
+  /**
+   * Returns whether the loss of an element is allowed. The arguments are indices: the add's invocation, the completion
+   * that first showed the element, and an op of the read that lacks the element.
+   */
+  readonly mayBeLost?: (loss: {
+    readonly added: number;
+    readonly known: number;
+    readonly missed: number;
+  }) => boolean;
 }
 
 export type SetDetails = {
@@ -43,6 +52,8 @@ export type SetDetails = {
   readonly refused: Listed<Json>;
   readonly duplicated: Listed<Json>;
   readonly unproven: Listed<Json>;
+  /** The number of missing elements that `mayBeLost` allows. Absent if there are none. */
+  readonly excused?: number;
 };
 
 export function set(options: SetOptions = {}): Objects {
@@ -123,14 +134,16 @@ class SetJudge implements ObjectJudge<SetDetails> {
       }
       present.set(id, value);
     }
-    let [attempted, acknowledged] = [0, 0];
+    let [attempted, acknowledged, excused] = [0, 0, 0];
     for (const element of this.#elements.all()) {
       attempted++;
       const { value, mustBeFrom } = element;
       if (mustBeFrom === Infinity) continue;
       acknowledged++;
       if (!this.#last || present.has(identity(value))) continue;
-      (mustBeFrom < read.invoked ? found.lost : found.unproven).push(value);
+      const loss = { added: element.mayBeFrom, known: mustBeFrom, missed: read.completed };
+      if (this.#options.mayBeLost?.(loss)) excused++;
+      else (mustBeFrom < read.invoked ? found.lost : found.unproven).push(value);
     }
     for (const value of present.values()) {
       const provenance = this.#elements.of(value).provenance(read.completed);
@@ -151,11 +164,13 @@ class SetJudge implements ObjectJudge<SetDetails> {
       refused: listed(found.refused, show),
       duplicated: listed(found.duplicated, show),
       unproven: listed(found.unproven, show),
+      ...(excused > 0 && { excused }),
     };
   }
 }
 
-function summaryOf({ attempted, acknowledged, ok, recovered }: SetDetails): string {
+function summaryOf({ attempted, acknowledged, ok, recovered, excused }: SetDetails): string {
   const known = `${counted(acknowledged, 'acknowledged element')} of ${attempted}`;
-  return `nothing lost of ${known}; ${ok} read, ${recovered.count} of them recovered`;
+  const lost = excused === undefined ? 'nothing lost' : `${excused} lost within \`durableAfter\``;
+  return `${lost} of ${known}; ${ok} read, ${recovered.count} of them recovered`;
 }

@@ -32,6 +32,7 @@ export type {
   OperationContext,
   OperationFunction,
 } from '../programs/clients/function-client.ts';
+export type { CheckedOperation, HistoryCheck, HistoryCheckResult } from '../../checkers/workload-check.ts';
 export type { UserWorkload as Workload } from '../plan/user-workload.ts';
 
 /**

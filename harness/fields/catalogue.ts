@@ -57,7 +57,7 @@ export interface ProgramShape {
 
 export type WorkloadEntry = Pick<
   Workload,
-  'functions' | 'defaultKeys' | 'needs' | 'words' | 'checks' | 'inTransactions' | 'object'
+  'functions' | 'defaultKeys' | 'needs' | 'words' | 'checks' | 'inTransactions' | 'object' | 'check'
 > & {
   readonly hasModel: boolean;
   /** The operations used to read the final state. */

@@ -91,6 +91,7 @@ const CASES: readonly Case[] = [
   ['own-model', 'linearizable', store('./own-model.js')],
   ['own-model-sequential', 'sequential', store('./own-model.js')],
   ['own-workload', 'linearizable', store('./own-workload.js')],
+  ['own-check', 'workload', store('./own-check.js')],
   ['own-invariant', 'invariants', store('set')],
   ['linearizable', 'linearizable', store('kv')],
   ['sequential', 'sequential', store('kv', { keys: 1 })],

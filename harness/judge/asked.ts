@@ -40,7 +40,7 @@ export function askedOf(
     invariants,
     checks,
     require: plan && requirementsOf(plan),
-    ...(plan && { goals: goalsOf(plan) }),
+    ...(plan && { goals: goalsOf(plan), logPattern: plan.logPattern, durableAfter: plan.durableAfter }),
     timeout,
     ...(meaning.level && { level: meaning.level.value }),
     linearizable: { modelOptions },

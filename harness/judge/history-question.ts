@@ -64,8 +64,10 @@ export async function prepare(
   const { format, meaning } = found;
   const invariants = meaning.checks.includes('invariants') ? await invariantsOf(history, plan) : undefined;
   const about = askedOf(meaning, plan, wishes.timeout, wishes.ownModel, invariants);
-  const asked =
-    meaning.model?.from === 'plan' ? await withoutModules(about, history, meaning.model.value) : about;
+  const needsModule =
+    meaning.model?.from === 'plan' || (meaning.model === undefined && meaning.checks.includes('workload'));
+  const module = meaning.model?.value ?? plan?.workload.name;
+  const asked = needsModule && module !== undefined ? await withoutModules(about, history, module) : about;
   if (whole) await readMeant(history, () => {}, asked.reading);
   const { memory, witness, algorithm } = wishes;
   const room = new Room();

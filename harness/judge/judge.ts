@@ -35,7 +35,9 @@ const PARTITION_WORKER = builtModule(import.meta.url, '../../checkers/linearizab
 
 export interface Question {
   /** The model defines correct results. `missing` returns the reason why a model could not be loaded. */
-  readonly workload: Pick<Workload, 'model'> & { readonly missing?: (check: CheckerName) => string };
+  readonly workload: Pick<Workload, 'model' | 'check'> & {
+    readonly missing?: (check: CheckerName) => string;
+  };
   /** The invariants of the system under test, or undefined if unknown. */
   readonly invariants?: SystemInvariants | undefined;
   readonly checks: readonly CheckerName[];
@@ -50,6 +52,8 @@ export interface Question {
   readonly goals?: Goals | undefined;
   /** The pattern that no line of a node's log may match; for the check `log-pattern`. */
   readonly logPattern?: string | undefined;
+  /** The set checks allow losing an element that is younger than this at a crash or power loss, in ms. */
+  readonly durableAfter?: number | undefined;
   /** Undefined if no logs are kept, as in an in-memory simulation. Logs are then not checked. */
   readonly logs?: () => Iterable<LogLines>;
   /** Returns the files in which the program reported its own assertions. */
@@ -220,6 +224,7 @@ function checkersFor(
     goals,
     expect,
     logPattern,
+    durableAfter,
     logs,
     sdkOutputs,
     timeout,
@@ -239,11 +244,13 @@ function checkersFor(
         .filter((check) => check !== 'log-pattern' || logs)
         .map((check) => [
           check,
-          checkersByName[check].functions === undefined && workload.missing
+          (checkersByName[check].functions === undefined || check === 'workload') && workload.missing
             ? new NotChecked(check, workload.missing(check))
             : checkersByName[check].make({
                 ...linearizable,
                 model: workload.model,
+                check: workload.check,
+                durableAfter,
                 invariants,
                 logPattern,
                 logs,

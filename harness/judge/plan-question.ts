@@ -24,6 +24,7 @@ export function questionOf(
     ...(goals && { goals }),
     expect: plan.expect,
     logPattern: plan.logPattern,
+    durableAfter: plan.durableAfter,
     ...(plan.isolation && { level: plan.isolation }),
     timeout: plan.checkTimeout ?? CHECK_TIMEOUT_MS,
     isTimeoutDefault: plan.checkTimeout === undefined,

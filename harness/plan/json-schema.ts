@@ -35,6 +35,6 @@ export function planJsonSchema(catalogue?: Catalogue) {
   });
   if (catalogue === undefined) return { title: 'Faultline plan', ...schema };
   // A plan can inherit its required fields.
-  const { required, ...rest } = schema;
-  return { title: 'Faultline plan', ...rest, anyOf: [{ required }, { required: ['extends'] }] };
+  const { required: _, ...rest } = schema;
+  return { title: 'Faultline plan', ...rest };
 }

@@ -11,7 +11,7 @@ import { CHECKS, type CheckName } from './plan.ts';
 export function checkChecks(
   checks: unknown,
   workload: unknown,
-  { functions, hasModel }: WorkloadEntry,
+  { functions, hasModel, check: ownCheck }: WorkloadEntry,
   system: SystemEntry | undefined,
 ): Mistake[] {
   if (!Array.isArray(checks)) return [];
@@ -25,6 +25,8 @@ export function checkChecks(
         hint: '`faultline list invariants` shows the built-in ones; a custom system exports its own as `invariants`',
       };
     }
+    if (check === 'workload' && ownCheck === undefined)
+      return { message: `check ${quoted(check)} does not apply: this workload has no \`check\` function` };
     if (words === undefined && !hasModel)
       return { message: `check ${quoted(check)} needs a model, and this workload has none` };
     const unknown = misfits(check, invoked);
@@ -40,6 +42,15 @@ export function checkChecks(
     const problem = check && unfit(check);
     return problem ? [{ path: ['checks', index], at: 'value', expected: oneOf(fitting), ...problem }] : [];
   });
+}
+
+/** Rejects a `durableAfter` that no check would use. */
+export function checkDurableAfter(data: unknown, workload: WorkloadEntry | undefined): Mistake[] {
+  const checks = own(data, 'checks') ?? workload?.checks;
+  if (own(data, 'durableAfter') === undefined || !Array.isArray(checks)) return [];
+  if (checks.includes('set') || checks.includes('set-full')) return [];
+  const message = '`durableAfter` applies only to the checks `set` and `set-full`';
+  return [{ path: ['durableAfter'], at: 'name', message, hint: 'use the workload `set`' }];
 }
 
 /** Rejects a plan in which `isolation` and `{ transactions: … }` name different levels. */

@@ -7,7 +7,7 @@ import { needsValues, ownWorkload } from '../../workloads/own.ts';
 import { runsPrograms } from '../hosts/registry.ts';
 import { isSystemPath } from '../hosts/system.ts';
 import type { Catalogue, SystemEntry, WorkloadEntry } from '../fields/catalogue.ts';
-import { checkChecks, checkLevels } from './meaning-checks.ts';
+import { checkChecks, checkDurableAfter, checkLevels } from './meaning-checks.ts';
 import { checkEffect } from './meaning-effect.ts';
 import { checkExplore } from './meaning-explore.ts';
 import { checkSeesFiles } from './meaning-moments.ts';
@@ -56,6 +56,7 @@ export function checkMeaning(data: unknown, catalogue: Catalogue): Mistake[] {
       ? checkEffect(data, knownSystem, knownWorkload)
       : []),
     ...checkLevels(data),
+    ...checkDurableAfter(data, knownWorkload),
     ...checkHost(hostOf(data, knownSystem, catalogue.hosts), knownSystem, catalogue),
     ...checkNodeLimit(
       own(system, 'nodes') ?? knownSystem?.nodes.default,

@@ -58,6 +58,8 @@ export interface Plan {
   readonly traceFiles?: boolean | undefined;
   /** Whether to record each node's status every second. */
   readonly traceStatus?: boolean | undefined;
+  /** The set checks allow losing an element that is younger than this at a crash or power loss, in ms. */
+  readonly durableAfter?: number | undefined;
   /** The `log-pattern` check fails if a line of a node's log matches this regular expression. */
   readonly logPattern?: string | undefined;
   /** A missed performance goal makes the verdict `invalid`. Any other unmet requirement makes it `unknown`. */

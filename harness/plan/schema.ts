@@ -198,6 +198,11 @@ export const planSchema = fields({
     .describe(
       "Records the file operations of a program's nodes in the run folder, even if no fault needs the disk.",
     ),
+  durableAfter: duration({ positive: true })
+    .optional()
+    .describe(
+      'For the checks `set` and `set-full`: an element may be lost if it was acknowledged less than this long before a crash or power loss.',
+    ),
   logPattern: regularExpression
     .optional()
     .describe(

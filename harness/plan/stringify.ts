@@ -60,6 +60,7 @@ export function stringifyPlan(plan: Plan, folder?: string): string {
     ...(plan.isolation !== undefined && { isolation: plan.isolation }),
     ...(plan.traceStatus !== undefined && { traceStatus: plan.traceStatus }),
     ...(plan.traceFiles !== undefined && { traceFiles: plan.traceFiles }),
+    ...(plan.durableAfter !== undefined && { durableAfter: plan.durableAfter }),
     ...(plan.logPattern !== undefined && { logPattern: plan.logPattern }),
     require: {
       okOps: plan.require.okOps,

@@ -33,6 +33,7 @@ const shape = z
           error: 'expected at least one operation',
         }),
       generator: made,
+      check: made.optional(),
       model: z
         .union([z.enum(Object.keys(models)), z.object({ name: z.string(), init: made, step: made })], {
           error: 'expected the name of a model (`faultline list models`), or { name, init, step }',
@@ -43,9 +44,9 @@ const shape = z
     },
     { error: 'expected an object' },
   )
-  .refine(({ model, checks }) => model !== undefined || checks !== undefined, {
+  .refine(({ model, checks, check }) => (model ?? checks ?? check) !== undefined, {
     path: ['model'],
-    error: 'expected a model, or `checks` that do not need one',
+    error: 'expected a model, a `check` function, or `checks` that do not need a model',
   });
 
 /** Returns the workload with defaults applied, or a one-line error message. */
@@ -59,16 +60,22 @@ export function usableWorkload(name: string, exported: unknown): Workload | { re
 }
 
 function filledIn(name: string, given: UserWorkload): Workload {
-  const { model, generator: _, ...rest } = given;
+  const {
+    model,
+    checks = model === undefined ? [] : (['linearizable'] as const),
+    generator: _,
+    ...rest
+  } = given;
   const known = typeof model === 'string' ? models[model]!.make() : model && userModel(model);
   return {
     about: 'custom workload',
     defaultKeys: 3,
     needs: Object.keys(given.functions).map((f) => given.words?.[f] ?? f),
-    checks: ['linearizable'],
     toClient: ({ f, ...invocation }) => ({ ...invocation, f: given.words?.[f] ?? f }),
     fromClient: (_, completion) => completion,
     ...rest,
+    checks: [...new Set([...checks, ...(given.check ? (['workload'] as const) : [])])],
+    ...(given.check && { check: given.check.bind(given) }),
     name,
     ...(known && { model: known }),
     generator(options, random) {

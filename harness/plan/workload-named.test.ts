@@ -69,7 +69,7 @@ describe('a module that is no workload', () => {
     [
       'nothing to judge by',
       'export const workload = { functions: { a: 1 }, generator() {} };',
-      'workload.model: expected a model, or `checks`',
+      'workload.model: expected a model, a `check` function',
     ],
     [
       'throws',

@@ -6,6 +6,7 @@ import { mkdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { errorText } from '../../../nemesis/holds.ts';
 import {
+  NothingToDo,
   type CutMode,
   type DataLoss,
   type DiskCounters,
@@ -288,7 +289,15 @@ class ProgramHost implements Host {
   async act(node: NodeId, name: string): Promise<Json> {
     const action = this.#options.system.program.actions?.[name];
     if (action === undefined) throw new Error(`this program has no action ${JSON.stringify(name)}`);
-    return action.run(this.#env(0, 'harness'), node, this.#runOn);
+    try {
+      return await action.run(this.#env(0, 'harness'), node, this.#runOn);
+    } catch (error) {
+      const state = this.state(node);
+      // Another fault stopped the node during the action, which says nothing about the action.
+      if (state === 'down' || state === 'paused')
+        throw new NothingToDo(`${node} is ${state}`, { cause: error });
+      throw error;
+    }
   }
 
   reached(mark: string, signal: AbortSignal): Promise<NodeId | undefined> {

@@ -1,0 +1,48 @@
+import { describe, expect, test } from 'vitest';
+import type { Op } from '../../history/op.ts';
+import { checkersByName } from '../catalogue.ts';
+
+/** Element 0 survives. Element 1 is added at `added` and is missing after a fault that takes from 10 s to 10.1 s. */
+function historyOf(added: number, fault: string, value: object = { targets: ['n1'] }): readonly Op[] {
+  const ops = [
+    [0, { process: 0, type: 'invoke', f: 'add', value: 0 }],
+    [1, { process: 0, type: 'ok', f: 'add' }],
+    [added, { process: 0, type: 'invoke', f: 'add', value: 1 }],
+    [added + 1, { process: 0, type: 'ok', f: 'add' }],
+    [10_000, { process: 'nemesis-0', type: 'invoke', f: `${fault}.start` }],
+    [10_100, { process: 'nemesis-0', type: 'ok', f: `${fault}.start`, value }],
+    [20_000, { process: 0, type: 'invoke', f: 'read' }],
+    [20_001, { process: 0, type: 'ok', f: 'read', value: [0] }],
+  ] as const;
+  return ops.toSorted(([a], [b]) => a - b).map(([ms, op], index) => ({ ...op, index, time: ms * 1e6 }) as Op);
+}
+
+describe.each(['set', 'set-full'] as const)('%s', (name) => {
+  async function resultOf(history: readonly Op[], durableAfter: number | undefined) {
+    const checker = checkersByName[name].make({ model: undefined, timeout: 1000, durableAfter });
+    for (const op of history) checker.push(op);
+    return checker.finish();
+  }
+
+  test.each([
+    [8500, 'power-loss', 'valid'],
+    [8500, 'crash', 'valid'],
+    [10_050, 'power-loss', 'valid'],
+    [7500, 'power-loss', 'invalid'],
+    [10_200, 'power-loss', 'invalid'],
+    [8500, 'shutdown', 'invalid'],
+    [8500, 'partition', 'invalid'],
+  ])('an element added at %d ms and lost after a %s is %s', async (added, fault, verdict) => {
+    expect((await resultOf(historyOf(added, fault), 2000)).verdict).toBe(verdict);
+  });
+
+  test('reports the excused elements, and excuses none for a skipped fault or without the option', async () => {
+    expect((await resultOf(historyOf(8500, 'crash'), 2000)).summary).toContain(
+      '1 lost within `durableAfter`',
+    );
+    expect((await resultOf(historyOf(8500, 'crash', { skipped: 'no leader' }), 2000)).verdict).toBe(
+      'invalid',
+    );
+    expect((await resultOf(historyOf(8500, 'crash'), undefined)).verdict).toBe('invalid');
+  });
+});
