@@ -2,14 +2,18 @@
 import { readFileSync, readdirSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { systems } from './index.ts';
+import { isProgram } from './program.ts';
 
 /** Systems whose nodes are made of another one's parts. */
 const STANDS_ON: { readonly [system: string]: readonly string[] } = { 'txn-kv': ['raft-kv'] };
 
 describe.each(Object.keys(systems))('%s', (name) => {
   test('marks are declared, and reached somewhere', async () => {
-    const { marks } = (await systems[name]!()).system;
+    const { system } = await systems[name]!();
+    const { marks } = system;
     if (marks === undefined) return;
+    if (isProgram(system))
+      return expect(Object.keys(system.program.shows ?? {}).sort()).toEqual(Object.keys(marks).sort());
     const folders = [name, ...(STANDS_ON[name] ?? [])];
     const files = folders.flatMap((folder) =>
       readdirSync(new URL(`./${folder}/`, import.meta.url), { recursive: true, encoding: 'utf8' }).map(

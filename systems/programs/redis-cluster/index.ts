@@ -11,6 +11,17 @@ import { RedisAdapter, REDIS_PORT } from '../redis/client.ts';
 import { OPERATIONS } from '../redis/commands.ts';
 import { REDIS_CLI, REDIS_SERVER } from '../redis/executables.ts';
 import { answersPing, ask, statusOf } from '../redis/probes.ts';
+import {
+  ACTIONS,
+  COMMON_OPTIONS,
+  ineffectiveOptions,
+  MARK_PATTERNS,
+  MARKS,
+  REPLICATION_ACTIONS,
+  sending,
+  settingsOf,
+  WAIT_OPTION,
+} from '../redis/shared.ts';
 import { ClusterRoute } from './route.ts';
 
 /** The cluster bus port, at a fixed offset from the client port. */
@@ -35,7 +46,11 @@ export const system: ProgramSystem = {
       min: 100,
       max: 60_000,
     },
+    wait: { ...WAIT_OPTION, about: 'a write counts as acknowledged only after WAIT reports it on a replica' },
+    ...COMMON_OPTIONS,
   },
+  ineffectiveOptions,
+  marks: MARKS,
   program: {
     needs: [REDIS_SERVER, REDIS_CLI],
     ports: [REDIS_PORT, BUS_PORT],
@@ -55,6 +70,7 @@ export const system: ProgramSystem = {
         ],
         ...['--cluster-enabled', 'yes', '--cluster-node-timeout', String(options['nodeTimeout'])],
         ...['--cluster-announce-ip', addressOf(id)],
+        ...settingsOf(options),
       ],
     }),
     async settle(env, runOn) {
@@ -71,9 +87,20 @@ export const system: ProgramSystem = {
       );
     },
     status: statusOf,
+    actions: {
+      ...ACTIONS,
+      ...REPLICATION_ACTIONS,
+      failover: sending('make a replica take over from its master without losing writes', [
+        'cluster',
+        'failover',
+      ]),
+    },
+    shows: MARK_PATTERNS,
   },
-  createClient: (env) =>
-    clientOf(env, new RedisAdapter(env as ProgramEnv, new ClusterRoute(env as ProgramEnv))),
+  createClient(env: ProgramEnv, { options }) {
+    const confirmation = () => (options['wait'] ? { words: ['wait', 1], copies: 1 } : undefined);
+    return clientOf(env, new RedisAdapter(env, new ClusterRoute(env), { options, confirmation }));
+  },
 };
 
 async function isServing(env: ProgramEnv, node: NodeId): Promise<boolean> {

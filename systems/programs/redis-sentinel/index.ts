@@ -11,6 +11,17 @@ import { RedisAdapter, REDIS_PORT, type Route } from '../redis/client.ts';
 import { OPERATIONS } from '../redis/commands.ts';
 import { REDIS_SERVER } from '../redis/executables.ts';
 import { answersPing, ask, statusOf } from '../redis/probes.ts';
+import {
+  ACTIONS,
+  COMMON_OPTIONS,
+  ineffectiveOptions,
+  MARK_PATTERNS,
+  MARKS,
+  REPLICATION_ACTIONS,
+  sending,
+  settingsOf,
+  WAIT_OPTION,
+} from '../redis/shared.ts';
 import type { RespValue } from '../wire/resp.ts';
 
 const SENTINEL_PORT = 26379;
@@ -35,7 +46,11 @@ export const system: ProgramSystem = {
       min: 0,
       max: 8,
     },
+    wait: WAIT_OPTION,
+    ...COMMON_OPTIONS,
   },
+  ineffectiveOptions,
+  marks: MARKS,
   program: {
     needs: [REDIS_SERVER],
     ports: [REDIS_PORT, SENTINEL_PORT],
@@ -62,13 +77,26 @@ export const system: ProgramSystem = {
       },
     },
     clientsTo: ['redis'],
+    actions: {
+      ...ACTIONS,
+      ...REPLICATION_ACTIONS,
+      failover: sending(
+        'make the Sentinel on the node promote a replica',
+        ['sentinel', 'failover', GROUP],
+        SENTINEL_PORT,
+      ),
+    },
+    shows: MARK_PATTERNS,
   },
-  createClient: (env) =>
-    clientOf(env, new RedisAdapter(env as ProgramEnv, new SentinelRoute(env as ProgramEnv))),
+  createClient(env: ProgramEnv, { options }) {
+    const copies = running('redis', env).length - 1;
+    const confirmation = () => (options['wait'] ? { words: ['wait', copies], copies } : undefined);
+    return clientOf(env, new RedisAdapter(env, new SentinelRoute(env), { options, confirmation }));
+  },
 };
 
-function server(): Command {
-  return { argv: ['redis-server', 'redis.conf'] };
+function server({ options }: ProgramNode): Command {
+  return { argv: ['redis-server', 'redis.conf', ...settingsOf(options)] };
 }
 
 /** Uses `redis-server`, so that a Sentinel is always of the same release as the servers. */

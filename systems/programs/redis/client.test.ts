@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { clientFor, envOf, invoked, mockServer } from '../testing/mock.ts';
 import { system } from './index.ts';
 
@@ -42,4 +42,30 @@ test.each(['7', 7, 'json:7', { a: [1] }, false])('the value %j is read back with
   const client = clientFor(system, envOf(port));
   await invoked(client, { f: 'put', key: 'k1', value });
   expect((await invoked(client, { f: 'get', key: 'k1' })).value).toEqual(value);
+});
+
+test.each([
+  ['+OK\r\n+QUEUED\r\n*1\r\n+OK\r\n', 'ok'],
+  ['+OK\r\n-READONLY You cannot write\r\n-EXECABORT Transaction discarded\r\n', 'fail'],
+  ['+OK\r\n+QUEUED\r\n*1\r\n-OOM command not allowed\r\n', 'info'],
+  // The server became available between the commands, so the write ran outside a transaction.
+  ['-LOADING Redis is loading\r\n+OK\r\n-ERR EXEC without MULTI\r\n', 'info'],
+])('a transaction that is answered with %j is %s', async (replies, type) => {
+  const { port } = await mockServer((text, socket) => text.includes('exec') && socket.write(replies));
+  const client = system.createClient(envOf(port), { bugs: [], options: { commands: 'transaction' } });
+  onTestFinished(() => client.close());
+  expect((await invoked(client, { f: 'put', key: 'k1', value: 'a' })).type).toBe(type);
+});
+
+test.each([
+  ['*2\r\n:1\r\n:0\r\n', 'ok'],
+  ['*2\r\n:0\r\n:0\r\n', 'info'],
+  ['-LOADING Redis is loading\r\n', 'info'],
+])('a write whose WAITAOF is answered with %j is %s', async (reply, type) => {
+  const { port } = await mockServer((text, socket) =>
+    socket.write(text.includes('waitaof') ? reply : '+OK\r\n'),
+  );
+  const client = system.createClient(envOf(port), { bugs: [], options: { waitaof: true } });
+  onTestFinished(() => client.close());
+  expect((await invoked(client, { f: 'put', key: 'k1', value: 'a' })).type).toBe(type);
 });

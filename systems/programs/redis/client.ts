@@ -1,14 +1,16 @@
 /** The adapter for Redis, Sentinel and Cluster. A command is sent again only after a MOVED redirection. */
-import type { Invocation, NodeId } from '../../contract.ts';
+import type { Invocation, NodeId, OptionValues } from '../../contract.ts';
 import type { ProgramEnv } from '../../program.ts';
 import type { Attempt } from '../kit/attempt.ts';
 import type { Adapter } from '../kit/client.ts';
 import { Connections } from '../kit/connections.ts';
-import type { Outcome } from '../kit/outcome.ts';
+import { isRead, shortLine, type Outcome } from '../kit/outcome.ts';
 import { newClientName, storeOperation } from '../kit/store.ts';
 import { ErrorReply, Resp } from '../wire/resp.ts';
-import { commandFor } from './commands.ts';
+import { commandFor, type RedisCommand } from './commands.ts';
 import { outcomeOfError } from './errors.ts';
+import { FORMS, formNames, type Batch, type Words } from './forms.ts';
+import { transactionFor } from './transactions.ts';
 
 export const REDIS_PORT = 6379;
 const MAX_REDIRECTS = 4;
@@ -22,16 +24,30 @@ export interface Route {
   forget(key: string, error: string): void;
 }
 
+export interface RedisClientOptions {
+  readonly options: OptionValues;
+  /** Returns the command that must confirm each write on `node`, and the number of copies that it must report. */
+  readonly confirmation?:
+    | ((node: NodeId) => { readonly words: Words; readonly copies: number } | undefined)
+    | undefined;
+}
+
 export class RedisAdapter implements Adapter {
   readonly routing = 'own';
+  readonly #env: ProgramEnv;
   readonly #route: Route;
+  readonly #forms: readonly string[];
+  readonly #confirmation: RedisClientOptions['confirmation'];
   readonly #name = newClientName();
   readonly #connections: Connections<NodeId, Resp>;
   /** Nodes that have been asked. If one of them has no connection now, it may no longer be the master. */
   readonly #asked = new Set<NodeId>();
 
-  constructor(env: ProgramEnv, route: Route) {
+  constructor(env: ProgramEnv, route: Route, { options, confirmation }: RedisClientOptions) {
+    this.#env = env;
     this.#route = route;
+    this.#forms = formNames(String(options['commands'] ?? 'plain'));
+    this.#confirmation = confirmation;
     this.#connections = new Connections({
       open: (node, onClose) => Resp.open(env.reach(node, REDIS_PORT), CONNECT_TIMEOUT, onClose),
       close: (connection) => connection.close(),
@@ -39,13 +55,14 @@ export class RedisAdapter implements Adapter {
   }
 
   async invoke(invocation: Invocation, attempt: Attempt): Promise<Outcome> {
-    const { key, words, outcome } = commandFor(storeOperation(invocation, this.#name));
+    const { key, batch, outcome } = this.#requestFor(invocation);
     for (let redirects = 0; ; redirects++) {
       attempt.node = await this.#nodeFor(key);
       const connection = await this.#connections.use(attempt.node, attempt);
       attempt.sending();
-      const reply = await connection.ask(words);
-      if (!(reply instanceof ErrorReply)) return outcome(reply);
+      const reply = batch.replyIn(await Promise.all(batch.commands.map((words) => connection.ask(words))));
+      if (!(reply instanceof ErrorReply))
+        return this.#confirmed(invocation, outcome(reply), connection, attempt);
       const failure = outcomeOfError(reply.message);
       if (failure.kind !== 'refused') return failure;
       this.#route.forget(key, reply.message);
@@ -56,6 +73,33 @@ export class RedisAdapter implements Adapter {
 
   close(): void {
     this.#connections.close();
+  }
+
+  #requestFor(invocation: Invocation): Omit<RedisCommand, 'words'> & { readonly batch: Batch } {
+    const draw = (count: number): number => (count === 1 ? 0 : Math.floor(this.#env.random('form') * count));
+    // A final read must not take one of the slow paths.
+    const form = invocation.final ? 'plain' : this.#forms[draw(this.#forms.length)]!;
+    if (invocation.f === 'txn') return transactionFor(invocation, form.endsWith('script'));
+    const { key, words, outcome } = commandFor(storeOperation(invocation, this.#name));
+    return { key, outcome, batch: FORMS[form]!(words, draw) };
+  }
+
+  /** A write that is not confirmed has taken effect but may be lost, so its outcome is unknown. */
+  async #confirmed(
+    invocation: Invocation,
+    outcome: Outcome,
+    connection: Resp,
+    { node, timeLeft }: Attempt,
+  ): Promise<Outcome> {
+    const confirmation =
+      outcome.kind === 'ok' && !isRead(invocation) ? this.#confirmation?.(node!) : undefined;
+    if (confirmation === undefined) return outcome;
+    const { words, copies } = confirmation;
+    const reply = await connection.ask([...words, Math.max(1, Math.floor(0.9 * timeLeft))]);
+    const [count] = [reply].flat(1) as readonly unknown[];
+    if (typeof count === 'number' && count >= copies) return outcome;
+    const problem = reply instanceof ErrorReply ? reply.message : `${String(count)} of ${copies} copies`;
+    return { kind: 'error', error: shortLine(`${words[0]}: ${problem}`) };
   }
 
   async #nodeFor(key: string): Promise<NodeId> {

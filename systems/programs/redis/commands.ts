@@ -32,7 +32,7 @@ const TRANSFER = `redis.call('hincrby', KEYS[1], ARGV[1], -ARGV[3])
 redis.call('hincrby', KEYS[1], ARGV[2], ARGV[3]) return 1`;
 
 export const OPERATIONS =
-  'get put cas append delete add read enqueue dequeue acquire release generate transfer'.split(' ');
+  'get put cas append delete add read enqueue dequeue acquire release generate transfer txn'.split(' ');
 
 export function commandFor(operation: StoreOperation): RedisCommand {
   const { key } = operation;

@@ -2,10 +2,12 @@
 import type { ProgramEnv, ProgramSystem } from '../../program.ts';
 import { clientOf } from '../kit/client.ts';
 import { STORE_OBJECTS } from '../kit/store.ts';
+import { isAtLeast } from '../kit/version.ts';
 import { RedisAdapter, REDIS_PORT } from './client.ts';
 import { OPERATIONS } from './commands.ts';
 import { REDIS_SERVER } from './executables.ts';
 import { answersPing, statusOf } from './probes.ts';
+import { ACTIONS, COMMON_OPTIONS, ineffectiveOptions, MARK_PATTERNS, MARKS, settingsOf } from './shared.ts';
 
 export const system: ProgramSystem = {
   name: 'redis',
@@ -23,25 +25,53 @@ export const system: ProgramSystem = {
       default: 'always',
       values: ['always', 'everysec', 'no'],
     },
+    waitaof: {
+      about:
+        'a write counts as acknowledged only after WAITAOF; before Redis 7.2, the server syncs `always` instead',
+      kind: 'flag',
+      default: false,
+    },
+    ...COMMON_OPTIONS,
   },
+  ineffectiveOptions: (run) => ({
+    ...ineffectiveOptions(run),
+    waitaof: run.options['appendfsync'] === 'no' && 'with `appendfsync: no` the server never syncs',
+  }),
+  marks: MARKS,
   program: {
     needs: [REDIS_SERVER],
     ports: [REDIS_PORT],
-    command: ({ address, data, options }) => ({
+    command: ({ address, data, options, version }) => ({
       argv: [
         'redis-server',
         ...['--bind', address, '--port', String(REDIS_PORT), '--protected-mode', 'no', '--dir', data],
-        ...['--save', '', '--appendonly', 'yes', '--appendfsync', String(options['appendfsync'])],
+        ...[
+          '--save',
+          '',
+          '--appendonly',
+          'yes',
+          '--appendfsync',
+          options['waitaof'] && !hasWaitAof(version) ? 'always' : String(options['appendfsync']),
+        ],
+        ...settingsOf(options),
       ],
     }),
     ready: answersPing,
     status: statusOf,
+    readyAfterRestart: (env, node) => answersPing(env, [node]),
+    actions: ACTIONS,
+    shows: MARK_PATTERNS,
   },
-  createClient(env) {
-    const node = env.nodes[0]!;
-    return clientOf(
-      env,
-      new RedisAdapter(env as ProgramEnv, { nodeFor: () => node, forget: () => undefined }),
-    );
+  createClient(env: ProgramEnv, { options }) {
+    const route = { nodeFor: () => env.nodes[0]!, forget: () => undefined };
+    const confirmation = (node: string) =>
+      options['waitaof'] && hasWaitAof(env.versionOf?.(node))
+        ? { words: ['waitaof', 1, 0], copies: 1 }
+        : undefined;
+    return clientOf(env, new RedisAdapter(env, route, { options, confirmation }));
   },
 };
+
+function hasWaitAof(version: string | undefined): boolean {
+  return isAtLeast(version, '7.2');
+}

@@ -1,14 +1,18 @@
 /** Status and readiness requests to a Redis server, separate from client operations. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeId, ProgramStatus } from '../../contract.ts';
 import type { ProgramEnv } from '../../program.ts';
-import { Resp, type RespValue } from '../wire/resp.ts';
+import { ErrorReply, Resp, type RespValue } from '../wire/resp.ts';
 import { within } from '../wire/within.ts';
 import { REDIS_PORT } from './client.ts';
 
 /** Probe timeout in ms, generous for slow machines. */
 const TIMEOUT = 3000;
 
-/** Sends one command on a connection of its own. Returns undefined if there is no reply. */
+/** The pause before a command is sent again to a server that runs a slow script, in ms. */
+const BUSY_PAUSE = 5;
+
+/** Sends one command on a connection of its own, and waits for a slow script to end. Returns undefined if there is no reply. */
 export async function ask(
   env: ProgramEnv,
   node: NodeId,
@@ -18,7 +22,11 @@ export async function ask(
   let connection: Resp | undefined;
   try {
     connection = await Resp.open(env.reach(node, port), TIMEOUT);
-    return await within(TIMEOUT, connection.ask(words));
+    for (const deadline = env.now() + TIMEOUT; ; await sleep(BUSY_PAUSE)) {
+      const reply = await within(TIMEOUT, connection.ask(words));
+      const isBusy = reply instanceof ErrorReply && reply.message.startsWith('BUSY');
+      if (!isBusy || env.now() > deadline) return reply;
+    }
   } catch {
     return undefined;
   } finally {

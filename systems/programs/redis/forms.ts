@@ -1,0 +1,114 @@
+/** The ways to send one command. They mean the same, but take different paths through the server and into its log. */
+import { ErrorReply, type RespValue } from '../wire/resp.ts';
+
+export type Words = readonly (string | number)[];
+
+/** Commands that are sent together. */
+export interface Batch {
+  readonly commands: readonly Words[];
+  /** Returns the reply that the single command would have had. */
+  replyIn(replies: readonly RespValue[]): RespValue;
+}
+
+type Form = (words: Words, draw: (count: number) => number) => Batch;
+
+const first = ([reply]: readonly RespValue[]): RespValue => reply ?? null;
+const single = (words: Words, decode = (reply: RespValue): RespValue => reply): Batch => ({
+  commands: [words],
+  replyIn: ([reply = null]) => (reply instanceof ErrorReply ? reply : decode(reply)),
+});
+const firstItem = (reply: RespValue): RespValue => (Array.isArray(reply) ? first(reply) : reply);
+const DAY = 86_400;
+
+/** Other commands with the same effect, all available since Redis 6.2. */
+const SYNONYMS: { readonly [command: string]: (key: string | number, rest: Words) => readonly Batch[] } = {
+  get: (key) => [single(['mget', key], firstItem), single(['getex', key])],
+  set: (key, rest) => [
+    single(['mset', key, ...rest]),
+    single(['getset', key, ...rest]),
+    single(['set', key, ...rest, 'get']),
+    single(['set', key, ...rest, 'keepttl']),
+    single(['setex', key, 30 * DAY, ...rest]),
+    single(['set', key, ...rest, 'px', 30 * DAY * 1000]),
+  ],
+  setnx: (key, rest) => [
+    single(['msetnx', key, ...rest]),
+    single(['set', key, ...rest, 'nx'], (reply) => (reply === null ? 0 : 1)),
+  ],
+  del: (key) => [single(['unlink', key]), single(['getdel', key]), single(['expireat', key, 1])],
+  smembers: (key) => [
+    single(['sunion', key]),
+    single(['sinter', key]),
+    single(['sdiff', key]),
+    single(['sort', key, 'alpha']),
+  ],
+  lpop: (key) => [
+    single(['lpop', key, 1], firstItem),
+    single(['lmove', key, `{${key}}:taken`, 'left', 'right']),
+    single(['blpop', key, 0.05], (reply) => (Array.isArray(reply) ? first(reply.slice(1)) : null)),
+  ],
+  incr: (key) => [single(['incrby', key, 1]), single(['decrby', key, -1])],
+  incrby: (key, [amount]) => [
+    single(['decrby', key, -Number(amount)]),
+    single(['incrbyfloat', key, amount!]),
+  ],
+};
+
+const CALL = 'return redis.call(ARGV[1], KEYS[1], unpack(ARGV, 2))';
+/** Runs for tens of milliseconds. Beyond `lua-time-limit`, the server handles other clients' events inside the script. */
+const SPIN = 'for i = 1, 3000000 do end ';
+/** One in this many commands of the form `slow-script` is slow, so that the server still makes progress. */
+const SLOW_SHARE = 16;
+
+function scripted([command, key, ...rest]: Words, prefix = ''): Batch {
+  return single(
+    command === 'eval'
+      ? [command, prefix + String(key), ...rest]
+      : ['eval', prefix + CALL, 1, key!, command!, ...rest],
+  );
+}
+
+/** Wraps commands in MULTI and EXEC. The reply is the list of their replies. */
+export function transaction(commands: readonly Words[]): Batch {
+  return {
+    commands: [['multi'], ...commands, ['exec']],
+    replyIn(replies) {
+      const executed = replies.at(-1) ?? null;
+      const error = replies.find((reply) => reply instanceof ErrorReply);
+      // Without MULTI, the commands ran one by one.
+      if (replies[0] instanceof ErrorReply) return new ErrorReply(`ERR MULTI failed: ${replies[0].message}`);
+      // A command that was rejected while it was queued discards the whole transaction.
+      if (executed instanceof ErrorReply) return executed.message.startsWith('EXECABORT') ? error! : executed;
+      const failed = Array.isArray(executed)
+        ? (executed as readonly RespValue[]).find((reply) => reply instanceof ErrorReply)
+        : undefined;
+      // The other commands took effect, so this error must not look like a rejection.
+      return failed === undefined
+        ? executed
+        : new ErrorReply(`ERR in a transaction: ${failed.message.replace(/user_script/g, 'script')}`);
+    },
+  };
+}
+
+export const FORMS: { readonly [name: string]: Form } = {
+  plain: (words) => single(words),
+  synonyms([command, key, ...rest], draw) {
+    const others = Object.hasOwn(SYNONYMS, command!) ? SYNONYMS[command!]!(key!, rest) : [];
+    return others.length === 0 ? single([command!, key!, ...rest]) : others[draw(others.length)]!;
+  },
+  script: (words) => scripted(words),
+  'slow-script': (words, draw) => (draw(SLOW_SHARE) === 0 ? scripted(words, SPIN) : single(words)),
+  transaction(words) {
+    const { commands, replyIn } = transaction([words]);
+    return { commands, replyIn: (replies) => firstItem(replyIn(replies)) };
+  },
+  pipeline: (words) => ({
+    commands: [['ping'], words, ['ping']],
+    replyIn: (replies) => first(replies.slice(1)),
+  }),
+};
+
+/** Parses the option `commands`. */
+export function formNames(option: string): readonly string[] {
+  return option === 'all' ? Object.keys(FORMS) : option.split(',').map((name) => name.trim());
+}

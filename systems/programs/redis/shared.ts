@@ -1,0 +1,106 @@
+/** The options, actions and marks that the three Redis systems share. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { OptionSpec, OptionValues } from '../../contract.ts';
+import type { Action } from '../../program.ts';
+import { ErrorReply, type RespValue } from '../wire/resp.ts';
+import { FORMS, formNames } from './forms.ts';
+import { ask } from './probes.ts';
+
+/** How long an action is retried, and how often, in ms. */
+const RETRY_TIME = 2000;
+const RETRY_PAUSE = 100;
+/** Errors that mean that the server is already doing such work. */
+const ALREADY_RUNNING = /in progress|INPROG|child process/;
+
+export const COMMON_OPTIONS: { readonly [name: string]: OptionSpec } = {
+  commands: {
+    about: `how clients send commands: all, or some of ${Object.keys(FORMS).join(', ')}, separated by commas`,
+    kind: 'text',
+    default: 'plain',
+  },
+  settings: {
+    about: 'further server settings, as name=value separated by commas',
+    kind: 'text',
+    default: '',
+  },
+};
+
+export const WAIT_OPTION: OptionSpec = {
+  about: 'a write counts as acknowledged only after WAIT reports it on all replicas',
+  kind: 'flag',
+  default: false,
+};
+
+export function ineffectiveOptions({ options }: { readonly options: OptionValues }): {
+  readonly [option: string]: string | false;
+} {
+  const unknown = formNames(String(options['commands'])).find((name) => !Object.hasOwn(FORMS, name));
+  return {
+    commands:
+      unknown !== undefined && `there is no form ${unknown}; the forms are ${Object.keys(FORMS).join(', ')}`,
+  };
+}
+
+/** Returns the option `settings` as arguments of the server. */
+export function settingsOf(options: OptionValues): readonly string[] {
+  const settings = String(options['settings'])
+    .split(',')
+    .map((setting) => setting.trim());
+  return settings.flatMap((setting) => (setting === '' ? [] : `--${setting.replace('=', ' ')}`.split(/\s+/)));
+}
+
+/** Returns an action that sends one command. */
+export function sending(about: string, words: readonly string[], port?: number): Action {
+  return {
+    about,
+    async run(env, node) {
+      // Another action may close the connection, and a restarted server rejects commands while it loads its data.
+      let reply = await ask(env, node, words, port);
+      for (const deadline = env.now() + RETRY_TIME; isPending(reply) && env.now() < deadline;) {
+        await sleep(RETRY_PAUSE);
+        reply = await ask(env, node, words, port);
+      }
+      if (reply === undefined) throw new Error(`${node} did not answer ${words[0]}`);
+      if (!(reply instanceof ErrorReply)) return String(reply);
+      if (ALREADY_RUNNING.test(reply.message)) return reply.message;
+      throw new Error(reply.message);
+    },
+  };
+}
+
+function isPending(reply: RespValue | undefined): boolean {
+  return reply === undefined || (reply instanceof ErrorReply && reply.message.startsWith('LOADING'));
+}
+
+export const ACTIONS: { readonly [name: string]: Action } = {
+  rewrite: sending('rewrite the append-only file in the background', ['bgrewriteaof']),
+  snapshot: sending('save a snapshot in the background', ['bgsave', 'schedule']),
+  'flush-scripts': sending('empty the script cache', ['script', 'flush']),
+  'drop-clients': sending('close the connections of all clients', ['client', 'kill', 'type', 'normal']),
+};
+
+export const REPLICATION_ACTIONS: { readonly [name: string]: Action } = {
+  'drop-replicas': sending('close the connections of replicas, which must then resynchronize', [
+    'client',
+    'kill',
+    'type',
+    'replica',
+  ]),
+};
+
+/** Mark → description and pattern. */
+const LOGGED = {
+  rewriting: [
+    'a server starts to rewrite its append-only file',
+    'Background append only file rewriting started',
+  ],
+  rewritten: ['a server has replaced its append-only file', 'Background AOF rewrite finished successfully'],
+  saved: ['a server has saved a snapshot', 'Background saving terminated with success'],
+  resynchronizing: ['a replica starts to copy all data of its master', 'Full resync from (master|primary)'],
+  promoted: ['a replica becomes a master', '(MASTER|PRIMARY) MODE enabled|Failover election won'],
+} as const;
+
+export const MARKS = Object.fromEntries(Object.entries(LOGGED).map(([mark, [about]]) => [mark, about]));
+export const MARK_PATTERNS = Object.fromEntries(
+  Object.entries(LOGGED).map(([mark, [, pattern]]) => [mark, pattern]),
+);

@@ -1,0 +1,56 @@
+/** The operation `txn` as MULTI and EXEC, or as one script. */
+import type { Invocation, Json } from '../../contract.ts';
+import { decodeElement } from '../kit/store.ts';
+import type { RespValue } from '../wire/resp.ts';
+import type { RedisCommand } from './commands.ts';
+import { transaction, type Batch, type Words } from './forms.ts';
+
+/** Puts all keys into one slot, because a transaction cannot span the nodes of a cluster. */
+const TAG = '{txn}';
+const SCRIPT = `local replies = {}
+for i, key in ipairs(KEYS) do
+  local step = cjson.decode(ARGV[i])
+  replies[i] = redis.call(step[1], key, unpack(step, 2))
+end
+return replies`;
+
+type Step = readonly [name: string, key: Json, value?: Json];
+
+export function transactionFor(
+  { value, object }: Invocation,
+  isScript: boolean,
+): Omit<RedisCommand, 'words'> & { readonly batch: Batch } {
+  const steps = value as unknown as readonly Step[];
+  const commands = steps.map(([name, key, element]): Words => {
+    const stored = `${TAG}${String(key)}`;
+    if (name === 'append') return ['rpush', stored, JSON.stringify(element)];
+    if (name === 'w') return ['set', stored, JSON.stringify(element)];
+    if (name === 'r') return object === 'lists' ? ['lrange', stored, '0', '-1'] : ['get', stored];
+    throw new Error(`Redis has no transaction step ${name}`);
+  });
+  const keys = commands.map((words) => words[1]!);
+  const script = [
+    'eval',
+    SCRIPT,
+    keys.length,
+    ...keys,
+    ...commands.map((words) => JSON.stringify(words.toSpliced(1, 1))),
+  ];
+  return {
+    key: TAG,
+    batch: isScript ? { commands: [script], replyIn: ([reply]) => reply ?? null } : transaction(commands),
+    outcome(reply) {
+      if (!Array.isArray(reply) || reply.length !== steps.length)
+        throw new Error('the reply does not match the transaction');
+      const results = steps.map((step, index) =>
+        step[0] === 'r' ? ['r', step[1], valueOf(reply[index] as RespValue)] : step,
+      );
+      return { kind: 'ok', value: results as Json };
+    },
+  };
+}
+
+function valueOf(reply: RespValue): Json {
+  if (!Array.isArray(reply)) return reply === null ? null : decodeElement(String(reply));
+  return reply.length === 0 ? null : reply.map((element) => decodeElement(String(element)));
+}
