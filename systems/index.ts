@@ -16,4 +16,5 @@ export const systems: { readonly [name: string]: () => PromiseLike<{ readonly sy
   redis: () => import('./programs/redis/index.ts'),
   'redis-sentinel': () => import('./programs/redis-sentinel/index.ts'),
   'redis-cluster': () => import('./programs/redis-cluster/index.ts'),
+  seaweedfs: () => import('./programs/seaweedfs/index.ts'),
 };

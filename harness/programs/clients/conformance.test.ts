@@ -78,6 +78,12 @@ const SUBJECTS: { readonly [name: string]: Subject } = {
   redis,
   'redis-sentinel': redis,
   'redis-cluster': redis,
+  seaweedfs: {
+    serve: plain,
+    ok: httpResponse(201, ''),
+    noEffect: [],
+    unknown: [httpResponse(500, ''), httpResponse(200, '<html>')],
+  },
   postgres: {
     serve: (answer) => postgresServer({ answer }),
     ok: DONE,

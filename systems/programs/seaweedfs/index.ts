@@ -1,0 +1,186 @@
+/**
+ * SeaweedFS, a relative of GFS: masters agree by Raft and assign file IDs, volume servers hold replicated data, and a
+ * filer maps paths to file IDs. Clients talk to the filer.
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { NodeId, ProgramStatus } from '../../contract.ts';
+import type { Command, Kind, ProgramEnv, ProgramNode, ProgramSystem } from '../../program.ts';
+import { clientOf } from '../kit/client.ts';
+import { sendOnce, statusText, type HttpRequest } from '../kit/http.ts';
+import { FILER_PORT, FilerAdapter } from './client.ts';
+
+const MASTER_PORT = 9333;
+const VOLUME_PORT = 8080;
+/** Each server's gRPC port is its HTTP port plus this offset. */
+const GRPC_OFFSET = 10_000;
+/** Timeouts in ms, generous for slow machines. */
+const PROBE_TIMEOUT = 3000;
+const ACTION_TIMEOUT = 20_000;
+const FIRST_WRITE_TIMEOUT = 60_000;
+
+export const system: ProgramSystem = {
+  name: 'seaweedfs',
+  about: 'SeaweedFS, a distributed file system: Raft masters, replicated volume servers and a filer',
+  roles: ['leader', 'follower'],
+  leaderRole: 'leader',
+  nodes: { default: 7, min: 3, max: 17 },
+  operations: ['get', 'put', 'delete', 'add', 'read'],
+  objects: { add: ['set'], read: ['set'] },
+  bugs: {},
+  options: {
+    replication: {
+      about: 'the replica placement; the last digit is the number of additional copies',
+      kind: 'choice',
+      default: '001',
+      values: ['000', '001', '002'],
+    },
+    fsync: { about: 'whether writes ask the volume servers to sync', kind: 'flag', default: true },
+  },
+  marks: { vacuum: 'a volume server replaces a volume with its compacted copy' },
+  program: {
+    needs: [{ name: 'weed', version: ['version'] }],
+    ports: [MASTER_PORT, VOLUME_PORT, FILER_PORT].flatMap((port) => [port, port + GRPC_OFFSET]),
+    kinds: {
+      master: {
+        nodes: { default: 3, min: 1, max: 7 },
+        command: (node) =>
+          weed(node, 'master', {
+            mdir: node.data,
+            peers: node.kinds!['master']!.length === 1 ? 'none' : mastersOf(node),
+            resumeState: true,
+            electionTimeout: '1s',
+            telemetry: false,
+            defaultReplication: String(node.options['replication']),
+            volumeSizeLimitMB: 1024,
+          }),
+        ready: async (env, nodes) =>
+          (await Promise.all(nodes.map((node) => masterStatus(env, node)))).every(
+            ({ leader }) => leader !== null,
+          ),
+        status: masterStatus,
+      },
+      volume: {
+        nodes: { default: 3, min: 1, max: 9 },
+        after: ['master'],
+        command: (node) =>
+          weed(node, 'volume', {
+            dir: node.data,
+            master: mastersOf(node),
+            max: 50,
+            minFreeSpace: '1MiB',
+            preStopSeconds: 0,
+          }),
+        ready: answers(VOLUME_PORT, '/status'),
+      },
+      filer: {
+        nodes: { default: 1, min: 1, max: 1 },
+        after: ['master'],
+        command: (node) =>
+          weed(node, 'filer', {
+            defaultStoreDir: node.data,
+            master: mastersOf(node),
+            localSocket: 'filer.sock',
+          }),
+        ready: answers(FILER_PORT, '/healthz'),
+      },
+    },
+    clientsTo: ['filer'],
+    async settle(env, _runOn, options) {
+      const copies = Number(options['replication']) + 1;
+      if (env.kinds!['volume']!.length < copies)
+        throw new Error(`\`replication: ${String(options['replication'])}\` needs ${copies} volume servers`);
+    },
+    prepare: writeFirstFile,
+    shows: { vacuum: 'Committing volume \\d+ vacuuming' },
+    actions: {
+      vacuum: {
+        about: 'compact every volume that has garbage',
+        run: (env, node) => askMaster(env, node, '/vol/vacuum?garbageThreshold=0.0001'),
+      },
+      grow: { about: 'add a volume', run: (env, node) => askMaster(env, node, '/vol/grow?count=1') },
+    },
+  },
+  createClient: (env, { options }) =>
+    clientOf(env, new FilerAdapter(env as ProgramEnv, { fsync: options['fsync'] === true })),
+};
+
+function weed(
+  node: ProgramNode,
+  server: string,
+  flags: { readonly [name: string]: string | number | boolean },
+): Command {
+  const all = { ip: node.addressOf(node.id), 'ip.bind': node.address, ...flags };
+  return {
+    argv: [
+      'weed',
+      '-logtostderr',
+      server,
+      ...Object.entries(all).map(([name, value]) => `-${name}=${value}`),
+    ],
+  };
+}
+
+function mastersOf({ kinds, addressOf }: ProgramNode): string {
+  return kinds!['master']!.map((node) => `${addressOf(node)}:${MASTER_PORT}`).join(',');
+}
+
+/** Returns the response body. Rejects unless the request succeeds. */
+async function ask(
+  env: ProgramEnv,
+  node: NodeId,
+  port: number,
+  request: HttpRequest,
+  timeout = PROBE_TIMEOUT,
+): Promise<string> {
+  const response = await sendOnce(env.reach(node, port), request, timeout);
+  if (response.status >= 300) throw new Error(`${request.path} on ${node}: ${statusText(response)}`);
+  return response.body;
+}
+
+function answers(port: number, path: string): NonNullable<Kind['ready']> {
+  return async (env, nodes) => {
+    await Promise.all(nodes.map((node) => ask(env, node, port, { method: 'GET', path })));
+    return true;
+  };
+}
+
+async function masterStatus(env: ProgramEnv, node: NodeId): Promise<ProgramStatus> {
+  const body = await ask(env, node, MASTER_PORT, { method: 'GET', path: '/cluster/status' });
+  const { IsLeader, Leader } = JSON.parse(body) as { readonly IsLeader?: boolean; readonly Leader?: string };
+  const leader = env.nodes.find((other) => Leader?.startsWith(`${env.reach(other, MASTER_PORT).host}:`));
+  return { role: IsLeader ? 'leader' : 'follower', leader: leader ?? null };
+}
+
+/** Asks `node` if it is a master, and else the first master. A follower forwards the request to the leader. */
+async function askMaster(env: ProgramEnv, node: NodeId, path: string): Promise<string> {
+  const masters = env.kinds!['master']!;
+  await ask(
+    env,
+    masters.includes(node) ? node : masters[0]!,
+    MASTER_PORT,
+    { method: 'GET', path },
+    ACTION_TIMEOUT,
+  );
+  return 'done';
+}
+
+/** A new leader creates no volumes for about 10 s, while it waits for the volume servers to register. */
+async function writeFirstFile(env: ProgramEnv): Promise<void> {
+  const deadline = env.now() + FIRST_WRITE_TIMEOUT;
+  for (;;) {
+    try {
+      await askMaster(env, env.nodes[0]!, '/vol/grow?count=2');
+      await ask(
+        env,
+        env.nodes[0]!,
+        FILER_PORT,
+        { method: 'PUT', path: '/ready', body: 'ready' },
+        ACTION_TIMEOUT,
+      );
+      return;
+    } catch (error) {
+      if (env.now() > deadline) throw error;
+    }
+    await sleep(250);
+  }
+}
