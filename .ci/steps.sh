@@ -57,6 +57,11 @@ real_programs() {
   mapfile -t plans < <(rotate redis redis-cluster kvd violations/{kvd-copies,etcd-serializable,redis-sentinel,postgres-async})
   bash .ci/real.sh etcd postgres "${plans[@]}"
 }
+lockstep() {
+  local plans
+  mapfile -t plans < <(rotate etcd redis-sentinel postgres python)
+  bash .ci/lockstep.sh "${plans[@]}"
+}
 # Cases that end at once run at every commit.
 guards() {
   local slow
@@ -76,6 +81,7 @@ step computes deep 'slow tests, and property tests with all their cases' npm run
 step computes packed 'the package, installed into an empty project' bash .ci/packed.sh
 step computes matrix 'seeded bugs are found in simulation' niced matrix
 step computes explored 'correct systems have no violation in simulation' niced explored
+step computes lockstep 'real programs repeat exactly, and none outlives the harness' lockstep
 step computes campaign 'a campaign on a queue survives the loss of a worker, the client and Redis' bash .ci/campaign.sh
 step computes simulated 'every shipped plan in simulation' niced simulated_plans
 step computes shrunk 'a failure is shrunk and replayed byte for byte' niced shrunk

@@ -1,0 +1,53 @@
+/** Plans on host `lockstep`, through the built command. The probe table checks each fault. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { lockstepAvailability } from '../hosts/lockstep/support.ts';
+import { smallStore } from './testing/small-store.ts';
+
+const { available } = await lockstepAvailability();
+const RUN = ['run', 'plan.yaml', '--host', 'lockstep', '--seed', '1'];
+const ONCE = { for: '100ms', every: '1h' };
+
+describe.runIf(available)('host lockstep', { tags: ['deep'], timeout: 240_000 }, () => {
+  test('finds a window of one system call, and replays the run exactly', async () => {
+    const nemesis = [
+      { fault: 'pause', for: '200ms', every: '1h', after: '10ms' },
+      { fault: 'crash', on: { after: 'remove', file: 'set', nth: 9 }, ...ONCE },
+    ];
+    const faultline = smallStore({ isCareless: true, plan: { nemesis, time: '1500ms' } });
+    const { stdout, all } = await faultline(...RUN);
+
+    expect(stdout, all).toContain('9 acknowledged elements are lost');
+    const again = await faultline('replay', '--out', 'a/folder/with/a/longer/path');
+    expect(again.stdout, again.all).toMatch(/the same [\d,]+ steps .*\nidentical, byte for byte$/);
+    expect(again.exitCode).toBe(0);
+  });
+
+  test('does not call a replay exact in which only the output of a setup command differs', async () => {
+    const input = join(mkdtempSync(join(tmpdir(), 'faultline-input-')), 'input');
+    onTestFinished(() => rmSync(dirname(input), { recursive: true }));
+    writeFileSync(input, 'one');
+    const faultline = smallStore({
+      system: { setup: ['cat', input] },
+      plan: { time: '1s', require: { okOps: 1 } },
+    });
+    const first = await faultline(...RUN);
+    expect(first.exitCode, first.all).toBe(0);
+    writeFileSync(input, 'two');
+    const { stdout, all, exitCode } = await faultline('replay');
+    expect(stdout, all).toMatch(/not exact: diverged from the recording at step [\d,]+\n +recorded: .* n1/);
+    expect(stdout).not.toContain('identical');
+    expect(exitCode).toBe(2);
+  });
+
+  test('ends a run as unknown at a system call that it does not know', async () => {
+    const faultline = smallStore({ system: { command: ['perl', '-e', 'sleep 1; msgget 0, 0600'] } });
+    const { stdout, all, exitCode } = await faultline(...RUN);
+    expect(stdout.replaceAll(/\s+/g, ' '), all).toMatch(
+      /n1 \(perl, thread \d+\) made the system call msgget; .* --host netns/,
+    );
+    expect(exitCode).toBe(2);
+  });
+});

@@ -1,0 +1,95 @@
+/** The tracer, on commands that share no code with it. */
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { OUTPUT_FILE, runInLockstep, type CommandOptions } from './command.ts';
+import { compareRuns } from './comparison.ts';
+import { lockstepAvailability } from './support.ts';
+
+const { available } = await lockstepAvailability();
+
+async function run(argv: readonly string[], options: Partial<CommandOptions> = {}) {
+  const folder = mkdtempSync(join(tmpdir(), 'faultline-tracer-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const summary = await runInLockstep(argv, { seed: 1, folder, ...options });
+  const output = readFileSync(join(folder, OUTPUT_FILE), 'utf8');
+  expect(summary, output).toBeDefined();
+  return { ...summary!, output, folder };
+}
+
+describe.runIf(available)('a command in lockstep', { timeout: 120_000 }, () => {
+  test('waits in virtual time for timers, signals, streams, locks and children', async () => {
+    const { output, end } = await run(['perl', join(import.meta.dirname, 'fixtures', 'calls.pl')]);
+    expect(output.trimEnd().split('\n')).toEqual([
+      '4 timerfd 3',
+      '5 signalfd 10',
+      '6 sigsuspend and wait 3',
+      '7 alarm',
+      '8 pipe 3000000',
+      '11 receive timeout 1 port 32768',
+      '11 tcp 20000000',
+      '12 flock',
+      '15 continued',
+      '15 killed by 15',
+    ]);
+    expect(end).toEqual({ kind: 'exited', code: 0 });
+    expect(existsSync('/tmp/faultline-calls-lock'), 'new files in /tmp are private').toBe(false);
+  });
+
+  test('sees the same machine, random bytes and order of processes for a seed, and others for another', async () => {
+    const script = `
+      date -u; od -N8 -x /dev/urandom; mktemp; stat -c '%y %d' $(mktemp); stat -f -c %f /
+      cat /proc/sys/kernel/random/uuid /proc/loadavg /proc/stat /proc/meminfo /proc/self/stat /proc/self/status
+      for name in a b c; do (for turn in 1 2 3 4 5 6; do printf $name; done) & done; wait`;
+    const [first, again, other] = await Promise.all(
+      [1, 1, 2].map((seed) => run(['sh', '-c', script], { seed })),
+    );
+    expect(first!.output).toContain('Jan  1 00:00:00');
+    expect(again!.output).toBe(first!.output);
+    expect(compareRuns(first!.folder, again!.folder)).toMatchObject({ isExact: true, difference: null });
+    const [lines, otherLines] = [first!, other!].map(({ output }) => output.split('\n'));
+    expect(otherLines![1], 'random bytes').not.toBe(lines![1]);
+    expect(otherLines!.at(-1), 'order').not.toBe(lines!.at(-1));
+  });
+
+  test('that writes other bytes differs from that step on', async () => {
+    const [one, other] = await Promise.all(
+      ['x', 'y'].map((word) => run(['sh', '-c', `echo same; echo ${word}; echo same`])),
+    );
+    expect(compareRuns(one!.folder, other!.folder)).toMatchObject({
+      isExact: false,
+      difference: { step: 3, now: { syscall: 'write' } },
+    });
+  });
+
+  test(
+    'repeats the order of threads, and ends a loop that watches the clock',
+    { tags: ['deep'] },
+    async () => {
+      const script = `
+      const { Worker } = require('node:worker_threads');
+      for (const name of 'abc') new Worker('for (let i = 0; i < 9; i++) require("fs").writeSync(1, "' + name + '")', { eval: true });
+      for (const end = Date.now() + 5; Date.now() < end; );
+      setTimeout(() => console.log(Math.random(), performance.now() > 3.6e6), 3.6e6);`;
+      const [first, again] = await Promise.all(
+        [1, 1].map((seed) => run([process.execPath, '-e', script], { seed })),
+      );
+      expect(first!.output).toMatch(/^[abc]{27}0\.\d+ true\n$/);
+      expect([again!.output, again!.hash]).toEqual([first!.output, first!.hash]);
+    },
+  );
+
+  test.for([
+    ['pipe A, B; <A>', { kind: 'deadlock', reason: 'the command (perl, thread 100) in read' }],
+    ['sleep 1 while 1', { kind: 'timeout' }],
+    ['kill SEGV => $$', { kind: 'killed', signal: 'SIGSEGV' }],
+    [
+      'msgget 0, 0600',
+      { kind: 'unsupported', reason: 'the command (perl, thread 100) made the system call msgget' },
+    ],
+    ['1 while 1', { kind: 'unsupported', reason: expect.stringContaining('(perl, thread 100) spins') }],
+  ] as const)('is ended with its reason: %s', async ([script, end]) => {
+    expect((await run(['perl', '-e', script], { timeout: 60_000, spinLimit: 0.3 })).end).toEqual(end);
+  });
+});
