@@ -1,11 +1,20 @@
 /** Compiles a package's tests for the engine that can run them. */
+import { hosts } from '../hosts/registry.ts';
 import type { Engine, EngineOptions } from './engine.ts';
 import { processUse, type GoPackage } from './go-package.ts';
 import { GoTestError } from './toolchain.ts';
 import { wasmEngine } from './wasm/engine.ts';
 
-export async function openEngine(goPackage: GoPackage, options: EngineOptions): Promise<Engine> {
-  const reason = await processUse(goPackage);
-  if (reason === undefined) return wasmEngine(goPackage, options);
-  throw new GoTestError(`these tests start processes (${reason}), which WebAssembly cannot do`);
+/** `onNote` is told if the slower engine is needed, and why. */
+export async function openEngine(goPackage: GoPackage, options: EngineOptions, onNote: (note: string) => void): Promise<Engine> {
+  const use = await processUse(goPackage);
+  if (use === undefined) return wasmEngine(goPackage, options);
+  const reason = `these tests start processes (${use})`;
+  const availability = await hosts.lockstep.available?.();
+  if (availability?.available === false) {
+    throw new GoTestError(`${reason}, so they need "faultline exec", which is not available here: ${availability.why}`);
+  }
+  onNote(`${reason}, so they run as in "faultline exec"`);
+  const { execEngine } = await import('./exec/engine.ts');
+  return execEngine(goPackage, options);
 }

@@ -43,7 +43,7 @@ export async function goTest(path: string, options: GoTestOptions, defaults: Def
     const goPackage = await openPackage(path, scratch, interrupt.signal);
     output.line(`compiling ${path} with ${goPackage.toolchain.version}`);
     const { run: pattern = '', jobs, timeout: timeoutMs, limit: limitMs } = options;
-    engine = await openEngine(goPackage, { pattern, jobs, timeoutMs, limitMs, scratch });
+    engine = await openEngine(goPackage, { pattern, jobs, timeoutMs, limitMs, scratch }, output.line);
     if (engine.tests.length === 0)
       throw new GoTestError(
         pattern === '' ? `${path} has no tests` : `no test in ${path} matches ${pattern}`,

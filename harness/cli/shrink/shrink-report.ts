@@ -9,6 +9,7 @@ import { count, milliseconds, plural } from '../../words/text.ts';
 import { verdictLines } from '../../report/terminal/verdict.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import type { VerboseOptions } from '../options/verbose-option.ts';
+import { beyondCourseLines } from './beyond-course.ts';
 
 const COLUMNS = [
   'nodes',
@@ -48,6 +49,7 @@ export function shrinkLines(
       : [chalk.yellow('stopped early, so this case may not be minimal; try shrink with a larger --budget')]),
     ...(verbose ? [effort, '', ...stepTable(report), ''] : []),
     ...planLines(plan),
+    ...beyondCourseLines(plan).map((line) => chalk.yellow(line)),
     ...confirmationLines(report),
     '',
     ...verdictLines({ ...verdict, expect, met: verdict.met && expect === 'invalid' }, folder, { verbose }),

@@ -1,0 +1,19 @@
+/** Tells students when a failure depends on faults that the tests of their course never inject. */
+import type { Plan } from '../../plan/index.ts';
+
+/** Returns one line for a shrunk plan of lab code or Maelstrom nodes that still has such faults, and otherwise none. */
+export function beyondCourseLines({ system, network, nemesis, schedule = [] }: Plan): readonly string[] {
+  const protocol = system.described?.protocol;
+  if (protocol === undefined) return [];
+  const faults = [...nemesis, ...schedule.map(({ effect }) => effect)];
+  const has = (name: string): boolean => faults.some(({ fault }) => fault === name);
+  const duplicates = (network?.duplicate ?? 0) > 0 || faults.some((one) => one.fault === 'packet' && one.duplicate > 0);
+  const beyond = [
+    ...(duplicates ? ['duplicate a message'] : []),
+    ...(has('pause') ? ['pause a server'] : []),
+    ...(protocol === 'maelstrom' && has('crash') ? ['crash a server'] : []),
+  ];
+  if (beyond.length === 0) return [];
+  const tests = protocol === 'labrpc' ? "the course's tests" : 'the Gossip Glomers challenges';
+  return [`this case needs more than ${tests} do: they never ${beyond.join(' or ')}`];
+}

@@ -1,0 +1,64 @@
+/** Runs tests that start processes, natively under the lockstep tracer, as `faultline exec` does. Linux only. */
+import { createHash } from 'node:crypto';
+import { createReadStream, mkdtempSync, rmSync } from 'node:fs';
+import { join, relative } from 'node:path';
+import { OUTPUT_FILE, runInLockstep } from '../../hosts/lockstep/command.ts';
+import type { TracerEnd } from '../../hosts/lockstep/protocol.ts';
+import { listArguments, listedTests, testArguments, type Engine, type EngineOptions } from '../engine.ts';
+import type { GoPackage } from '../go-package.ts';
+import { OutputBuffer } from '../output-buffer.ts';
+import { GoTestError } from '../toolchain.ts';
+import { stageTests } from './stage.ts';
+
+/**
+ * Gives each run its own tree of links to the stage, in the sandbox's private part of `/tmp`. The course's tester
+ * finds its programs by the name `src`.
+ */
+const SCRIPT =
+  'mkdir /tmp/faultline-go-test && cp -rs "$1" /tmp/faultline-go-test/src && cd "/tmp/faultline-go-test/src/$2" && shift 2 && exec "$@"';
+/** Lets Go's own timeout, which prints the goroutines, come before the tracer's. */
+const TIMEOUT_MARGIN_MS = 10_000;
+
+export async function execEngine(goPackage: GoPackage, options: EngineOptions): Promise<Engine> {
+  const { scratch, timeoutMs, limitMs } = options;
+  const { root, testBinary, build } = await stageTests(goPackage, scratch);
+  const command = ['sh', '-c', SCRIPT, 'go-test', root, relative(goPackage.root, goPackage.folder), testBinary];
+
+  async function execute(args: readonly string[], seed: number, signal: AbortSignal | undefined) {
+    const folder = mkdtempSync(join(scratch, 'run-'));
+    try {
+      const limits = { timeout: timeoutMs + TIMEOUT_MARGIN_MS, spinLimit: limitMs / 1000 };
+      const summary = await runInLockstep([...command, ...args], { seed, folder, cwd: scratch, ...limits, ...(signal && { signal }) });
+      signal?.throwIfAborted();
+      const output = new OutputBuffer();
+      for await (const chunk of createReadStream(join(folder, OUTPUT_FILE))) output.append(chunk as Buffer);
+      if (summary === undefined) throw new Error(`the tracer failed: ${output.toString().slice(-1000)}`);
+      return { ...summary, output: output.toString() };
+    } finally {
+      rmSync(folder, { recursive: true, force: true });
+    }
+  }
+
+  const listing = await execute(listArguments(options), 1, goPackage.context.signal);
+  if (statusOf(listing.end) !== 'passed') throw new GoTestError(`cannot list the tests:\n${listing.output.trim()}`);
+  return {
+    name: 'exec',
+    build,
+    tests: listedTests(listing.output),
+    async run({ test, seed }, signal) {
+      const mixed = createHash('sha256').update(`${test} ${seed}`).digest().readUInt32LE();
+      const { end, output, virtualMs } = await execute(testArguments(test, options), mixed, signal);
+      const note = end.kind === 'exited' ? '' : `\nfatal error: ${'reason' in end ? end.reason : end.kind}\n`;
+      return { test, seed, status: statusOf(end), output: output + note, virtualMs, files: new Map() };
+    },
+    close: () => Promise.resolve(),
+  };
+}
+
+function statusOf(end: TracerEnd): 'passed' | 'failed' | 'hung' {
+  if (end.kind !== 'unsupported') return end.kind === 'exited' && end.code === 0 ? 'passed' : 'failed';
+  if (SPINNING.test(end.reason)) return 'hung';
+  throw new GoTestError(`these tests cannot run in virtual time: ${end.reason}`);
+}
+
+const SPINNING = / spins: /;

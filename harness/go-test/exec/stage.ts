@@ -1,0 +1,71 @@
+/** Builds native tests, and the programs that they start, into a copy of the labs. */
+import { createHash } from 'node:crypto';
+import { cpSync, existsSync, readFileSync, readdirSync, statSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import type { GoPackage } from '../go-package.ts';
+import { go } from '../toolchain.ts';
+
+export interface Stage {
+  /** The copy of the package's root. */
+  readonly root: string;
+  readonly testBinary: string;
+  /** A hash of everything that was built. */
+  readonly build: string;
+}
+
+const SKIPPED = /^(\..*|results|node_modules)$/;
+/** Larger files are earlier builds and logs. */
+const MAX_COPIED_BYTES = 4 * 2 ** 20;
+
+export async function stageTests(goPackage: GoPackage, scratch: string): Promise<Stage> {
+  const { root: source, context, buildFlags } = goPackage;
+  const root = join(scratch, 'stage');
+  const isCopied = (path: string): boolean => {
+    const stats = statSync(path, { throwIfNoEntry: false });
+    if (path === source) return true;
+    if (stats === undefined || SKIPPED.test(basename(path)) || path === scratch) return false;
+    return stats.isDirectory() || (stats.isFile() && stats.size <= MAX_COPIED_BYTES);
+  };
+  cpSync(source, root, { recursive: true, dereference: true, filter: isCopied });
+
+  const testBinary = join(scratch, 'package.test');
+  await go(['test', '-c', '-vet=off', ...buildFlags, '-o', testBinary, '.'], context);
+  const hash = createHash('sha256').update(readFileSync(testBinary));
+  for (const { file, output, flags } of programsOf(goPackage)) {
+    await go(['build', ...buildFlags, ...flags, '-o', join(root, output), join(source, file)], context);
+    hash.update(readFileSync(join(root, output)));
+  }
+  return { root, testBinary, build: hash.digest('hex') };
+}
+
+interface Program {
+  readonly file: string;
+  readonly output: string;
+  readonly flags: readonly string[];
+}
+
+/** Returns what the course's Makefile builds before it runs the package's tests. */
+function programsOf({ root, folder }: GoPackage): readonly Program[] {
+  const matching = (directory: string, pattern: RegExp): string[] =>
+    (existsSync(join(root, directory)) ? readdirSync(join(root, directory)) : [])
+      .filter((name) => pattern.test(name))
+      .map((name) => join(directory, name));
+  const command = (file: string): Program => ({ file, output: file.replace(/\.go$/, ''), flags: [] });
+  const plugin = (file: string): Program => ({ file, output: file.replace(/\.go$/, '.so'), flags: ['-buildmode=plugin'] });
+  const lab = basename(folder);
+  if (lab === 'mr') {
+    const commands = matching('main', /^mr(sequential|coordinator|worker)\.go$/);
+    return [...commands.map(command), ...matching('mrapps', /(?<!_test)\.go$/).map(plugin)];
+  }
+  return matching('main', DAEMONS[lab] ?? /1d\.go$/).map(command);
+}
+
+/** Only the servers of the lab under test are built, because later labs may not compile yet. */
+const DAEMONS: { readonly [lab: string]: RegExp | undefined } = {
+  kvsrv1: /^kvsrv1d\.go$/,
+  lock: /^kvsrv1d\.go$/,
+  raft1: /^raft1d\.go$/,
+  rsm: /^rsm1d\.go$/,
+  kvraft1: /^kvraft1d\.go$/,
+  shardkv1: /^(kvsrv|shardgrp)1d\.go$/,
+};
