@@ -11,7 +11,7 @@ import { trialOf, type Trial } from '../../trial/index.ts';
 import { overridesOf } from '../options/overrides.ts';
 import { haveSeeds } from '../options/shard-option.ts';
 import { complain } from '../output.ts';
-import { loadOnBestHost, type Hosted } from '../shared/load-on-host.ts';
+import { loadOnBestHost, preferringLockstep, type Hosted } from '../shared/load-on-host.ts';
 import { fileOfPlan } from '../shared/plans.ts';
 import { DEFAULTS, type ExploreCliOptions } from './options.ts';
 import { whyNoTrend } from './trend.ts';
@@ -39,7 +39,7 @@ export async function loadCampaign(
   if ('problem' in known) return void complain(`--known: ${known.problem}`);
   const file = (asked && swarmPlanNamed(asked)) || fileOfPlan(asked, ['explore', 'faultline', 'plan']);
   if (file === undefined) return undefined;
-  const overrides = overridesOf(options);
+  const overrides = await preferringLockstep(file, overridesOf(options));
   const hosted = await loadOnBestHost(file, overrides, (plan, catalogue) => {
     const space = swarmOfFile(file, plan, catalogue, overrides, options.variant);
     return 'problem' in space ? space.problem : undefined;

@@ -53,6 +53,17 @@ export async function withLockstepMessages(
   return load(file, { ...overrides, set, seed: plan.seed });
 }
 
+/** Adds lockstep mode to the overrides of a Maelstrom plan, unless the user has chosen or the tracer is unavailable. */
+export async function preferringLockstep(file: string, overrides: Overrides): Promise<Overrides> {
+  if (overrides.host !== undefined) return overrides;
+  const catalogue = await loadCatalogue([file], overrides);
+  const result = loadPlan(file, overrides, catalogue);
+  if (!('plan' in result) || hosts[result.plan.host].runs !== 'maelstrom') return overrides;
+  if (result.plan.network?.lockstep !== undefined || (await hosts.lockstep.available?.())?.available === false)
+    return overrides;
+  return { ...overrides, set: [...(overrides.set ?? []), 'network.lockstep=true'] };
+}
+
 async function load(file: string, overrides: Overrides): Promise<Hosted | undefined> {
   const loaded = await loadPlans([file], overrides);
   return loaded && { ...loaded.plans[0]!, catalogue: loaded.catalogue };

@@ -17,7 +17,7 @@ import {
 } from './operations.ts';
 import { fewerQueued } from './queued.ts';
 import { fewerSteps } from './steps.ts';
-import { defaultOptions, fewerBugs, lowCounts, onlyCheck, plainNetwork } from './settings.ts';
+import { defaultOptions, fewerBugs, lowCounts, onlyCheck, plainMessages, plainNetwork } from './settings.ts';
 import { closedGaps, endsWithViolation, roundTimes, shorterRun } from './times.ts';
 
 /** Gaps of at least this fraction of the run are closed before individual operations are removed. */
@@ -107,6 +107,7 @@ function maelstromPasses(checker: string): readonly Pass[] {
     untilViolation,
     counterexample,
     fewerFaults,
+    plainMessages,
     fewerNodes(1),
     fewerClients,
     fewerOperations,

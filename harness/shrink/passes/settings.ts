@@ -1,6 +1,7 @@
 /** Passes that simplify settings: default options, a reliable network, and only the relevant check. */
 import type { OptionSpec } from '../../../systems/contract.ts';
 import type { CheckName, Plan } from '../../plan/index.ts';
+import { withEffect, type Fault } from '../change.ts';
 import type { Failing, Pass } from '../failing.ts';
 import { fewer, firstOf } from './fewer.ts';
 
@@ -92,6 +93,34 @@ export const plainNetwork: Pass = {
     return best;
   },
 };
+
+/**
+ * Removes duplication, loss and reordering of messages between Maelstrom nodes. Duplication goes first, so that a result
+ * that keeps it needs it.
+ */
+export const plainMessages: Pass = {
+  name: 'a plain network',
+  retries: 1,
+  async shrink(from, attempt) {
+    let best: Failing = from;
+    for (const chance of ['duplicate', 'reorder', 'loss'] as const) {
+      const { network, schedule } = best.plan;
+      const candidate: Plan = {
+        ...best.plan,
+        ...(network && { network: { ...network, [chance]: 0 } }),
+        ...(schedule && { schedule: schedule.flatMap((fault) => without(chance, fault)) }),
+      };
+      if (JSON.stringify(candidate) !== JSON.stringify(best.plan)) best = (await attempt(candidate)) ?? best;
+    }
+    return best;
+  },
+};
+
+function without(chance: 'duplicate' | 'reorder' | 'loss', fault: Fault): readonly Fault[] {
+  if (fault.effect.fault !== 'packet' || fault.effect[chance] === 0) return [fault];
+  const effect = { ...fault.effect, [chance]: 0 };
+  return effect.duplicate + effect.reorder + effect.loss === 0 ? [] : [withEffect(fault, effect)];
+}
 
 /** Keeps only the failing check, if the plan lists it. */
 export const onlyCheck = (check: string): Pass => ({

@@ -1,0 +1,43 @@
+import { expect, test } from 'vitest';
+import { LabRpc } from './labrpc.ts';
+
+/** The random number is 1, so every delay is the longest. */
+function setUp(): { readonly lab: LabRpc; readonly failures: string[] } {
+  const failures: string[] = [];
+  const lab = new LabRpc(
+    () => 1,
+    ({ dest, body }, delay) => failures.push(`${dest} ${JSON.stringify(body['in_reply_to'])} after ${delay}`),
+  );
+  return { lab, failures };
+}
+
+const request = (src: string, dest: string, id: number) => ({ src, dest, body: { msg_id: id } });
+const reply = (src: string, dest: string, id: number) => ({ src, dest, body: { in_reply_to: id } });
+
+test('the caller learns of a lost request or reply as soon as in the course', () => {
+  const { lab, failures } = setUp();
+  lab.onFate('lost', request('clerks', 'n0', 1));
+  lab.onFate('down', request('n1', 'n0', 2));
+  lab.onFate('ok', request('n1', 'n0', 3));
+  lab.onFate('cut', reply('n0', 'n1', 3));
+  lab.onFate('lost', request('c1', 'clerks', 4));
+  expect(failures).toEqual(['clerks 1 after 27', 'n1 2 after 100', 'n1 3 after 100']);
+});
+
+test('a crash or a partition fails the calls that are being handled, once, and no others', () => {
+  const { lab, failures } = setUp();
+  for (const [id, dest] of ['n0', 'n0', 'n2', 'n3'].entries()) lab.onFate('ok', request('n1', dest, id));
+  lab.onFate('ok', reply('n0', 'n1', 0));
+  lab.onExit('n0');
+  lab.onExit('n0');
+  lab.onCut([{ from: 'n2', to: 'n1' }]);
+  expect(failures).toEqual(['n1 1 after 100', 'n1 2 after 100']);
+});
+
+test('a status does not outlive its process', () => {
+  const { lab } = setUp();
+  lab.onStatus('n0', { src: 'n0', dest: 'faultline', body: { role: 'leader', term: 3 } });
+  expect(lab.status('n0')).toEqual({ role: 'leader', leader: 'n0', term: 3 });
+  lab.onExit('n0');
+  expect(lab.status('n0')).toBeUndefined();
+});
