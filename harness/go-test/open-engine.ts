@@ -6,13 +6,19 @@ import { GoTestError } from './toolchain.ts';
 import { wasmEngine } from './wasm/engine.ts';
 
 /** `onNote` is told if the slower engine is needed, and why. */
-export async function openEngine(goPackage: GoPackage, options: EngineOptions, onNote: (note: string) => void): Promise<Engine> {
+export async function openEngine(
+  goPackage: GoPackage,
+  options: EngineOptions,
+  onNote: (note: string) => void,
+): Promise<Engine> {
   const use = await processUse(goPackage);
   if (use === undefined) return wasmEngine(goPackage, options);
   const reason = `these tests start processes (${use})`;
   const availability = await hosts.lockstep.available?.();
   if (availability?.available === false) {
-    throw new GoTestError(`${reason}, so they need "faultline exec", which is not available here: ${availability.why}`);
+    throw new GoTestError(
+      `${reason}, so they need "faultline exec", which is not available here: ${availability.why}`,
+    );
   }
   onNote(`${reason}, so they run as in "faultline exec"`);
   const { execEngine } = await import('./exec/engine.ts');

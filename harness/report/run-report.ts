@@ -62,7 +62,11 @@ async function reportData(folder: RunFolder): Promise<ReportData> {
     verdict: verdict.verdict,
     explanation: verdict.explanation,
     checks: [
-      ...verdict.checks.map(({ checker, verdict, summary }) => ({ checker, verdict, summary: cut(summary) })),
+      ...exitsFirst(verdict.checks).map(({ checker, verdict, summary }) => ({
+        checker,
+        verdict,
+        summary: cut(summary),
+      })),
       ...(shorter === undefined
         ? []
         : [{ checker: 'history', verdict: 'unknown' as const, summary: shorter }]),
@@ -97,4 +101,12 @@ function verdictOf({ verdict, path }: RunFolder): RunVerdict {
 function rangeOf({ operations, blocked }: Counterexample): { readonly from: number; readonly until: number } {
   const last = operations.find(({ id }) => id === blocked)!;
   return { from: Math.min(...operations.map(({ from }) => from)), until: last.until ?? last.from };
+}
+
+/** A node that exited, for example with a panic, usually explains the other results. */
+function exitsFirst<Check extends { checker: string; verdict: string }>(
+  checks: readonly Check[],
+): readonly Check[] {
+  const rank = ({ checker, verdict }: Check): number => Number(checker === 'nodes' && verdict !== 'valid');
+  return checks.toSorted((a, b) => rank(b) - rank(a));
 }

@@ -7,7 +7,9 @@ export interface RunRow {
   /** `valid`, `invalid`, `unknown`, or why the run has no verdict. */
   readonly verdict: string;
   readonly operations: number | undefined;
-  readonly pattern: string | undefined;
+  readonly finding: string | undefined;
+  /** The nodes that have a log. */
+  readonly logs: readonly string[];
 }
 
 export interface CampaignRow {
@@ -25,6 +27,9 @@ table { border-collapse: collapse; width: 100% }
 th, td { text-align: left; padding: .4rem .8rem .4rem 0; border-bottom: 1px solid #8884; vertical-align: top }
 .valid { color: #1a9850 } .invalid { color: #e0443e; font-weight: bold } .unknown { color: #b8860b }`;
 
+export const logUrl = (run: string, node: string): string =>
+  `/runs/${encodeURIComponent(run)}/${encodeURIComponent(node)}.log`;
+
 /** Each run links to `/runs/NAME`. */
 export function runsPage(folder: string, runs: readonly RunRow[], campaigns: readonly CampaignRow[]): string {
   return [
@@ -32,7 +37,7 @@ export function runsPage(folder: string, runs: readonly RunRow[], campaigns: rea
     `<title>Faultline runs</title><style>${STYLE}</style><h1>Runs in ${escape(folder)}</h1>`,
     runs.length === 0
       ? '<p>No runs yet. Run a test and reload this page.</p>'
-      : table(['Run', 'Started (UTC)', 'Verdict', 'Operations', 'Finding'], runs.map(runCells)),
+      : table(['Run', 'Started (UTC)', 'Verdict', 'Operations', 'Finding', 'Node logs'], runs.map(runCells)),
     campaigns.length === 0
       ? ''
       : `<h2>Campaigns</h2>${table(['Campaign', 'Seeds', 'Violations', 'Unknown', 'Failures'], campaigns.map(campaignCells))}`,
@@ -40,13 +45,14 @@ export function runsPage(folder: string, runs: readonly RunRow[], campaigns: rea
   ].join('\n');
 }
 
-function runCells({ name, started, verdict, operations, pattern = '' }: RunRow): readonly string[] {
+function runCells({ name, started, verdict, operations, finding = '', logs }: RunRow): readonly string[] {
   return [
     `<a href="/runs/${encodeURIComponent(name)}">${escape(name)}</a>`,
     started.toISOString().slice(0, 19).replace('T', ' '),
     `<span class="${escape(verdict)}">${escape(verdict)}</span>`,
     String(operations ?? ''),
-    escape(pattern),
+    escape(finding),
+    logs.map((node) => `<a href="${logUrl(name, node)}">${escape(node)}</a>`).join(' '),
   ];
 }
 

@@ -6,10 +6,10 @@ system: { protocol: labrpc, command: ./server, nodes: 3 }
 network: { latency: 5ms, spread: uniform, loss: 5% }
 workload: { name: kv, ops: { get: 2, put: 1, append: 2 }, clients: 4, rate: 30/s, keys: 3, opTimeout: 10s }
 nemesis:
-  - { fault: partition, shape: isolate-leader, every: 6s, for: 1500ms, after: 2s }
-  - { fault: crash, target: leader, every: 6s, for: 300ms, after: 5s }
-  - { fault: crash, target: all, every: 12s, for: 100ms, after: 7s }
-time: 12s
+  - { fault: partition, shape: isolate-leader, every: 15s, for: 1500ms, after: 3s }
+  - { fault: crash, target: leader, every: 15s, for: 300ms, after: 7s }
+  - { fault: crash, target: all, every: 15s, for: 100ms, after: 11s }
+time: 15s
 require: { okOps: 10 } # fewer operations would prove nothing
 expect: valid
 explore:

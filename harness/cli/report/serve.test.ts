@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { get, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -11,7 +11,7 @@ import { faultlineIn } from '../testing/in-process.ts';
 const PLAN =
   'system: { name: raft-kv, nodes: 3 }\nhost: sim\nworkload: { name: kv, rate: 100/s }\ntime: 3s\nseed: 1';
 
-test('lists runs and campaigns, and serves only their reports', async () => {
+test('lists runs and campaigns, and serves only their reports and logs', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'faultline-serve-'));
   const server = resultsServer(join(folder, 'results')).listen(0, '127.0.0.1');
   onTestFinished(() => {
@@ -26,10 +26,23 @@ test('lists runs and campaigns, and serves only their reports', async () => {
   writeFileSync(join(folder, 'small.yaml'), PLAN);
   await faultlineIn(folder, 'run', 'small.yaml');
   await faultlineIn(folder, 'explore', 'small.yaml', '--seeds', '1', '--jobs', '1');
+  const run = join(folder, 'results/latest');
+  mkdirSync(join(run, 'nodes/n9'), { recursive: true });
+  writeFileSync(join(run, 'nodes/n9/node.log'), 'got "<b>"');
+  const verdict = JSON.parse(readFileSync(join(run, 'verdict.json'), 'utf8')) as {
+    checks: { checker: string }[];
+  };
+  const exit = { checker: 'nodes', verdict: 'unknown', summary: 'n9 exited: panic: nil map' };
+  const checks = [
+    ...verdict.checks.filter(({ checker }) => checker !== 'nodes'),
+    { ...verdict.checks[0], ...exit },
+  ];
+  writeFileSync(join(run, 'verdict.json'), JSON.stringify({ ...verdict, verdict: 'unknown', checks }));
   renameSync(join(folder, 'results/small'), join(folder, 'results/a&b'));
   const index = await page('/');
-  expect(index).toMatch(/class="valid".*Campaigns.*a&#38;b.explored-/s);
-  expect(await page(/href="([^"]+)"/.exec(index)![1]!)).toContain('linearizable');
+  expect(index).toMatch(/class="unknown".*panic: nil map.*Campaigns.*a&#38;b.explored-/s);
+  expect(await page(/href="([^"]+)"/.exec(index)![1]!)).toMatch(/Checks.*panic: nil map.*linearizable/s);
+  expect(await page(/href="([^"]+n9\.log)"/.exec(index)![1]!)).toBe('got "<b>"');
   expect(await page('/runs/..%2Fsmall.yaml')).toBe('no such run');
   const [response] = (await once(get(origin, { headers: { host: 'other.test' } }), 'response')) as [
     IncomingMessage,

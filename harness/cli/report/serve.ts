@@ -1,14 +1,17 @@
 /** Implements `faultline maelstrom serve`: a local web server that lists all runs and shows their reports. */
 import { once } from 'node:events';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { createReadStream, existsSync, readdirSync, readFileSync } from 'node:fs';
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join, resolve } from 'node:path';
+import { pipeline } from 'node:stream';
 import { explorationReportSchema } from '../../explore/report-schema.ts';
 import { reportOf } from '../../report/run-report.ts';
-import { runsPage, type CampaignRow, type RunRow } from '../../report/runs-page.ts';
+import { logUrl, runsPage, type CampaignRow, type RunRow } from '../../report/runs-page.ts';
+import { nodesIn } from '../../store/node-logs.ts';
 import { isSafeFile } from '../../store/run-files.ts';
 import { findRunFolder } from '../../store/run-folder.ts';
+import { readVerdict } from '../../store/read-verdict.ts';
 import { findRuns, stateOf } from '../../tui/inspect/runs.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { interruption } from '../interruption.ts';
@@ -43,6 +46,14 @@ export function resultsServer(out: string): Server {
     };
     if (!LOCAL_HOST.test(request.headers.host ?? ''))
       return send(403, 'open this page at 127.0.0.1 or localhost');
+    const log = logFileFor(out, request);
+    if (log !== undefined) {
+      response.writeHead(200, {
+        'content-type': 'text/plain; charset=utf-8',
+        'x-content-type-options': 'nosniff',
+      });
+      return void pipeline(createReadStream(log), response, () => undefined);
+    }
     pageFor(out, request).then(
       (page) => (page === undefined ? send(404, 'no such run') : send(200, page)),
       (error: unknown) => send(500, error instanceof Error ? error.message : String(error)),
@@ -62,7 +73,8 @@ async function pageFor(out: string, { url }: IncomingMessage): Promise<string | 
         started: run.started,
         verdict,
         operations: headline?.ops,
-        pattern: headline?.pattern ?? undefined,
+        finding: (verdict === 'valid' ? undefined : nodeExitIn(run.path)) ?? headline?.pattern ?? undefined,
+        logs: loggedNodes(run.path),
       };
     });
     return runsPage(out, rows, campaignsIn(out));
@@ -71,6 +83,31 @@ async function pageFor(out: string, { url }: IncomingMessage): Promise<string | 
   const run = runs.find(({ name }) => url === `/runs/${encodeURIComponent(name)}`);
   const folder = run && findRunFolder(run.path);
   return folder && reportOf(folder);
+}
+
+const logFile = (run: string, node: string): string => join(run, 'nodes', node, 'node.log');
+
+function loggedNodes(run: string): readonly string[] {
+  try {
+    return nodesIn(join(run, 'nodes')).filter((node) => isSafeFile(run, logFile(run, node)));
+  } catch {
+    return []; // an unreadable run is still listed
+  }
+}
+
+function logFileFor(out: string, { url = '' }: IncomingMessage): string | undefined {
+  if (!url.endsWith('.log')) return undefined;
+  const run = findRuns(resolve(out)).find(({ name }) => url.startsWith(`/runs/${encodeURIComponent(name)}/`));
+  const node = run && loggedNodes(run.path).find((name) => url === logUrl(run.name, name));
+  return run && node && logFile(run.path, node);
+}
+
+/** Describes a node's unexpected exit, such as a panic. */
+function nodeExitIn(run: string): string | undefined {
+  const file = join(run, 'verdict.json');
+  const read = isSafeFile(run, file) ? readVerdict(file) : undefined;
+  const checks = read !== undefined && 'verdict' in read ? read.verdict.checks : [];
+  return checks.find(({ checker, verdict }) => checker === 'nodes' && verdict !== 'valid')?.summary;
 }
 
 /** Returns the explorations that have a readable report, newest first. */

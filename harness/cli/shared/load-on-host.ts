@@ -59,7 +59,10 @@ export async function preferringLockstep(file: string, overrides: Overrides): Pr
   const catalogue = await loadCatalogue([file], overrides);
   const result = loadPlan(file, overrides, catalogue);
   if (!('plan' in result) || hosts[result.plan.host].runs !== 'maelstrom') return overrides;
-  if (result.plan.network?.lockstep !== undefined || (await hosts.lockstep.available?.())?.available === false)
+  if (
+    result.plan.network?.lockstep !== undefined ||
+    (await hosts.lockstep.available?.())?.available === false
+  )
     return overrides;
   return { ...overrides, set: [...(overrides.set ?? []), 'network.lockstep=true'] };
 }

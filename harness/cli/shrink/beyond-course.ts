@@ -7,7 +7,8 @@ export function beyondCourseLines({ system, network, nemesis, schedule = [] }: P
   if (protocol === undefined) return [];
   const faults = [...nemesis, ...schedule.map(({ effect }) => effect)];
   const has = (name: string): boolean => faults.some(({ fault }) => fault === name);
-  const duplicates = (network?.duplicate ?? 0) > 0 || faults.some((one) => one.fault === 'packet' && one.duplicate > 0);
+  const duplicates =
+    (network?.duplicate ?? 0) > 0 || faults.some((one) => one.fault === 'packet' && one.duplicate > 0);
   const beyond = [
     ...(duplicates ? ['duplicate a message'] : []),
     ...(has('pause') ? ['pause a server'] : []),

@@ -22,13 +22,27 @@ const TIMEOUT_MARGIN_MS = 10_000;
 export async function execEngine(goPackage: GoPackage, options: EngineOptions): Promise<Engine> {
   const { scratch, timeoutMs, limitMs } = options;
   const { root, testBinary, build } = await stageTests(goPackage, scratch);
-  const command = ['sh', '-c', SCRIPT, 'go-test', root, relative(goPackage.root, goPackage.folder), testBinary];
+  const command = [
+    'sh',
+    '-c',
+    SCRIPT,
+    'go-test',
+    root,
+    relative(goPackage.root, goPackage.folder),
+    testBinary,
+  ];
 
   async function execute(args: readonly string[], seed: number, signal: AbortSignal | undefined) {
     const folder = mkdtempSync(join(scratch, 'run-'));
     try {
       const limits = { timeout: timeoutMs + TIMEOUT_MARGIN_MS, spinLimit: limitMs / 1000 };
-      const summary = await runInLockstep([...command, ...args], { seed, folder, cwd: scratch, ...limits, ...(signal && { signal }) });
+      const summary = await runInLockstep([...command, ...args], {
+        seed,
+        folder,
+        cwd: scratch,
+        ...limits,
+        ...(signal && { signal }),
+      });
       signal?.throwIfAborted();
       const output = new OutputBuffer();
       for await (const chunk of createReadStream(join(folder, OUTPUT_FILE))) output.append(chunk as Buffer);
@@ -40,7 +54,8 @@ export async function execEngine(goPackage: GoPackage, options: EngineOptions): 
   }
 
   const listing = await execute(listArguments(options), 1, goPackage.context.signal);
-  if (statusOf(listing.end) !== 'passed') throw new GoTestError(`cannot list the tests:\n${listing.output.trim()}`);
+  if (statusOf(listing.end) !== 'passed')
+    throw new GoTestError(`cannot list the tests:\n${listing.output.trim()}`);
   return {
     name: 'exec',
     build,

@@ -51,7 +51,11 @@ function programsOf({ root, folder }: GoPackage): readonly Program[] {
       .filter((name) => pattern.test(name))
       .map((name) => join(directory, name));
   const command = (file: string): Program => ({ file, output: file.replace(/\.go$/, ''), flags: [] });
-  const plugin = (file: string): Program => ({ file, output: file.replace(/\.go$/, '.so'), flags: ['-buildmode=plugin'] });
+  const plugin = (file: string): Program => ({
+    file,
+    output: file.replace(/\.go$/, '.so'),
+    flags: ['-buildmode=plugin'],
+  });
   const lab = basename(folder);
   if (lab === 'mr') {
     const commands = matching('main', /^mr(sequential|coordinator|worker)\.go$/);

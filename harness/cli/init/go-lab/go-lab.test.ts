@@ -1,5 +1,14 @@
 import { execaSync } from 'execa';
-import { cpSync, existsSync, mkdirSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  readdirSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { folderWith, needsGo } from '../../../go-test/testing/go.ts';
@@ -19,7 +28,9 @@ function write(folder: string, files: { readonly [path: string]: string }): stri
 
 function contents(folder: string): string[] {
   const paths = readdirSync(folder, { recursive: true, encoding: 'utf8' }).sort();
-  return paths.map((path) => (statSync(join(folder, path)).isFile() ? readFileSync(join(folder, path), 'utf8') : path));
+  return paths.map((path) =>
+    statSync(join(folder, path)).isFile() ? readFileSync(join(folder, path), 'utf8') : path,
+  );
 }
 
 const build = (project: string): unknown => execaSync('go', ['build', '-o', 'server', '.'], { cwd: project });
@@ -43,7 +54,11 @@ test('a skeleton is passed over, and a package directory selects its service', (
 });
 
 test('several copies of the labs, or none, are refused', () => {
-  const folder = write(folderWith(), { 'a/src/labrpc/x.go': '', 'b/src/labrpc/x.go': '', 'c/d/e/notes.md': '' });
+  const folder = write(folderWith(), {
+    'a/src/labrpc/x.go': '',
+    'b/src/labrpc/x.go': '',
+    'c/d/e/notes.md': '',
+  });
   expect(() => readLayout(folder)).toThrow(/several copies.*a\/src, .*b\/src/);
   expect(() => readLayout(join(folder, 'c/d/e'))).toThrow('no labrpc directory');
 });
@@ -79,7 +94,9 @@ describe('with Go', { tags: ['deep'] }, () => {
     expect(await faultlineIn(folder, ...args)).toMatchObject({ exitCode: 0, stderr: '' });
     expect(contents(join(folder, 'lab'))).toEqual(before);
     const project = join(folder, 'faultline-lab');
-    expect(readdirSync(join(project, 'raft')).filter((name) => /config|test/.test(name))).toEqual(['config_helpers.go']);
+    expect(readdirSync(join(project, 'raft')).filter((name) => /config|test/.test(name))).toEqual([
+      'config_helpers.go',
+    ]);
     build(project);
 
     rmSync(join(folder, 'lab/raft/extra.go'));
@@ -92,7 +109,10 @@ describe('with Go', { tags: ['deep'] }, () => {
   test('a key-value lab in the layout of 2025 builds', async () => {
     const folder = folderWith();
     cpSync(templateFolder('go-lab'), join(folder, 'src'), { recursive: true });
-    expect(await faultlineIn(folder, 'init', 'mine', '--from', 'src')).toMatchObject({ exitCode: 0, stderr: '' });
+    expect(await faultlineIn(folder, 'init', 'mine', '--from', 'src')).toMatchObject({
+      exitCode: 0,
+      stderr: '',
+    });
     build(join(folder, 'mine'));
   });
 
@@ -104,7 +124,14 @@ describe('with Go', { tags: ['deep'] }, () => {
     const args = ['explore', 'plan.yaml', '--seed', '1', '--no-shrink'];
     const correct = await faultlineIn(project, ...args, '--seeds', '2');
     expect(correct.exitCode, correct.stdout + correct.stderr).toBe(0);
-    const buggy = await faultlineIn(project, ...args, '--seeds', '30', '--set', 'system.env.RAFT_BUG=vote-ignores-log');
+    const buggy = await faultlineIn(
+      project,
+      ...args,
+      '--seeds',
+      '30',
+      '--set',
+      'system.env.RAFT_BUG=vote-ignores-log',
+    );
     expect(buggy.exitCode, buggy.stdout + buggy.stderr).toBe(1);
   });
 });
