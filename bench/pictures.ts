@@ -23,7 +23,7 @@ try {
   const isBroken = (screen: string): boolean => / 1\d\.\d of 20\.0 s/.test(screen) && / ✗ /.test(screen);
   await picture('dashboard', plan, [{ shows: isBroken, keys: '\x03' }]);
   const bug = ['run', 'plans/bugs/raft-kv/stale-read.yaml', '--out', out];
-  await picture('violation', bug, [{ shows: 'By then the key', keys: 's' }]);
+  await picture('violation', bug, [{ shows: /key "k\d+": /, keys: 's' }]);
   const runs = join(out, 'bug-stale-read');
   const run = join(runs, readdirSync(runs).sort().at(-1)!);
   await picture(
@@ -41,7 +41,7 @@ try {
 }
 
 interface Step {
-  readonly shows: string | ((screen: string) => boolean);
+  readonly shows: string | RegExp | ((screen: string) => boolean);
   /** Keys to type once the screen matches `shows`. */
   readonly keys: string;
 }

@@ -53,6 +53,7 @@ const COMMANDS: { readonly [name: string]: (names: Names) => Promise<Command> } 
   replay: async () => (await import('./replay/command.ts')).replayCommand(),
   inspect: async (names) => (await import('./inspect/command.ts')).inspectCommand(await names()),
   report: async (names) => (await import('./report/command.ts')).reportCommand(await names()),
+  serve: async () => (await import('./serve/command.ts')).serveCommand(),
   repeat: async () => (await import('./repeat/command.ts')).repeatCommand(),
   shrink: async () => (await import('./shrink/command.ts')).shrinkCommand(),
   isolation: async () => (await import('./sql/command.ts')).isolationCommand(),

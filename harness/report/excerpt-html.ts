@@ -15,7 +15,7 @@ export function involvedHtml({ involved, hasTimes }: HistoryExcerpt): string {
   if (involved.length === 0) return '';
   const rows = involved.map(({ id, process, text: operation, node, from, until }) => {
     const time = hasTimes ? `${moment(from)} – ${until === null ? 'open' : moment(until)}` : '';
-    return `<tr><td class="number">op ${id}</td><td>process&nbsp;${text(process)}</td><td><code>${text(operation)}</code></td><td>${text(node ?? '')}</td><td>${time}</td></tr>`;
+    return `<tr><td class="number">op ${id}</td><td>process&nbsp;${text(process)}</td><td><code>${text(operation)}</code></td><td>${text(node ?? '')}</td><td class="number">${time}</td></tr>`;
   });
   return `<h2>Operations involved</h2><div class="scroll"><table id="involved">${rows.join('')}</table></div>`;
 }

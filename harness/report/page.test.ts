@@ -235,6 +235,17 @@ describe.runIf(executablePath !== '')('in a browser', () => {
     await page.close();
   });
 
+  test('with many processes, the history is scrolled to the failing operation', async () => {
+    const history = data('plain').history!;
+    const operations = history.operations.map((operation, at) => ({ ...operation, process: String(at) }));
+    const page = await open('plain', {}, { history: { ...history, operations } });
+    const frame = (await page.locator('#history').boundingBox())!;
+    const bar = (await page.locator('#history .involved').boundingBox())!;
+    expect(bar.y).toBeGreaterThan(frame.y);
+    expect(bar.y + bar.height).toBeLessThan(frame.y + frame.height);
+    await page.close();
+  });
+
   test('axes have round ticks, and sections without content are omitted', async () => {
     const page = await open('plain');
     expect(await page.locator('#rate .tick').allTextContents()).toEqual(

@@ -25,6 +25,9 @@ import { tellingOps } from './telling-ops.ts';
 /** Time in ms before and after the violation for which logs are included. */
 const LOG_MARGIN = 500;
 
+/** The number of message diagrams for a violation without a counterexample. Each one reads the whole message log. */
+const MAX_DIAGRAMS = 3;
+
 /** Thrown if a folder has no finished run, or one in an unsupported format. */
 export class NoRunError extends Error {
   override readonly name = 'NoRunError';
@@ -38,9 +41,10 @@ export async function reportOf(folder: RunFolder): Promise<string> {
 async function reportData(folder: RunFolder): Promise<ReportData> {
   const verdict = verdictOf(folder);
   const series = new Series();
-  const telling = new AskedOps(tellingOps(verdict.checks));
-  const excerpt =
-    verdict.verdict === 'invalid' ? new Excerpt(evidenceOf(verdict.checks, verdict.explanation)) : undefined;
+  const evidence = verdict.verdict === 'invalid' ? evidenceOf(verdict.checks, verdict.explanation) : undefined;
+  const relevant = tellingOps(verdict.checks);
+  const telling = new AskedOps(relevant.length > 0 ? relevant : (evidence?.indexes.slice(0, MAX_DIAGRAMS) ?? []));
+  const excerpt = evidence && new Excerpt(evidence);
   let invoked = 0;
   await readOps(folder.history, (op) => {
     series.push(op);

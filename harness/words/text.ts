@@ -26,5 +26,6 @@ const LONGEST = 160;
 export function elided(text: string, longest: number = LONGEST): string {
   if (text.length <= longest) return text;
   const [head, tail] = [text.slice(0, longest / 2), text.slice(-longest / 2)];
-  return `${head} … ${count(text.length - longest)} characters … ${tail}`;
+  const short = `${head} … ${count(text.length - longest)} characters … ${tail}`;
+  return short.length < text.length ? short : text;
 }

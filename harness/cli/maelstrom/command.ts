@@ -6,6 +6,7 @@ import { CHALLENGES } from './challenges.ts';
 import { ignoredOption } from './maelstrom-options.ts';
 import type { MaelstromCliOptions } from './maelstrom.ts';
 import { reporterOption } from '../run/command.ts';
+import { portOption } from '../serve/command.ts';
 import { RUN_DETAILS, verboseOption } from '../options/verbose-option.ts';
 
 const WORKLOADS = [
@@ -85,7 +86,7 @@ export function maelstromCommand(): Command {
     .option('--plain', 'print plain text instead of showing the live dashboard')
     .addOption(verboseOption(RUN_DETAILS))
     .option('--json', 'print the verdict as JSON; progress goes to stderr')
-    .option('-p, --port <number>', 'port for `serve`, on 127.0.0.1', port, 8080)
+    .addOption(portOption('port for `serve`, on 127.0.0.1'))
     .addHelpText(
       'after',
       `
@@ -105,7 +106,7 @@ Examples:
           (option) => isGiven(option.attributeName()) && !/^(out|port)$/.test(option.name()),
         );
         if (unused !== undefined) command.error(`error: ${unused.long} has no effect on \`serve\``);
-        process.exitCode = await (await import('../report/serve.ts')).serve(given.out, given.port);
+        process.exitCode = await (await import('../serve/serve.ts')).serve(given.out, given.port);
         return;
       }
       if (!isGiven('bin')) command.error("error: required option '--bin <path>' not specified");
@@ -135,11 +136,6 @@ function whole(least: number): (text: string) => number {
     if (/^\d+$/.test(text) && Number(text) >= least) return Number(text);
     throw new InvalidArgumentError(`expected an integer of at least ${least}`);
   };
-}
-
-function port(text: string): number {
-  if (/^\d+$/.test(text) && Number(text) <= 65_535) return Number(text);
-  throw new InvalidArgumentError('expected a port from 0 to 65535');
 }
 
 function notNegative(text: string): number {

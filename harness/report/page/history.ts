@@ -68,6 +68,11 @@ export class HistoryView {
     return this.#excerpt.operations.filter(({ key }) => this.#key === null || key === this.#key);
   }
 
+  /** The process of each row. */
+  get #rows(): readonly string[] {
+    return [...new Set(this.#operations.map(({ process }) => process))].sort((a, b) => Number(a) - Number(b));
+  }
+
   get #plotWidth(): number {
     return Math.max(160, this.#frame.clientWidth - HISTORY_LABEL - 8);
   }
@@ -85,6 +90,11 @@ export class HistoryView {
     const until = Math.max(last.from, focus.until ?? focus.from);
     const margin = (until - first.from) / 10;
     this.#setRange(first.from - margin, until + margin);
+    // With many processes, the failing operation's row may be below the visible part of the frame.
+    const row = this.#rows.indexOf(focus.process);
+    const bottom = AXIS_HEIGHT + (row + 1) * HISTORY_ROW;
+    const { clientHeight } = this.#frame;
+    this.#frame.scrollTop = bottom > clientHeight ? bottom - clientHeight / 2 : 0;
   }
 
   /** `anchor` is the fraction of the width that stays in place. */
@@ -113,7 +123,7 @@ export class HistoryView {
     const x = (position: number): number =>
       HISTORY_LABEL + ((clamped(position) - from) / (until - from)) * plotWidth;
     const operations = this.#operations;
-    const rows = [...new Set(operations.map(({ process }) => process))].sort((a, b) => Number(a) - Number(b));
+    const rows = this.#rows;
     const height = AXIS_HEIGHT + rows.length * HISTORY_ROW;
     const width = HISTORY_LABEL + plotWidth + 4;
     const picture = svg('svg', { width, height, role: 'img', 'aria-label': 'history around the violation' });

@@ -212,7 +212,7 @@ function headLines(
   const before =
     others.length === 0 || width < ROOMY
       ? ''
-      : `, ${others.join(', ')} ${others.length === 1 ? 'is' : 'are'} context`;
+      : ` (context: ${others.join(', ')})`;
   const failing = operations.find(({ id }) => id === blocked);
   const which = orders.length > 1 ? ` · order ${nth + 1} of ${orders.length}` : '';
   return [

@@ -59,3 +59,13 @@ test.each([
   expect(stderr).toContain(message);
   expect(exitCode).toBe(254);
 });
+
+test('faultline serve names a port that is in use', async () => {
+  const taken = resultsServer(tmpdir()).listen(0, '127.0.0.1');
+  await once(taken, 'listening');
+  const { port } = taken.address() as AddressInfo;
+  const { stderr, exitCode } = await faultlineIn(tmpdir(), 'serve', '--port', String(port));
+  taken.close();
+  expect(stderr).toContain(`cannot listen on port ${port}`);
+  expect(exitCode).toBe(254);
+});

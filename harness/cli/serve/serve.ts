@@ -1,4 +1,4 @@
-/** Implements `faultline maelstrom serve`: a local web server that lists all runs and shows their reports. */
+/** Implements `faultline serve`: a local web server that lists all runs and shows their reports. */
 import { once } from 'node:events';
 import { createReadStream, existsSync, readdirSync, readFileSync } from 'node:fs';
 import { createServer, type IncomingMessage, type Server } from 'node:http';

@@ -1,0 +1,9 @@
+import { expect, test } from 'vitest';
+import { elided } from './text.ts';
+
+test('elided never makes a string longer', () => {
+  for (let length = 0; length < 400; length++) {
+    expect(elided('x'.repeat(length)).length).toBeLessThanOrEqual(Math.min(length, 180));
+  }
+  expect(elided('a'.repeat(50) + 'b'.repeat(50), 4)).toBe('aa … 96 characters … bb');
+});
