@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { Stats } from '../checkers/run/stats.ts';
 import { HistoryWriter } from '../history/writer.ts';
 import { readHistory } from '../history/reader.ts';
-import { Drawn } from '../harness/runner/generated-source.ts';
+import { GeneratedSource } from '../harness/runner/generated-source.ts';
 import { Load } from '../harness/runner/load.ts';
 import { RealTime } from '../harness/runner/real-time.ts';
 import { Seconds } from '../harness/runner/seconds.ts';
@@ -66,7 +66,7 @@ const load = new Load({
   system: noop,
   config: { bugs: [], options: {} },
   workload,
-  source: new Drawn(
+  source: new GeneratedSource(
     workload.generator({ keys: 10, ops: { get: 5, put: 3, cas: 2 } }, randomOf(42)),
     Infinity,
   ),

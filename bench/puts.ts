@@ -1,7 +1,7 @@
 /** Put throughput of a system under the harness's own client loop: 50 clients, as fast as possible. */
 import { join } from 'node:path';
 import { HistoryWriter } from '../history/writer.ts';
-import { Drawn } from '../harness/runner/generated-source.ts';
+import { GeneratedSource } from '../harness/runner/generated-source.ts';
 import { Load } from '../harness/runner/load.ts';
 import { RealTime } from '../harness/runner/real-time.ts';
 import { Seconds } from '../harness/runner/seconds.ts';
@@ -35,7 +35,7 @@ export async function putsPerSecond(
     system,
     config,
     workload,
-    source: new Drawn(workload.generator({ keys: 100, ops: { put: 1 } }, randomOf(1)), Infinity),
+    source: new GeneratedSource(workload.generator({ keys: 100, ops: { put: 1 } }, randomOf(1)), Infinity),
     clients: CLIENTS,
     opTimeout: 5000,
     timeline: new RealTime(),

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { BrokenLink } from './broken-links.ts';
 import { linkText } from './grudge.ts';
-import type { Hand } from './hand.ts';
+import type { ManualFaults } from './hand.ts';
 import { runNemesis, runSchedule } from './nemesis.ts';
 import { parseSchedule } from './recorded.ts';
 import { clockTiming, crashOf, cut, pauseOf, Scene } from './testing/scene.ts';
@@ -11,10 +11,10 @@ const always = { kind: 'always' } as const;
 /** A run in which a person does these things at these times, ms. */
 async function withHand(
   scene: Scene,
-  steps: readonly (readonly [at: number, step: (hand: Hand) => void])[],
+  steps: readonly (readonly [at: number, step: (hand: ManualFaults) => void])[],
   entries = [crashOf('n3', clockTiming(9999, 500, 300))],
 ): ReturnType<Scene['run']> {
-  let hand: Hand | undefined;
+  let hand: ManualFaults | undefined;
   const done = (async () => {
     for (const [at, step] of steps) {
       await scene.clock.sleepUntil(at, scene.abort.signal);
@@ -57,7 +57,7 @@ test('a fault by hand is recorded, observed and healed as any other, in a lane o
   const parsed = parseSchedule(text);
   if ('problem' in parsed) throw new Error(parsed.problem);
   const again = new Scene(4000, 3);
-  const offered: Hand[] = [];
+  const offered: ManualFaults[] = [];
   const replayed = await again.clock.run(
     runSchedule({ ...again.setting, schedule: parsed.schedule, onHand: (hand) => offered.push(hand) }),
   );

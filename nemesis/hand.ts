@@ -7,7 +7,7 @@ import type { NemesisEntry } from './faults.ts';
 /** The lane's name, in schedules; its process in the history is `nemesis-hand`. */
 export const HAND = 'hand';
 
-export interface Hand {
+export interface ManualFaults {
   /** Starts a fault now, ignoring the timing of `entry`. Returns false and does nothing if another fault is active. */
   start(entry: NemesisEntry): boolean;
   /** Ends the active or starting fault, if any. */
@@ -21,7 +21,7 @@ export interface ByHand {
 }
 
 /** Passes manual faults to their lane, one at a time. */
-export class HandQueue implements Hand {
+export class HandQueue implements ManualFaults {
   #current: (ByHand & { readonly heal: AbortController }) | undefined;
   #arrived: () => void = () => {};
 

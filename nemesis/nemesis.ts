@@ -22,7 +22,7 @@ import { tellingLinks, type BrokenLink } from './broken-links.ts';
 import type { Clients } from './clients.ts';
 import type { Clock } from './clock.ts';
 import type { NemesisEntry } from './faults.ts';
-import { HAND, HandQueue, type Hand } from './hand.ts';
+import { HAND, HandQueue, type ManualFaults } from './hand.ts';
 import { Holds } from './holds.ts';
 import type { NemesisHost } from './host.ts';
 import { Lane, type NemesisRecord } from './lane.ts';
@@ -45,7 +45,7 @@ export interface Setting {
   /** Called with all cut or shaped links whenever they change. */
   readonly onLinks?: ((links: readonly BrokenLink[]) => void) | undefined;
   /** Receives the interface for manual faults. Not called if a replayed schedule already has manual faults. */
-  readonly onHand?: ((hand: Hand) => void) | undefined;
+  readonly onHand?: ((hand: ManualFaults) => void) | undefined;
 }
 
 export interface NemesisOptions extends Setting {

@@ -6,17 +6,17 @@ import type { Value } from 'porcupine-ts';
 import type { RequestedLevel } from '../../checkers/transactions/levels.ts';
 import type { CheckResult } from '../../checkers/types.ts';
 import { HistoryFormatError } from '../../history/reader.ts';
-import { limitsOf, prepare, type Wishes } from '../judge/history-question.ts';
+import { limitsOf, prepare, type CheckRequest } from '../judge/history-question.ts';
 import { Judgement } from '../judge/judge.ts';
 import { judgePrepared } from '../judge/judged.ts';
 import { CHECK_MEMORY, CHECK_TIMEOUT_MS } from '../judge/limits.ts';
-import { Unclear } from '../interpret/unclear.ts';
+import { AmbiguousHistoryError } from '../interpret/ambiguous-history-error.ts';
 import { checkLines } from '../report/terminal/verdict.ts';
 import { HistoryMistake, opsOf } from './given-history.ts';
 import type { GivenHistory, Judged, LinearizableOptions } from './linearizable.ts';
 
 /** The options of `faultline check` with the same names; `timeout` is in milliseconds and `memory` in bytes. */
-export type IsolationOptions = Pick<LinearizableOptions, 'timeout' | 'memory'> & Pick<Wishes, 'init'>;
+export type IsolationOptions = Pick<LinearizableOptions, 'timeout' | 'memory'> & Pick<CheckRequest, 'init'>;
 
 /** Checks `txn` ops on lists or registers. Rejects with `HistoryMistake` if the input is not a valid history. */
 export async function judgeTransactions(
@@ -24,7 +24,7 @@ export async function judgeTransactions(
   level: RequestedLevel,
   { init, timeout, memory }: IsolationOptions = {},
 ): Promise<Judged> {
-  const wishes: Wishes = {
+  const wishes: CheckRequest = {
     checker: 'transactions',
     level,
     ...(init !== undefined && { init }),
@@ -45,7 +45,7 @@ export async function judgeTransactions(
 async function ofOps(
   history: Exclude<GivenHistory, string>,
   level: RequestedLevel,
-  wishes: Wishes,
+  wishes: CheckRequest,
 ): Promise<readonly CheckResult[]> {
   const judgement = new Judgement({
     workload: {},
@@ -60,13 +60,13 @@ async function ofOps(
   return (await judgement.finish()).checks as readonly CheckResult[];
 }
 
-async function ofFile(path: string, wishes: Wishes): Promise<readonly CheckResult[]> {
+async function ofFile(path: string, wishes: CheckRequest): Promise<readonly CheckResult[]> {
   const silent = { read: () => {}, checked: () => {}, clear: () => {} };
   try {
     const { judged } = await judgePrepared(await prepare(path, wishes, false, silent), wishes, silent);
     return judged.checks as readonly CheckResult[];
   } catch (error) {
-    if (error instanceof Unclear || error instanceof HistoryFormatError)
+    if (error instanceof AmbiguousHistoryError || error instanceof HistoryFormatError)
       throw new HistoryMistake(error.message);
     throw error;
   }

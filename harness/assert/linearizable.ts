@@ -17,16 +17,16 @@ import { HistoryFormatError } from '../../history/reader.ts';
 import { workloads } from '../../workloads/index.ts';
 import { Explainer, type Explanation } from '../explain/index.ts';
 import { askedOf } from '../judge/asked.ts';
-import { prepare, type Wishes } from '../judge/history-question.ts';
+import { prepare, type CheckRequest } from '../judge/history-question.ts';
 import { Judgement } from '../judge/judge.ts';
 import { judgePrepared } from '../judge/judged.ts';
 import { aboutOf } from '../judge/meaning-words.ts';
-import type { FailedCas, Meaning, NilReads } from '../judge/interpretation.ts';
+import type { FailedCas, Interpretation, NilReads } from '../judge/interpretation.ts';
 import { meaningOf } from '../judge/meaning.ts';
 import { otherChoice, PATIENCE_MS, type OtherChoice } from '../judge/other-choice.ts';
 import { Surveyor } from '../judge/survey.ts';
 import { Translator } from '../interpret/translator.ts';
-import { Unclear } from '../interpret/unclear.ts';
+import { AmbiguousHistoryError } from '../interpret/ambiguous-history-error.ts';
 import { checkLines, warningLines } from '../report/terminal/verdict.ts';
 import { makeFolder } from '../store/make-folder.ts';
 import type { RunVerdict } from '../store/verdict.ts';
@@ -105,7 +105,7 @@ async function ofOps(ops: readonly Op[], model: GivenModel, options: Linearizabl
   const surveyor = new Surveyor();
   for (const op of ops) surveyor.push(op);
   const survey = surveyor.finish();
-  const judged = async (wishes: Wishes, explain: boolean): Promise<Found & { readonly meaning: Meaning }> => {
+  const judged = async (wishes: CheckRequest, explain: boolean): Promise<Found & { readonly meaning: Interpretation }> => {
     const meaning = orMistake(() => meaningOf(survey, 'jsonl', undefined, wishes));
     const { reading, ...asked } = orMistake(() =>
       askedOf(meaning, undefined, wishes.timeout, wishes.ownModel),
@@ -169,14 +169,14 @@ async function ofFile(
     const { about } = prepared;
     return { verdict, checks: checks as readonly CheckResult[], operations, explanation, about, otherChoice };
   } catch (error) {
-    if (error instanceof Unclear || error instanceof HistoryFormatError)
+    if (error instanceof AmbiguousHistoryError || error instanceof HistoryFormatError)
       throw new HistoryMistake(error.message);
     throw error;
   }
 }
 
 /** Throws `HistoryMistake` if the model name is unknown. */
-function wishesOf(model: GivenModel | undefined, options: LinearizableOptions): Wishes {
+function wishesOf(model: GivenModel | undefined, options: LinearizableOptions): CheckRequest {
   const { timeout = TIMEOUT_MS, memory = MEMORY, keepIn: _, map, init, ...said } = options;
   if (typeof model === 'string' && modelNamed(model) === undefined && !Object.hasOwn(workloads, model))
     throw new HistoryMistake(`there is no model ${model}: expected one of ${Object.keys(models).join(', ')}`);
@@ -196,7 +196,7 @@ function orMistake<T>(decide: () => T): T {
   try {
     return decide();
   } catch (error) {
-    if (error instanceof Unclear) throw new HistoryMistake(error.message);
+    if (error instanceof AmbiguousHistoryError) throw new HistoryMistake(error.message);
     throw error;
   }
 }

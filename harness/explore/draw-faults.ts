@@ -10,7 +10,7 @@ import type { FaultName, NemesisEntry } from '../../nemesis/faults.ts';
 import { shapes } from '../../nemesis/grudge.ts';
 import { stream, type Random } from '../../nemesis/random.ts';
 import { duration, longestDelay, type DrawnFields, type FaultSpace, type Scene } from '../faults/drawing.ts';
-import { faces } from '../faults/index.ts';
+import { faultDefinitions } from '../faults/index.ts';
 import { nemesisEntry } from '../plan/index.ts';
 import { chance, magnitude, pick, wholeMagnitude } from '../faults/draw.ts';
 
@@ -40,7 +40,7 @@ export function drawLane(
   const fault = pick(able, random);
   const trigger =
     on ?? (space.triggers.length > 0 && chance(40, random) ? pick(space.triggers, random) : undefined);
-  const { mayBeAlways, mayBeInstant, isAtOnce, draw } = faces[fault].exploration;
+  const { mayBeAlways, mayBeInstant, isAtOnce, draw } = faultDefinitions[fault].exploration;
   const always = mayBeAlways === true && trigger === undefined && chance(25, random);
   // A node that ends right after a reply shows whether the reply came before the data was safe.
   const isAfterReply =
@@ -78,7 +78,7 @@ export function fits({ timing, ...entry }: NemesisEntry, scene: Scene): boolean 
 }
 
 function isPossible(fault: FaultName, { nodes }: Scene): boolean {
-  return nodes >= (faces[fault].exploration.leastNodes ?? 1);
+  return nodes >= (faultDefinitions[fault].exploration.leastNodes ?? 1);
 }
 
 function latestStart({ after, every }: Extract<Timing, { kind: 'clock' }>): number {

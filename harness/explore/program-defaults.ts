@@ -1,6 +1,6 @@
 /** Defaults of the `explore` section for external programs, whose runs cost seconds and whose timeouts are long. */
 import type { FaultName } from '../../nemesis/faults.ts';
-import { faces } from '../faults/index.ts';
+import { faultDefinitions } from '../faults/index.ts';
 import type { HostEntry, SystemEntry } from '../fields/catalogue.ts';
 import type { Exploration, Plan } from '../plan/index.ts';
 
@@ -31,7 +31,7 @@ export function programDefaults(plan: Plan, system: SystemEntry, host: HostEntry
 function defaultFaults({ nemesis, schedule }: Plan, { protocol }: SystemEntry): readonly FaultName[] {
   const isScripted = nemesis.some(
     ({ fault, timing }) =>
-      faces[fault].exploration.isNeverDrawn === true || (timing.kind !== 'clock' && timing.kind !== 'always'),
+      faultDefinitions[fault].exploration.isNeverDrawn === true || (timing.kind !== 'clock' && timing.kind !== 'always'),
   );
   if (schedule !== undefined || isScripted) return [];
   if (nemesis.length > 0) return [...new Set(nemesis.map(({ fault }) => fault))];

@@ -14,7 +14,7 @@ import { entryOfPlan } from '../plan/workload-entry.ts';
 import { formatDuration, type Catalogue, type Choice, type Exploration, type Plan } from '../plan/index.ts';
 import { clamp, isRange, threeDigits } from '../faults/draw.ts';
 import type { FaultSpace } from '../faults/drawing.ts';
-import { faces } from '../faults/index.ts';
+import { faultDefinitions } from '../faults/index.ts';
 import { fits } from './draw-faults.ts';
 import { programDefaults } from './program-defaults.ts';
 import { revalidated } from './revalidate.ts';
@@ -131,10 +131,10 @@ function faultSpaceOf(plan: Plan, system: SystemEntry, host: HostEntry): FaultSp
   if (asked === undefined ? plan.nemesis.length > 0 || system.isProgram === true : asked.length === 0)
     return undefined;
   if (!host.available) return undefined;
-  const all = host.faults.filter((name) => faces[name].exploration.isNeverDrawn !== true);
+  const all = host.faults.filter((name) => faultDefinitions[name].exploration.isNeverDrawn !== true);
   const families: readonly FaultName[] =
     asked === undefined
-      ? all.filter((name) => faces[name].exploration.onlyIfAsked !== true)
+      ? all.filter((name) => faultDefinitions[name].exploration.onlyIfAsked !== true)
       : asked === 'all'
         ? all
         : asked;

@@ -1,7 +1,7 @@
 /** Validation helpers that detect amounts in a plan that would have no effect. */
 import { own, type Mistake } from '../fields/mistake.ts';
 import { parseDuration, parseShare, type Parsed } from '../fields/units.ts';
-import type { Around } from './face.ts';
+import type { ValidationContext } from './definition.ts';
 
 type Parse = (value: unknown) => Parsed;
 export const asDuration: Parse = (value) =>
@@ -11,7 +11,7 @@ export const asShare: Parse = (value) => parseShare(value, { min: -Infinity, max
 /** Reports an amount or range that is zero, or a range whose minimum exceeds its maximum. */
 export function checkDrawn(
   entry: object,
-  { path }: Around,
+  { path }: ValidationContext,
   field: string,
   { parse, nothing }: { readonly parse: Parse; readonly nothing: string },
 ): Mistake[] {

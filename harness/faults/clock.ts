@@ -12,7 +12,7 @@ import { milliseconds } from '../words/text.ts';
 import { asDuration, asShare, checkDrawn, isZero } from './amounts.ts';
 import { BY_HAND, forTargets } from './by-hand.ts';
 import { drawTarget, duration as drawnDuration, type DrawnFields } from './drawing.ts';
-import type { Around, FaultFace } from './face.ts';
+import type { ValidationContext, FaultDefinition } from './definition.ts';
 import { belongsTo, drawn, faultField, target, timing, when, WHO } from './fields.ts';
 import { spanWords, targetWords } from './words.ts';
 
@@ -67,7 +67,7 @@ const scheduled = fields({
   period: duration().prefault('0s').describe('Time between the jumps of a strobe, or 0 for no strobe.'),
 });
 
-export const clock: FaultFace<'clock', z.output<typeof written>, z.output<typeof scheduled>> = {
+export const clock: FaultDefinition<'clock', z.output<typeof written>, z.output<typeof scheduled>> = {
   written,
   toEntry(written, timing) {
     const { fault, target, mode } = written;
@@ -137,7 +137,7 @@ export const clock: FaultFace<'clock', z.output<typeof written>, z.output<typeof
     ].map(({ label, offset }) => ({
       label,
       choices: forTargets(offer, (target) => ({
-        ...{ fault: 'clock', mode: 'bump', offset, target },
+        fault: 'clock', mode: 'bump', offset, target,
         timing: BY_HAND,
       })),
     })),
@@ -161,7 +161,7 @@ const MODES_OF: { readonly [field: string]: readonly string[] } = {
   period: ['strobe'],
 };
 
-function foreignFields(entry: object, around: Around): readonly Mistake[] {
+function foreignFields(entry: object, around: ValidationContext): readonly Mistake[] {
   const mode = String(own(entry, 'mode') ?? defaults.mode);
   if (!CLOCK_MODES.some((known) => known === mode)) return [];
   return Object.entries(MODES_OF).flatMap(([field, modes]) =>
@@ -171,7 +171,7 @@ function foreignFields(entry: object, around: Around): readonly Mistake[] {
   );
 }
 
-function checkSkews(entry: object, { path }: Around): readonly Mistake[] {
+function checkSkews(entry: object, { path }: ValidationContext): readonly Mistake[] {
   const skews = own(entry, 'skews');
   if (typeof skews !== 'object' || skews === null || Array.isArray(skews)) return [];
   const isNone = (skew: unknown): boolean =>

@@ -3,7 +3,7 @@ import { describeUndone, lossesIn } from '../../checkers/run/data-losses.ts';
 import { faults } from '../../nemesis/faults.ts';
 import { fields } from '../fields/fields.ts';
 import { BY_HAND, forTargets } from './by-hand.ts';
-import type { Evidence, FaultFace } from './face.ts';
+import type { Evidence, FaultDefinition } from './definition.ts';
 import { faultField, nodes, target, timing, when, WHO } from './fields.ts';
 import { drawStruck, struck } from './struck.ts';
 import { targetWords } from './words.ts';
@@ -24,7 +24,7 @@ export function crashEvidence(evidence: Evidence): string {
   return ` (power loss: undid ${losses.map((loss) => `${describeUndone(loss)} on ${loss.node}`).join('; ')})`;
 }
 
-export const crash: FaultFace<'crash', z.output<typeof written>, z.output<typeof scheduled>> = {
+export const crash: FaultDefinition<'crash', z.output<typeof written>, z.output<typeof scheduled>> = {
   ...struck,
   written,
   toWritten: ({ timing: _, ...entry }) => entry,

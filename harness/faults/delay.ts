@@ -11,7 +11,7 @@ import { milliseconds, plural } from '../words/text.ts';
 import { asDuration, isZero } from './amounts.ts';
 import { BY_HAND, forLinks } from './by-hand.ts';
 import { drawLinks, duration as drawnDuration, longestDelay } from './drawing.ts';
-import type { Around, FaultFace } from './face.ts';
+import type { ValidationContext, FaultDefinition } from './definition.ts';
 import { faultField, timing, when } from './fields.ts';
 
 const { defaults } = faults.delay;
@@ -32,7 +32,7 @@ const scheduled = fields({
   jitter: duration().prefault('0s').describe(ON_TOP),
 });
 
-export const delay: FaultFace<'delay', z.output<typeof written>, z.output<typeof scheduled>> = {
+export const delay: FaultDefinition<'delay', z.output<typeof written>, z.output<typeof scheduled>> = {
   written,
   toEntry: ({ fault, links, delay, jitter }, timing) => ({ fault, links, delay, jitter, timing }),
   toWritten: ({ timing: _, ...entry }) => entry,
@@ -75,7 +75,7 @@ export const delay: FaultFace<'delay', z.output<typeof written>, z.output<typeof
   ],
 };
 
-function checkAmounts(entry: object, { path }: Around): Mistake[] {
+function checkAmounts(entry: object, { path }: ValidationContext): Mistake[] {
   const jitter = own(entry, 'jitter') ?? 0;
   if (!isZero(own(entry, 'delay'), asDuration) || !isZero(jitter, asDuration)) return [];
   const message = 'a delay of 0 without jitter has no effect';

@@ -4,14 +4,14 @@ import type { Json, Op } from '../../history/op.ts';
 import type { Span, Timing } from '../../nemesis/entry.ts';
 import type { NemesisEntry } from '../../nemesis/faults.ts';
 import { HAND } from '../../nemesis/index.ts';
-import { faceOf, faces } from './index.ts';
+import { definitionOf, faultDefinitions } from './index.ts';
 import { lookup } from '../fields/mistake.ts';
 import { milliseconds } from '../words/text.ts';
 import { momentText } from '../../nemesis/moments/moment.ts';
 
 /** Describes a nemesis entry, such as `pause the leader every 7 s for 1 s`. */
 export function describeNemesis(entry: NemesisEntry): string {
-  return `${faceOf(entry.fault).describe(entry)}${entry.among ? ` among ${entry.among.join(', ')}` : ''} ${when(entry.timing)}`;
+  return `${definitionOf(entry.fault).describe(entry)}${entry.among ? ` among ${entry.among.join(', ')}` : ''} ${when(entry.timing)}`;
 }
 
 function when(timing: Timing): string {
@@ -50,7 +50,7 @@ export function describeFault(op: Op): string | undefined {
         : value['idle'] === true
           ? '; it had nothing to affect'
           : ', but no effect was observed';
-    return `▲ ${fault} over${seen}${lookup(faces, name)?.evidence(recordOf(value['evidence'])) ?? ''}`;
+    return `▲ ${fault} over${seen}${lookup(faultDefinitions, name)?.evidence(recordOf(value['evidence'])) ?? ''}`;
   }
   return undefined;
 }

@@ -11,7 +11,7 @@ import { formatDuration } from '../fields/units.ts';
 import { count, milliseconds } from '../words/text.ts';
 import { BY_HAND, forTargets } from './by-hand.ts';
 import { drawTarget, duration as drawnDuration } from './drawing.ts';
-import type { Around, FaultFace } from './face.ts';
+import type { ValidationContext, FaultDefinition } from './definition.ts';
 import { belongsTo, faultField, nodes, target, timing, when, WHO } from './fields.ts';
 import { targetWords } from './words.ts';
 
@@ -36,7 +36,7 @@ const scheduled = fields({
   delay: duration({ positive: true }).optional().describe(LONGER),
 });
 
-export const disk: FaultFace<'disk', z.output<typeof written>, z.output<typeof scheduled>> = {
+export const disk: FaultDefinition<'disk', z.output<typeof written>, z.output<typeof scheduled>> = {
   written,
   toEntry: ({ fault, target, trouble, delay = SLOW_DISK }, timing) =>
     trouble === 'slow' ? { fault, target, trouble, delay, timing } : { fault, target, trouble, timing },
@@ -51,7 +51,7 @@ export const disk: FaultFace<'disk', z.output<typeof written>, z.output<typeof s
     return { fault, about, nodes, trouble: isSlow ? { kind: trouble, delay } : { kind: trouble } };
   },
   toScheduled: ({ fault, nodes, trouble }) => ({
-    ...{ fault, nodes: [...nodes], trouble: trouble.kind },
+    fault, nodes: [...nodes], trouble: trouble.kind,
     ...(trouble.kind === 'slow' && { delay: trouble.delay }),
   }),
 
@@ -78,7 +78,7 @@ export const disk: FaultFace<'disk', z.output<typeof written>, z.output<typeof s
     {
       label: 'disk: 100 ms slower',
       choices: forTargets(offer, (target) => ({
-        ...{ fault: 'disk', trouble: 'slow', delay: 100, target },
+        fault: 'disk', trouble: 'slow', delay: 100, target,
         timing: BY_HAND,
       })),
     },
@@ -96,7 +96,7 @@ function total(disks: { readonly [node: string]: Json }, name: string): number {
   }, 0);
 }
 
-function checkDelay(entry: object, around: Around): Mistake[] {
+function checkDelay(entry: object, around: ValidationContext): Mistake[] {
   const trouble = own(entry, 'trouble') ?? defaults.trouble;
   if (trouble !== 'fail' && trouble !== 'full') return [];
   return belongsTo(entry, around, 'delay', { what: `trouble ${quoted(trouble)}`, only: 'trouble slow' });

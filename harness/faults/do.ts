@@ -2,7 +2,7 @@ import type { z } from 'zod';
 import { faults } from '../../nemesis/faults.ts';
 import { fields, text } from '../fields/fields.ts';
 import { own, unknownWord, type Mistake } from '../fields/mistake.ts';
-import type { Around, FaultFace } from './face.ts';
+import type { ValidationContext, FaultDefinition } from './definition.ts';
 import { faultField, nodes, target, timing, when, WHO } from './fields.ts';
 import { targetWords } from './words.ts';
 
@@ -21,7 +21,7 @@ const scheduled = fields({
   run: text('the name of an action').describe('The action to run.'),
 });
 
-export const doing: FaultFace<'do', z.output<typeof written>, z.output<typeof scheduled>> = {
+export const doing: FaultDefinition<'do', z.output<typeof written>, z.output<typeof scheduled>> = {
   written,
   toEntry: ({ fault, run, target }, timing) => ({ fault, run, target, timing }),
   toWritten: ({ timing: _, ...entry }) => entry,
@@ -39,7 +39,7 @@ export const doing: FaultFace<'do', z.output<typeof written>, z.output<typeof sc
   byHand: () => [],
 };
 
-function checkAction(entry: object, { path, actions }: Around): Mistake[] {
+function checkAction(entry: object, { path, actions }: ValidationContext): Mistake[] {
   const run = own(entry, 'run');
   if (typeof run !== 'string' || actions.includes(run)) return [];
   if (actions.length === 0)

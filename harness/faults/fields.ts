@@ -6,7 +6,7 @@ import { NODE_ID, duration, fields, oneOrMore, text } from '../fields/fields.ts'
 import { GROUP_NAME } from '../fields/topology.ts';
 import { own, type Mistake } from '../fields/mistake.ts';
 import { formatDuration, type DurationLimits } from '../fields/units.ts';
-import type { Around } from './face.ts';
+import type { ValidationContext } from './definition.ts';
 import { momentFields } from './moment-fields.ts';
 
 /** Schema of a fixed amount or a `{ min, max }` range that is sampled each time. */
@@ -110,7 +110,7 @@ export const nodes = z
 /** Reports `field` if it is present, for a field that only another mode accepts. */
 export function belongsTo(
   entry: object,
-  { path }: Around,
+  { path }: ValidationContext,
   field: string,
   { what, only }: { readonly what: string; readonly only: string },
 ): Mistake[] {

@@ -5,7 +5,7 @@ import { faults } from '../../nemesis/faults.ts';
 import { minorityOf } from '../../nemesis/grudge.ts';
 import { fields } from '../fields/fields.ts';
 import { plural } from '../words/text.ts';
-import type { FaultFace } from './face.ts';
+import type { FaultDefinition } from './definition.ts';
 import { faultField, nodes, target, timing, when, WHO } from './fields.ts';
 import { targetWords } from './words.ts';
 
@@ -31,7 +31,7 @@ const scheduled = fields({
     .describe("Position of the bit, as a fraction of the node's stored data."),
 });
 
-export const flip: FaultFace<'flip', z.output<typeof written>, z.output<typeof scheduled>> = {
+export const flip: FaultDefinition<'flip', z.output<typeof written>, z.output<typeof scheduled>> = {
   written,
   toEntry: ({ fault, target }, timing) => ({ fault, target, timing }),
   toWritten: ({ timing: _, ...entry }) => entry,

@@ -6,7 +6,7 @@ import { crash } from './crash.ts';
 import { delay } from './delay.ts';
 import { disk } from './disk.ts';
 import { doing } from './do.ts';
-import type { FaultFace } from './face.ts';
+import type { FaultDefinition } from './definition.ts';
 import { flip } from './flip.ts';
 import { packet } from './packet.ts';
 import { partition } from './partition.ts';
@@ -39,11 +39,11 @@ type Scheduled<N extends FaultName> = z.output<(typeof catalogue)[N]['scheduled'
 export type WrittenEntry = Written<FaultName>;
 export type ScheduledEntry = Scheduled<FaultName>;
 
-type Faces = { readonly [N in FaultName]: FaultFace<N, Written<N>, Scheduled<N>> };
-export const faces: Faces = catalogue;
+type Faces = { readonly [N in FaultName]: FaultDefinition<N, Written<N>, Scheduled<N>> };
+export const faultDefinitions: Faces = catalogue;
 
-export function faceOf<N extends FaultName>(fault: N): FaultFace<N, Written<N>, Scheduled<N>> {
-  return faces[fault];
+export function definitionOf<N extends FaultName>(fault: N): FaultDefinition<N, Written<N>, Scheduled<N>> {
+  return faultDefinitions[fault];
 }
 
 const all = Object.values(catalogue);

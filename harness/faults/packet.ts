@@ -12,7 +12,7 @@ import { count, plural } from '../words/text.ts';
 import { asShare, isZero } from './amounts.ts';
 import { BY_HAND, forLinks } from './by-hand.ts';
 import { drawLinks } from './drawing.ts';
-import type { FaultFace } from './face.ts';
+import type { FaultDefinition } from './definition.ts';
 import { faultField, timing, when } from './fields.ts';
 
 const { defaults } = faults.packet;
@@ -47,12 +47,12 @@ const scheduled = fields({
   reorder: chanceOf.describe('Probability that a message is overtaken by later ones.'),
 });
 
-export const packet: FaultFace<'packet', z.output<typeof written>, z.output<typeof scheduled>> = {
+export const packet: FaultDefinition<'packet', z.output<typeof written>, z.output<typeof scheduled>> = {
   written,
   toEntry({ fault, links, loss, duplicate = 0, reorder = 0 }, timing) {
     const isLossMeant = duplicate === 0 && reorder === 0;
     return {
-      ...{ fault, links, duplicate, reorder, timing },
+      fault, links, duplicate, reorder, timing,
       loss: loss ?? (isLossMeant ? defaults.loss : 0),
     };
   },
@@ -98,8 +98,8 @@ export const packet: FaultFace<'packet', z.output<typeof written>, z.output<type
     {
       label: 'packets: lose one in twenty',
       choices: forLinks((links) => ({
-        ...{ fault: 'packet', links, timing: BY_HAND },
-        ...{ loss: 0.05, duplicate: 0, reorder: 0 },
+        fault: 'packet', links, timing: BY_HAND,
+        loss: 0.05, duplicate: 0, reorder: 0,
       })),
     },
   ],

@@ -9,7 +9,7 @@ import { linksField, pairedLinks } from '../fields/links.ts';
 import { lookup, oneOf, own, quoted, type Mistake } from '../fields/mistake.ts';
 import { count } from '../words/text.ts';
 import { BY_HAND, type HandChoice } from './by-hand.ts';
-import type { Around, FaultFace } from './face.ts';
+import type { ValidationContext, FaultDefinition } from './definition.ts';
 import { faultField, target, timing, when } from './fields.ts';
 
 const { defaults } = faults.partition;
@@ -42,10 +42,10 @@ const scheduled = fields({
 /** Shapes that are generated twice as often, because they separate nodes that must agree. */
 const TELLING: readonly PartitionShape[] = ['isolate-leader', 'majority-minority', 'one'];
 
-export const partition: FaultFace<'partition', z.output<typeof written>, z.output<typeof scheduled>> = {
+export const partition: FaultDefinition<'partition', z.output<typeof written>, z.output<typeof scheduled>> = {
   written,
   toEntry: ({ fault, shape, direction, mode, target }, timing) => ({
-    ...{ fault, shape, direction, mode },
+    fault, shape, direction, mode,
     ...(target !== undefined && { target }),
     timing,
   }),
@@ -111,7 +111,7 @@ export const partition: FaultFace<'partition', z.output<typeof written>, z.outpu
   },
 };
 
-function checkShape(entry: object, { path, nodes, shapes }: Around): readonly Mistake[] {
+function checkShape(entry: object, { path, nodes, shapes }: ValidationContext): readonly Mistake[] {
   const name = own(entry, 'shape');
   const shape = lookup(shapes, name);
   if (shape === undefined) return [];
@@ -119,7 +119,7 @@ function checkShape(entry: object, { path, nodes, shapes }: Around): readonly Mi
   const wrong = (field: string, at: Mistake['at'], message: string, expected: string): void => {
     mistakes.push({ path: [...path, field], at, message, expected });
   };
-  const fitting = (fits: (other: Around['shapes']['one']) => boolean): string =>
+  const fitting = (fits: (other: ValidationContext['shapes']['one']) => boolean): string =>
     oneOf(Object.entries(shapes).flatMap(([other, spec]) => (fits(spec) ? [other] : [])));
   const shown = quoted(String(name));
 

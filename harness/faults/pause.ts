@@ -2,7 +2,7 @@ import type { z } from 'zod';
 import { faults } from '../../nemesis/faults.ts';
 import { fields } from '../fields/fields.ts';
 import { BY_HAND, forTargets } from './by-hand.ts';
-import type { FaultFace } from './face.ts';
+import type { FaultDefinition } from './definition.ts';
 import { faultField, nodes, target, timing, when, WHO } from './fields.ts';
 import { drawStruck, struck } from './struck.ts';
 import { targetWords } from './words.ts';
@@ -15,7 +15,7 @@ const written = fields({
 
 const scheduled = fields({ ...when('pause'), nodes });
 
-export const pause: FaultFace<'pause', z.output<typeof written>, z.output<typeof scheduled>> = {
+export const pause: FaultDefinition<'pause', z.output<typeof written>, z.output<typeof scheduled>> = {
   ...struck,
   written,
   toWritten: ({ timing: _, ...entry }) => entry,

@@ -6,7 +6,7 @@ import { fields } from '../fields/fields.ts';
 import { crashEvidence } from './crash.ts';
 import { pick } from './draw.ts';
 import { drawTarget } from './drawing.ts';
-import type { FaultFace } from './face.ts';
+import type { FaultDefinition } from './definition.ts';
 import { faultField, nodes, target, timing, when, WHO } from './fields.ts';
 import { targetWords } from './words.ts';
 
@@ -39,7 +39,7 @@ const scheduled = fields({
     .describe('Chooses the pages and names that survive.'),
 });
 
-export const powerLoss: FaultFace<'power-loss', z.output<typeof written>, z.output<typeof scheduled>> = {
+export const powerLoss: FaultDefinition<'power-loss', z.output<typeof written>, z.output<typeof scheduled>> = {
   written,
   toEntry: ({ fault, target, loses }, timing) => ({ fault, target, loses, timing }),
   toWritten: ({ timing: _, ...entry }) => entry,

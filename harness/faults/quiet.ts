@@ -2,13 +2,13 @@ import type { z } from 'zod';
 import { QUIET } from '../../nemesis/quiet.ts';
 import { fields } from '../fields/fields.ts';
 import { own } from '../fields/mistake.ts';
-import type { FaultFace } from './face.ts';
+import type { FaultDefinition } from './definition.ts';
 import { faultField, timing, when } from './fields.ts';
 
 const written = fields({ fault: faultField('quiet'), ...timing('quiet') });
 const scheduled = fields(when('quiet'));
 
-export const quiet: FaultFace<'quiet', z.output<typeof written>, z.output<typeof scheduled>> = {
+export const quiet: FaultDefinition<'quiet', z.output<typeof written>, z.output<typeof scheduled>> = {
   written,
   toEntry: ({ fault }, timing) => ({ fault, timing }),
   toWritten: ({ fault }) => ({ fault }),

@@ -1,7 +1,7 @@
 import type { z } from 'zod';
 import { faults } from '../../nemesis/faults.ts';
 import { fields } from '../fields/fields.ts';
-import type { FaultFace } from './face.ts';
+import type { FaultDefinition } from './definition.ts';
 import { faultField, nodes, target, timing, when, WHO } from './fields.ts';
 import { drawStruck, struck } from './struck.ts';
 import { targetWords } from './words.ts';
@@ -14,7 +14,7 @@ const written = fields({
 
 const scheduled = fields({ ...when('shutdown', false), nodes });
 
-export const shutdown: FaultFace<'shutdown', z.output<typeof written>, z.output<typeof scheduled>> = {
+export const shutdown: FaultDefinition<'shutdown', z.output<typeof written>, z.output<typeof scheduled>> = {
   ...struck,
   written,
   toWritten: ({ timing: _, ...entry }) => entry,

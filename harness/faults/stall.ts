@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { stallOf } from '../../nemesis/stall.ts';
 import { MAX_CLIENTS, count, fields } from '../fields/fields.ts';
 import { pick } from './draw.ts';
-import type { FaultFace } from './face.ts';
+import type { FaultDefinition } from './definition.ts';
 import { faultField, timing, when } from './fields.ts';
 
 const written = fields({
@@ -24,7 +24,7 @@ const scheduled = fields({
 
 const WHO = { all: 'all clients', one: 'a client', random: 'some clients' };
 
-export const stall: FaultFace<'stall', z.output<typeof written>, z.output<typeof scheduled>> = {
+export const stall: FaultDefinition<'stall', z.output<typeof written>, z.output<typeof scheduled>> = {
   written,
   toEntry: ({ fault, target }, timing) => ({ fault, clients: target === 'clients' ? 'all' : target, timing }),
   toWritten: ({ fault, clients }) => ({ fault, target: clients }),

@@ -3,7 +3,7 @@ import { memberOf } from '../../history/json.ts';
 import { faults } from '../../nemesis/faults.ts';
 import { fields, text } from '../fields/fields.ts';
 import { own, type Mistake } from '../fields/mistake.ts';
-import type { FaultFace } from './face.ts';
+import type { FaultDefinition } from './definition.ts';
 import { faultField, nodes, target, timing, when, WHO } from './fields.ts';
 import { targetWords } from './words.ts';
 
@@ -20,7 +20,7 @@ const written = fields({
 
 const scheduled = fields({ ...when('upgrade', false), nodes, to });
 
-export const upgrade: FaultFace<'upgrade', z.output<typeof written>, z.output<typeof scheduled>> = {
+export const upgrade: FaultDefinition<'upgrade', z.output<typeof written>, z.output<typeof scheduled>> = {
   written,
   toEntry: ({ fault, to, target }, timing) => ({ fault, to, target, timing }),
   toWritten: ({ timing: _, ...entry }) => entry,

@@ -1,6 +1,6 @@
 /** Maps a history's function names to those of a model or checker. */
 import type { Shape } from './shapes.ts';
-import { Unclear } from './unclear.ts';
+import { AmbiguousHistoryError } from './ambiguous-history-error.ts';
 
 /** Maps the history's names to Faultline's. */
 export type FunctionNames = ReadonlyMap<string, string>;
@@ -56,7 +56,7 @@ export function wordFor(f: string, known: readonly string[]): string | undefined
 
 /**
  * Maps each function of a history to a name in `known`, using `--map`, the function's name or its usage. Throws
- * `Unclear` if `--map` names an unknown function.
+ * `AmbiguousHistoryError` if `--map` names an unknown function.
  */
 export function namesFor(
   functions: ReadonlyMap<string, { readonly asked: ReadonlySet<Shape> }>,
@@ -67,11 +67,11 @@ export function namesFor(
 ): FunctionNames {
   for (const ours of said.values()) {
     if (!known.includes(ours) && !imported.includes(ours))
-      throw new Unclear(`--map ${ours}=…: ${about} has no function ${ours}; it has ${known.join(', ')}`);
+      throw new AmbiguousHistoryError(`--map ${ours}=…: ${about} has no function ${ours}; it has ${known.join(', ')}`);
   }
   for (const [theirs, ours] of said) {
     if (!functions.has(theirs))
-      throw new Unclear(
+      throw new AmbiguousHistoryError(
         `--map ${ours}=${theirs}: this history has no function ${theirs}; it has ${[...functions.keys()].join(', ')}`,
       );
   }

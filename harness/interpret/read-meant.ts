@@ -2,14 +2,14 @@
 import type { Op } from '../../history/op.ts';
 import { readOps, type FormatName, type ReadOptions } from '../../history/reader.ts';
 import { Translator, type Wording } from './translator.ts';
-import { Unclear } from './unclear.ts';
+import { AmbiguousHistoryError } from './ambiguous-history-error.ts';
 
 export interface Reading extends Omit<ReadOptions, 'problemOf'> {
   /** Undefined if the ops need no translation. */
   readonly wording?: Wording | undefined;
 }
 
-/** Like `readOps`. Also throws `Unclear` if an invocation lacks an argument and never completes. */
+/** Like `readOps`. Also throws `AmbiguousHistoryError` if an invocation lacks an argument and never completes. */
 export async function readMeant(
   file: string,
   push: (op: Op) => void,
@@ -20,6 +20,6 @@ export async function readMeant(
   // Translate in `problemOf`, so that the reader adds the line number to errors.
   const format = await readOps(file, () => {}, { ...reading, problemOf: (op) => translator.push(op) });
   const problem = translator.end();
-  if (problem !== undefined) throw new Unclear(`${file}: ${problem}`);
+  if (problem !== undefined) throw new AmbiguousHistoryError(`${file}: ${problem}`);
   return format;
 }

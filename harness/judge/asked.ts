@@ -10,14 +10,14 @@ import type { Plan } from '../plan/index.ts';
 import { asAddition, conversionFor } from './edn-words.ts';
 import type { Question } from './judge.ts';
 import { goalsOf, requirementsOf } from './plan-question.ts';
-import type { FailedCas, Meaning } from './interpretation.ts';
+import type { FailedCas, Interpretation } from './interpretation.ts';
 import { MODELS, unfit } from './models.ts';
 import type { Wording } from '../interpret/translator.ts';
-import { Unclear } from '../interpret/unclear.ts';
+import { AmbiguousHistoryError } from '../interpret/ambiguous-history-error.ts';
 
-/** `own` is a user-supplied model. `invariants` are those of the plan's system, if checked. Throws `Unclear`. */
+/** `own` is a user-supplied model. `invariants` are those of the plan's system, if checked. Throws `AmbiguousHistoryError`. */
 export function askedOf(
-  meaning: Meaning,
+  meaning: Interpretation,
   plan: Plan | undefined,
   timeout: number,
   own?: Model,
@@ -31,7 +31,7 @@ export function askedOf(
   const model = own ?? (meaning.model && modelOf(meaning.model.value, modelOptions));
   if (meaning.model !== undefined && meaning.model.from !== 'plan' && model === undefined) {
     const own = workloads[meaning.model.value]?.checks[0];
-    throw new Unclear(
+    throw new AmbiguousHistoryError(
       `the workload ${meaning.model.value} has no model for the check ${checks[0]}; use --checker ${own}`,
     );
   }
@@ -55,7 +55,7 @@ export function askedOf(
 }
 
 function wordingOf(
-  { checks, model, keys, failedCas, functions, hasLateArguments, readsHaveValues, hasAmounts }: Meaning,
+  { checks, model, keys, failedCas, functions, hasLateArguments, readsHaveValues, hasAmounts }: Interpretation,
   isOwn: boolean,
 ): Wording {
   const name = model?.value ?? checks[0]!;
@@ -99,7 +99,7 @@ function modelOf(name: string, options: ModelOptions): Model | undefined {
   try {
     return modelNamed(name, options) ?? workloads[name]?.model;
   } catch (error) {
-    if (error instanceof TypeError) throw new Unclear(`--init: ${error.message}`);
+    if (error instanceof TypeError) throw new AmbiguousHistoryError(`--init: ${error.message}`);
     throw error;
   }
 }

@@ -13,15 +13,15 @@ import { askedOf } from './asked.ts';
 import type { Progress } from './check-progress.ts';
 import type { Question } from './judge.ts';
 import { aboutOf } from './meaning-words.ts';
-import type { Meaning, Said } from './interpretation.ts';
+import type { Interpretation, UserOptions } from './interpretation.ts';
 import { keySourceOf, meaningOf } from './meaning.ts';
 import { readMeant } from '../interpret/read-meant.ts';
 import { Room } from './room.ts';
 import { Surveyor, type Survey } from './survey.ts';
-import { Unclear } from '../interpret/unclear.ts';
+import { AmbiguousHistoryError } from '../interpret/ambiguous-history-error.ts';
 
 /** The user's options. */
-export interface Wishes extends Said {
+export interface CheckRequest extends UserOptions {
   /** Milliseconds. */
   readonly timeout: number;
   /** See `Question`. */
@@ -38,7 +38,7 @@ export interface Wishes extends Said {
 export interface Prepared {
   /** The path of the history file. */
   readonly history: string;
-  readonly meaning: Meaning;
+  readonly meaning: Interpretation;
   readonly model: string;
   readonly initial: Json;
   /** A description of the format, model and keys. */
@@ -54,7 +54,7 @@ const SURVEYED = 1000;
 /** Samples the start of the history. With `whole`, reads and validates all of it. */
 export async function prepare(
   path: string,
-  wishes: Wishes,
+  wishes: CheckRequest,
   whole: boolean,
   progress: Progress,
 ): Promise<Prepared> {
@@ -103,8 +103,8 @@ export async function prepare(
 
 /** Returns the limits that the user set, starting now. With a model, `memory` limits the search of each key instead. */
 export function limitsOf(
-  { timeout, isTimeoutDefault, memory, isMemoryDefault }: Wishes,
-  { model }: Pick<Meaning, 'model'>,
+  { timeout, isTimeoutDefault, memory, isMemoryDefault }: CheckRequest,
+  { model }: Pick<Interpretation, 'model'>,
 ): Question['limits'] {
   if (isTimeoutDefault && isMemoryDefault) return undefined;
   return {
@@ -115,7 +115,7 @@ export function limitsOf(
 
 interface Understood {
   readonly format: FormatName;
-  readonly meaning: Meaning;
+  readonly meaning: Interpretation;
   readonly isWhole: boolean;
 }
 
@@ -123,7 +123,7 @@ interface Understood {
 async function understood(
   history: string,
   plan: Plan | undefined,
-  wishes: Wishes,
+  wishes: CheckRequest,
   whole: boolean,
   progress: Progress,
 ): Promise<Understood> {
@@ -132,8 +132,8 @@ async function understood(
   try {
     if (isEnough) return { format, isWhole, meaning: meaningOf(survey, format, plan, wishes) };
   } catch (error) {
-    if (!(error instanceof Unclear)) throw error;
-    if (isWhole) throw new Unclear(`${history}: ${error.message}`);
+    if (!(error instanceof AmbiguousHistoryError)) throw error;
+    if (isWhole) throw new AmbiguousHistoryError(`${history}: ${error.message}`);
   }
   return understood(history, plan, wishes, true, progress);
 }
@@ -144,7 +144,7 @@ function hasAnswers({ functions }: Survey): boolean {
 
 async function surveyOf(
   history: string,
-  { key, map }: Wishes,
+  { key, map }: CheckRequest,
   whole: boolean,
   progress: Progress,
 ): Promise<{ readonly format: FormatName; readonly survey: Survey; readonly isWhole: boolean }> {
@@ -177,20 +177,20 @@ async function withoutModules<T extends Question>(asked: T, history: string, wor
 async function invariantsOf(history: string, plan: Plan | undefined): Promise<SystemInvariants> {
   const folder = findRunFolder(history);
   if (plan === undefined || folder === undefined) {
-    throw new Unclear(`${history}: checking invariants requires the run’s plan; pass a run folder`);
+    throw new AmbiguousHistoryError(`${history}: checking invariants requires the run’s plan; pass a run folder`);
   }
   const { invariantsBeside } = await recordedPlan();
   return invariantsBeside(plan, folder.verdict);
 }
 
-/** Throws `Unclear` if the plan is unreadable, because it may require more checks than the history suggests. */
-async function planBeside(history: string, { checker, model, workload }: Wishes): Promise<Plan | undefined> {
+/** Throws `AmbiguousHistoryError` if the plan is unreadable, because it may require more checks than the history suggests. */
+async function planBeside(history: string, { checker, model, workload }: CheckRequest): Promise<Plan | undefined> {
   const folder = findRunFolder(history);
   if (folder === undefined || !existsSync(folder.plan)) return undefined;
   const loaded = await (await recordedPlan()).readPlan(folder.plan);
   if ('plan' in loaded) return loaded.plan;
   if (checker !== undefined && (model ?? workload) !== undefined) return undefined;
-  throw new Unclear(
+  throw new AmbiguousHistoryError(
     `cannot read the plan next to ${history}; fix it, or pass both --checker and --model\n${loaded.problems}`,
   );
 }

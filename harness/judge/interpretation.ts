@@ -14,7 +14,7 @@ export interface Decided<T> {
 }
 
 /** The user's options. An omitted option is inferred from the history or takes its default. */
-export interface Said {
+export interface UserOptions {
   /** Defaults to the checks of the run's plan, or else `linearizable`. */
   readonly checker?: CheckerName;
   readonly model?: string;
@@ -38,7 +38,7 @@ export type NilReads = 'initial' | 'unknown';
 export type FailedCas = 'mismatch' | 'observed' | 'dropped';
 export type Keys = KeySource | { readonly from: 'steps' };
 
-export interface Meaning {
+export interface Interpretation {
   readonly checks: readonly CheckerName[];
   /** Undefined if no check needs a model. */
   readonly model: Decided<string> | undefined;

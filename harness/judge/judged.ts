@@ -5,7 +5,7 @@ import { HistoryFormatError } from '../../history/reader.ts';
 import { explainFile, type Explanation } from '../explain/index.ts';
 import type { Progress } from './check-progress.ts';
 import { withDurability } from './durability.ts';
-import { prepare, type Prepared, type Wishes } from './history-question.ts';
+import { prepare, type Prepared, type CheckRequest } from './history-question.ts';
 import { judge, type Judged, type Question, type Supervisor } from './judge.ts';
 import { otherChoice, PATIENCE_MS, type OtherChoice } from './other-choice.ts';
 
@@ -27,10 +27,10 @@ export interface HistorySupervisor extends Omit<Supervisor, 'onPartial'> {
   ): void;
 }
 
-/** `wishes` must be the options passed to `prepare`. Throws `HistoryFormatError` and `Unclear`. */
+/** `wishes` must be the options passed to `prepare`. Throws `HistoryFormatError` and `AmbiguousHistoryError`. */
 export async function judgePrepared(
   prepared: Prepared,
-  wishes: Wishes,
+  wishes: CheckRequest,
   progress: Progress,
   supervisor?: HistorySupervisor,
 ): Promise<JudgedHistory> {

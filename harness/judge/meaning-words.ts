@@ -2,9 +2,9 @@
 import { isAbsolute, relative } from 'node:path';
 import { startsWithValue } from './models.ts';
 import { formatValue } from '../../history/notation.ts';
-import type { Decided, Keys, Meaning, Source } from './interpretation.ts';
+import type { Decided, Keys, Interpretation, Source } from './interpretation.ts';
 
-export function aboutOf(meaning: Meaning): string {
+export function aboutOf(meaning: Interpretation): string {
   const { model, checks, initial, nilReads, failedCas, functions, level, transactionsOn } = meaning;
   if (level !== undefined)
     return `transactions on ${transactionsOn}, expected to be ${level.value}${initial.value === null ? '' : `, from ${formatValue(initial.value)}`}`;
@@ -29,7 +29,7 @@ const SOURCES: { readonly [source in Source]: string } = {
 };
 
 /** Returns a line that gives the source of each choice. */
-export function sourcesOf(meaning: Meaning): string {
+export function sourcesOf(meaning: Interpretation): string {
   const { model, keys, initial, nilReads, functions, level } = meaning;
   const of = (what: string, { from }: Decided<unknown>, option = ''): string =>
     `${what}: ${SOURCES[from]}${from === 'default' ? ` (set with ${option})` : ''}`;
@@ -52,7 +52,7 @@ export function meaningAsJson({
   failedCas,
   functions,
   level,
-}: Meaning): object {
+}: Interpretation): object {
   return {
     ...(level && { level }),
     model: model ?? null,
@@ -78,6 +78,6 @@ function keysOf({
 }
 
 /** Whether the title omits the initial value. A semaphore's is shown only if it was given. */
-function startsEmpty({ model, initial }: Meaning): boolean {
+function startsEmpty({ model, initial }: Interpretation): boolean {
   return initial.from !== 'option' && (model?.value === 'semaphore' || !startsWithValue(model?.value));
 }

@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { HistoryFormatError } from '../../history/reader.ts';
-import { prepare, type Wishes } from './history-question.ts';
+import { prepare, type CheckRequest } from './history-question.ts';
 import { judgePrepared } from './judged.ts';
-import { Unclear } from '../interpret/unclear.ts';
+import { AmbiguousHistoryError } from '../interpret/ambiguous-history-error.ts';
 
 let folder: string;
 beforeEach(() => {
@@ -29,11 +29,11 @@ const FORMATS: { readonly [name: string]: (line: Line, index: number) => string 
 async function verdictOf(
   format: string,
   lines: readonly Line[],
-  said: Partial<Wishes> = {},
+  said: Partial<CheckRequest> = {},
 ): Promise<string> {
   const file = join(folder, 'history');
   writeFileSync(file, `${lines.map((line, index) => FORMATS[format]!(line, index)).join('\n')}\n`);
-  const wishes: Wishes = { timeout: 10_000, memory: 2 ** 28, ...said };
+  const wishes: CheckRequest = { timeout: 10_000, memory: 2 ** 28, ...said };
   try {
     const { judged, prepared, otherChoice } = await judgePrepared(
       await prepare(file, wishes, false, silent),
@@ -42,7 +42,7 @@ async function verdictOf(
     );
     return [judged.verdict, prepared.about, ...(otherChoice ? [otherChoice.option] : [])].join(' | ');
   } catch (error) {
-    if (error instanceof Unclear || error instanceof HistoryFormatError) return `refused: ${error.message}`;
+    if (error instanceof AmbiguousHistoryError || error instanceof HistoryFormatError) return `refused: ${error.message}`;
     throw error;
   }
 }
@@ -54,7 +54,7 @@ const done = (process: number, f: string, asked?: string, answered = asked): rea
 ];
 
 describe('the model', () => {
-  test.each<[string, string, readonly Line[], Partial<Wishes>, RegExp]>([
+  test.each<[string, string, readonly Line[], Partial<CheckRequest>, RegExp]>([
     [
       'get and set',
       'json',
@@ -140,7 +140,7 @@ describe('the model', () => {
 });
 
 describe('transactions', () => {
-  test.each<[string, readonly Line[], Partial<Wishes>, RegExp]>([
+  test.each<[string, readonly Line[], Partial<CheckRequest>, RegExp]>([
     [
       'of one step are operations of a register',
       [...done(0, 'txn', '[[:w :x 1]]'), ...done(1, 'txn', '[[:r :x nil]]', '[[:r :x 1]]')],
@@ -202,7 +202,7 @@ describe('keys', () => {
     expect(await verdictOf(format, lines)).toMatch(/^valid .*keys from values/);
   });
 
-  test.each<[string, string, readonly Line[], Partial<Wishes>, RegExp]>([
+  test.each<[string, string, readonly Line[], Partial<CheckRequest>, RegExp]>([
     [
       'of locks',
       'json',
@@ -267,7 +267,7 @@ describe('keys', () => {
 
 describe('first values, nil and answers', () => {
   const lost = [...done(0, 'write', '1'), ...done(1, 'read')];
-  test.each<[string, string, readonly Line[], Partial<Wishes>, RegExp]>([
+  test.each<[string, string, readonly Line[], Partial<CheckRequest>, RegExp]>([
     ['nil after a write', 'edn', lost, {}, /^invalid .*--nil-reads unknown$/],
     [
       'the same where nil says nothing',
@@ -355,7 +355,7 @@ describe('first values, nil and answers', () => {
   });
 });
 
-test.each<[string, string, readonly Line[], Partial<Wishes>, RegExp]>([
+test.each<[string, string, readonly Line[], Partial<CheckRequest>, RegExp]>([
   [
     'a read that names its key',
     'edn',
@@ -393,7 +393,7 @@ test.each(['k', 'lock', 'accountId', 'file-name'])(
   async (name) => {
     const file = join(folder, 'history.edn');
     writeFileSync(file, `{:process 0, :type :invoke, :f :put, :${name} "a", :value 1}\n`);
-    const wishes: Wishes = { timeout: 1000, memory: 2 ** 28 };
+    const wishes: CheckRequest = { timeout: 1000, memory: 2 ** 28 };
     await expect(prepare(file, wishes, false, silent)).rejects.toThrow(
       new RegExp(`"${name}".*--key ${name}`),
     );
@@ -412,9 +412,9 @@ test('a plan that cannot be read does not lose its checks', async () => {
   writeFileSync(join(folder, 'plan.yaml'), 'name: x\nnonsense: 1\n');
   const line = FORMATS['json']!;
   writeFileSync(join(folder, 'history.jsonl'), `${done(0, 'write', '1').map(line).join('\n')}\n`);
-  const wishes: Wishes = { timeout: 1000, memory: 2 ** 28 };
+  const wishes: CheckRequest = { timeout: 1000, memory: 2 ** 28 };
   await expect(prepare(folder, wishes, false, silent)).rejects.toThrow(/--checker and --model/);
-  const said: Wishes = { ...wishes, checker: 'linearizable', model: 'register' };
+  const said: CheckRequest = { ...wishes, checker: 'linearizable', model: 'register' };
   expect((await prepare(folder, said, false, silent)).model).toBe('register');
 });
 

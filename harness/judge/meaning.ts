@@ -1,6 +1,6 @@
 /**
  * Decides how to interpret a history: its model, key source, initial value and the meaning of nil. Each choice comes
- * from unambiguous evidence in the history, an option, the run's plan, or a documented default. Otherwise `Unclear` is
+ * from unambiguous evidence in the history, an option, the run's plan, or a documented default. Otherwise `AmbiguousHistoryError` is
  * thrown with the alternatives.
  */
 import { refuseUnusedOptions } from './unused-options.ts';
@@ -20,14 +20,14 @@ import {
   wordFor,
   type FunctionNames,
 } from '../interpret/function-names.ts';
-import type { Decided, Keys, Meaning, Said } from './interpretation.ts';
+import type { Decided, Keys, Interpretation, UserOptions } from './interpretation.ts';
 import { MODELS, modelsFor } from './models.ts';
 import type { Shape } from '../interpret/shapes.ts';
 import type { Survey } from './survey.ts';
-import { Unclear } from '../interpret/unclear.ts';
+import { AmbiguousHistoryError } from '../interpret/ambiguous-history-error.ts';
 
-/** Throws `Unclear`. */
-export function meaningOf(survey: Survey, format: FormatName, plan: Plan | undefined, said: Said): Meaning {
+/** Throws `AmbiguousHistoryError`. */
+export function meaningOf(survey: Survey, format: FormatName, plan: Plan | undefined, said: UserOptions): Interpretation {
   const functionNames = new Map([...(said.map ?? [])].filter(([, ours]) => !OUTCOME_ALIASES.has(ours)));
   const { map: _, ...rest } = said;
   const meaning = interpret(
@@ -45,8 +45,8 @@ function interpret(
   survey: Survey,
   format: FormatName,
   plan: Plan | undefined,
-  said: Said,
-): Omit<Meaning, 'aliases'> {
+  said: UserOptions,
+): Omit<Interpretation, 'aliases'> {
   const checks = checksOf(survey, plan, said);
   const isTransactional = checks.includes('transactions');
   const needsModel = checks.some((check) => checkersByName[check].functions === undefined);
@@ -117,7 +117,7 @@ function interpret(
  * Selects the checks. Transactions on lists or registers default to the `transactions` checker. Single-step
  * transactions are treated as register operations unless an isolation level is given.
  */
-function checksOf(survey: Survey, plan: Plan | undefined, said: Said): readonly CheckerName[] {
+function checksOf(survey: Survey, plan: Plan | undefined, said: UserOptions): readonly CheckerName[] {
   if (said.checker !== undefined) return [said.checker];
   if (plan !== undefined) return plan.checks;
   const workload = said.model === undefined ? workloads[said.workload ?? ''] : undefined;
@@ -177,7 +177,7 @@ function refuseUnknown(
   if (model !== undefined && (advice === undefined || advice.startsWith('use --model'))) return;
   const subject = model === undefined ? `check ${checker}` : `model ${model}`;
   const free = known.find((name) => ![...names.values()].includes(name)) ?? known[0];
-  throw new Unclear(
+  throw new AmbiguousHistoryError(
     `the ${subject} has the functions ${known.join(', ')}, but this history has ${unknown.join(', ')}; ${advice ?? `map them with --map ${free}=${unknown[0]}`}`,
   );
 }
@@ -186,7 +186,7 @@ function refuseUnknown(
 function withResults(
   model: Decided<string>,
   { returnNumbers }: Survey,
-  { map, ownModel }: Said,
+  { map, ownModel }: UserOptions,
 ): Decided<string> {
   if (model.value !== 'counter' || model.from === 'plan' || ownModel !== undefined) return model;
   const hasResults = [...returnNumbers].some(
@@ -195,12 +195,12 @@ function withResults(
   return hasResults ? { value: 'atomic-counter', from: 'history' } : model;
 }
 
-function modelOf(survey: Survey, plan: Plan | undefined, said: Said): Decided<string> {
+function modelOf(survey: Survey, plan: Plan | undefined, said: UserOptions): Decided<string> {
   if (said.ownModel !== undefined) return { value: said.ownModel.name, from: 'option' };
   const option = said.model ?? said.workload;
   if (option !== undefined) {
     if (survey.transactions === 'many' && option !== 'multi-register' && Object.hasOwn(MODELS, option))
-      throw new Unclear(TRANSACTIONS);
+      throw new AmbiguousHistoryError(TRANSACTIONS);
     const ofWorkload = Object.hasOwn(MODELS, option) ? undefined : workloads[option]?.model?.name;
     return {
       value: ofWorkload !== undefined && Object.hasOwn(MODELS, ofWorkload) ? ofWorkload : option,
@@ -214,11 +214,11 @@ function modelOf(survey: Survey, plan: Plan | undefined, said: Said): Decided<st
 const TRANSACTIONS =
   'these are transactions, but isolation can be checked only if their steps are r and append, or r and w; if they only read and write, --model multi-register checks strict serializability and accepts --init';
 
-/** Infers the model. Throws `Unclear` if the history is ambiguous. */
-function guessed(survey: Survey, { map = new Map(), init }: Said): string {
+/** Infers the model. Throws `AmbiguousHistoryError` if the history is ambiguous. */
+function guessed(survey: Survey, { map = new Map(), init }: UserOptions): string {
   const { functions, transactions, hasKeys } = survey;
-  if (functions.size === 0) throw new Unclear('there is no client operation in this history');
-  if (transactions === 'many') throw new Unclear(TRANSACTIONS);
+  if (functions.size === 0) throw new AmbiguousHistoryError('there is no client operation in this history');
+  if (transactions === 'many') throw new AmbiguousHistoryError(TRANSACTIONS);
   // Only `multi-register` supports per-key initial values.
   if (transactions === 'single') return entriesOf(init) !== undefined ? 'multi-register' : 'register';
   const shapes = (has: 'asked' | 'answered', wanted: Shape): boolean =>
@@ -234,12 +234,12 @@ function guessed(survey: Survey, { map = new Map(), init }: Said): string {
     shapes('asked', 'map') &&
     names.some((f) => wordFor(f, ['write']) === 'write')
   ) {
-    throw new Unclear(
+    throw new AmbiguousHistoryError(
       `${UNSURE} (${listed}, with maps as values); choose one with --model register|multi-register`,
     );
   }
   if (isRegister && isOtherThanWritten(functions, map)) {
-    throw new Unclear(
+    throw new AmbiguousHistoryError(
       `${UNSURE} (${listed}): the values read do not resemble the values written; choose a model, such as --model set --map add=${[...functions.keys()].find(asksForArgument) ?? 'write'} for rows that are read together, or --model register`,
     );
   }
@@ -247,7 +247,7 @@ function guessed(survey: Survey, { map = new Map(), init }: Said): string {
   const options =
     fittingOptions(survey, map) ??
     `--model ${Object.keys(MODELS).join('|')}, and map the function names with --map`;
-  throw new Unclear(codesAdvice(survey, map) ?? `${UNSURE} (${listed}); choose one with ${options}`);
+  throw new AmbiguousHistoryError(codesAdvice(survey, map) ?? `${UNSURE} (${listed}); choose one with ${options}`);
 }
 
 /** Whether reads and writes have different shapes, as with rows inserted singly and read together. */
@@ -270,7 +270,7 @@ function isOtherThanWritten(functions: Survey['functions'], map: FunctionNames):
 
 const UNSURE = 'cannot tell which model this is for';
 
-function keysOf(survey: Survey, model: string | undefined, names: FunctionNames, said: Said): Decided<Keys> {
+function keysOf(survey: Survey, model: string | undefined, names: FunctionNames, said: UserOptions): Decided<Keys> {
   if (said.key !== undefined) return { value: keySourceOf(said.key), from: 'option' };
   if (survey.transactions === 'single' && model !== 'multi-register')
     return { value: { from: 'steps' }, from: 'history' };
@@ -282,13 +282,13 @@ function keysOf(survey: Survey, model: string | undefined, names: FunctionNames,
   if (survey.keysInValues === 'perhaps' && isKeyless) return { value: KEY_MEMBER, from: 'history' };
   if (survey.keysInValues === 'yes') return { value: { from: 'value' }, from: 'history' };
   if (survey.keysInValues === 'perhaps') {
-    throw new Unclear(
+    throw new AmbiguousHistoryError(
       'all values are pairs: pass --key value if each is [key value], or --key none if one object holds pairs',
     );
   }
   const bare = survey.hasKeys || model === 'semaphore' ? undefined : bareKeyIn(survey, names);
   if (bare !== undefined) {
-    throw new Unclear(
+    throw new AmbiguousHistoryError(
       `${bare} takes no value, but has one here: pass --key value if that is the key, or --key none to ignore it`,
     );
   }

@@ -8,7 +8,7 @@ import type { Verdict } from '../../checkers/types.ts';
 import type { Json } from '../../history/op.ts';
 import { shellWord } from '../words/shell-words.ts';
 import type { Judged } from './judge.ts';
-import type { Meaning, Said } from './interpretation.ts';
+import type { Interpretation, UserOptions } from './interpretation.ts';
 
 export interface OtherChoice {
   /** The option as typed on the command line. */
@@ -19,7 +19,7 @@ export interface OtherChoice {
 }
 
 interface Choice {
-  readonly wishes: Partial<Said>;
+  readonly wishes: Partial<UserOptions>;
   readonly option: string;
   readonly why: string;
 }
@@ -29,9 +29,9 @@ export const PATIENCE_MS = 10_000;
 
 /** `judgeWith` rechecks the history with additional options, within `PATIENCE_MS`. */
 export async function otherChoice(
-  meaning: Meaning,
+  meaning: Interpretation,
   { verdict, checks }: Pick<Judged, 'verdict' | 'checks'>,
-  judgeWith: (wishes: Partial<Said>) => Promise<Verdict>,
+  judgeWith: (wishes: Partial<UserOptions>) => Promise<Verdict>,
 ): Promise<OtherChoice | undefined> {
   const found = checks.find(({ checker }) => checker === 'linearizable');
   if (found === undefined || found.verdict === 'unknown') return undefined;
@@ -48,7 +48,7 @@ export async function otherChoice(
 }
 
 /** Suggests a recheck if a valid verdict may depend on `--nil-reads unknown`. */
-function ofValid({ nilReads }: Meaning): readonly Choice[] {
+function ofValid({ nilReads }: Interpretation): readonly Choice[] {
   if (nilReads.value !== 'unknown') return [];
   return [
     {
@@ -60,7 +60,7 @@ function ofValid({ nilReads }: Meaning): readonly Choice[] {
 }
 
 function ofInvalid(
-  { model, initial, nilReads, failedCas }: Meaning,
+  { model, initial, nilReads, failedCas }: Interpretation,
   { operations, blocked }: CounterexampleDetails,
 ): readonly Choice[] {
   const known = operations.filter(({ outcome }) => outcome === 'known');

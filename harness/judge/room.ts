@@ -2,7 +2,7 @@
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { count } from '../words/text.ts';
-import { Unclear } from '../interpret/unclear.ts';
+import { AmbiguousHistoryError } from '../interpret/ambiguous-history-error.ts';
 
 export interface Heap {
   /** Bytes. */
@@ -27,7 +27,7 @@ export class Room {
     this.#heap = heap;
   }
 
-  /** Throws `Unclear` if too little heap is left. */
+  /** Throws `AmbiguousHistoryError` if too little heap is left. */
   check(history: string, bytes: number): void {
     const { limit } = this.#heap;
     if (this.#heap.used() < this.#next * limit) return;
@@ -35,7 +35,7 @@ export class Room {
     const share = this.#heap.used() / limit;
     if (share >= MOST) {
       const [megabytes, wanted] = [limit / 2 ** 20, (2 * limit) / 2 ** 20].map(Math.round);
-      throw new Unclear(
+      throw new AmbiguousHistoryError(
         `${history}: exceeded Node’s heap limit of ${count(megabytes!)} MB after reading ${count(Math.round(bytes / 2 ** 20))} MB; raise the limit (NODE_OPTIONS=--max-old-space-size=${wanted}), or check fewer keys at a time`,
       );
     }

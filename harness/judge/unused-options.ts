@@ -4,11 +4,11 @@ import type { CheckerName } from '../../checkers/catalogue.ts';
 import { OUTCOME_ALIASES } from '../../history/formats/outcome-names.ts';
 import type { FormatName } from '../../history/reader.ts';
 import { workloads } from '../../workloads/index.ts';
-import type { Meaning, Said } from './interpretation.ts';
+import type { Interpretation, UserOptions } from './interpretation.ts';
 import { startsWithValue } from './models.ts';
 import { WITHOUT_KEYS } from './suggestions.ts';
 import type { Survey } from './survey.ts';
-import { Unclear } from '../interpret/unclear.ts';
+import { AmbiguousHistoryError } from '../interpret/ambiguous-history-error.ts';
 
 /** Options of `faultline check` that only the check `linearizable` uses. */
 export interface SearchOptions {
@@ -21,10 +21,10 @@ export interface SearchOptions {
 const WITH_INTEGER: readonly CheckerName[] = ['counter', 'final-sum', 'bank'];
 const FORMATS_WITH_OPERATIONS: readonly FormatName[] = ['jsonl', 'json', 'csv'];
 
-/** Throws `Unclear`. */
+/** Throws `AmbiguousHistoryError`. */
 export function refuseUnusedOptions(
-  meaning: Meaning,
-  said: Said & SearchOptions,
+  meaning: Interpretation,
+  said: UserOptions & SearchOptions,
   {
     survey,
     format,
@@ -36,7 +36,7 @@ export function refuseUnusedOptions(
   const model = name === undefined || Object.hasOwn(models, name) ? name : workloads[name]?.model?.name;
   const subject = name === undefined ? `the check ${checks.join(', ')}` : `the model ${name}`;
   const refuse = (option: string, why: string): never => {
-    throw new Unclear(`${option} has no effect here: ${why}`);
+    throw new AmbiguousHistoryError(`${option} has no effect here: ${why}`);
   };
   const isTransactional = checks.includes('transactions');
   if (name === undefined && said.model !== undefined)
@@ -59,7 +59,7 @@ export function refuseUnusedOptions(
   if (said.init !== undefined && said.init !== null && !isTransactional) {
     const takesInteger = checks.some((check) => WITH_INTEGER.includes(check));
     if (takesInteger && !Number.isSafeInteger(said.init))
-      throw new Unclear(`--init: ${subject} starts with an integer`);
+      throw new AmbiguousHistoryError(`--init: ${subject} starts with an integer`);
     if (!takesInteger && !startsWithValue(name)) refuse('--init', `${subject} has no initial value to set`);
   }
   for (const option of ['algorithm', 'witness', 'counterexample'] as const) {
@@ -80,7 +80,7 @@ export function refuseUnusedOptions(
   const unkeyed = checks.find((check) => WITHOUT_KEYS.includes(check));
   if (unkeyed !== undefined && !hasPlan && meaning.hasKeys && said.key !== 'none') {
     const other = unkeyed === 'everywhere' ? 'set-full' : 'counter';
-    throw new Unclear(
+    throw new AmbiguousHistoryError(
       `the check ${unkeyed} is for a single object, but this history has keys; use --checker ${other}`,
     );
   }

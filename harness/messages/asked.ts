@@ -1,11 +1,11 @@
 /** Finds operations in a history by the index of their invocation or completion. */
 import { isClientOp, type Op, type ProcessId } from '../../history/op.ts';
-import type { Asked } from './way.ts';
+import type { TracedOperation } from './trace.ts';
 
 export class AskedOps {
   readonly #wanted: readonly number[];
   readonly #open = new Map<ProcessId, Op>();
-  readonly #found = new Map<number, Asked>();
+  readonly #found = new Map<number, TracedOperation>();
 
   constructor(wanted: readonly number[]) {
     this.#wanted = wanted;
@@ -25,7 +25,7 @@ export class AskedOps {
   }
 
   /** The operations found, in the requested order. */
-  get found(): readonly Asked[] {
+  get found(): readonly TracedOperation[] {
     for (const invocation of this.#open.values())
       if (this.#wanted.includes(invocation.index))
         this.#found.set(invocation.index, { invocation, completion: undefined });

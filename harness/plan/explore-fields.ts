@@ -1,7 +1,7 @@
 /** Schema of the `explore` section, which defines what varies from seed to seed. */
 import { z } from 'zod';
 import { faults, type FaultName } from '../../nemesis/faults.ts';
-import { faces } from '../faults/index.ts';
+import { faultDefinitions } from '../faults/index.ts';
 import {
   MAX_CLIENTS,
   MAX_KEYS,
@@ -19,7 +19,7 @@ import { swarmFields } from './swarm-fields.ts';
 import { bounds, usualProbability } from './sim-fields.ts';
 
 const FAULT_NAMES = Object.values(faults).flatMap(({ name }) =>
-  faces[name].exploration.isNeverDrawn !== true ? [name] : [],
+  faultDefinitions[name].exploration.isNeverDrawn !== true ? [name] : [],
 ) as [FaultName, ...FaultName[]];
 
 /** Accepts a single value, a list to pick from, or a range that is sampled log-uniformly. */

@@ -1,19 +1,19 @@
 /** Converts between the plan fields of a fault and a `NemesisEntry` with all defaults applied. */
 import type { NemesisEntry } from '../../nemesis/faults.ts';
-import { faceOf, type WrittenEntry } from '../faults/index.ts';
+import { definitionOf, type WrittenEntry } from '../faults/index.ts';
 import { fieldsOf, timingOf } from './meaning-timing.ts';
 
 export function fieldsToEntry(entry: WrittenEntry): NemesisEntry {
   const { among } = entry;
   return {
-    ...faceOf(entry.fault).toEntry(entry, timingOf(entry)),
+    ...definitionOf(entry.fault).toEntry(entry, timingOf(entry)),
     ...(among !== undefined && { among: [among].flat() }),
   };
 }
 
 export function entryToFields({ among, ...entry }: NemesisEntry): WrittenEntry {
   return {
-    ...faceOf(entry.fault).toWritten(entry),
+    ...definitionOf(entry.fault).toWritten(entry),
     ...(among && { among }),
     ...fieldsOf(entry.timing),
   } as WrittenEntry;

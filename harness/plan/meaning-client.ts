@@ -2,7 +2,7 @@
 import { validateHeaderName, validateHeaderValue } from 'node:http';
 import { statusesOf } from '../programs/clients/http-response.ts';
 import { FUNCTIONS } from '../programs/fields.ts';
-import { REQUEST_WORDS } from '../programs/fillings.ts';
+import { REQUEST_WORDS } from '../programs/template-vars.ts';
 import { own, quoted, type Mistake, type Path } from '../fields/mistake.ts';
 import { checkPlaceholders, entriesOf } from './placeholders.ts';
 import { dialectOf } from '../programs/sql-client.ts';

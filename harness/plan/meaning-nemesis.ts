@@ -1,7 +1,7 @@
 /** Validates faults against the host and the system. Timing is validated separately. */
 import { MODES } from '../../nemesis/entry.ts';
-import type { Around } from '../faults/face.ts';
-import { faces } from '../faults/index.ts';
+import type { ValidationContext } from '../faults/definition.ts';
+import { faultDefinitions } from '../faults/index.ts';
 import type { Catalogue, HostEntry, SystemEntry } from '../fields/catalogue.ts';
 import { runsPrograms } from '../hosts/registry.ts';
 import { checkMoment } from './meaning-moments.ts';
@@ -33,7 +33,7 @@ export function checkNemesis(
     if (typeof entry !== 'object' || entry === null || fault === undefined) return [];
     return [
       ...checkHostCan(path, fault, entry, setting),
-      ...(lookup(faces, fault)?.mistakes(entry, aroundOf(path, entry, setting)) ?? []),
+      ...(lookup(faultDefinitions, fault)?.mistakes(entry, aroundOf(path, entry, setting)) ?? []),
       ...checkAmong(path, fault, entry, setting),
       // The target of a stall names clients, not nodes.
       ...(fault === 'stall' ? [] : checkTarget(path, fault, entry, setting)),
@@ -99,6 +99,6 @@ export function aroundOf(
   path: Path,
   entry: object,
   { topology, actions = [], catalogue: { shapes } }: Setting,
-): Around {
+): ValidationContext {
   return { path, nodes: topology && candidatesOf(entry, topology).length, shapes, actions };
 }

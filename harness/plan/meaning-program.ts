@@ -1,5 +1,5 @@
 /** Validates the fields that describe or extend an external program, including their `{placeholders}`. */
-import { NODE_WORDS } from '../programs/fillings.ts';
+import { NODE_WORDS } from '../programs/template-vars.ts';
 import { definesClient, describesProgram, programFields } from '../programs/fields.ts';
 import type { SystemEntry } from '../fields/catalogue.ts';
 import { checkClient } from './meaning-client.ts';

@@ -1,5 +1,5 @@
 /** Validates `schedule` against the duration of the run, the nodes and the host. */
-import { faces } from '../faults/index.ts';
+import { faultDefinitions } from '../faults/index.ts';
 import { CLIENTS } from '../../nemesis/host.ts';
 import { endsOf } from '../fields/links.ts';
 import type { Topology } from '../fields/topology.ts';
@@ -36,7 +36,7 @@ export function checkSchedule(
     if (typeof entry !== 'object' || entry === null) continue;
     if (fault !== undefined) mistakes.push(...checkHostCan(path, fault, entry, setting));
     // A recorded run must open and replay even if one of its faults had no effect.
-    const face = catalogue.isToRead || catalogue.isReplay ? undefined : lookup(faces, fault);
+    const face = catalogue.isToRead || catalogue.isReplay ? undefined : lookup(faultDefinitions, fault);
     mistakes.push(...(face?.scheduledMistakes?.(entry, aroundOf(path, entry, setting)) ?? []));
     if (setting.topology) mistakes.push(...checkNodes(path, fault ?? '', entry, setting.topology));
     mistakes.push(...checkMoment(path, entry, setting));

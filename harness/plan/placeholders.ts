@@ -1,5 +1,5 @@
 /** Validates the `{placeholders}` in the strings of a plan. */
-import { wordsIn } from '../programs/fillings.ts';
+import { wordsIn } from '../programs/template-vars.ts';
 import { didYouMean, quoted, type Mistake, type Path } from '../fields/mistake.ts';
 
 /** Reports unknown `{placeholders}` in a string, or recursively in a list or mapping. */

@@ -5,7 +5,7 @@
  *     - { at: 2s, for: 1s, fault: pause, nodes: [n3] }
  */
 import type { ScheduledFault } from '../../nemesis/index.ts';
-import { faceOf, type ScheduledEntry } from '../faults/index.ts';
+import { definitionOf, type ScheduledEntry } from '../faults/index.ts';
 import { nanoseconds } from '../fields/units.ts';
 import { momentOf, writtenMoment } from '../faults/moment-fields.ts';
 
@@ -15,7 +15,7 @@ import { momentOf, writtenMoment } from '../faults/moment-fields.ts';
  */
 export function scheduledFault({ at, until, on, effect }: ScheduledFault): ScheduledFault {
   const start = nanoseconds(at);
-  const face = faceOf(effect.fault);
+  const face = definitionOf(effect.fault);
   return {
     at: start,
     until: nanoseconds(Math.max(start, until)),
@@ -26,11 +26,11 @@ export function scheduledFault({ at, until, on, effect }: ScheduledFault): Sched
 
 export function faultOf(entry: ScheduledEntry): ScheduledFault {
   const { at, on, for: lasts } = entry;
-  const effect = faceOf(entry.fault).toEffect(entry);
+  const effect = definitionOf(entry.fault).toEffect(entry);
   return scheduledFault({ at, until: at + lasts, on: on && momentOf(on), effect });
 }
 
 export function writtenFault({ at, until, on, effect }: ScheduledFault): ScheduledEntry {
   const when = { at, ...(on && { on: writtenMoment(on) }), for: nanoseconds(until - at) };
-  return { ...when, ...faceOf(effect.fault).toScheduled(effect) } as ScheduledEntry;
+  return { ...when, ...definitionOf(effect.fault).toScheduled(effect) } as ScheduledEntry;
 }

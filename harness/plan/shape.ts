@@ -1,6 +1,6 @@
 /** The first validation pass: runs the schema and converts its issues to readable errors. */
 import type { z } from 'zod';
-import { faces, scheduledSchema, writtenSchema } from '../faults/index.ts';
+import { faultDefinitions, scheduledSchema, writtenSchema } from '../faults/index.ts';
 import {
   didYouMean,
   missingField,
@@ -17,7 +17,7 @@ import { planSchema, type WellFormed } from './schema.ts';
 
 type Issue = z.core.$ZodIssue;
 
-const FAULTS: readonly string[] = Object.keys(faces);
+const FAULTS: readonly string[] = Object.keys(faultDefinitions);
 
 /** The noun for a value of each field, as in "unknown bug". */
 const KINDS: { readonly [field: string]: string } = {

@@ -3,7 +3,7 @@ import type { Executable, Kind, NodeProgram, ProgramNode, ProgramSystem } from '
 import { placed } from '../hosts/executables.ts';
 import { fieldsOfKind, type NodeFields } from './extended-node.ts';
 import { extendedSystem, type Extension } from './extended.ts';
-import { fillIn } from './fillings.ts';
+import { fillIn } from './template-vars.ts';
 import { commandFor } from './node-templates.ts';
 
 export const DESCRIBED_NODES = { default: 3, min: 1, max: 250 };

@@ -3,7 +3,7 @@ import type { NodeId } from '../../systems/contract.ts';
 import type { Command, ProgramNode } from '../../systems/program.ts';
 import { placed } from '../hosts/executables.ts';
 import type { ProgramFields } from './fields.ts';
-import { fillIn, type Fillings } from './fillings.ts';
+import { fillIn, type TemplateVars } from './template-vars.ts';
 
 export interface Templates extends Pick<ProgramFields, 'lists' | 'env'> {
   /** The absolute path of the folder that relative paths refer to. */
@@ -35,9 +35,9 @@ export function textsFor(node: ProgramNode, texts: Texts | undefined, templates:
   );
 }
 
-function fillingsFor(node: ProgramNode, { lists = {}, folder }: Templates): Fillings {
+function fillingsFor(node: ProgramNode, { lists = {}, folder }: Templates): TemplateVars {
   const kinds = Object.entries(node.kinds ?? {});
-  const about = (id: NodeId): Fillings => {
+  const about = (id: NodeId): TemplateVars => {
     const [kind, peers] = kinds.find(([, nodes]) => nodes.includes(id)) ?? ['', node.nodes];
     return {
       node: id,
@@ -54,5 +54,5 @@ function fillingsFor(node: ProgramNode, { lists = {}, folder }: Templates): Fill
     const listed = members.filter((id) => self || id !== node.id);
     return [name, listed.map((id) => fillIn(each, { ...own, ...about(id) })).join(join)];
   });
-  return { ...own, ...(Object.fromEntries(expanded) as Fillings) };
+  return { ...own, ...(Object.fromEntries(expanded) as TemplateVars) };
 }

@@ -12,7 +12,7 @@ import type { SeedOutcome } from '../explore/outcome.ts';
 import { unlessAborted } from '../grace.ts';
 import type { Plan } from '../plan/index.ts';
 import { trialOf } from '../trial/index.ts';
-import { Board, pause } from './board.ts';
+import { WorkerRegistry, pause } from './worker-registry.ts';
 import { QueueUnusable, reasonOf, type Server } from './redis.ts';
 import {
   BATCH,
@@ -60,7 +60,7 @@ interface Waiting {
 export class Asker implements SeedRunner {
   readonly #options: AskerOptions;
   readonly #queue: Queue;
-  readonly #board: Board<WorkerNotice>;
+  readonly #board: WorkerRegistry<WorkerNotice>;
   readonly #end = new AbortController();
   readonly #broken = new AbortController();
   readonly #out = new Map<string, Out>();
@@ -82,8 +82,8 @@ export class Asker implements SeedRunner {
     });
     this.#queue.on('error', () => undefined); // commands report the same errors
     server.lost.addEventListener('abort', () => this.#break(server.lost.reason), { once: true });
-    this.#board = new Board(server.client, 'workers');
-    const notices = new Board<CampaignNotice>(server.client, 'campaigns');
+    this.#board = new WorkerRegistry(server.client, 'workers');
+    const notices = new WorkerRegistry<CampaignNotice>(server.client, 'campaigns');
     this.#loops = [
       notices.keep(campaign.id, () => campaign, this.#end.signal),
       this.#fetchAnswers(),

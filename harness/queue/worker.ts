@@ -17,7 +17,7 @@ import { afterGrace, unlessAborted } from '../grace.ts';
 import { nodeNames, type Plan } from '../plan/index.ts';
 import { threadPool } from '../thread-pool.ts';
 import { trialOf } from '../trial/index.ts';
-import { Board, pause } from './board.ts';
+import { WorkerRegistry, pause } from './worker-registry.ts';
 import { fittedPlan, whyUnfit, type Able } from './fitness.ts';
 import makeRunFolder, { type FolderTask } from './folder-worker.ts';
 import { packFolder } from './packed-folder.ts';
@@ -76,8 +76,8 @@ export async function work(options: WorkerOptions): Promise<void> {
   /** Aborts when batches in progress are to be handed back unfinished. */
   const giveUp = AbortSignal.any([afterGrace(options.signal), server.lost]);
   setMaxListeners(0, giveUp);
-  const campaigns = new Board<CampaignNotice>(server.client, 'campaigns');
-  const notices = new Board<WorkerNotice>(server.client, 'workers');
+  const campaigns = new WorkerRegistry<CampaignNotice>(server.client, 'campaigns');
+  const notices = new WorkerRegistry<WorkerNotice>(server.client, 'workers');
   const served = new Map<string, Served>();
   const refuses: Record<string, string> = {};
   const here = new AbortController();

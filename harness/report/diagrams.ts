@@ -1,28 +1,28 @@
 /** Draws message diagrams for the operations most relevant to a violation, for the HTML report. */
 import { formatValue } from '../../history/notation.ts';
-import { drawnWay } from '../messages/drawn.ts';
+import { drawTrace } from '../messages/diagram.ts';
 import { messagesBeside } from '../messages/recorded.ts';
-import { wayOf, type Asked } from '../messages/way.ts';
+import { traceOf, type TracedOperation } from '../messages/trace.ts';
 import { moment } from '../words/text.ts';
 import type { Diagram } from './page/data.ts';
 
 const WIDTH = 130;
 
 /** Returns no diagrams if the run recorded no messages for these operations. */
-export async function diagramsOf(history: string, operations: readonly Asked[]): Promise<readonly Diagram[]> {
+export async function diagramsOf(history: string, operations: readonly TracedOperation[]): Promise<readonly Diagram[]> {
   const file = messagesBeside(history);
   if (file === undefined) return [];
   const diagrams: Diagram[] = [];
   for (const asked of operations) {
-    const way = await wayOf(file, asked);
+    const way = await traceOf(file, asked);
     if (way === undefined) continue;
-    diagrams.push({ title: titleOf(asked), lines: drawnWay(way, WIDTH) });
+    diagrams.push({ title: titleOf(asked), lines: drawTrace(way, WIDTH) });
   }
   return diagrams;
 }
 
 /** `op 18, process 0, add 4, 2.251 s: ok` */
-export function titleOf({ invocation, completion }: Asked): string {
+export function titleOf({ invocation, completion }: TracedOperation): string {
   const { index, process, f, key, value, time } = invocation;
   const did = [f, key, value === undefined || value === null ? undefined : formatValue(value)];
   const what = did.filter((part) => part !== undefined).join(' ');

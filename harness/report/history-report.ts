@@ -2,7 +2,7 @@
 import type { CheckResult } from '../../checkers/types.ts';
 import type { Op } from '../../history/op.ts';
 import type { Progress } from '../judge/check-progress.ts';
-import { prepare, type Wishes } from '../judge/history-question.ts';
+import { prepare, type CheckRequest } from '../judge/history-question.ts';
 import { judgePrepared } from '../judge/judged.ts';
 import { readMeant } from '../interpret/read-meant.ts';
 import { version } from '../runner/environment.ts';
@@ -23,10 +23,10 @@ export interface HistoryReport {
   readonly html: string;
 }
 
-/** `typed` is `wishes` as command-line options of `check`. Throws `HistoryFormatError` and `Unclear`. */
+/** `typed` is `wishes` as command-line options of `check`. Throws `HistoryFormatError` and `AmbiguousHistoryError`. */
 export async function reportOfHistory(
   path: string,
-  wishes: Wishes,
+  wishes: CheckRequest,
   typed: readonly string[],
   progress: Progress,
 ): Promise<HistoryReport> {

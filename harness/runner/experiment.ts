@@ -11,7 +11,7 @@ import {
   runNemesis,
   runSchedule,
   type BrokenLink,
-  type Hand,
+  type ManualFaults,
   type RecordedFault,
 } from '../../nemesis/index.ts';
 import type { Setting } from '../../nemesis/nemesis.ts';
@@ -26,8 +26,8 @@ import type { Host, HostEvent } from '../hosts/host.ts';
 import { isSimulator } from '../hosts/registry.ts';
 import type { Plan } from '../plan/index.ts';
 import type { RunEvent } from './events.ts';
-import { Drawn } from './generated-source.ts';
-import { Listed } from './listed-source.ts';
+import { GeneratedSource } from './generated-source.ts';
+import { ScriptedSource } from './listed-source.ts';
 import type { Live, RunHandle } from './live.ts';
 import { Load } from './load.ts';
 import { Seconds } from './seconds.ts';
@@ -40,7 +40,7 @@ import type { StatementLog } from './statement-log.ts';
 /** Default time allowed for answering all final reads after the last heal, in ms. */
 const SETTLE_MS = 15_000;
 
-export interface Stage {
+export interface RunContext {
   readonly system: SystemTraits;
   readonly workload: Workload;
   readonly host: Host;
@@ -77,7 +77,7 @@ export function hostEntry({ node, state, reason, isRestarting }: HostEvent): Ent
 /** Runs the experiment. Resolves with the faults that were injected. */
 export async function experiment(
   plan: Plan,
-  stage: Stage,
+  stage: RunContext,
   options: ExperimentOptions,
 ): Promise<readonly RecordedFault[]> {
   const { host, timeline, history } = stage;
@@ -108,7 +108,7 @@ export async function experiment(
   // Aborted when the user ends the run early from the dashboard.
   const early = new AbortController();
   const sooner = live ? AbortSignal.any([signal, early.signal]) : signal;
-  let hand: Hand | undefined;
+  let hand: ManualFaults | undefined;
   try {
     seconds?.start(timeline, (second) => onEvent({ kind: 'second', second, ms: ms() }));
     load.start();
@@ -166,7 +166,7 @@ function haveAllEnded(host: Host): boolean {
 /** Injects the faults of the plan or of a recorded schedule. Resolves when all faults are healed. */
 function injectFaults(
   plan: Plan,
-  { system, host, timeline, history }: Stage,
+  { system, host, timeline, history }: RunContext,
   {
     signal,
     onEvent,
@@ -174,7 +174,7 @@ function injectFaults(
     schedule = plan.schedule && inLanes(plan.schedule),
   }: ExperimentOptions & Reporting,
   { replies, clients }: Pick<Setting, 'replies' | 'clients'>,
-  onHand: (hand: Hand) => void,
+  onHand: (hand: ManualFaults) => void,
 ): Promise<readonly RecordedFault[]> {
   const start = timeline.now();
   const setting = {
@@ -207,9 +207,9 @@ function injectFaults(
 
 /** Creates the dashboard's control handle. Commands that take effect are recorded in the history. */
 function handleOn(
-  { timeline, history }: Stage,
+  { timeline, history }: RunContext,
   load: Load,
-  hand: () => Hand | undefined,
+  hand: () => ManualFaults | undefined,
   early: AbortController,
   onEvent: Reporting['onEvent'],
 ): RunHandle {
@@ -266,7 +266,7 @@ function awaitsAppends({ checks, isolation = 'strict-serializable' }: Plan): boo
 
 function makeLoad(
   plan: Plan,
-  { system, workload: asked, host, timeline, history, statements }: Stage,
+  { system, workload: asked, host, timeline, history, statements }: RunContext,
   seconds: Seconds | undefined,
   replies: Replies,
   onFirst: () => void,
@@ -286,8 +286,8 @@ function makeLoad(
     config: { bugs: plan.system.bugs, options: plan.system.options, workload: workload.name },
     workload,
     source: operations
-      ? new Listed(operations, generator.final(), generator)
-      : new Drawn(generator, rate, scatterOf(plan)),
+      ? new ScriptedSource(operations, generator.final(), generator)
+      : new GeneratedSource(generator, rate, scatterOf(plan)),
     clients,
     opTimeout,
     timeline,

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
 import { randomOf } from '../../nemesis/random.ts';
 import { workloads } from '../../workloads/index.ts';
-import { Drawn } from './generated-source.ts';
+import { GeneratedSource } from './generated-source.ts';
 
 /** When each of so many operations is due, ms, at 100 a second. */
 function dueTimes(count: number, seed?: number): number[] {
   const generator = workloads['kv']!.generator({ keys: 3, ops: { get: 1 } }, randomOf(1));
-  const source = new Drawn(generator, 100, seed === undefined ? undefined : randomOf(seed));
+  const source = new GeneratedSource(generator, 100, seed === undefined ? undefined : randomOf(seed));
   const times: number[] = [];
   for (let now = 0; times.length < count;) {
     const next = source.next(now, [{ client: 0, process: 0 }]);
@@ -34,6 +34,6 @@ test('scattered: at the same rate, some nearly at once, the same times for the s
 test('scattered, clients take turns: the one that has waited longest goes next', () => {
   const generator = workloads['kv']!.generator({ keys: 3, ops: { get: 1 } }, randomOf(1));
   const idle = [0, 1, 2].map((client) => ({ client, process: client }));
-  expect(new Drawn(generator, Infinity, randomOf(1)).next(0, idle)).toMatchObject({ by: 0 });
-  expect(new Drawn(generator, Infinity).next(0, idle)).toMatchObject({ by: 2 });
+  expect(new GeneratedSource(generator, Infinity, randomOf(1)).next(0, idle)).toMatchObject({ by: 0 });
+  expect(new GeneratedSource(generator, Infinity).next(0, idle)).toMatchObject({ by: 2 });
 });

@@ -17,7 +17,7 @@ const SCATTERED = 4;
 /** Number of possible start times in each operation's share of that interval. */
 const PLACES = 1000;
 
-export class Drawn implements Source {
+export class GeneratedSource implements Source {
   readonly #generator: Generator;
   readonly #rate: number;
   /** Due time of operation 0, in ms. Advances when operations are skipped. */

@@ -9,7 +9,7 @@ import type { Idle, Next, Source } from './source.ts';
 
 type Settling = Pick<Generator, 'completed' | 'isSettled'>;
 
-export class Listed implements Source {
+export class ScriptedSource implements Source {
   /** Operations not yet invoked, sorted by time. Ties keep the plan's order. */
   readonly #left: PlanOperation[];
   readonly #final: readonly Invocation[];

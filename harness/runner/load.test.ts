@@ -7,8 +7,8 @@ import { workloads } from '../../workloads/index.ts';
 import type { Op } from '../../history/op.ts';
 import { readHistory } from '../../history/reader.ts';
 import { HistoryWriter } from '../../history/writer.ts';
-import { Drawn } from './generated-source.ts';
-import { Listed } from './listed-source.ts';
+import { GeneratedSource } from './generated-source.ts';
+import { ScriptedSource } from './listed-source.ts';
 import { Load } from './load.ts';
 import { RealTime } from './real-time.ts';
 import { randomOf } from '../../nemesis/random.ts';
@@ -52,7 +52,7 @@ function loadOf(
     system,
     config: { bugs: [], options: {} },
     workload,
-    source: options.source ?? new Drawn(generator, options.rate ?? 500),
+    source: options.source ?? new GeneratedSource(generator, options.rate ?? 500),
     clients: options.clients ?? 10,
     opTimeout: options.opTimeout ?? 1000,
     timeline: new RealTime(),
@@ -253,7 +253,7 @@ const put = (at: number, client: number, value: string) => ({ at, client, f: 'pu
 
 test('listed operations come at their times, by their clients, whatever their order in the list', async () => {
   const operations = [put(250, 2, 'c'), put(0, 1, 'a'), put(100, 0, 'b'), put(100, 2, 'b2')];
-  const load = loadOf(after(10, { type: 'ok' }), { clients: 3, source: new Listed(operations, []) });
+  const load = loadOf(after(10, { type: 'ok' }), { clients: 3, source: new ScriptedSource(operations, []) });
   load.start();
   const start = performance.now();
   await vi.advanceTimersByTimeAsync(1000);
@@ -273,7 +273,7 @@ test('listed operations come at their times, by their clients, whatever their or
 
 test('a listed operation waits for its own client and for no other; an unknown outcome keeps the client', async () => {
   const operations = [put(0, 0, 'a'), put(10, 0, 'b'), put(20, 1, 'c'), put(30, 0, 'd')];
-  const load = loadOf(after(100, { type: 'info' }), { clients: 2, source: new Listed(operations, []) });
+  const load = loadOf(after(100, { type: 'info' }), { clients: 2, source: new ScriptedSource(operations, []) });
   load.start();
   const start = performance.now();
   await vi.advanceTimersByTimeAsync(1000);
@@ -296,7 +296,7 @@ test('a listed operation waits for its own client and for no other; an unknown o
 });
 
 test('listed operations that no client was free for are not invoked once the load is over', async () => {
-  const source = new Listed([put(0, 0, 'a'), put(10, 0, 'b')], [{ f: 'get', key: 'k1' }]);
+  const source = new ScriptedSource([put(0, 0, 'a'), put(10, 0, 'b')], [{ f: 'get', key: 'k1' }]);
   const load = loadOf(after(100, { type: 'ok' }), { clients: 1, source });
   load.start();
   await vi.advanceTimersByTimeAsync(50);
@@ -336,7 +336,7 @@ test('a paused load starts nothing, and goes on where it was: without a burst, a
 
 test('what is listed comes later by as much as the load was paused', async () => {
   const operations = [100, 300].map((at) => ({ at, client: 0, f: 'get', key: 'k1' }));
-  const load = loadOf(after(1, { type: 'ok', value: null }), { source: new Listed(operations, []) });
+  const load = loadOf(after(1, { type: 'ok', value: null }), { source: new ScriptedSource(operations, []) });
   const start = performance.now();
   load.start();
   await vi.advanceTimersByTimeAsync(200);
@@ -371,7 +371,7 @@ function programLoad(createClient: System['createClient'], onFailure?: (error: u
     system: { program: {}, createClient } as unknown as System,
     config: { bugs: [], options: {} },
     workload,
-    source: new Drawn(workload.generator({ keys: 1, ops: { add: 1 } }, randomOf(1)), 100),
+    source: new GeneratedSource(workload.generator({ keys: 1, ops: { add: 1 } }, randomOf(1)), 100),
     clients: 2,
     opTimeout: 1000,
     timeline: new RealTime(),

@@ -155,14 +155,14 @@ export class Load {
   }
 
   /**
-   * Invokes the workload's final reads and retries each until it is `ok`, for at most `patience` ms. Resolves with the
+   * Invokes the workload's final reads and retries each until it is `ok`, for at most `timeout` ms. Resolves with the
    * reads that never succeeded.
    */
-  async finalReads(patience: number): Promise<readonly Invocation[]> {
+  async finalReads(timeout: number): Promise<readonly Invocation[]> {
     this.#phase = 'final';
     const { source, readsOn } = this.#options;
     this.#final = source.final().flatMap((read) => readsOn?.map((node) => ({ ...read, node })) ?? [read]);
-    this.#finalDeadline = this.#options.timeline.now() + patience;
+    this.#finalDeadline = this.#options.timeline.now() + timeout;
     this.#pump();
     await this.#allIdle();
     return this.#final;

@@ -13,7 +13,7 @@ import { SimHost, type FateListener } from '../hosts/sim/index.ts';
 import { nodesNamed } from '../hosts/system.ts';
 import { workloadNamed, type Plan } from '../plan/index.ts';
 import type { RunEvent } from './events.ts';
-import { experiment, hostEntry, longestDuration, type Stage } from './experiment.ts';
+import { experiment, hostEntry, longestDuration, type RunContext } from './experiment.ts';
 import { watchRequired } from './reached.ts';
 import { seedOf } from './seeds.ts';
 import { WatchedRecorder } from './watched-recorder.ts';
@@ -97,7 +97,7 @@ export interface Watching {
 /** Creates the recorder for a run in virtual time, with online checks if they are enabled. */
 export function watched(
   plan: Plan,
-  { system, workload, timeline }: Omit<Stage, 'host' | 'history'>,
+  { system, workload, timeline }: Omit<RunContext, 'host' | 'history'>,
   options: Pick<SimulationOptions, 'recorder' | 'watched' | 'signal' | 'onEvent'>,
 ): Watching & { readonly history: Recorder } {
   const stop = new AbortController();
@@ -123,7 +123,7 @@ export function watched(
 /** Runs the experiment on a started host while `drive` advances virtual time. */
 export async function virtually(
   plan: Plan,
-  stage: Stage,
+  stage: RunContext,
   { onEvent, schedule }: Pick<SimulationOptions, 'onEvent' | 'schedule'>,
   { signal, seen }: Watching,
   drive: <T>(limit: number, work: Promise<T>) => Promise<T>,

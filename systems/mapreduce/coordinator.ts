@@ -5,8 +5,8 @@
 import type { DiskCompletion, Json, Node, NodeId, NodeStatus, RequestId, TimerId } from '../contract.ts';
 import { CorruptFile } from '../kit/json-records.ts';
 import type { Bugs } from './bugs.ts';
+import { ClientRequests } from './client-requests.ts';
 import { commitCounts, isTaskOf, mapCounts } from './completion.ts';
-import { decode } from './files.ts';
 import type { JobState } from './job-state.ts';
 import { Ledger } from './ledger.ts';
 import type { MarkingEnv } from './marks.ts';
@@ -24,17 +24,8 @@ import {
 } from './messages.ts';
 import { OutputStore } from './output-store.ts';
 import { Registry } from './registry.ts';
-import { parseRequest, type Request, type Response, type Result } from './requests.ts';
 import { isSame, Scheduler } from './scheduler.ts';
 import type { Settings } from './settings.ts';
-
-/** The limit on requests waiting for one job. The oldest request is dropped. */
-const MAX_WAITING = 1000;
-
-interface Waiting {
-  readonly request: RequestId;
-  readonly withText: boolean;
-}
 
 export class Coordinator implements Node {
   readonly #env: MarkingEnv;
@@ -44,11 +35,11 @@ export class Coordinator implements Node {
   readonly #ledger: Ledger;
   readonly #store: OutputStore;
   readonly #scheduler: Scheduler;
+  readonly #clients: ClientRequests;
   /** True once the epoch is durable, so that job and attempt numbers can be allocated. */
   #isServing = false;
   /** The attempts whose output file is being renamed into place. */
   readonly #committing = new Set<number>();
-  readonly #waiting = new Map<number, Waiting[]>();
 
   constructor(env: MarkingEnv, settings: Settings, bugs: Bugs) {
     const { heartbeat, workerTimeout, backupAfter, checkpointEvery, module } = settings;
@@ -69,6 +60,7 @@ export class Coordinator implements Node {
       state: () => this.#registry.records(),
       onCheckpoint: () => env.reached('checkpoint'),
     });
+    this.#clients = new ClientRequests(env, settings, this.#registry, this.#ledger, this.#store);
   }
 
   onStart(): void {
@@ -115,11 +107,7 @@ export class Coordinator implements Node {
   }
 
   onRequest(id: RequestId, body: Json): void {
-    const request = parseRequest(body, this.#settings.module);
-    if (typeof request === 'string') this.#reply(id, { refused: 'bad-request', why: request });
-    else if (!this.#isServing) this.#reply(id, { refused: 'starting' });
-    else if (request.f === 'run') this.#run(id, request);
-    else this.#output(id, request.key);
+    this.#clients.handle(id, body, this.#isServing);
     this.#schedule();
   }
 
@@ -149,65 +137,6 @@ export class Coordinator implements Node {
         running: scheduler.running.map(({ number, worker, task }) => ({ number, worker, ...task })),
       },
     };
-  }
-
-  #run(id: RequestId, { key, spec }: Extract<Request, { f: 'run' }>): void {
-    const known = this.#registry.named(key);
-    if (known !== undefined) {
-      this.#env.reached('job-known');
-      if (JSON.stringify(known.spec.json) === JSON.stringify(spec.json)) this.#answer(id, known, false);
-      else this.#reply(id, { refused: 'job-differs', why: `the job ${key} is another one` });
-      return;
-    }
-    if (this.#registry.size >= this.#settings.maxJobs) {
-      this.#reply(id, { refused: 'too-many-jobs', why: `there are ${this.#settings.maxJobs} jobs` });
-      return;
-    }
-    const number = this.#registry.nextNumber();
-    this.#ledger.append({ type: 'accepted', job: number, id: key, spec: spec.json });
-    this.#env.reached('job-accepted');
-    this.#answer(id, this.#registry.numbered(number)!, false);
-  }
-
-  #output(id: RequestId, key: string): void {
-    const job = this.#registry.named(key);
-    if (job === undefined) this.#reply(id, { ok: null });
-    else this.#answer(id, job, true);
-  }
-
-  /** Replies with the job's result once the job has ended and its log records are durable. */
-  #answer(request: RequestId, job: JobState, withText: boolean): void {
-    if (job.isOver) {
-      this.#ledger.whenDurable(() => this.#reply(request, { ok: this.#resultOf(job, withText) }));
-      return;
-    }
-    const waiting = this.#waiting.get(job.number) ?? [];
-    waiting.push({ request, withText });
-    if (waiting.length > MAX_WAITING) waiting.shift();
-    this.#waiting.set(job.number, waiting);
-  }
-
-  #resultOf(job: JobState, withText: boolean): Result {
-    if (job.failure !== undefined) return { failed: job.failure };
-    const { parts, counters } = job;
-    const size = parts.reduce((sum, { length }) => sum + length, 0);
-    return {
-      counters,
-      parts: parts.map(({ partition, length, crc }) => {
-        if (!withText || size > this.#settings.inlineOutput) return { partition, length, crc };
-        return { partition, length, crc, text: this.#textOf(job, partition) };
-      }),
-    };
-  }
-
-  #textOf(job: JobState, partition: number): string {
-    try {
-      return decode(this.#store.read(job.number, partition));
-    } catch (error) {
-      if (!(error instanceof CorruptFile)) throw error;
-      this.#env.halt(error.message);
-      return '';
-    }
   }
 
   /** Dispatches a message. Returns false if workers never send its type to the coordinator. */
@@ -352,9 +281,7 @@ export class Coordinator implements Node {
       this.#scheduler.end(number);
       this.#over(worker, number);
     }
-    const waiting = this.#waiting.get(job.number) ?? [];
-    this.#waiting.delete(job.number);
-    for (const { request, withText } of waiting) this.#answer(request, job, withText);
+    this.#clients.jobEnded(job);
   }
 
   /** Cancels the other attempts of a completed task. */
@@ -393,9 +320,5 @@ export class Coordinator implements Node {
 
   #send(worker: NodeId, message: ToWorker): void {
     this.#env.send(worker, message);
-  }
-
-  #reply(request: RequestId, response: Response): void {
-    this.#env.reply(request, response);
   }
 }

@@ -19,10 +19,10 @@ export class Silence {
     this.#broken = broken;
   }
 
-  /** Starts or restarts the detector with a timeout of `patience` ms. */
-  listen(patience: number): void {
+  /** Starts or restarts the detector with a timeout of `timeout` ms. */
+  listen(timeout: number): void {
     this.stop();
-    this.#slice = patience / SLICES;
+    this.#slice = timeout / SLICES;
     this.#slicesLeft = SLICES;
     this.#timer = this.#env.setTimer(this.#slice);
   }

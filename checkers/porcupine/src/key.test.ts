@@ -23,10 +23,10 @@ describe('the key', () => {
 
   test('is another one of everything else', () => {
     const different: unknown[] = [
-      ...[undefined, null, true, false, 0, -0, 1, NaN, 1n, '', '1', 'null', 'a', 'b', 'ab'],
-      ...[[], [[]], [undefined], [1], [1, 2], [[1], 2], [[1, 2]], ['a', 1], { 0: 1 }],
-      ...[{}, { a: 1 }, { a: '1' }, { a: undefined }, { a: [1] }, { a: { b: 1 } }, { a: 1, b: 1 }, { ab: 1 }],
-      ...[new Point(), point, { x: 1 }, marked, (): number => 1, new Map()],
+      undefined, null, true, false, 0, -0, 1, NaN, 1n, '', '1', 'null', 'a', 'b', 'ab',
+      [], [[]], [undefined], [1], [1, 2], [[1], 2], [[1, 2]], ['a', 1], { 0: 1 },
+      {}, { a: 1 }, { a: '1' }, { a: undefined }, { a: [1] }, { a: { b: 1 } }, { a: 1, b: 1 }, { ab: 1 },
+      new Point(), point, { x: 1 }, marked, (): number => 1, new Map(),
     ];
     const keys = new Keys();
     const numbers = different.map((value) => keys.of(value));

@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import type { CheckResult, Verdict } from '../../../checkers/types.ts';
 import { progressOf, type Progress } from '../../judge/check-progress.ts';
-import type { Wishes } from '../../judge/history-question.ts';
+import type { CheckRequest } from '../../judge/history-question.ts';
 import { printableLine } from '../../words/printable.ts';
 import { EXIT, worstExit, type ExitCode } from '../exit-codes.ts';
 import { complain, stderr, stdout } from '../output.ts';
@@ -13,7 +13,7 @@ import type { PartialReport } from './protocol.ts';
 import { keysOf, reportAsJson, reportLines, type Report } from './report.ts';
 import { SupervisedChecks } from './supervised.ts';
 
-export interface CheckCliOptions extends Wishes {
+export interface CheckCliOptions extends CheckRequest {
   readonly json?: boolean;
   readonly counterexample?: string;
 }
@@ -74,7 +74,7 @@ function checksFor(
 }
 
 /** Returns the verdict on the requested isolation level, if other levels are still being checked. */
-function earlyVerdict({ prepared, judged }: PartialReport, options: Wishes): string | undefined {
+function earlyVerdict({ prepared, judged }: PartialReport, options: CheckRequest): string | undefined {
   const { level, transactionsOn } = prepared?.meaning ?? {};
   const verdict = judged?.checks.find(({ checker }) => checker === 'transactions')?.verdict ?? 'unknown';
   if (level === undefined || transactionsOn !== 'registers' || verdict === 'unknown') return undefined;

@@ -1,7 +1,7 @@
 /** Builds the report of a check that was terminated at a limit. */
 import { composeVerdicts } from '../../../checkers/types.ts';
 import { formatDuration } from '../../fields/units.ts';
-import type { Wishes } from '../../judge/history-question.ts';
+import type { CheckRequest } from '../../judge/history-question.ts';
 import { count } from '../../words/text.ts';
 import type { PartialReport } from './protocol.ts';
 import type { Report } from './report.ts';
@@ -14,7 +14,7 @@ export interface CutShort {
   readonly bytes: number;
 }
 
-export function reportAtLimit(history: string, { limit, partial, bytes }: CutShort, wishes: Wishes): Report {
+export function reportAtLimit(history: string, { limit, partial, bytes }: CutShort, wishes: CheckRequest): Report {
   const { prepared, explanation, judged, pending = [wishes.checker ?? 'reading'] } = partial ?? {};
   const name =
     limit === 'timeout'

@@ -1,8 +1,8 @@
 /** Checks histories in the current thread. */
 import { HistoryFormatError } from '../../../history/reader.ts';
-import { Unclear } from '../../interpret/unclear.ts';
+import { AmbiguousHistoryError } from '../../interpret/ambiguous-history-error.ts';
 import type { Progress } from '../../judge/check-progress.ts';
-import { prepare, type Prepared, type Wishes } from '../../judge/history-question.ts';
+import { prepare, type Prepared, type CheckRequest } from '../../judge/history-question.ts';
 import { judgePrepared, type HistorySupervisor } from '../../judge/judged.ts';
 import type { Report } from './report.ts';
 
@@ -15,11 +15,11 @@ export interface HistoryChecks {
 }
 
 export class LocalChecks implements HistoryChecks {
-  readonly #wishes: Wishes;
+  readonly #wishes: CheckRequest;
   readonly #progress: Progress;
   readonly #validated = new Map<string, Prepared>();
 
-  constructor(wishes: Wishes, progress: Progress) {
+  constructor(wishes: CheckRequest, progress: Progress) {
     this.#wishes = wishes;
     this.#progress = progress;
   }
@@ -51,6 +51,6 @@ export function interpretationOf({ about, meaning, model, initial }: Prepared): 
 
 /** File system errors, such as a missing file, count as usage errors. */
 export function isUsageError(error: unknown): error is Error {
-  if (error instanceof HistoryFormatError || error instanceof Unclear) return true;
+  if (error instanceof HistoryFormatError || error instanceof AmbiguousHistoryError) return true;
   return error instanceof Error && 'syscall' in error;
 }

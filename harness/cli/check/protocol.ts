@@ -1,10 +1,10 @@
 /** The messages between `supervised.ts` and its worker thread, `serve.ts`. */
-import type { Wishes } from '../../judge/history-question.ts';
+import type { CheckRequest } from '../../judge/history-question.ts';
 import type { Judged } from '../../judge/judge.ts';
 import type { Report } from './report.ts';
 
 export interface WorkerSetup {
-  readonly wishes: Wishes;
+  readonly wishes: CheckRequest;
   /** Whether reports must list every key. The text output shows only the worst key. */
   readonly needsAllKeys: boolean;
 }

@@ -9,7 +9,7 @@ import type { Worker } from 'node:worker_threads';
 import { historyAt } from '../../../history/find.ts';
 import { isReadOnce, keptCopy } from '../../../history/once.ts';
 import { builtModule } from '../../built.ts';
-import { Unclear } from '../../interpret/unclear.ts';
+import { AmbiguousHistoryError } from '../../interpret/ambiguous-history-error.ts';
 import type { Progress } from '../../judge/check-progress.ts';
 import { reportAtLimit, type CutShort } from './cut-short.ts';
 import type { HistoryChecks } from './local.ts';
@@ -114,7 +114,7 @@ export class SupervisedChecks implements HistoryChecks {
         if (message.kind === 'read') progress.read(history, (known.bytes = message.bytes));
         else if (message.kind === 'checked') progress.checked(history, message.decided, message.keys);
         else if (message.kind === 'partial') onPartial(history, (known.partial = message.partial));
-        else if (message.kind === 'refused') reject(new Unclear(message.message));
+        else if (message.kind === 'refused') reject(new AmbiguousHistoryError(message.message));
         else if (message.kind === 'done') resolve(message.report);
       });
     });

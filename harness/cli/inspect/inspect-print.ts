@@ -3,9 +3,9 @@ import chalk from 'chalk';
 import { relative } from 'node:path';
 import { readOps } from '../../../history/reader.ts';
 import { AskedOps } from '../../messages/asked.ts';
-import { drawnWay } from '../../messages/drawn.ts';
+import { drawTrace } from '../../messages/diagram.ts';
 import { messagesBeside } from '../../messages/recorded.ts';
-import { wayOf } from '../../messages/way.ts';
+import { traceOf } from '../../messages/trace.ts';
 import { runsPrograms } from '../../plan/index.ts';
 import { titleOf } from '../../report/diagrams.ts';
 import { WAY_STYLES } from '../../tui/inspect/way-styles.ts';
@@ -117,14 +117,14 @@ export async function printMessages(run: Run, written: string, json: boolean): P
   await readOps(file, (op) => ops.push(op));
   const [asked] = ops.found;
   if (asked === undefined) throw new NothingThereError(`${run.name} has no client's op ${index}`);
-  const way = await wayOf(messages, asked);
+  const way = await traceOf(messages, asked);
   if (way === undefined) throw new NothingThereError(`no message of op ${index} was kept: ${KEPT_OF}`);
   if (json) {
     stdout.json({ ...asked, ...way, words: [...way.words] });
     return;
   }
   stdout.line(printableLine(titleOf(asked)));
-  for (const { text, kind } of drawnWay(way, WIDTH)) write([span(text, WAY_STYLES[kind])]);
+  for (const { text, kind } of drawTrace(way, WIDTH)) write([span(text, WAY_STYLES[kind])]);
 }
 
 async function printStatements(run: Run, file: string, index: number, json: boolean): Promise<void> {

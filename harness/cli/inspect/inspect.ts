@@ -3,7 +3,7 @@ import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { historyIn } from '../../../history/find.ts';
 import { HistoryFormatError } from '../../../history/reader.ts';
-import type { Said } from '../../judge/interpretation.ts';
+import type { UserOptions } from '../../judge/interpretation.ts';
 import { openInspector } from '../../tui/inspect/open.ts';
 import type { Pane, PaneHost } from '../../tui/inspect/pane.ts';
 import { ComparePane } from '../../tui/inspect/compare-pane.ts';
@@ -17,7 +17,7 @@ import { printComparison, printMessages, printOps, printRun, printRuns } from '.
 import { typedAgain } from '../options/meaning-options.ts';
 import { stderr, stdout } from '../output.ts';
 
-export interface InspectCliOptions extends FilterOptions, Omit<Said, 'key'> {
+export interface InspectCliOptions extends FilterOptions, Omit<UserOptions, 'key'> {
   readonly keys?: string;
   readonly out: string;
   readonly ops?: boolean;

@@ -4,7 +4,7 @@ import type { Json } from '../../../history/op.ts';
 import { parseValue } from '../../../history/formats/parse-value.ts';
 import { formatValue } from '../../../history/notation.ts';
 import type { FunctionNames } from '../../interpret/function-names.ts';
-import type { Said } from '../../judge/interpretation.ts';
+import type { UserOptions } from '../../judge/interpretation.ts';
 
 /** The choices for these options. Passed in because loading them would dominate the time of `--help`. */
 export interface MeaningNames {
@@ -15,7 +15,7 @@ export interface MeaningNames {
 }
 
 /** Converts the options back to command-line arguments for `check`. */
-export function typedAgain(said: Said): readonly string[] {
+export function typedAgain(said: UserOptions): readonly string[] {
   const { init, map, ...words } = said;
   const named: { readonly [option: string]: string | undefined } = {
     '--checker': words.checker,

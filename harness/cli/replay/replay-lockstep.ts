@@ -1,7 +1,7 @@
 /** Replays Maelstrom nodes in lockstep from a recording made without the tracer, and compares the messages. */
 import { realpathSync } from 'node:fs';
 import { relative } from 'node:path';
-import { bodyText } from '../../messages/drawn.ts';
+import { bodyText } from '../../messages/diagram.ts';
 import { partingOf, type Parting } from '../../messages/parting.ts';
 import { messagesBeside, type RecordedMessage } from '../../messages/recorded.ts';
 import { loadPlan, loadCatalogue, type Plan } from '../../plan/index.ts';

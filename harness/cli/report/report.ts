@@ -3,9 +3,9 @@ import { existsSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { HistoryFormatError } from '../../../history/reader.ts';
 import { progressOf } from '../../judge/check-progress.ts';
-import type { Said } from '../../judge/interpretation.ts';
+import type { UserOptions } from '../../judge/interpretation.ts';
 import { CHECK_MEMORY, CHECK_TIMEOUT_MS } from '../../judge/limits.ts';
-import { Unclear } from '../../interpret/unclear.ts';
+import { AmbiguousHistoryError } from '../../interpret/ambiguous-history-error.ts';
 import { reportOfHistory } from '../../report/history-report.ts';
 import { NoRunError, reportOf } from '../../report/run-report.ts';
 import { findRunFolder, RunFolder } from '../../store/run-folder.ts';
@@ -14,7 +14,7 @@ import { typedAgain } from '../options/meaning-options.ts';
 import { openInBrowser } from './open-in-browser.ts';
 import { complain, stderr, stdout } from '../output.ts';
 
-export interface ReportCliOptions extends Said {
+export interface ReportCliOptions extends UserOptions {
   readonly out?: string;
   readonly open?: boolean;
 }
@@ -36,7 +36,7 @@ export async function report(run: string, { out, open = false, ...said }: Report
     return EXIT.met;
   } catch (error) {
     const isUsageError =
-      error instanceof NoRunError || error instanceof HistoryFormatError || error instanceof Unclear;
+      error instanceof NoRunError || error instanceof HistoryFormatError || error instanceof AmbiguousHistoryError;
     if (!isUsageError) throw error;
     complain(error.message);
     return EXIT.usage;
@@ -51,7 +51,7 @@ async function ofRun(folder: RunFolder, out = join(folder.path, 'report.html')):
 async function ofHistory(
   path: string,
   out: string | undefined,
-  said: Said,
+  said: UserOptions,
   typed: readonly string[],
 ): Promise<string> {
   const progress = progressOf(stderr);

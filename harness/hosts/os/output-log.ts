@@ -66,7 +66,7 @@ export class OutputLog {
   }
 
   /** The last few lines, joined. */
-  get lastWords(): string {
+  get outputTail(): string {
     return this.#recent.slice(-LAST_LINES).join('\n');
   }
 

@@ -9,7 +9,7 @@ const between = (settings: Partial<NetworkSettings> = {}) => {
   const fates: Fate[] = [];
   const heard: number[] = [];
   const network = new Network({
-    ...{ nodes: ['n0', 'n1', 'cat'], settings: { ...PERFECT, ...settings }, seed: 7 },
+    nodes: ['n0', 'n1', 'cat'], settings: { ...PERFECT, ...settings }, seed: 7,
     now: () => Date.now(),
     onFate: (fate) => fates.push(fate),
   });

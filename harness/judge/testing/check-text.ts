@@ -6,13 +6,13 @@ import type { CheckResult } from '../../../checkers/types.ts';
 import { HistoryFormatError } from '../../../history/reader.ts';
 import { checkLines } from '../../report/terminal/verdict.ts';
 import { failureIn } from '../failed-check.ts';
-import { prepare, type Wishes } from '../history-question.ts';
+import { prepare, type CheckRequest } from '../history-question.ts';
 import { judgePrepared } from '../judged.ts';
-import { Unclear } from '../../interpret/unclear.ts';
+import { AmbiguousHistoryError } from '../../interpret/ambiguous-history-error.ts';
 
 const SILENT = { read: () => {}, checked: () => {}, clear: () => {} };
 
-export type TextOptions = Omit<Partial<Wishes>, 'map'> & {
+export type TextOptions = Omit<Partial<CheckRequest>, 'map'> & {
   /** As typed after `--map`. */
   readonly map?: string;
 };
@@ -23,7 +23,7 @@ export async function checkText(text: string, { map, ...options }: TextOptions =
   const file = join(folder, 'history');
   writeFileSync(file, `${text.trim().replace(/^ +/gm, '')}\n`);
   const names = map?.split(',').map((pair) => pair.split('=').reverse() as [string, string]);
-  const wishes: Wishes = {
+  const wishes: CheckRequest = {
     timeout: 10_000,
     memory: 2 ** 28,
     ...options,
@@ -38,7 +38,7 @@ export async function checkText(text: string, { map, ...options }: TextOptions =
     const lines = checkLines(judged.verdict, checks, explanation);
     return [`${judged.verdict}: ${prepared.about}`, ...lines, otherChoice?.option ?? ''].join('\n');
   } catch (error) {
-    if (error instanceof Unclear || error instanceof HistoryFormatError) return `refused: ${error.message}`;
+    if (error instanceof AmbiguousHistoryError || error instanceof HistoryFormatError) return `refused: ${error.message}`;
     throw error;
   } finally {
     rmSync(folder, { recursive: true });

@@ -6,7 +6,7 @@ import type { Adapter } from '../../../systems/programs/kit/client.ts';
 import { HttpSender, type HttpRequest } from '../../../systems/programs/kit/http.ts';
 import type { Outcome } from '../../../systems/programs/kit/outcome.ts';
 import { requestsOf, type ClientFields, type HttpOperation } from '../fields.ts';
-import { fillIn, type Fillings } from '../fillings.ts';
+import { fillIn, type TemplateVars } from '../template-vars.ts';
 import { memberAt } from '../json-path.ts';
 import { outcomeOf } from './http-response.ts';
 
@@ -56,7 +56,7 @@ function requestOf(
     to: part('to'),
     amount: part('amount'),
   };
-  const texts: Fillings = Object.fromEntries(
+  const texts: TemplateVars = Object.fromEntries(
     Object.entries(values).map(([name, one]) => [name, textOf(one)]),
   );
   const { body, json } = operation;
@@ -78,7 +78,7 @@ function textOf(value: Json): string {
 }
 
 /** A string that is only a placeholder becomes the value itself, with its JSON type. */
-function filled(json: Json, values: Values, texts: Fillings): Json {
+function filled(json: Json, values: Values, texts: TemplateVars): Json {
   if (typeof json === 'string') {
     const alone = /^\{(\w+)\}$/.exec(json)?.[1];
     return alone !== undefined && Object.hasOwn(values, alone) ? values[alone]! : fillIn(json, texts);

@@ -5,7 +5,7 @@ import { clientOf } from '../../../systems/programs/kit/client.ts';
 import { sandboxEnvironment } from '../../hosts/sandbox/enter.ts';
 import { locate, needsOf, placed } from '../../hosts/executables.ts';
 import { requestsOf, type ClientFields } from '../fields.ts';
-import { fillIn } from '../fillings.ts';
+import { fillIn } from '../template-vars.ts';
 import { HttpAdapter } from './http-client.ts';
 import { LineAdapter } from './line-client.ts';
 import { LinePool } from './line-pool.ts';

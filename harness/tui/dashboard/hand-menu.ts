@@ -1,7 +1,7 @@
 /** Builds the menu of manual faults: fault types, each with a list of targets. */
-import { faces } from '../../faults/index.ts';
+import { faultDefinitions } from '../../faults/index.ts';
 import type { HandKind, Offer } from '../../faults/by-hand.ts';
 
 export function handMenu(offer: Offer): readonly HandKind[] {
-  return Object.values(faces).flatMap((face) => face.byHand(offer));
+  return Object.values(faultDefinitions).flatMap((face) => face.byHand(offer));
 }

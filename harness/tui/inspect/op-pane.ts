@@ -4,9 +4,9 @@
 import { formatValue } from '../../../history/notation.ts';
 import { milliseconds } from '../../words/text.ts';
 import { isClientOp, type Op } from '../../../history/op.ts';
-import { drawnWay } from '../../messages/drawn.ts';
+import { drawTrace } from '../../messages/diagram.ts';
 import { messagesBeside } from '../../messages/recorded.ts';
-import { wayOf, type Way } from '../../messages/way.ts';
+import { traceOf, type MessageTrace } from '../../messages/trace.ts';
 import { line, span, wrapped, type Line } from '../spans.ts';
 import type { HistorySource } from './history-source.ts';
 import { momentText } from './op-lines.ts';
@@ -102,8 +102,8 @@ function wayLines(
   const [invocation, completion] = op.type === 'invoke' ? [op, other] : [other, op];
   const file = messagesBeside(run.history.file);
   if (file === undefined || invocation === undefined) return () => [];
-  let way: Way | 'reading' | undefined = 'reading';
-  void wayOf(file, { invocation, completion })
+  let way: MessageTrace | 'reading' | undefined = 'reading';
+  void traceOf(file, { invocation, completion })
     .catch(() => undefined)
     .then((found) => {
       way = found;
@@ -114,7 +114,7 @@ function wayLines(
     if (way === undefined) return [line('No messages of this op were stored.', 'dim'), []];
     return [
       line('Its messages:', 'bold'),
-      ...drawnWay(way, width).map(({ text, kind }) => line(text, WAY_STYLES[kind])),
+      ...drawTrace(way, width).map(({ text, kind }) => line(text, WAY_STYLES[kind])),
       [],
     ];
   };

@@ -1,5 +1,5 @@
 /** Terminal styles for the lines of a sequence diagram. */
-import type { DrawnLine } from '../../messages/drawn.ts';
+import type { DrawnLine } from '../../messages/diagram.ts';
 import type { Style } from '../spans.ts';
 
 export const WAY_STYLES: { readonly [kind in DrawnLine['kind']]: Style } = {

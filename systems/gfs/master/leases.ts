@@ -16,54 +16,12 @@
 import type { NodeId } from '../../contract.ts';
 import type { Bugs } from '../bugs.ts';
 import type { MarkingEnv } from '../marks.ts';
-import type { Grant, Handle, Raise, ToMaster, Version } from '../messages.ts';
+import type { Grant, Handle, ToMaster, Version } from '../messages.ts';
 import type { Settings } from '../settings.ts';
+import type { Lease, LeaseState, Raising, Wanted } from './lease-state.ts';
 import type { Ledger } from './ledger.ts';
-import type { Change } from './tables.ts';
+import { placeCopy, placeNewChunk, placeNextVersion, type Placement } from './placement.ts';
 import type { Servers } from './servers.ts';
-
-export interface Lease {
-  readonly primary: NodeId;
-  readonly version: Version;
-  readonly members: readonly NodeId[];
-  readonly learners: readonly NodeId[];
-  /** The expiry time on the master's clock. */
-  expires: number;
-}
-
-/** Options for raising a version. */
-export interface Wanted {
-  /** Replicas to exclude because they did not respond to the primary. */
-  readonly without?: readonly NodeId[];
-  /** Whether to add replicas up to the configured count. */
-  readonly replicate?: boolean;
-  /** Set if the chunk starts as a copy of another chunk. */
-  readonly copy?: Copy;
-}
-
-export interface Copy {
-  readonly of: Handle;
-  /** Called after all replicas have confirmed. Returns whether the copy may come into force. */
-  readonly settled: () => 'yes' | 'wait' | 'no';
-  /** The change to log when the copy comes into force. */
-  readonly change: Change;
-}
-
-interface Raising {
-  readonly wanted: Wanted;
-  version: Version;
-  told: Map<NodeId, Raise['how']>;
-  confirmed: Map<NodeId, { readonly sentAt: number; readonly whole: boolean }>;
-  phase: 'logging' | 'telling' | 'settling' | 'coming-into-force';
-  deadline: number;
-}
-
-interface State {
-  lease: Lease | undefined;
-  raising: Raising | undefined;
-  /** The earliest time to retry after a failed version raise. */
-  notBefore: number;
-}
 
 /** The limit on concurrent re-replications. */
 const MAX_REPLICATING = 4;
@@ -74,7 +32,7 @@ export class Leases {
   readonly #bugs: Bugs;
   readonly #ledger: Ledger;
   readonly #servers: Servers;
-  readonly #states = new Map<Handle, State>();
+  readonly #states = new Map<Handle, LeaseState>();
   /** The chunks whose leases are being revoked. Their leases are neither granted nor extended. */
   #blocked: ReadonlySet<Handle> = new Set();
   /** Until this time, a lease granted before the master restarted may still be valid. */
@@ -157,7 +115,7 @@ export class Leases {
       this.#env.reached('lease-waited-out');
       return;
     }
-    const told = this.#whomToTell(handle, wanted);
+    const told = this.#placement(handle, wanted);
     if (told.size === 0) return;
     if ([...told.values()].includes('learn') && wanted.copy === undefined) this.#env.reached('re-replicated');
     state.raising = {
@@ -275,26 +233,15 @@ export class Leases {
     return lease.learners.some((id) => this.#servers.lives(id) && !whole.includes(id));
   }
 
-  #whomToTell(handle: Handle, { without = [], replicate, copy }: Wanted): Map<NodeId, Raise['how']> {
+  #placement(handle: Handle, wanted: Wanted): Placement {
     const { replicas } = this.#settings;
-    if (copy !== undefined) {
-      const lease = this.usable(copy.of);
-      if (lease === undefined) return new Map();
-      const others = this.#servers.choose(replicas - 1, [lease.primary]);
-      return new Map([[lease.primary, 'copy'], ...others.map((id) => [id, 'learn'] as const)]);
+    if (wanted.copy !== undefined) {
+      const lease = this.usable(wanted.copy.of);
+      return lease === undefined ? new Map() : placeCopy(this.#servers, replicas, lease.primary);
     }
-    if (this.#row(handle).inForce === 0) {
-      return new Map(this.#servers.choose(replicas, []).map((id) => [id, 'create']));
-    }
-    const whole = this.whole(handle).map(([id]) => id);
-    const told = new Map<NodeId, Raise['how']>();
-    for (const id of whole) if (!without.includes(id)) told.set(id, 'hold');
-    if (replicate === true && told.size > 0) {
-      const lacking = replicas - told.size;
-      for (const id of this.#servers.choose(Math.max(0, lacking), [...whole, ...without]))
-        told.set(id, 'learn');
-    }
-    return told;
+    if (this.#row(handle).inForce === 0) return placeNewChunk(this.#servers, replicas);
+    const current = this.whole(handle).map(([id]) => id);
+    return placeNextVersion(this.#servers, replicas, current, wanted);
   }
 
   #raise(handle: Handle, raising: Raising): void {
@@ -412,7 +359,7 @@ export class Leases {
     return this.#ledger.tables.chunks.get(handle) ?? { inForce: 0, raised: 0 };
   }
 
-  #state(handle: Handle): State {
+  #state(handle: Handle): LeaseState {
     let state = this.#states.get(handle);
     if (state === undefined) {
       state = { lease: undefined, raising: undefined, notBefore: 0 };

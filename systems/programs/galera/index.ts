@@ -111,8 +111,8 @@ export const system = withSqlClient(server, {
 function settingsOf({ id, nodes, address, addressOf, data, options }: ProgramNode): string[] {
   const provider = [
     // By default, a silent node is evicted only after 5 s.
-    ...['evs.keepalive_period=PT0.5S', 'evs.inactive_check_period=PT0.5S'],
-    ...['evs.suspect_timeout=PT2S', 'evs.inactive_timeout=PT4S', 'gcache.size=32M'],
+    'evs.keepalive_period=PT0.5S', 'evs.inactive_check_period=PT0.5S',
+    'evs.suspect_timeout=PT2S', 'evs.inactive_timeout=PT4S', 'gcache.size=32M',
   ];
   return [
     `--datadir=${data}/mysql`,
@@ -121,13 +121,13 @@ function settingsOf({ id, nodes, address, addressOf, data, options }: ProgramNod
     `--port=${mysql.login.port}`,
     '--skip-grant-tables',
     '--skip-name-resolve',
-    ...['--character-set-server=utf8mb4', '--collation-server=utf8mb4_bin'],
-    ...['--binlog-format=ROW', '--innodb-autoinc-lock-mode=2'], // required by Galera
+    '--character-set-server=utf8mb4', '--collation-server=utf8mb4_bin',
+    '--binlog-format=ROW', '--innodb-autoinc-lock-mode=2', // required by Galera
     `--innodb-flush-log-at-trx-commit=${String(options['flush'])}`,
-    ...['--innodb-buffer-pool-size=64M', '--innodb-log-file-size=32M', '--max-connections=500'],
-    ...['--wsrep-on=ON', `--wsrep-provider=${PROVIDER}`, `--wsrep-provider-options=${provider.join(';')}`],
+    '--innodb-buffer-pool-size=64M', '--innodb-log-file-size=32M', '--max-connections=500',
+    '--wsrep-on=ON', `--wsrep-provider=${PROVIDER}`, `--wsrep-provider-options=${provider.join(';')}`,
     `--wsrep-cluster-address=gcomm://${nodes.map(addressOf).join(',')}`,
-    ...[`--wsrep-node-address=${addressOf(id)}`, `--wsrep-node-name=${id}`, '--wsrep-sst-method=rsync'],
+    `--wsrep-node-address=${addressOf(id)}`, `--wsrep-node-name=${id}`, '--wsrep-sst-method=rsync',
     ...serverSettings(options).map((setting) => `--${setting}`),
   ];
 }

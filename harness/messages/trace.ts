@@ -12,7 +12,7 @@ import type { Json, Op } from '../../history/op.ts';
 import { Carried, leaves } from './carried.ts';
 import { isClient, isService, readMessages, type RecordedMessage } from './recorded.ts';
 
-export interface Asked {
+export interface TracedOperation {
   readonly invocation: Op;
   /** Undefined if the history has no completion. */
   readonly completion: Op | undefined;
@@ -23,7 +23,7 @@ export interface Hop extends RecordedMessage {
   readonly again: { readonly times: number; readonly last: number } | undefined;
 }
 
-export interface Way {
+export interface MessageTrace {
   /** The messages, in send order. */
   readonly hops: readonly Hop[];
   /** The operation's key and values, used to recognize the messages that carry the operation. */
@@ -40,7 +40,7 @@ const UNANSWERED = 10e9;
 const MOST = 100_000;
 
 /** Traces an operation. Returns undefined if none of its messages were recorded. */
-export async function wayOf(file: string, { invocation, completion }: Asked): Promise<Way | undefined> {
+export async function traceOf(file: string, { invocation, completion }: TracedOperation): Promise<MessageTrace | undefined> {
   const until = completion?.time ?? invocation.time + UNANSWERED;
   const meanwhile = await gathered(readMessages(file, invocation.time, until));
   const client = namedBy(meanwhile, invocation) ?? clientOf(meanwhile, invocation, until);

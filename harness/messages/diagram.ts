@@ -8,7 +8,7 @@ import type { Json } from '../../history/op.ts';
 import { milliseconds, moment, plural } from '../words/text.ts';
 import { leaves } from './carried.ts';
 import { isClient, isService } from './recorded.ts';
-import type { Hop, Way } from './way.ts';
+import type { Hop, MessageTrace } from './trace.ts';
 
 export interface DrawnLine {
   readonly text: string;
@@ -22,7 +22,7 @@ const WORDS = 32;
 /** Transit times below this are not shown, in ms. */
 const NOTICED = 5;
 
-export function drawnWay(way: Way, width: number): readonly DrawnLine[] {
+export function drawTrace(way: MessageTrace, width: number): readonly DrawnLine[] {
   const { hops, isSure, missing } = way;
   const first = hops[0]!.sent;
   const shown = hops.slice(0, MOST);

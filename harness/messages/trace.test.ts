@@ -8,9 +8,9 @@ import { resolvePlan } from '../plan/resolve.ts';
 import { runPlan } from '../runner/run.ts';
 import { tellingOps } from '../report/telling-ops.ts';
 import { AskedOps } from './asked.ts';
-import { drawnWay } from './drawn.ts';
+import { drawTrace } from './diagram.ts';
 import { isClient } from './recorded.ts';
-import { wayOf, type Way } from './way.ts';
+import { traceOf, type MessageTrace } from './trace.ts';
 
 let folder: string;
 beforeEach(() => (folder = mkdtempSync(join(tmpdir(), 'faultline-way-'))));
@@ -33,10 +33,10 @@ function recorded(text: string): string {
 }
 
 const op = (ms: number, type: Op['type'], rest: Partial<Op>): Op => ({
-  ...{ index: ms, time: ms * 1e6, process: 0, type, f: 'read' },
+  index: ms, time: ms * 1e6, process: 0, type, f: 'read',
   ...rest,
 });
-const drawn = (way: Way | undefined, width = 100): string[] => drawnWay(way!, width).map(({ text }) => text);
+const drawn = (way: MessageTrace | undefined, width = 100): string[] => drawTrace(way!, width).map(({ text }) => text);
 
 test('follows a value to every node that lacked it, and leaves out what is only like it', async () => {
   const file = recorded(`
@@ -52,7 +52,7 @@ test('follows a value to every node that lacked it, and leaves out what is only 
     35 n0 n2 lost {"type":"gossip","round":12,"seen":[1,2]}
     36 n1 n0 {"type":"gossip","round":13,"seen":[1,2]}`);
   const invocation = op(10, 'invoke', { f: 'add', value: 2 });
-  const way = await wayOf(file, { invocation, completion: op(13, 'ok', { f: 'add', value: 2 }) });
+  const way = await traceOf(file, { invocation, completion: op(13, 'ok', { f: 'add', value: 2 }) });
   expect(drawn(way)).toEqual([
     '             client    n0      n1      n2',
     '   0.00 ms      ├───────▶       │       │     broadcast message 2',
@@ -74,7 +74,7 @@ test('shows what a node asked of a service, and has no lanes where there is no r
     18 n0 c1 {"type":"add_ok","in_reply_to":1}
     19 n0 n1 {"type":"hello"}`);
   const invocation = op(10, 'invoke', { f: 'add', value: 3 });
-  const way = await wayOf(file, { invocation, completion: op(20, 'ok', { f: 'add', value: 3 }) });
+  const way = await traceOf(file, { invocation, completion: op(20, 'ok', { f: 'add', value: 3 }) });
   expect(drawn(way, 60)).toEqual([
     '',
     '   0.00 ms  client ─▶ n0      add delta 3',
@@ -85,7 +85,7 @@ test('shows what a node asked of a service, and has no lanes where there is no r
     '   8.00 ms  n0 ─▶ client      add_ok',
     '            The response may depend on these messages; some may be unrelated.',
   ]);
-  expect(await wayOf(file, { invocation: op(30, 'invoke', {}), completion: undefined })).toBeUndefined();
+  expect(await traceOf(file, { invocation: op(30, 'invoke', {}), completion: undefined })).toBeUndefined();
 });
 
 const PLAN = `
@@ -122,7 +122,7 @@ describe('a write that Raft acknowledged was with a majority before, by its mess
     for (const one of ops) asked.push(one);
     expect(asked.found.length).toBeGreaterThan(5);
     for (const operation of asked.found) {
-      const { hops = [] } = (await wayOf(join(path, 'messages.jsonl'), operation)) ?? {};
+      const { hops = [] } = (await traceOf(join(path, 'messages.jsonl'), operation)) ?? {};
       const answer = hops.findLast(({ message }) => isClient(message.dest))!;
       const had = hops.filter(
         ({ at, fate, message }) =>
@@ -142,6 +142,6 @@ test('a stale read shows a leader that asked nobody', async () => {
   );
   const asked = new AskedOps(telling.slice(0, 1));
   for (const one of opsOf(path)) asked.push(one);
-  const way = await wayOf(join(path, 'messages.jsonl'), asked.found[0]!);
+  const way = await traceOf(join(path, 'messages.jsonl'), asked.found[0]!);
   expect(way!.hops.every(({ message }) => isClient(message.src) || isClient(message.dest))).toBe(true);
 });

@@ -1,2 +1,2 @@
 /** The history is ambiguous or cannot be checked as requested. The message says which option to pass. */
-export class Unclear extends Error {}
+export class AmbiguousHistoryError extends Error {}

@@ -1,14 +1,14 @@
 /** Expands `{word}` placeholders in strings. `{{word}}` yields a literal `{word}`. */
 const FILLING = /\{\{(\w+)\}\}|\{(\w+)\}/g;
 
-export type Fillings = { readonly [word: string]: string };
+export type TemplateVars = { readonly [word: string]: string };
 
 /** Placeholders available in a node's description. */
 export const NODE_WORDS = ['node', 'number', 'kind', 'index', 'ip', 'host', 'data', 'folder'] as const;
 /** Placeholders available in a client's request. */
 export const REQUEST_WORDS = ['key', 'value', 'old', 'new', 'from', 'to', 'amount'] as const;
 
-export function fillIn(text: string, fillings: Fillings, write = (value: string): string => value): string {
+export function fillIn(text: string, fillings: TemplateVars, write = (value: string): string => value): string {
   return text.replaceAll(FILLING, (whole, literal?: string, word?: string) => {
     if (literal !== undefined) return `{${literal}}`;
     return word !== undefined && Object.hasOwn(fillings, word) ? write(fillings[word]!) : whole;

@@ -10,7 +10,7 @@ const RENEW_MS = 2000;
 
 export type NoticeKind = 'campaigns' | 'workers';
 
-export class Board<Notice> {
+export class WorkerRegistry<Notice> {
   readonly #client: Redis;
   readonly #key: string;
 

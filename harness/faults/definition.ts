@@ -12,7 +12,7 @@ import type { HandKind, Offer } from './by-hand.ts';
 import type { DrawnFields, Drawing } from './drawing.ts';
 
 /** `Written` is a parsed entry of a plan's `nemesis`, and `Scheduled` a parsed entry of its `schedule`. */
-export interface FaultFace<N extends FaultName, Written, Scheduled> {
+export interface FaultDefinition<N extends FaultName, Written, Scheduled> {
   /** Schema of an entry in `nemesis`. */
   readonly written: Fields<Written>;
   /** Converts a parsed entry to a nemesis entry with all defaults filled in. */
@@ -20,12 +20,12 @@ export interface FaultFace<N extends FaultName, Written, Scheduled> {
   /** The inverse of `toEntry`, without the timing fields. */
   toWritten(entry: EntryOf<N>): Omit<Written, 'every' | 'for' | 'after' | 'always' | 'on'>;
   /** Reports fields that conflict or would have no effect. `entry` is the raw user input. */
-  mistakes(entry: object, around: Around): readonly Mistake[];
+  mistakes(entry: object, around: ValidationContext): readonly Mistake[];
 
   /** Schema of an entry in `schedule`, which has no random values. */
   readonly scheduled: Fields<Scheduled>;
   /** Like `mistakes`, for an entry of `schedule`. */
-  scheduledMistakes?(entry: object, around: Around): readonly Mistake[];
+  scheduledMistakes?(entry: object, around: ValidationContext): readonly Mistake[];
   toEffect(scheduled: Omit<Scheduled, 'at' | 'for'>): EffectOf<N>;
   toScheduled(effect: EffectOf<N>): Omit<Scheduled, 'at' | 'for'>;
 
@@ -44,7 +44,7 @@ type Fields<Parsed> = z.core.$ZodTypeDiscriminable & z.ZodType<Parsed>;
 export type Evidence = { readonly [name: string]: Json };
 
 /** Context for validating a plan entry. */
-export interface Around {
+export interface ValidationContext {
   readonly path: Path;
   /** Number of nodes, or undefined if the plan names an unknown system. */
   readonly nodes: number | undefined;

@@ -1,0 +1,47 @@
+/** The master's in-memory state of one chunk: its lease, and any version raise in progress. See `leases.ts`. */
+import type { NodeId } from '../../contract.ts';
+import type { Handle, Raise, Version } from '../messages.ts';
+import type { Change } from './tables.ts';
+
+export interface Lease {
+  readonly primary: NodeId;
+  readonly version: Version;
+  readonly members: readonly NodeId[];
+  readonly learners: readonly NodeId[];
+  /** The expiry time on the master's clock. */
+  expires: number;
+}
+
+/** Options for raising a version. */
+export interface Wanted {
+  /** Replicas to exclude because they did not respond to the primary. */
+  readonly without?: readonly NodeId[];
+  /** Whether to add replicas up to the configured count. */
+  readonly replicate?: boolean;
+  /** Set if the chunk starts as a copy of another chunk. */
+  readonly copy?: Copy;
+}
+
+export interface Copy {
+  readonly of: Handle;
+  /** Called after all replicas have confirmed. Returns whether the copy may come into force. */
+  readonly settled: () => 'yes' | 'wait' | 'no';
+  /** The change to log when the copy comes into force. */
+  readonly change: Change;
+}
+
+export interface Raising {
+  readonly wanted: Wanted;
+  version: Version;
+  told: Map<NodeId, Raise['how']>;
+  confirmed: Map<NodeId, { readonly sentAt: number; readonly whole: boolean }>;
+  phase: 'logging' | 'telling' | 'settling' | 'coming-into-force';
+  deadline: number;
+}
+
+export interface LeaseState {
+  lease: Lease | undefined;
+  raising: Raising | undefined;
+  /** The earliest time to retry after a failed version raise. */
+  notBefore: number;
+}

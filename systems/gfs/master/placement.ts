@@ -1,0 +1,33 @@
+/** Chooses the chunkservers that take part in a chunk's next version, and how each one gets the content. */
+import type { NodeId } from '../../contract.ts';
+import type { Raise } from '../messages.ts';
+import type { Wanted } from './lease-state.ts';
+import type { Servers } from './servers.ts';
+
+export type Placement = Map<NodeId, Raise['how']>;
+
+export function placeNewChunk(servers: Servers, replicas: number): Placement {
+  return new Map(servers.choose(replicas, []).map((id) => [id, 'create']));
+}
+
+/** The source chunk's `primary` makes the copy locally, and the other replicas learn it from there. */
+export function placeCopy(servers: Servers, replicas: number, primary: NodeId): Placement {
+  const others = servers.choose(replicas - 1, [primary]);
+  return new Map([[primary, 'copy'], ...others.map((id) => [id, 'learn'] as const)]);
+}
+
+/** `current` lists the chunkservers that have a complete, up-to-date replica. */
+export function placeNextVersion(
+  servers: Servers,
+  replicas: number,
+  current: readonly NodeId[],
+  { without = [], replicate }: Wanted,
+): Placement {
+  const placement: Placement = new Map();
+  for (const id of current) if (!without.includes(id)) placement.set(id, 'hold');
+  if (replicate === true && placement.size > 0) {
+    const missing = Math.max(0, replicas - placement.size);
+    for (const id of servers.choose(missing, [...current, ...without])) placement.set(id, 'learn');
+  }
+  return placement;
+}
