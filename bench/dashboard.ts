@@ -60,8 +60,16 @@ async function besideARun(): Promise<void> {
     for (const how of ['dashboard', 'plain'] as const) {
       const terminal = faultline(
         'plans/raft-kv.yaml',
-        '--time', `${SECONDS + 4}s`, '--set', 'workload.rate=5000/s', '--set', 'workload.clients=50',
-        '--set', 'nemesis=[]', '--set', 'workload.keys=100',
+        '--time',
+        `${SECONDS + 4}s`,
+        '--set',
+        'workload.rate=5000/s',
+        '--set',
+        'workload.clients=50',
+        '--set',
+        'nemesis=[]',
+        '--set',
+        'workload.keys=100',
         ...(how === 'plain' ? ['--plain'] : []),
       );
       await terminal.until('first operation answered');

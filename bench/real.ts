@@ -76,8 +76,14 @@ async function puts(directory: string): Promise<void> {
   const nodes = ['n1', 'n2', 'n3'];
   const needed = [directory, process.cwd(), process.execPath];
   const host = await startProgramHost(new Namespaces({ nodes, needed, isShaped: false }), {
-    system, nodes, directory, seed: 1, options: config.options,
-    disks: diskPlanOf([]), onEvent: ({ node, reason }) => console.error(node, reason),
+    system,
+    nodes,
+    directory,
+    seed: 1,
+    options: config.options,
+    executable: undefined,
+    disks: diskPlanOf([]),
+    onEvent: ({ node, reason }) => console.error(node, reason),
   });
   const rates: { harness: number[]; bare: number[] } = { harness: [], bare: [] };
   const env = (seed: number): ClientEnv => host.clientEnv(seed);

@@ -10,7 +10,16 @@ import { transcript } from './testing/simulate.ts';
 
 const options = { model: register(), timeout: 10_000 };
 const WORDS = [
-  'add', 'read', 'enqueue', 'dequeue', 'drain', 'generate', 'write', 'cas', 'append', 'records',
+  'add',
+  'read',
+  'enqueue',
+  'dequeue',
+  'drain',
+  'generate',
+  'write',
+  'cas',
+  'append',
+  'records',
   'final-reads',
 ];
 

@@ -48,7 +48,10 @@ export class Answers implements Checker {
       never: Object.fromEntries(never.map(([f, error]) => [f, error ?? 'no answer'])),
     };
     const result = (verdict: CheckResult['verdict'], summary: string): CheckResult => ({
-      checker: 'answers', verdict, summary, details,
+      checker: 'answers',
+      verdict,
+      summary,
+      details,
     });
     const [first] = wrong.first;
     if (first !== undefined) {

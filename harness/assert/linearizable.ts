@@ -105,7 +105,10 @@ async function ofOps(ops: readonly Op[], model: GivenModel, options: Linearizabl
   const surveyor = new Surveyor();
   for (const op of ops) surveyor.push(op);
   const survey = surveyor.finish();
-  const judged = async (wishes: CheckRequest, explain: boolean): Promise<Found & { readonly meaning: Interpretation }> => {
+  const judged = async (
+    wishes: CheckRequest,
+    explain: boolean,
+  ): Promise<Found & { readonly meaning: Interpretation }> => {
     const meaning = orMistake(() => meaningOf(survey, 'jsonl', undefined, wishes));
     const { reading, ...asked } = orMistake(() =>
       askedOf(meaning, undefined, wishes.timeout, wishes.ownModel),

@@ -150,8 +150,18 @@ describe('what was broken at the time', () => {
 
   test('a node that was cut off, and still believed itself leader', async () => {
     const found = await explained(
-      '0 put k1 a', '0 ok @n3', 'cut n3', 'cut n3 on', 'n3 leader 4', 'n1 leader 5',
-      '0 put k1 b', '0 ok @n1', '1 get k1', '1 ok a @n3', 'heal', 'heal done',
+      '0 put k1 a',
+      '0 ok @n3',
+      'cut n3',
+      'cut n3 on',
+      'n3 leader 4',
+      'n1 leader 5',
+      '0 put k1 b',
+      '0 ok @n1',
+      '1 get k1',
+      '1 ok a @n3',
+      'heal',
+      'heal done',
     );
     expect(found).toMatchSnapshot();
     expect(found!.pattern).toBe('split brain: stale read');
@@ -159,8 +169,16 @@ describe('what was broken at the time', () => {
 
   test('what was over before the first of its operations is not told', async () => {
     const found = await explained(
-      'cut n3', 'cut n3 on', 'heal', 'heal done',
-      '0 put k1 a', '0 ok @n3', '0 put k1 b', '0 ok @n1', '1 get k1', '1 ok a @n3',
+      'cut n3',
+      'cut n3 on',
+      'heal',
+      'heal done',
+      '0 put k1 a',
+      '0 ok @n3',
+      '0 put k1 b',
+      '0 ok @n1',
+      '1 get k1',
+      '1 ok a @n3',
     );
     expect(found!.sentences.join(' ')).not.toContain('cut off');
   });

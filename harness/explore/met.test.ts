@@ -18,7 +18,9 @@ explore:
 const plan = planFrom(EXPLORED);
 
 const fault = (name: 'crash' | 'pause', at: number, until: number): RecordedFault => ({
-  lane: 0, at, until,
+  lane: 0,
+  at,
+  until,
   effect: { fault: name, about: name, nodes: ['n1'] },
 });
 

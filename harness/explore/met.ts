@@ -56,7 +56,9 @@ export class Meetings {
     for (const [at, one] of families.entries())
       for (const other of families.slice(at + 1))
         this.#faults.set(`${one}+${other}`, {
-          kind: 'faults', name: `${one} with ${other}`, seeds: 0,
+          kind: 'faults',
+          name: `${one} with ${other}`,
+          seeds: 0,
           reach: `--set 'explore.faults=[${one},${other}]' --set explore.lanes=6`,
         });
   }

@@ -31,7 +31,8 @@ export function programDefaults(plan: Plan, system: SystemEntry, host: HostEntry
 function defaultFaults({ nemesis, schedule }: Plan, { protocol }: SystemEntry): readonly FaultName[] {
   const isScripted = nemesis.some(
     ({ fault, timing }) =>
-      faultDefinitions[fault].exploration.isNeverDrawn === true || (timing.kind !== 'clock' && timing.kind !== 'always'),
+      faultDefinitions[fault].exploration.isNeverDrawn === true ||
+      (timing.kind !== 'clock' && timing.kind !== 'always'),
   );
   if (schedule !== undefined || isScripted) return [];
   if (nemesis.length > 0) return [...new Set(nemesis.map(({ fault }) => fault))];

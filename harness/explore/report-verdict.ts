@@ -19,7 +19,14 @@ export function explorationVerdict(report: ExplorationReport, started: string): 
     return { ...of, verdict: undefined, failure: failures.map(({ summary }) => summary).join('\n') };
   const against = (verdict === 'unknown' ? unknowns : failures).slice(0, MAX_TOLD);
   const told: RunVerdict = {
-    format: 1, plan, seed: first, host: report.host, started, verdict, expect, interrupted,
+    format: 1,
+    plan,
+    seed: first,
+    host: report.host,
+    started,
+    verdict,
+    expect,
+    interrupted,
     met: verdict === expect,
     seen: null,
     ops: tally.ops,

@@ -137,7 +137,10 @@ export const clock: FaultDefinition<'clock', z.output<typeof written>, z.output<
     ].map(({ label, offset }) => ({
       label,
       choices: forTargets(offer, (target) => ({
-        fault: 'clock', mode: 'bump', offset, target,
+        fault: 'clock',
+        mode: 'bump',
+        offset,
+        target,
         timing: BY_HAND,
       })),
     })),

@@ -51,7 +51,9 @@ export const disk: FaultDefinition<'disk', z.output<typeof written>, z.output<ty
     return { fault, about, nodes, trouble: isSlow ? { kind: trouble, delay } : { kind: trouble } };
   },
   toScheduled: ({ fault, nodes, trouble }) => ({
-    fault, nodes: [...nodes], trouble: trouble.kind,
+    fault,
+    nodes: [...nodes],
+    trouble: trouble.kind,
     ...(trouble.kind === 'slow' && { delay: trouble.delay }),
   }),
 
@@ -78,7 +80,10 @@ export const disk: FaultDefinition<'disk', z.output<typeof written>, z.output<ty
     {
       label: 'disk: 100 ms slower',
       choices: forTargets(offer, (target) => ({
-        fault: 'disk', trouble: 'slow', delay: 100, target,
+        fault: 'disk',
+        trouble: 'slow',
+        delay: 100,
+        target,
         timing: BY_HAND,
       })),
     },

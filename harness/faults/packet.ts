@@ -52,7 +52,11 @@ export const packet: FaultDefinition<'packet', z.output<typeof written>, z.outpu
   toEntry({ fault, links, loss, duplicate = 0, reorder = 0 }, timing) {
     const isLossMeant = duplicate === 0 && reorder === 0;
     return {
-      fault, links, duplicate, reorder, timing,
+      fault,
+      links,
+      duplicate,
+      reorder,
+      timing,
       loss: loss ?? (isLossMeant ? defaults.loss : 0),
     };
   },
@@ -98,8 +102,12 @@ export const packet: FaultDefinition<'packet', z.output<typeof written>, z.outpu
     {
       label: 'packets: lose one in twenty',
       choices: forLinks((links) => ({
-        fault: 'packet', links, timing: BY_HAND,
-        loss: 0.05, duplicate: 0, reorder: 0,
+        fault: 'packet',
+        links,
+        timing: BY_HAND,
+        loss: 0.05,
+        duplicate: 0,
+        reorder: 0,
       })),
     },
   ],

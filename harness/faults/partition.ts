@@ -45,7 +45,10 @@ const TELLING: readonly PartitionShape[] = ['isolate-leader', 'majority-minority
 export const partition: FaultDefinition<'partition', z.output<typeof written>, z.output<typeof scheduled>> = {
   written,
   toEntry: ({ fault, shape, direction, mode, target }, timing) => ({
-    fault, shape, direction, mode,
+    fault,
+    shape,
+    direction,
+    mode,
     ...(target !== undefined && { target }),
     timing,
   }),

@@ -39,7 +39,11 @@ const scheduled = fields({
     .describe('Chooses the pages and names that survive.'),
 });
 
-export const powerLoss: FaultDefinition<'power-loss', z.output<typeof written>, z.output<typeof scheduled>> = {
+export const powerLoss: FaultDefinition<
+  'power-loss',
+  z.output<typeof written>,
+  z.output<typeof scheduled>
+> = {
   written,
   toEntry: ({ fault, target, loses }, timing) => ({ fault, target, loses, timing }),
   toWritten: ({ timing: _, ...entry }) => entry,

@@ -30,7 +30,7 @@ async function load(path: string): Promise<unknown> {
     const why = error instanceof Error ? error.message.split('\n')[0]! : String(error);
     if (code === 'ERR_UNKNOWN_FILE_EXTENSION') {
       throw new Unprepared(
-        `${path}: Node ${process.versions.node} loads no such file; TypeScript needs Node 22.18, or has to be compiled to .js first`,
+        `${path}: Node ${process.versions.node} cannot load this file; TypeScript needs Node 22.18, or has to be compiled to .js first`,
       );
     }
     throw new Unprepared(`can't load the module ${path}: ${why}`);

@@ -3,13 +3,13 @@ import { z } from 'zod';
 import type { Invariant } from '../../systems/contract.ts';
 import { thrownText } from '../user-error.ts';
 
-const words = z.array(z.string({ error: 'expected a text' }), { error: 'expected a list of texts' });
-const explained = z.record(z.string(), z.string({ error: 'expected a text' }), {
-  error: 'expected a mapping of names to one line on each',
+const words = z.array(z.string({ error: 'expected a string' }), { error: 'expected a list of strings' });
+const explained = z.record(z.string(), z.string({ error: 'expected a string' }), {
+  error: 'expected a mapping of names to one-line descriptions',
 });
 const count = z.int({ error: 'expected a whole number' }).min(1, { error: 'expected 1 or more' });
 const made = z.custom<unknown>((value) => typeof value === 'function', { error: 'expected a function' });
-const about = { about: z.string({ error: 'expected a text' }) };
+const about = { about: z.string({ error: 'expected a string' }) };
 const number = z.number({ error: 'expected a number' });
 
 const optionShape = z.discriminatedUnion(
@@ -65,7 +65,7 @@ const programShape = z
 /** The parts of a system that can be validated before any node or client is created. */
 const traitsShape = z.object(
   {
-    name: z.string({ error: 'expected a text' }),
+    name: z.string({ error: 'expected a string' }),
     ...about,
     roles: words,
     leaderRole: z.string({ error: 'expected one of the roles' }),

@@ -106,7 +106,7 @@ export async function exportedAt(path: string, name: 'system' | 'workload'): Pro
   const shown = shownSystem(fileOf(path, name));
   if (module[name] === undefined) {
     const found = Object.keys(module);
-    const example = name === 'system' ? '. "faultline init" makes one to look at' : '';
+    const example = name === 'system' ? '. "faultline init" creates an example' : '';
     throw new Unprepared(
       `${shown} does not export \`${name}\`; it exports ${found.length > 0 ? found.join(', ') : 'nothing'}${example}`,
     );
@@ -132,7 +132,7 @@ function fileOf(path: string, name: string): string {
 function reasonOf(error: unknown, file: string): string {
   if (!(error instanceof Error)) return String(error);
   if ('code' in error && error.code === 'ERR_UNKNOWN_FILE_EXTENSION') {
-    return `Node ${process.versions.node} loads no such file; TypeScript needs Node 22.18, or has to be compiled to .js first`;
+    return `Node ${process.versions.node} cannot load this file; TypeScript needs Node 22.18, or has to be compiled to .js first`;
   }
   const place = placeOf(error, file);
   return `${error.name}: ${error.message.split('\n')[0]}${place === undefined ? '' : ` (${place})`}`;

@@ -67,7 +67,9 @@ export function namesFor(
 ): FunctionNames {
   for (const ours of said.values()) {
     if (!known.includes(ours) && !imported.includes(ours))
-      throw new AmbiguousHistoryError(`--map ${ours}=…: ${about} has no function ${ours}; it has ${known.join(', ')}`);
+      throw new AmbiguousHistoryError(
+        `--map ${ours}=…: ${about} has no function ${ours}; it has ${known.join(', ')}`,
+      );
   }
   for (const [theirs, ours] of said) {
     if (!functions.has(theirs))

@@ -55,7 +55,16 @@ export function askedOf(
 }
 
 function wordingOf(
-  { checks, model, keys, failedCas, functions, hasLateArguments, readsHaveValues, hasAmounts }: Interpretation,
+  {
+    checks,
+    model,
+    keys,
+    failedCas,
+    functions,
+    hasLateArguments,
+    readsHaveValues,
+    hasAmounts,
+  }: Interpretation,
   isOwn: boolean,
 ): Wording {
   const name = model?.value ?? checks[0]!;

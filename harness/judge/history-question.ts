@@ -177,14 +177,19 @@ async function withoutModules<T extends Question>(asked: T, history: string, wor
 async function invariantsOf(history: string, plan: Plan | undefined): Promise<SystemInvariants> {
   const folder = findRunFolder(history);
   if (plan === undefined || folder === undefined) {
-    throw new AmbiguousHistoryError(`${history}: checking invariants requires the run’s plan; pass a run folder`);
+    throw new AmbiguousHistoryError(
+      `${history}: checking invariants requires the run’s plan; pass a run folder`,
+    );
   }
   const { invariantsBeside } = await recordedPlan();
   return invariantsBeside(plan, folder.verdict);
 }
 
 /** Throws `AmbiguousHistoryError` if the plan is unreadable, because it may require more checks than the history suggests. */
-async function planBeside(history: string, { checker, model, workload }: CheckRequest): Promise<Plan | undefined> {
+async function planBeside(
+  history: string,
+  { checker, model, workload }: CheckRequest,
+): Promise<Plan | undefined> {
   const folder = findRunFolder(history);
   if (folder === undefined || !existsSync(folder.plan)) return undefined;
   const loaded = await (await recordedPlan()).readPlan(folder.plan);

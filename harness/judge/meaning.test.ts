@@ -42,7 +42,8 @@ async function verdictOf(
     );
     return [judged.verdict, prepared.about, ...(otherChoice ? [otherChoice.option] : [])].join(' | ');
   } catch (error) {
-    if (error instanceof AmbiguousHistoryError || error instanceof HistoryFormatError) return `refused: ${error.message}`;
+    if (error instanceof AmbiguousHistoryError || error instanceof HistoryFormatError)
+      return `refused: ${error.message}`;
     throw error;
   }
 }

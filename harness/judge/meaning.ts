@@ -27,7 +27,12 @@ import type { Survey } from './survey.ts';
 import { AmbiguousHistoryError } from '../interpret/ambiguous-history-error.ts';
 
 /** Throws `AmbiguousHistoryError`. */
-export function meaningOf(survey: Survey, format: FormatName, plan: Plan | undefined, said: UserOptions): Interpretation {
+export function meaningOf(
+  survey: Survey,
+  format: FormatName,
+  plan: Plan | undefined,
+  said: UserOptions,
+): Interpretation {
   const functionNames = new Map([...(said.map ?? [])].filter(([, ours]) => !OUTCOME_ALIASES.has(ours)));
   const { map: _, ...rest } = said;
   const meaning = interpret(
@@ -247,7 +252,9 @@ function guessed(survey: Survey, { map = new Map(), init }: UserOptions): string
   const options =
     fittingOptions(survey, map) ??
     `--model ${Object.keys(MODELS).join('|')}, and map the function names with --map`;
-  throw new AmbiguousHistoryError(codesAdvice(survey, map) ?? `${UNSURE} (${listed}); choose one with ${options}`);
+  throw new AmbiguousHistoryError(
+    codesAdvice(survey, map) ?? `${UNSURE} (${listed}); choose one with ${options}`,
+  );
 }
 
 /** Whether reads and writes have different shapes, as with rows inserted singly and read together. */
@@ -270,7 +277,12 @@ function isOtherThanWritten(functions: Survey['functions'], map: FunctionNames):
 
 const UNSURE = 'cannot tell which model this is for';
 
-function keysOf(survey: Survey, model: string | undefined, names: FunctionNames, said: UserOptions): Decided<Keys> {
+function keysOf(
+  survey: Survey,
+  model: string | undefined,
+  names: FunctionNames,
+  said: UserOptions,
+): Decided<Keys> {
   if (said.key !== undefined) return { value: keySourceOf(said.key), from: 'option' };
   if (survey.transactions === 'single' && model !== 'multi-register')
     return { value: { from: 'steps' }, from: 'history' };

@@ -85,7 +85,13 @@ test('a broken invariant shows as well, where the plan asks for it', async () =>
     f: 'node.status',
     node,
     value: {
-      state: 'up', role: 'leader', term: 3, leader: node, logEnd: 0, commit: 0, applied: 0,
+      state: 'up',
+      role: 'leader',
+      term: 3,
+      leader: node,
+      logEnd: 0,
+      commit: 0,
+      applied: 0,
       facts: { led: [3] },
     },
   });

@@ -33,10 +33,15 @@ function recorded(text: string): string {
 }
 
 const op = (ms: number, type: Op['type'], rest: Partial<Op>): Op => ({
-  index: ms, time: ms * 1e6, process: 0, type, f: 'read',
+  index: ms,
+  time: ms * 1e6,
+  process: 0,
+  type,
+  f: 'read',
   ...rest,
 });
-const drawn = (way: MessageTrace | undefined, width = 100): string[] => drawTrace(way!, width).map(({ text }) => text);
+const drawn = (way: MessageTrace | undefined, width = 100): string[] =>
+  drawTrace(way!, width).map(({ text }) => text);
 
 test('follows a value to every node that lacked it, and leaves out what is only like it', async () => {
   const file = recorded(`

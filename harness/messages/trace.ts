@@ -40,7 +40,10 @@ const UNANSWERED = 10e9;
 const MOST = 100_000;
 
 /** Traces an operation. Returns undefined if none of its messages were recorded. */
-export async function traceOf(file: string, { invocation, completion }: TracedOperation): Promise<MessageTrace | undefined> {
+export async function traceOf(
+  file: string,
+  { invocation, completion }: TracedOperation,
+): Promise<MessageTrace | undefined> {
   const until = completion?.time ?? invocation.time + UNANSWERED;
   const meanwhile = await gathered(readMessages(file, invocation.time, until));
   const client = namedBy(meanwhile, invocation) ?? clientOf(meanwhile, invocation, until);

@@ -8,7 +8,11 @@ export const NODE_WORDS = ['node', 'number', 'kind', 'index', 'ip', 'host', 'dat
 /** Placeholders available in a client's request. */
 export const REQUEST_WORDS = ['key', 'value', 'old', 'new', 'from', 'to', 'amount'] as const;
 
-export function fillIn(text: string, fillings: TemplateVars, write = (value: string): string => value): string {
+export function fillIn(
+  text: string,
+  fillings: TemplateVars,
+  write = (value: string): string => value,
+): string {
   return text.replaceAll(FILLING, (whole, literal?: string, word?: string) => {
     if (literal !== undefined) return `{${literal}}`;
     return word !== undefined && Object.hasOwn(fillings, word) ? write(fillings[word]!) : whole;

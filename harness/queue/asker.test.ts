@@ -12,7 +12,13 @@ import type { CampaignNotice } from './wire.ts';
 import { work } from './worker.ts';
 
 const campaign: CampaignNotice = {
-  id: 'x', plan: 'small', seed: 1, faultline: '1', host: 'sim', limit: 1000, module: undefined,
+  id: 'x',
+  plan: 'small',
+  seed: 1,
+  faultline: '1',
+  host: 'sim',
+  limit: 1000,
+  module: undefined,
 };
 const plan = (seed: number): Plan => ({ ...planFrom(SMALL), host: 'sim', seed });
 const { signal } = new AbortController();
@@ -43,7 +49,12 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
     const resumed = asker();
     const end = new AbortController();
     const worker = work({
-      server, name: 'w', threads: 1, memory: 0, idle: Infinity, signal: end.signal,
+      server,
+      name: 'w',
+      threads: 1,
+      memory: 0,
+      idle: Infinity,
+      signal: end.signal,
       able: { faultline: '1', modules: undefined },
       onEvent: () => undefined,
       startThreads: () => ({

@@ -72,7 +72,13 @@ describe('a run’s folder', () => {
 describe('who takes part', () => {
   const able = { faultline: '1 (a)', modules: undefined };
   const campaign: CampaignNotice = {
-    id: 'x', plan: 'small', seed: 1, faultline: '1 (a)', host: 'sim', limit: 1000, module: undefined,
+    id: 'x',
+    plan: 'small',
+    seed: 1,
+    faultline: '1 (a)',
+    host: 'sim',
+    limit: 1000,
+    module: undefined,
   };
   const own = (): CampaignNotice => {
     mkdirSync(join(folder, 'project/system'), { recursive: true });

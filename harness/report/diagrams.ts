@@ -9,7 +9,10 @@ import type { Diagram } from './page/data.ts';
 const WIDTH = 130;
 
 /** Returns no diagrams if the run recorded no messages for these operations. */
-export async function diagramsOf(history: string, operations: readonly TracedOperation[]): Promise<readonly Diagram[]> {
+export async function diagramsOf(
+  history: string,
+  operations: readonly TracedOperation[],
+): Promise<readonly Diagram[]> {
   const file = messagesBeside(history);
   if (file === undefined) return [];
   const diagrams: Diagram[] = [];

@@ -41,9 +41,12 @@ export async function reportOf(folder: RunFolder): Promise<string> {
 async function reportData(folder: RunFolder): Promise<ReportData> {
   const verdict = verdictOf(folder);
   const series = new Series();
-  const evidence = verdict.verdict === 'invalid' ? evidenceOf(verdict.checks, verdict.explanation) : undefined;
+  const evidence =
+    verdict.verdict === 'invalid' ? evidenceOf(verdict.checks, verdict.explanation) : undefined;
   const relevant = tellingOps(verdict.checks);
-  const telling = new AskedOps(relevant.length > 0 ? relevant : (evidence?.indexes.slice(0, MAX_DIAGRAMS) ?? []));
+  const telling = new AskedOps(
+    relevant.length > 0 ? relevant : (evidence?.indexes.slice(0, MAX_DIAGRAMS) ?? []),
+  );
   const excerpt = evidence && new Excerpt(evidence);
   let invoked = 0;
   await readOps(folder.history, (op) => {

@@ -273,7 +273,10 @@ test('listed operations come at their times, by their clients, whatever their or
 
 test('a listed operation waits for its own client and for no other; an unknown outcome keeps the client', async () => {
   const operations = [put(0, 0, 'a'), put(10, 0, 'b'), put(20, 1, 'c'), put(30, 0, 'd')];
-  const load = loadOf(after(100, { type: 'info' }), { clients: 2, source: new ScriptedSource(operations, []) });
+  const load = loadOf(after(100, { type: 'info' }), {
+    clients: 2,
+    source: new ScriptedSource(operations, []),
+  });
   load.start();
   const start = performance.now();
   await vi.advanceTimersByTimeAsync(1000);

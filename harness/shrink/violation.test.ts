@@ -94,7 +94,9 @@ test('what a checker of collections lists is the kind', () => {
 test('of invariants: which were broken', () => {
   const run = (...broken: string[]): Parameters<typeof shows>[0] => {
     const invariants = ['one-leader-a-term', 'logs-match'].map((name) => ({
-      name, about: '', compared: null,
+      name,
+      about: '',
+      compared: null,
       broken: broken.includes(name) ? { time: 0, index: 0, nodes: [], what: '', evidence: null } : null,
     }));
     const details = { system: 'raft-kv', answers: {}, invariants };

@@ -114,7 +114,10 @@ function historyOf(workload: Workload, generator: Generator, count: number, brok
       ...(value !== undefined && { value }),
     });
     history.push({
-      ...named, index: index + 1, time: (index + 1) * 1e9, type: completion.type,
+      ...named,
+      index: index + 1,
+      time: (index + 1) * 1e9,
+      type: completion.type,
       ...(answer !== undefined && { value: answer }),
       ...(completion.error !== undefined && { error: completion.error }),
     });

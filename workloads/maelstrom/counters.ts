@@ -24,7 +24,9 @@ interface Span {
 
 function counter(name: string, about: string, deltas: Span): Workload {
   return {
-    name, about: `${about}; every node must converge on the total`, functions: FUNCTIONS,
+    name,
+    about: `${about}; every node must converge on the total`,
+    functions: FUNCTIONS,
     defaultKeys: 1,
     checks: ['final-sum', 'answers'],
     ...wording({ add: 'add-delta', read: 'read-sum' }),

@@ -25,7 +25,10 @@ export const gSet: Workload = spread(
 
 function spread(name: string, about: string, words: { readonly [f: string]: string }): Workload {
   return {
-    name, about, functions: FUNCTIONS, defaultKeys: 1,
+    name,
+    about,
+    functions: FUNCTIONS,
+    defaultKeys: 1,
     checks: ['everywhere', 'answers'],
     ...wording(words),
     generator: (options, random) => new SpreadGenerator(options, random),

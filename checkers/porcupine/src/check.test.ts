@@ -268,8 +268,12 @@ describe('out of budget is unknown, with what was proven', () => {
 
   test('what takes no search is decided, however little it may hold', () => {
     const history = Array.from({ length: 1000 }, (_, id) => ({
-      id, process: 0, input: { f: 'write' as const, value: id }, output: {},
-      call: 2 * id, return: 2 * id + 1,
+      id,
+      process: 0,
+      input: { f: 'write' as const, value: id },
+      output: {},
+      call: 2 * id,
+      return: 2 * id + 1,
     }));
     expect(checkOperations(register(), history, { memory: 1 }).verdict).toBe('valid');
   });
@@ -433,7 +437,11 @@ test('a cas that is said to be one though its outcome is unknown may never have 
     input: 'lock' | 'unlock',
     end = 3 * id + 1,
   ): Operation<'lock' | 'unlock', object> => ({
-    id, process: id, input, call: 3 * id, return: end,
+    id,
+    process: id,
+    input,
+    call: 3 * id,
+    return: end,
     output: end === Infinity ? undefined : {},
   });
   const history = [done(0, 'lock', Infinity), done(1, 'lock'), done(2, 'unlock'), done(3, 'lock')];
@@ -449,8 +457,12 @@ describe('what is enough', () => {
   const stale = (key: string, id: number): KvOperation[] => [
     { id, process: 0, input: { f: 'put', key, value: id }, output: {}, call: 2 * id, return: 2 * id + 1 },
     {
-      id: id + 1, process: 0, input: { f: 'get', key }, output: { value: null },
-      call: 2 * id + 2, return: 2 * id + 3,
+      id: id + 1,
+      process: 0,
+      input: { f: 'get', key },
+      output: { value: null },
+      call: 2 * id + 2,
+      return: 2 * id + 3,
     },
   ];
   const put = (key: string, id: number): KvOperation => stale(key, id)[0]!;
@@ -530,12 +542,17 @@ test('what is hopeless is not tried again where an invalid partition is enough',
     ],
   };
   const broken = [...Array(30).keys()].map((id) => ({
-    id: 100 + id, process: id, input: id === 29 ? -1 : id, output: true,
-    call: 100 + 2 * id, return: 101 + 2 * id,
+    id: 100 + id,
+    process: id,
+    input: id === 29 ? -1 : id,
+    output: true,
+    call: 100 + 2 * id,
+    return: 101 + 2 * id,
   }));
   const heard: string[] = [];
   const { verdict, partitions } = checkOperations(twoKeys, [...hard, ...broken], {
-    timeout: 1000, exhaustive: false,
+    timeout: 1000,
+    exhaustive: false,
     onProgress: ({ label }) => heard.push(label),
   });
   expect(verdict).toBe('invalid');

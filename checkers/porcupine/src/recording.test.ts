@@ -112,8 +112,12 @@ test('operations may come in any order, and keep their order of the clock', () =
 
 test('a recording goes on after a check, and is judged again', () => {
   const put = (id: number, end: number, key: string): KvOperation => ({
-    id, process: 0, input: { f: 'put', key, value: id }, output: {},
-    call: 2 * id, return: end,
+    id,
+    process: 0,
+    input: { f: 'put', key, value: id },
+    output: {},
+    call: 2 * id,
+    return: end,
   });
   const recording = new Recording(kv());
   // More than one chunk of rows, and more than one slab of them.
@@ -154,8 +158,12 @@ describe('the partition of an operation', () => {
 
 describe('a model that does not do what it says', () => {
   const write = (id: number, value: number): Operation => ({
-    id, process: 0, input: { f: 'write', value }, output: {},
-    call: 2 * id, return: 2 * id + 1,
+    id,
+    process: 0,
+    input: { f: 'write', value },
+    output: {},
+    call: 2 * id,
+    return: 2 * id + 1,
   });
   const read = (id: number, value: number): Operation => ({
     ...write(id, 0),

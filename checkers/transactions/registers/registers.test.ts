@@ -25,7 +25,12 @@ function concurrent(...transactions: readonly string[]): readonly Op[] {
     all.map((step) => (Array.isArray(step) && step[0] === 'r' ? ['r', step[1]!, null] : step)),
   );
   const op = (value: Json, process: number, type: Op['type'], index: number): Op => ({
-    index, time: index, process, type, f: 'txn', value,
+    index,
+    time: index,
+    process,
+    type,
+    f: 'txn',
+    value,
   });
   return [
     ...asked.map((value, at) => op(value, at, 'invoke', at)),

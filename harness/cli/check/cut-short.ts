@@ -14,7 +14,11 @@ export interface CutShort {
   readonly bytes: number;
 }
 
-export function reportAtLimit(history: string, { limit, partial, bytes }: CutShort, wishes: CheckRequest): Report {
+export function reportAtLimit(
+  history: string,
+  { limit, partial, bytes }: CutShort,
+  wishes: CheckRequest,
+): Report {
   const { prepared, explanation, judged, pending = [wishes.checker ?? 'reading'] } = partial ?? {};
   const name =
     limit === 'timeout'

@@ -228,7 +228,7 @@ describe('a module that is no system', () => {
     [
       'wrong shape',
       'export const system = { name: "x", roles: "r" };',
-      'system.roles: expected a list of texts',
+      'system.roles: expected a list of strings',
     ],
   ])('%s: said with its place, nothing started, exit 254', async (_, code, message) => {
     if (code !== undefined) writeFileSync(join(folder, 'own.js'), code);

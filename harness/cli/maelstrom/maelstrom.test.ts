@@ -125,7 +125,7 @@ describe('a node that speaks the protocol', () => {
       const run = await start('run', 'plan.yaml', '--verbose');
       expect(run.stdout, run.stderr).toMatch(/✗ everywhere +\d+ of \d+ elements lost: \d+ never reached n/);
       expect(run.exitCode).toBe(1);
-      expect(run.stdout).toMatch(/! n0: got \d+: it is no JSON/);
+      expect(run.stdout).toMatch(/! n0: got \d+: it is not JSON/);
       expect(run.stdout).toContain('✓ answers');
       expect(readFileSync(join(folder, 'results/latest/nodes/n0/node.log'), 'utf8')).toContain('got ');
     },
@@ -201,7 +201,7 @@ describe('a node that speaks the protocol', () => {
     const missing = await faultlineIn(folder, 'maelstrom', '-w', 'echo', '--bin', 'nodes.mjs');
     const plain = await faultlineIn(folder, 'maelstrom', '-w', 'echo', '--bin', 'plain.py');
     const ruby = await faultlineIn(folder, 'maelstrom', '-w', 'echo', '--bin', 'node.rb');
-    expect(ruby.stderr).toContain('./node.rb is to be run by /usr/bin/no-ruby, by its first line');
+    expect(ruby.stderr).toContain('./node.rb needs the interpreter /usr/bin/no-ruby from its first line');
     expect(missing.stderr).toContain('there is no program ./nodes.mjs');
     expect(plain.stderr).toContain('chmod +x ./plain.py');
     expect([missing.exitCode, plain.exitCode]).toEqual([254, 254]);

@@ -36,7 +36,9 @@ export async function report(run: string, { out, open = false, ...said }: Report
     return EXIT.met;
   } catch (error) {
     const isUsageError =
-      error instanceof NoRunError || error instanceof HistoryFormatError || error instanceof AmbiguousHistoryError;
+      error instanceof NoRunError ||
+      error instanceof HistoryFormatError ||
+      error instanceof AmbiguousHistoryError;
     if (!isUsageError) throw error;
     complain(error.message);
     return EXIT.usage;

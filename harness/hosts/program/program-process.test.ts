@@ -13,7 +13,10 @@ async function started(script: string): Promise<{ process: ProgramProcess; ends:
   const ends: (string | undefined)[] = [];
   const process = await new Promise<ProgramProcess>((resolve) => {
     const made: ProgramProcess = new ProgramProcess({
-      node: 'n1', incarnation: 0, cwd: logs, logs,
+      node: 'n1',
+      incarnation: 0,
+      cwd: logs,
+      logs,
       command: { argv: ['sh', '-c', script] },
       place: {
         processes: new Processes(() => pids),

@@ -53,7 +53,8 @@ export class Proxies implements Backend {
     const marks = nodes.map((node) => [node, `${NODE_MARK}=${this.#markOf(node)}`]);
     this.#proxy = new LinkProxy(
       {
-        nodes, seed,
+        nodes,
+        seed,
         doors: { ports, hosts: Object.fromEntries(hosts), marks: Object.fromEntries(marks), watch: WATCH },
       },
       onStranger,

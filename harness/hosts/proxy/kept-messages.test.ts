@@ -26,7 +26,8 @@ test('what was said is told with its ends, its fate and its times; handshakes ar
   kept.keep(back, 'ok', 5, 6, [frames(wire.welcome, wire.reply(wire.requestId(5, 3), ['b', 1]))]);
   const all = [...messagesIn(kept.take())].map(({ sent, at, message, ...rest }) => ({
     ...rest,
-    sent: Math.round(sent), at: Math.round(at),
+    sent: Math.round(sent),
+    at: Math.round(at),
     ...(JSON.parse(message) as object),
   }));
   expect(all).toEqual([

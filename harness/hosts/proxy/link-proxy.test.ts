@@ -549,10 +549,22 @@ describe('single messages', { tags: ['deep'] }, () => {
   test('what chance makes of each message', () => {
     // For loss, duplicate and reorder, then the jitter, then how long it is held back.
     const draws = [
-      0.05, 0.9, 0.9, // lost
-      0.9, 0.05, 0.9, 0, // twice
-      0.9, 0.9, 0.05, 0, 0.5, // held back
-      0.9, 0.9, 0.9, 0, // nothing
+      0.05,
+      0.9,
+      0.9, // lost
+      0.9,
+      0.05,
+      0.9,
+      0, // twice
+      0.9,
+      0.9,
+      0.05,
+      0,
+      0.5, // held back
+      0.9,
+      0.9,
+      0.9,
+      0, // nothing
     ];
     const link = new DirectedLink('a', 'b', () => draws.shift()!);
     link.setShape({ delay: 5, jitter: 0, loss: 0.1, duplicate: 0.1, reorder: 0.1 });

@@ -94,7 +94,7 @@ export class Lockstep {
         continue;
       }
       if (!this.queue.step(limit))
-        throw new Error(`the run came to no end within ${limit / 1000} s of virtual time`);
+        throw new Error(`the run did not end within ${limit / 1000} s of virtual time`);
       if (ahead < -MAX_BEHIND)
         while (!this.timeline.takeSettled() && this.#ahead < 0 && this.queue.step(limit));
     }
@@ -143,7 +143,7 @@ export class Lockstep {
 
 /** Returns the error for a slow run. Timers that fire before a reply can arrive cause retries, slowing it further. */
 function tooSlow(virtual: number, real: number): string {
-  return `${milliseconds(virtual)} of the run took ${milliseconds(real)} in lock step: nodes with timers of their own say more and more then. Ask for less, or run it without lockstep`;
+  return `${milliseconds(virtual)} of the run took ${milliseconds(real)} in lock step: nodes with their own timers then send ever more messages. Lower the rate, or run it without lockstep`;
 }
 
 function compare(one: string, other: string): number {

@@ -21,7 +21,7 @@ export function readMessage(line: string): Message | string {
   try {
     parsed = parseExact(line);
   } catch {
-    return 'it is no JSON; what is for people goes to stderr';
+    return 'it is not JSON; write log output to stderr';
   }
   if (!isObject(parsed)) return 'it is JSON, but not a message: { "src": …, "dest": …, "body": { … } }';
   const { src, dest, body } = parsed;

@@ -9,7 +9,9 @@ const between = (settings: Partial<NetworkSettings> = {}) => {
   const fates: Fate[] = [];
   const heard: number[] = [];
   const network = new Network({
-    nodes: ['n0', 'n1', 'cat'], settings: { ...PERFECT, ...settings }, seed: 7,
+    nodes: ['n0', 'n1', 'cat'],
+    settings: { ...PERFECT, ...settings },
+    seed: 7,
     now: () => Date.now(),
     onFate: (fate) => fates.push(fate),
   });
@@ -71,7 +73,7 @@ describe('the network between nodes', () => {
 
 test('says what keeps a line from being a message', () => {
   expect(readMessage('{"src":"n0","dest":"n1","body":{"type":"x"}}')).toMatchObject({ dest: 'n1' });
-  expect(readMessage('got 17')).toContain('no JSON');
+  expect(readMessage('got 17')).toContain('not JSON');
   expect(readMessage('17')).toContain('not a message');
   expect(readMessage('{"src":"n0","body":{}}')).toContain('"dest"');
   expect(readMessage('{"src":"n0","dest":"n1","body":[]}')).toContain('"body"');

@@ -38,7 +38,8 @@ export async function checkText(text: string, { map, ...options }: TextOptions =
     const lines = checkLines(judged.verdict, checks, explanation);
     return [`${judged.verdict}: ${prepared.about}`, ...lines, otherChoice?.option ?? ''].join('\n');
   } catch (error) {
-    if (error instanceof AmbiguousHistoryError || error instanceof HistoryFormatError) return `refused: ${error.message}`;
+    if (error instanceof AmbiguousHistoryError || error instanceof HistoryFormatError)
+      return `refused: ${error.message}`;
     throw error;
   } finally {
     rmSync(folder, { recursive: true });

@@ -51,7 +51,7 @@ function checkExecutable(path: string): void {
   try {
     accessSync(path, constants.X_OK);
   } catch {
-    throw new Unprepared(`${name} may not be executed: chmod +x ${name}`);
+    throw new Unprepared(`${name} is not executable: chmod +x ${name}`);
   }
   const fd = openSync(path, 'r');
   const start = Buffer.alloc(256);
@@ -62,11 +62,11 @@ function checkExecutable(path: string): void {
   if (!/^[\t-~]{1,4}$/.test(text.slice(0, 4))) return;
   const [, interpreter] = /^#! *(\S+)/.exec(text) ?? [];
   if (interpreter === undefined) {
-    throw new Unprepared(
-      `${name} does not say what runs it: its first line must be such as #!/usr/bin/env python3`,
-    );
+    throw new Unprepared(`${name} has no interpreter line, such as #!/usr/bin/env python3`);
   }
   if (!existsSync(interpreter)) {
-    throw new Unprepared(`${name} is to be run by ${interpreter}, by its first line, and there is none here`);
+    throw new Unprepared(
+      `${name} needs the interpreter ${interpreter} from its first line, which was not found`,
+    );
   }
 }

@@ -209,10 +209,7 @@ function headLines(
     others.length > 0
       ? `; the proof needs ${operations.length - others.length}`
       : `, ${minimal ? 'none can be left out' : 'possibly not minimal'}`;
-  const before =
-    others.length === 0 || width < ROOMY
-      ? ''
-      : ` (context: ${others.join(', ')})`;
+  const before = others.length === 0 || width < ROOMY ? '' : ` (context: ${others.join(', ')})`;
   const failing = operations.find(({ id }) => id === blocked);
   const which = orders.length > 1 ? ` · order ${nth + 1} of ${orders.length}` : '';
   return [

@@ -32,7 +32,7 @@ export const system: ProgramSystem = {
   bugs: {},
   options: {
     reads: {
-      about: 'serializable: the node that is asked answers from what it has, which may be old',
+      about: 'serializable: the member serves reads from its local state, which may be stale',
       kind: 'choice',
       default: 'linearizable',
       values: ['linearizable', 'serializable'],

@@ -37,19 +37,20 @@ const ROLES: { readonly [state: string]: string } = {
 
 const server: Server = {
   name: 'galera',
-  about: 'MariaDB with Galera: every node takes writes; what one acknowledged the others have, and soon show',
+  about:
+    'MariaDB with Galera: every node accepts writes, which are replicated synchronously and applied shortly after',
   roles: ['synced', 'donor', 'joining', 'apart'],
   leaderRole: 'synced',
   nodes: { default: 3, min: 1, max: 9 },
   bugs: {},
   options: {
     syncWait: {
-      about: 'wsrep_sync_wait: before it answers, a node applies what the others had committed',
+      about: 'wsrep_sync_wait: a node applies all earlier commits before it responds',
       kind: 'flag',
       default: false,
     },
     flush: {
-      about: 'innodb_flush_log_at_trx_commit; 0 and 2: a commit is not on the disk when it is acknowledged',
+      about: 'innodb_flush_log_at_trx_commit; with 0 and 2, commits are acknowledged before they are synced',
       kind: 'count',
       default: 1,
       min: 0,
@@ -111,8 +112,11 @@ export const system = withSqlClient(server, {
 function settingsOf({ id, nodes, address, addressOf, data, options }: ProgramNode): string[] {
   const provider = [
     // By default, a silent node is evicted only after 5 s.
-    'evs.keepalive_period=PT0.5S', 'evs.inactive_check_period=PT0.5S',
-    'evs.suspect_timeout=PT2S', 'evs.inactive_timeout=PT4S', 'gcache.size=32M',
+    'evs.keepalive_period=PT0.5S',
+    'evs.inactive_check_period=PT0.5S',
+    'evs.suspect_timeout=PT2S',
+    'evs.inactive_timeout=PT4S',
+    'gcache.size=32M',
   ];
   return [
     `--datadir=${data}/mysql`,
@@ -121,13 +125,21 @@ function settingsOf({ id, nodes, address, addressOf, data, options }: ProgramNod
     `--port=${mysql.login.port}`,
     '--skip-grant-tables',
     '--skip-name-resolve',
-    '--character-set-server=utf8mb4', '--collation-server=utf8mb4_bin',
-    '--binlog-format=ROW', '--innodb-autoinc-lock-mode=2', // required by Galera
+    '--character-set-server=utf8mb4',
+    '--collation-server=utf8mb4_bin',
+    '--binlog-format=ROW',
+    '--innodb-autoinc-lock-mode=2', // required by Galera
     `--innodb-flush-log-at-trx-commit=${String(options['flush'])}`,
-    '--innodb-buffer-pool-size=64M', '--innodb-log-file-size=32M', '--max-connections=500',
-    '--wsrep-on=ON', `--wsrep-provider=${PROVIDER}`, `--wsrep-provider-options=${provider.join(';')}`,
+    '--innodb-buffer-pool-size=64M',
+    '--innodb-log-file-size=32M',
+    '--max-connections=500',
+    '--wsrep-on=ON',
+    `--wsrep-provider=${PROVIDER}`,
+    `--wsrep-provider-options=${provider.join(';')}`,
     `--wsrep-cluster-address=gcomm://${nodes.map(addressOf).join(',')}`,
-    `--wsrep-node-address=${addressOf(id)}`, `--wsrep-node-name=${id}`, '--wsrep-sst-method=rsync',
+    `--wsrep-node-address=${addressOf(id)}`,
+    `--wsrep-node-name=${id}`,
+    '--wsrep-sst-method=rsync',
     ...serverSettings(options).map((setting) => `--${setting}`),
   ];
 }

@@ -31,8 +31,7 @@ const FOLDERS = [18, 17, 16, 15, 14, 13, 12, 11, 10, 9.6, 9.5].map(
 
 const server: Server = {
   name: 'postgres',
-  about:
-    'PostgreSQL, a primary with standbys: what is acknowledged is on one node, or on two where it is synchronous',
+  about: 'PostgreSQL, alone or as a primary with asynchronous or synchronous standbys',
   roles: ['primary', 'standby'],
   leaderRole: 'primary',
   nodes: { default: 2, min: 1, max: 5 },
@@ -45,7 +44,7 @@ const server: Server = {
       values: ['async', 'sync'],
     },
     commit: {
-      about: 'synchronous_commit; remote_apply: until reads of the standby show it as well',
+      about: 'synchronous_commit; remote_apply also waits until the standby has applied the commit',
       kind: 'choice',
       default: 'on',
       values: ['on', 'remote_apply', 'local'],
@@ -59,7 +58,7 @@ const server: Server = {
     ...sqlOptions(postgres),
     cancelAfter: {
       about:
-        'clients cancel a statement after so long, as JDBC does, and believe what it says then; 0: never',
+        'time after which clients cancel a statement and accept its reported result, as JDBC does; 0: never',
       kind: 'duration',
       default: 0,
       min: 0,

@@ -114,7 +114,9 @@ function settingsOf({ nodes, address, options }: ProgramNode): string {
     'cluster_formation.discovery_retry_interval = 500',
     `cluster_partition_handling = ${String(options['partitions'])}`,
     'net_ticktime = 5', // by default, a silent node is detected only after a minute
-    'log.console = true', 'log.file = false', 'log.connection.level = error',
+    'log.console = true',
+    'log.file = false',
+    'log.connection.level = error',
     '',
   ].join('\n');
 }

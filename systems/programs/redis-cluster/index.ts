@@ -40,7 +40,7 @@ export const system: ProgramSystem = {
   bugs: {},
   options: {
     nodeTimeout: {
-      about: 'how long a master may be silent until its replica takes its place',
+      about: 'time after which an unreachable master is replaced by its replica',
       kind: 'duration',
       default: 1500,
       min: 100,

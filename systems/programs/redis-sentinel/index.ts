@@ -39,8 +39,7 @@ export const system: ProgramSystem = {
   bugs: {},
   options: {
     minReplicas: {
-      about:
-        'a master that has not heard from so many replicas for a second refuses writes; 0: it never does',
+      about: 'a master rejects writes if fewer replicas than this responded in the last second; 0: never',
       kind: 'count',
       default: 0,
       min: 0,

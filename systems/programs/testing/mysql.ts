@@ -10,8 +10,13 @@ function packet(place: number, ...parts: readonly (string | readonly number[])[]
 const ZEROS = (count: number): readonly number[] => Array.from({ length: count }, () => 0);
 const GREETING = packet(
   0,
-  '\x0amock\0', [1, 0, 0, 0], 'saltsalt', [0, 0xff, 0xf7, 33, 2, 0, 0x0f, 0x80, 21],
-  ZEROS(10), 'saltsaltsalt\0', 'mysql_native_password\0',
+  '\x0amock\0',
+  [1, 0, 0, 0],
+  'saltsalt',
+  [0, 0xff, 0xf7, 33, 2, 0, 0x0f, 0x80, 21],
+  ZEROS(10),
+  'saltsaltsalt\0',
+  'mysql_native_password\0',
 );
 export const changed = (rows: number, place = 1): Buffer => packet(place, [0, rows, 0, 2, 0, 0, 0]);
 export const mysqlError = (code: number): Buffer => packet(1, [0xff, code & 0xff, code >> 8], '#HY000no');

@@ -6,7 +6,12 @@ import { childrenOf } from '../../os/testing/proc.ts';
 const isRoot = process.getuid?.() === 0;
 const UNSHARE = [
   ...(isRoot ? [] : ['--user', '--map-current-user', '--keep-caps']),
-  '--net', '--mount', '--pid', '--fork', '--kill-child', '--mount-proc',
+  '--net',
+  '--mount',
+  '--pid',
+  '--fork',
+  '--kill-child',
+  '--mount-proc',
 ];
 
 export class TestSandbox {
