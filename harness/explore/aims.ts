@@ -1,7 +1,7 @@
 /** The sequences of file operations that runs have shown, and which of them a power loss has not interrupted yet. */
 import { parseOperation } from '../../nemesis/moments/moment.ts';
 import type { Random } from '../../nemesis/random.ts';
-import { chance, pick } from '../faults/draw.ts';
+import { pick } from '../faults/draw.ts';
 import { duration } from '../faults/drawing.ts';
 import { nemesisEntry, type Plan } from '../plan/index.ts';
 import { rarityOf, type Observed } from './observed.ts';
@@ -24,6 +24,7 @@ const MAX_AIMS = 20_000;
 export class Aims {
   readonly #aims = new Map<string, Aim>();
   readonly #counts: Record<string, number> = {};
+  #taken = 0;
 
   add(parent: Candidate, { operations, sequences }: Observed): void {
     for (const [text, count] of Object.entries(operations))
@@ -39,14 +40,15 @@ export class Aims {
     }
   }
 
-  /** Takes the rarest open sequence. Sometimes takes the most frequent one instead, which is the path of every write. */
-  take(random: Random): Aim | undefined {
+  /** Takes the rarest open sequence. Every fourth aim, starting with the first, is on the path of every write instead. */
+  take(): Aim | undefined {
     const open = [...this.#aims.values()].filter(({ isOpen }) => isOpen);
     const rarity = new Map(open.map((aim) => [aim, rarityOf(aim.sequence, this.#counts)]));
     open.sort((a, b) => rarity.get(a)! - rarity.get(b)! || a.runs - b.runs);
-    const aim = open.at(chance(20, random) ? -1 : 0);
-    if (aim !== undefined) Object.assign(aim, { isOpen: false, tries: aim.tries + 1 });
-    return aim;
+    const aim = open.at(this.#taken % 4 === 0 ? -1 : 0);
+    if (aim === undefined) return undefined;
+    this.#taken++;
+    return Object.assign(aim, { isOpen: false, tries: aim.tries + 1 });
   }
 
   /** Reopens a sequence that did not occur in its aimed run. */

@@ -3,7 +3,7 @@
  * was never interrupted, and cut the power there. Of the other seeds, some mutate a seed that showed a new log template,
  * change of role or mark.
  */
-import { stream } from '../../nemesis/random.ts';
+import { stream, subSeed } from '../../nemesis/random.ts';
 import { chance, pick } from '../faults/draw.ts';
 import { aimedPlan, Aims, type Aim } from './aims.ts';
 import type { Judged } from './outcome.ts';
@@ -11,6 +11,7 @@ import type { Space } from './space.ts';
 import { freshCandidate, validCandidate, type Candidate, type Strategy } from './strategy.ts';
 import { mutate } from './variation.ts';
 
+const DRAWS = 6;
 const MAX_POOL = 8;
 const MAX_FEATURES = 50_000;
 
@@ -19,6 +20,7 @@ export class ProgramSteering implements Strategy {
   readonly #aims = new Aims();
   readonly #aimed = new WeakMap<Candidate, Aim>();
   readonly #features = new Set<string>();
+  readonly #settings = new Set<string>();
   /** The latest candidates that showed something new. */
   #pool: readonly Candidate[] = [];
   #count = 0;
@@ -29,7 +31,7 @@ export class ProgramSteering implements Strategy {
 
   candidateFor(seed: number): Candidate {
     const random = stream(seed, 'explore', 'steer');
-    const aim = this.#count++ % 3 === 0 ? undefined : this.#aims.take(random);
+    const aim = this.#count++ % 3 === 0 ? undefined : this.#aims.take();
     if (aim !== undefined) {
       const aimed = { ...aim.parent, plan: aimedPlan(aim, seed, random) };
       if (aimed.space.whyInvalid?.(aimed.plan) === undefined) {
@@ -37,7 +39,7 @@ export class ProgramSteering implements Strategy {
         return aimed;
       }
     }
-    if (this.#pool.length === 0 || chance(70, random)) return traced(freshCandidate(this.#space, seed));
+    if (this.#pool.length === 0 || chance(70, random)) return traced(this.#untried(seed));
     const { space, variation } = pick(this.#pool, random);
     return traced(validCandidate(space, seed, (salted) => mutate(space, variation, salted)));
   }
@@ -57,6 +59,21 @@ export class ProgramSteering implements Strategy {
     if (isNew && !wasFirst) this.#pool = [...this.#pool, candidate].slice(-MAX_POOL);
   }
 
+  /** Of several fresh candidates, returns the one with the most settings that no seed has had. Cluster sizes come first. */
+  #untried(seed: number): Candidate {
+    const candidates = Array.from({ length: DRAWS }, (_, nth) =>
+      freshCandidate(this.#space, seed, nth === 0 ? seed : subSeed(seed, `draw ${nth}`)),
+    );
+    const novelty = (candidate: Candidate): number => {
+      const [size, ...others] = settingsOf(candidate).map((setting) => Number(!this.#settings.has(setting)));
+      // Small clusters run faster.
+      return (1000 * size!) / candidate.plan.system.nodes + others.reduce((sum, isNew) => sum + isNew, 0);
+    };
+    const best = candidates.reduce((a, b) => (novelty(b) > novelty(a) ? b : a));
+    for (const setting of settingsOf(best)) this.#settings.add(setting);
+    return best;
+  }
+
   /** Returns whether any feature is new. */
   #addFeatures(features: readonly string[]): boolean {
     const { size } = this.#features;
@@ -65,8 +82,13 @@ export class ProgramSteering implements Strategy {
   }
 }
 
-function cutsPower({ faults }: Space): boolean {
-  return faults?.families.includes('power-loss') === true;
+function settingsOf({ space: { variants = [] }, plan }: Candidate): readonly string[] {
+  return [`nodes ${plan.system.nodes}`, ...variants, ...new Set(plan.nemesis.map(({ fault }) => fault))];
+}
+
+/** Returns whether the program is meant to survive a power loss. */
+function cutsPower({ faults, base }: Space): boolean {
+  return (faults?.families ?? base.nemesis.map(({ fault }) => fault)).includes('power-loss');
 }
 
 /** Makes the run record what steering learns from. */

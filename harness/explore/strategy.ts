@@ -22,10 +22,10 @@ export interface Strategy {
 /** Number of variations to generate for a seed before giving up on a valid plan. */
 const ATTEMPTS = 50;
 
-/** Returns the candidate that `seed` alone determines. */
-export function freshCandidate(root: Space, seed: number): Candidate {
-  const space = root.configure?.(seed) ?? root;
-  return validCandidate(space, seed, (salted) => drawVariation(space, salted));
+/** Returns the candidate that `seed` alone determines. `source` selects other candidates for the same seed. */
+export function freshCandidate(root: Space, seed: number, source = seed): Candidate {
+  const space = root.configure?.(source) ?? root;
+  return validCandidate(space, seed, (salted) => drawVariation(space, salted === seed ? source : salted));
 }
 
 /** Calls `vary` with `seed`, and again with other numbers while the plan is invalid. Throws `Unexplorable`. */

@@ -54,6 +54,7 @@ interface Out {
 
 interface Waiting {
   readonly plan: Plan;
+  readonly signal: AbortSignal;
   readonly done: (outcome: SeedOutcome) => void;
 }
 
@@ -116,7 +117,7 @@ export class Asker implements SeedRunner {
       const abort = (): void => done({ kind: 'aborted' });
       setMaxListeners(0, signal); // one listener per pending seed
       signal.addEventListener('abort', abort, { once: true });
-      if (this.#waiting.push({ plan, done }) === 1) setImmediate(() => this.#send());
+      if (this.#waiting.push({ plan, signal, done }) === 1) setImmediate(() => this.#send());
     });
   }
 
@@ -153,8 +154,14 @@ export class Asker implements SeedRunner {
     const plans = batch.map(({ plan }) => packedPlan(plan));
     // Derive the id from the plans, so that a resumed campaign reuses a job that may already have finished.
     const id = createHash('sha256').update(plans.join()).digest('hex').slice(0, 16);
-    const result = await this.#ask(`seeds-${id}`, { kind: 'seeds', plans });
-    for (const [at, { plan, done }] of batch.entries()) done(this.#taken(plan, result, at));
+    const answer = this.#ask(`seeds-${id}`, { kind: 'seeds', plans });
+    const out = this.#out.get(`seeds-${id}`)!;
+    // A run on processes would keep a worker from shrinking for many seconds.
+    if (trialOf(this.#options.campaign).cost === 'processes')
+      batch[0]!.signal.addEventListener('abort', () => (out.isWithdrawn = true), { once: true });
+    const result = await answer;
+    for (const [at, { plan, signal, done }] of batch.entries())
+      if (!signal.aborted) done(this.#taken(plan, result, at));
   }
 
   #taken(plan: Plan, result: Answer, at: number): SeedOutcome {

@@ -28,7 +28,7 @@ explore:
         explore.nemesis: []
         nemesis:
           - { fault: partition, target: n3, after: 1500ms, for: 4500ms, every: 1h }
-          - { fault: crash, target: n1, after: 4s, for: 0s, every: 1h }
+          - { fault: power-loss, target: n1, after: 4s, for: 0s, every: 1h }
           - { fault: crash, target: n2, after: 4s, for: 0s, every: 1h }
     workload:
       kv: { workload.ops: { get: 4, put: 3, cas: 2, delete: 1 } }

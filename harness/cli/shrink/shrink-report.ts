@@ -48,7 +48,7 @@ export function shrinkLines(
       ? []
       : [chalk.yellow('stopped early, so this case may not be minimal; try shrink with a larger --budget')]),
     ...(verbose ? [effort, '', ...stepTable(report), ''] : []),
-    ...planLines(plan),
+    ...planLines(plan, minimal),
     ...beyondCourseLines(plan).map((line) => chalk.yellow(line)),
     ...confirmationLines(report),
     '',
@@ -72,8 +72,9 @@ function stepTable({ from, to, steps }: ShrinkReport): readonly string[] {
 }
 
 /** Lists the operations and faults in chronological order. */
-function planLines({ workload, schedule = [] }: Plan): readonly string[] {
+function planLines({ workload, schedule = [] }: Plan, isMinimal: boolean): readonly string[] {
   if (workload.operations === undefined) {
+    if (!isMinimal) return ['operations and faults are still generated from the seed'];
     return [
       'operations and faults are still generated from the seed: there are too many to list, or the listed form does not fail',
     ];
