@@ -1,7 +1,7 @@
 /** The backend of host `lockstep`. Nodes live in the same namespaces as on `netns`; the tracer injects the faults. */
 import { CLIENTS, type CutMode, type Link, type LinkCounters, type Shape } from '../../../nemesis/host.ts';
 import type { NodeId } from '../../../systems/contract.ts';
-import { addressOf, BLACKHOLE_ADDRESS } from '../netns/addresses.ts';
+import { addressOf, BLACKHOLE_ADDRESS, WATCH_ADDRESS } from '../netns/addresses.ts';
 import { NodeNamespaces, type NodeNamespacesOptions } from '../netns/node-namespaces.ts';
 import type { Backend, NodeDisk, NodeSandbox } from '../program/backend.ts';
 import type { DiskOptions } from '../program/disk/disk.ts';
@@ -19,7 +19,7 @@ export class LockstepBackend extends NodeNamespaces implements Backend {
   override async up(): Promise<void> {
     await super.up();
     const endpoints = [...this.nodes, CLIENTS].map((end) => [addressOf(end, this.nodes), end] as const);
-    request('setNetwork', { endpoints: Object.fromEntries(endpoints), blackhole: BLACKHOLE_ADDRESS });
+    request('setNetwork', { endpoints: Object.fromEntries(endpoints), harness: WATCH_ADDRESS, blackhole: BLACKHOLE_ADDRESS });
   }
 
   override shown(folder: string, node: NodeId): Promise<string> {

@@ -71,6 +71,8 @@ export interface TracerSummary {
 export interface NetworkLayout {
   /** Nodes and clients by IPv4 address. */
   readonly endpoints: Readonly<Record<string, string>>;
+  /** The source address of the harness's own requests, which no fault affects. */
+  readonly harness: string;
   /** An address at which packets vanish. */
   readonly blackhole: string;
 }

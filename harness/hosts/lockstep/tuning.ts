@@ -13,6 +13,7 @@ export const TUNING: Tuning = {
     'ipv4/tcp_slow_start_after_idle': '0',
     'ipv4/tcp_no_metrics_save': '1',
     'ipv4/tcp_congestion_control': 'reno',
+    'ipv4/icmp_ratemask': '0',
     // A link-local address becomes usable only after a real-time check for duplicates.
     'ipv6/conf/default/addr_gen_mode': '1',
   },

@@ -10,7 +10,7 @@ import type { Descriptor } from './descriptors.ts';
 import { errno, sys } from './libc.ts';
 import { Links, type LinkState } from './links.ts';
 import { Outbox } from './outbox.ts';
-import { disconnect, localOf, portOf, send, typeOf, withHost, withPort } from './sockets.ts';
+import { disconnect, hostOf, localOf, portOf, send, typeOf, withHost, withPort } from './sockets.ts';
 import type { Timers } from './timers.ts';
 
 const PORTS = { first: 32_768, count: 28_000 } as const;
@@ -19,6 +19,8 @@ const RESEND_DELAY = 200;
 const REORDER_DELAY = 10;
 /** The size of a segment without data. */
 const HEADER = 60;
+/** First bytes of IPv4 addresses. */
+const [LOOPBACK, MULTICAST] = [127, 224];
 const ODDS = 1 << 30;
 
 interface Attempt {
@@ -37,6 +39,7 @@ export class Network {
   /** Connection attempts that wait for a link to heal. */
   #attempts: Attempt[] = [];
   #blackhole = '';
+  #harness = '';
   #ports = 0;
 
   constructor(clock: Clock, timers: Timers, random: Random) {
@@ -45,9 +48,10 @@ export class Network {
     this.#random = random;
   }
 
-  configure({ endpoints, blackhole }: NetworkLayout): void {
+  configure({ endpoints, blackhole, harness }: NetworkLayout): void {
     this.links.endpoints = endpoints;
     this.#blackhole = blackhole;
+    this.#harness = harness;
   }
 
   cut(links: readonly Link[], mode: CutMode): void {
@@ -84,6 +88,17 @@ export class Network {
 
   ensurePort(socket: Descriptor): void {
     if (portOf(localOf(socket)) === 0) this.bindToNextPort(socket);
+  }
+
+  /**
+   * Whether a node's packets to `address` would leave the sandbox. The router refuses those, but limits the rate of its
+   * refusals in real time.
+   */
+  isOutside(address: Buffer): boolean {
+    const host = hostOf(address);
+    if (this.#blackhole === '' || host === '' || Object.hasOwn(this.links.endpoints, host)) return false;
+    const first = parseInt(host);
+    return first !== 0 && first !== LOOPBACK && first < MULTICAST && host !== this.#harness;
   }
 
   /** Returns the cut that a handshake over `link` meets, in either direction. */

@@ -54,6 +54,7 @@ function connect(thread: Thread, world: World): Outcome | Task {
   if (socket?.kind !== 'socket' || !isInternet(address)) return PASS;
   network.ensurePort(socket);
   if (!typeOf(socket).isStream) return PASS;
+  if (network.isOutside(address)) return -errno.ENETUNREACH;
   sendAtOnce(socket);
   const link = network.links.to(address, socket, thread.isDriver ? CLIENTS : thread.process.group.name);
   if (link === undefined) return PASS;

@@ -123,6 +123,7 @@ function sendDatagram(
 ): Outcome {
   network.ensurePort(socket);
   const address = to !== undefined && to.length >= 16 ? to : peerOf(socket);
+  if (address !== undefined && network.isOutside(address)) return -errno.ENETUNREACH;
   const owner = thread.isDriver ? CLIENTS : thread.process.group.name;
   return address !== undefined && network.takeDatagram(socket, bytes, address, owner) ? bytes.length : PASS;
 }
