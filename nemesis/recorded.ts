@@ -3,7 +3,7 @@ import { effectSchema } from './faults.ts';
 import { z } from 'zod';
 import { HAND } from './hand.ts';
 import { errorText } from './holds.ts';
-import { momentSchema } from './moments/moment.ts';
+import { momentSchema } from './moments/schema.ts';
 
 /** One fault: its lane (`hand` if manual), its start and end in ms since the start of the run, and its effect. */
 const recordedFaultSchema = z

@@ -1,5 +1,4 @@
 /** Moments: exact points in a node's execution that can trigger a fault. */
-import { z } from 'zod';
 import type { NodeId } from '../../systems/contract.ts';
 
 export const FILE_OPERATIONS = ['create', 'write', 'sync', 'rename', 'remove'] as const;
@@ -12,23 +11,20 @@ export interface FileOperation {
   readonly to?: string;
 }
 
-export const momentSchema = z
-  .strictObject({
-    when: z.enum(['before', 'after']),
-    /** `reply`: a client has received the acknowledgement of a write. */
-    operation: z.enum([...FILE_OPERATIONS, 'reply']),
-    /** A file pattern (`file-pattern.ts`). Without `to`, it matches either name of a rename. */
-    file: z.string().optional(),
-    to: z.string().optional(),
-    /** The node's immediately preceding operations other than writes, oldest first, such as `sync *.wal`. */
-    following: z.array(z.string()).readonly().optional(),
-    /** Counted on each node from the start of the wait. Defaults to 1. */
-    nth: z.int().positive().optional(),
-    /** Defaults to any node. */
-    node: z.string().optional(),
-  })
-  .readonly();
-export type Moment = z.infer<typeof momentSchema>;
+export interface Moment {
+  readonly when: 'before' | 'after';
+  /** `reply`: a client has received the acknowledgement of a write. */
+  readonly operation: FileOperation['operation'] | 'reply';
+  /** A file pattern (`file-pattern.ts`). Without `to`, it matches either name of a rename. */
+  readonly file?: string | undefined;
+  readonly to?: string | undefined;
+  /** The node's immediately preceding operations other than writes, oldest first, such as `sync *.wal`. */
+  readonly following?: readonly string[] | undefined;
+  /** Counted on each node from the start of the wait. Defaults to 1. */
+  readonly nth?: number | undefined;
+  /** Defaults to any node. */
+  readonly node?: string | undefined;
+}
 
 export const isFileMoment = ({ operation }: Moment): boolean => operation !== 'reply';
 

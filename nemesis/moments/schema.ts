@@ -1,0 +1,15 @@
+/** Validates a stored `Moment`. Separate from the type, so that disks and the tracer start without loading zod. */
+import { z } from 'zod';
+import { FILE_OPERATIONS, type Moment } from './moment.ts';
+
+export const momentSchema = z
+  .strictObject({
+    when: z.enum(['before', 'after']),
+    operation: z.enum([...FILE_OPERATIONS, 'reply']),
+    file: z.string().optional(),
+    to: z.string().optional(),
+    following: z.array(z.string()).readonly().optional(),
+    nth: z.int().positive().optional(),
+    node: z.string().optional(),
+  })
+  .readonly() satisfies z.ZodType<Moment>;
