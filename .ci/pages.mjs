@@ -76,6 +76,7 @@ require('readline').createInterface({ input: process.stdin }).on('line', (line) 
 });
 `;
 writeFileSync(join(scratch, 'node'), node, { mode: 0o755 });
+writeFileSync(join(scratch, 'my-tests'), '#!/bin/sh\nsleep 60\n', { mode: 0o755 });
 
 let problems = 0;
 let run = 0;

@@ -1,5 +1,5 @@
 # The steps of .ci/run, which sources this file. Steps of each kind start in the order given here.
-PACKAGES=(iproute2 procps util-linux nftables chromium etcd-server redis-server redis-sentinel postgresql-15)
+PACKAGES=(iproute2 procps util-linux python3 nftables chromium etcd-server redis-server redis-sentinel postgresql-15)
 
 faultline() { node dist/harness/cli/main.js "$@"; }
 # For work in virtual time, which a lower priority only delays. Runs in real time need the CPU first.

@@ -19,7 +19,11 @@ export class LockstepBackend extends NodeNamespaces implements Backend {
   override async up(): Promise<void> {
     await super.up();
     const endpoints = [...this.nodes, CLIENTS].map((end) => [addressOf(end, this.nodes), end] as const);
-    request('setNetwork', { endpoints: Object.fromEntries(endpoints), harness: WATCH_ADDRESS, blackhole: BLACKHOLE_ADDRESS });
+    request('setNetwork', {
+      endpoints: Object.fromEntries(endpoints),
+      harness: WATCH_ADDRESS,
+      blackhole: BLACKHOLE_ADDRESS,
+    });
   }
 
   override shown(folder: string, node: NodeId): Promise<string> {
