@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
-import { familyOf, memoryOf, processorTimeOf } from './proc.ts';
+import { childrenCpuMs, familyOf, memoryOf } from './proc.ts';
 import type { Round } from './round.ts';
 
 const MAIN = fileURLToPath(new URL('../../harness/cli/main.js', import.meta.url));
@@ -24,26 +24,22 @@ export function runPeer(command: string, history: string): Promise<Round> {
 }
 
 async function timed(program: string, args: readonly string[], output?: Buffer[]): Promise<Round> {
-  const start = performance.now();
+  const [start, cpuBefore] = [performance.now(), childrenCpuMs()];
   const child = spawn(program, args, { stdio: ['ignore', output ? 'pipe' : 'ignore', 'inherit'] });
   child.stdout?.on('data', (chunk: Buffer) => output?.push(chunk));
   const stop = (): void => void child.kill();
   process.once('exit', stop);
   let peakBytes = 0;
-  let cpuMs = 0;
   const look = setInterval(() => {
     const family = familyOf(child.pid!);
     peakBytes = Math.max(
       peakBytes,
       family.reduce((sum, pid) => sum + (memoryOf(pid, 'VmHWM') ?? 0), 0),
     );
-    cpuMs = Math.max(
-      cpuMs,
-      family.reduce((sum, pid) => sum + (processorTimeOf(pid) ?? 0), 0),
-    );
   }, LOOK_EVERY_MS);
   const [code] = (await once(child, 'close')) as [number | null];
   const ms = performance.now() - start;
+  const cpuMs = childrenCpuMs() - cpuBefore;
   clearInterval(look);
   process.off('exit', stop);
   const verdict = VERDICTS[code ?? -1] ?? 'unknown';

@@ -38,7 +38,7 @@ export interface Figures {
   /** A warm check that also builds the counterexample. */
   readonly explained?: Figure;
   readonly counterexample?: number;
-  /** The CPU time of all threads of a command, sampled every 20 ms. */
+  /** The CPU time of all threads of a command. */
   readonly commandCpuMs?: number;
   readonly loadMs?: number;
   readonly operations?: number;

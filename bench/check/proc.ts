@@ -37,11 +37,21 @@ const TICK_MS = 10;
 
 /** Returns the CPU time of all the process's threads, in ms. */
 export function processorTimeOf(pid: number): number | undefined {
+  return timeAt(pid, 11);
+}
+
+/** Returns the CPU time of this process's children that have exited, in ms. */
+export function childrenCpuMs(): number {
+  return timeAt(process.pid, 13) ?? 0;
+}
+
+/** Adds the user time in `field` and the system time after it. */
+function timeAt(pid: number, field: number): number | undefined {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
     // The second field is the program's name in parentheses, which may itself contain spaces and parentheses.
     const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-    return (Number(fields[11]) + Number(fields[12])) * TICK_MS;
+    return (Number(fields[field]) + Number(fields[field + 1])) * TICK_MS;
   } catch {
     return undefined;
   }

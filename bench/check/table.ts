@@ -12,7 +12,7 @@ export function lineOf(measured: Measured): string {
     decided ? `${decided.count} of ${decided.of}` : (seconds(ours.warm) ?? (ours.cold ? '' : endOf(ours))),
     seconds(ours.cold) ?? '',
     memory(ours),
-    noteOf(ours),
+    ours.commandCpuMs === undefined ? noteOf(ours) : cpuOf(ours, peer),
     peer ? (seconds(peer.warm) ?? seconds(peer.cold) ?? endOf(peer)) : '',
     peer ? memory(peer) : '',
     times ? ratioText(times) : '',
@@ -74,9 +74,14 @@ function columns(...cells: string[]): string {
     .trimEnd();
 }
 
-/** Formats a command's CPU time, the counterexample's time and size, or an online check's throughput and retained memory. */
-function noteOf({ explained, counterexample, heldBytes, commandCpuMs, ...rest }: Figures): string {
-  if (commandCpuMs !== undefined) return `CPU ${timeText(commandCpuMs)}`;
+/** Formats the CPU time of a command, and after it that of the peer. */
+function cpuOf(...all: readonly (Figures | undefined)[]): string {
+  const times = all.flatMap((figures) => figures?.commandCpuMs ?? []);
+  return `CPU ${times.map((ms) => (ms / 1000).toFixed(2)).join(' / ')} s`;
+}
+
+/** Formats the counterexample's time and size, or an online check's throughput and retained memory. */
+function noteOf({ explained, counterexample, heldBytes, ...rest }: Figures): string {
   if (explained) return `${timeText(timeOf(explained))}, ${counterexample ?? 'no'} ops`;
   const rate = eventsPerSecond(rest);
   if (heldBytes === undefined || rate === undefined) return '';

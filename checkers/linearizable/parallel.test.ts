@@ -76,3 +76,13 @@ test('a thread that breaks leaves its key unknown, with the reason', async () =>
   expect(verdict).toBe('unknown');
   expect(partitions[0]!.reason).toMatchObject({ kind: 'internal' });
 });
+
+test('a thread that does not answer by the deadline is abandoned', async () => {
+  const { verdict, partitions } = await checkInParallel(historyOf({ a: key(10, false) }), {
+    timeout: 60_000,
+    deadline: performance.now(),
+    firstTry: -1,
+    startThreads: () => ({ run: () => new Promise(() => {}), destroy: () => Promise.resolve() }),
+  });
+  expect([verdict, partitions[0]!.reason?.message]).toEqual(['unknown', 'no verdict within 60 s']);
+});

@@ -30,6 +30,8 @@ const OPERATIONS_MEMORY = 512 * 2 ** 20;
 const MEMORY_FACTOR = 2.5;
 /** Under a limit for the whole process, each thread needs at least this much search memory to be worth its own heap. */
 const THREAD_MEMORY = 512 * 2 ** 20;
+/** After a deadline, threads get this long to answer. Their keys then keep the result of the first attempt. */
+const THREAD_GRACE_MS = 100;
 /** Small keys are batched into about this many messages per thread. */
 const GROUPS_PER_THREAD = 16;
 /** The prefix of the reason for a key whose thread died. */
@@ -98,6 +100,12 @@ export async function checkInParallel<S, I, O>(
     const tell = (): void => onProgress?.(keys - undecided, keys);
     // The checker counts about half of the memory that it really uses, and the operations need extra space.
     const pool = startThreads(threads, 2 * memory + OPERATIONS_MEMORY);
+    // A thread counts its time from its own start, which can be late on a busy machine.
+    let timer: NodeJS.Timeout | undefined;
+    const overdue = new Promise<undefined>((resolve) => {
+      const wait = start + timeout + THREAD_GRACE_MS - performance.now();
+      if (deadline !== undefined && wait < 2 ** 31) timer = setTimeout(() => resolve(undefined), wait);
+    });
     const thread = async (): Promise<void> => {
       for (let group = groups.shift(); group !== undefined && !signal?.aborted; group = groups.shift()) {
         const left = timeout - (performance.now() - start);
@@ -112,7 +120,7 @@ export async function checkInParallel<S, I, O>(
           options: forThread({ ...options, memory }, share),
         };
         const before = group.map((key) => results[key]!);
-        const after = await ask(pool, task, before, signal);
+        const after = (await Promise.race([ask(pool, task, before, signal), overdue])) ?? before;
         const isTimeLeft = performance.now() - start < timeout;
         group.forEach((key, i) => {
           if (before[i]!.verdict !== 'invalid' || after[i]!.verdict === 'invalid') results[key] = after[i]!;
@@ -129,6 +137,7 @@ export async function checkInParallel<S, I, O>(
     try {
       await Promise.all(Array.from({ length: threads }, thread));
     } finally {
+      clearTimeout(timer);
       await pool.destroy();
     }
   }

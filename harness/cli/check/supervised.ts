@@ -20,6 +20,7 @@ const MB = 2 ** 20;
 /** After the deadline, a search that stopped by itself gets this long to report, or this share of the timeout. */
 const GRACE_MS = 600;
 const GRACE_SHARE = 0.05;
+const MOST_START_MS = 1000;
 const POLL_MS = 5;
 /** Node.js needs memory of its own, so a very small limit still leaves the check this much. */
 const LEAST_ROOM = 24 * MB;
@@ -34,6 +35,7 @@ export interface SupervisedOptions extends WorkerSetup {
 export class SupervisedChecks implements HistoryChecks {
   readonly #options: SupervisedOptions;
   #worker: Worker | undefined;
+  #isFirst = true;
   /** The limit of resident memory. Set when the first worker has started. */
   #memory: number | undefined;
   /** By path: the milliseconds that validation took, or the report if it reached a limit. */
@@ -63,6 +65,9 @@ export class SupervisedChecks implements HistoryChecks {
     const { wishes } = this.#options;
     const history = historyAt(path);
     const worker = (this.#worker ??= await this.#start());
+    // The first history is charged for the start of the process, so that the command as a whole keeps the limit.
+    if (this.#isFirst) spent += Math.min(performance.now(), MOST_START_MS, wishes.timeout / 4);
+    this.#isFirst = false;
     const deadline = wishes.isTimeoutDefault ? undefined : performance.now() + wishes.timeout - spent;
     const abort = new AbortController();
     const known: Known = { partial: undefined, bytes: 0, lastRead: 0 };
