@@ -11,7 +11,9 @@ import { Weights } from './weights.ts';
 
 /** Watchers open and close streams as needed. The weights of `open` and `close` add further reconnections. */
 const FUNCTIONS = { put: 40, delete: 16, batch: 8, trim: 2, poll: 40, open: 1, close: 1 };
-const WATCHERS = 6;
+const WATCHERS = 8;
+/** Only this many watchers reconnect without need, so that the other streams stay open across faults. */
+const RESTLESS = 2;
 /** How far behind the newest position a trim or a rewound stream may be. */
 const DEPTH = 20;
 const FINAL_STREAM = 'final';
@@ -83,7 +85,10 @@ class WatchGenerator implements Generator {
     }
     const free = this.#watchers.filter(({ isBusy }) => !isBusy);
     if (f === 'put' || f === 'trim' || free.length === 0) return { f: 'put', key, value: this.#value() };
-    return this.#step(free[this.#random.int(free.length)]!, f !== 'poll');
+    const restless = free.filter((watcher) => this.#watchers.indexOf(watcher) < RESTLESS);
+    const reconnects = f !== 'poll' && restless.length > 0;
+    const among = reconnects ? restless : free;
+    return this.#step(among[this.#random.int(among.length)]!, reconnects);
   }
 
   completed({ f, key }: Invocation, { type, value }: Completion): void {

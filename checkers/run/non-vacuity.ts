@@ -112,14 +112,14 @@ export class NonVacuity implements Checker {
 
   finish(): CheckResult {
     const { faults } = this.#log;
-    const on = faults.filter((fault) => wasOn(fault) && !fault.idle);
+    const on = faults.filter((fault) => wasOn(fault) && !fault.idle && !this.#wasDisturbed(fault));
     const observed = on.filter((fault) => fault.observed === true);
     const failed = this.#functions.neverSucceeded();
     const untested = failed.filter((f) => !this.#isHarmless(f, on));
     const lacks = [
       ...this.#traffic(untested),
       ...this.#idleLanes(on),
-      ...faults.flatMap(unproven),
+      ...faults.filter((fault) => !this.#wasDisturbed(fault)).flatMap(unproven),
       ...this.#missing(),
     ];
     const details: NonVacuityDetails = {
@@ -145,6 +145,13 @@ export class NonVacuity implements Checker {
     ];
     const verdict = lacks.length > 0 ? 'unknown' : 'valid';
     return { checker: 'non-vacuity', verdict, summary, ...(warnings.length > 0 && { warnings }), details };
+  }
+
+  /** Generated faults overlap at random, and an action may then fail because its node or the cluster is unavailable. */
+  #wasDisturbed(fault: Fault): boolean {
+    if (this.#require.lanes !== 'some' || fault.name !== 'do' || fault.observed !== false) return false;
+    const overlaps = ({ from, until = Infinity }: Fault): boolean => from <= fault.until! && until >= fault.from;
+    return this.#log.faults.some((other) => other.name !== 'do' && wasOn(other) && overlaps(other));
   }
 
   /** A few mismatches happen by chance. A listed operation may be meant to mismatch, or to fail after a fault. */

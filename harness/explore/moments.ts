@@ -12,23 +12,22 @@ const REPLY: Moment = { when: 'after', operation: 'reply' };
 export function momentsIn({ operations, sequences, writes = [] }: Observed): readonly Moment[] {
   const count = (text: string): number => operations[text] ?? 0;
   const at = (when: Moment['when'], text: string): Moment => ({ when, ...parseOperation(text)! });
-  const [commonest, ...others] = Object.keys(operations).sort((a, b) => count(b) - count(a));
-  const kinds = commonest === undefined ? [] : [commonest, ...others.reverse()];
+  const kinds = Object.keys(operations).sort((a, b) => count(a) - count(b));
 
   // A common operation is a different moment right after a rare one, for example within the transfer of a snapshot.
-  const inContext = new Map<string, Moment>();
+  const inContext = new Map<string, readonly [number, Moment]>();
   for (const sequence of sequences) {
     const [last, earlier] = [sequence.at(-1)!, sequence.slice(0, -1)];
     const least = Math.min(...earlier.map(count));
     const rarest = earlier.findLastIndex((text) => count(text) === least);
     const key = `${earlier[rarest]}\n${last}`;
     if (2 * least <= count(last) && !inContext.has(key))
-      inContext.set(key, { ...at('before', last), following: earlier.slice(rarest) });
+      inContext.set(key, [least, { ...at('before', last), following: earlier.slice(rarest) }]);
   }
+  const plain = kinds.map((text) => [text === kinds.at(-1) ? 0 : count(text), at('before', text)] as const);
   return [
     REPLY,
-    ...kinds.map((text) => at('before', text)),
-    ...inContext.values(),
+    ...[...plain, ...inContext.values()].sort(([a], [b]) => a - b).map(([, moment]) => moment),
     ...kinds.map((text) => at('after', text)),
     // The state before a write is the state after the previous operation.
     ...writes.map((text) => at('after', text)),

@@ -5,7 +5,6 @@ workload: { name: kv, clients: 4, keys: 3 }
 time: 8s
 explore:
   nodes: [3]
-  faults: [partition, pause, crash, power-loss, shutdown, quiet, stall]
   options:
     snapshotCount: [20, 20, 100]
     compactionBatch: [0, 1]
@@ -18,29 +17,39 @@ explore:
     - { fault: do, run: snapshot, every: 5s }
   variants:
     cluster:
-      single: { explore.nodes: [1] }
-      replicated: { explore.nemesis.3: { fault: do, run: move-leader, target: leader, every: 3s } }
+      single: { explore.nodes: [1], explore.faults: [pause, crash, power-loss, shutdown, quiet, stall] }
+      replicated:
+        explore.faults: [partition, pause, crash, power-loss, shutdown, quiet, stall]
+        explore.nemesis.3: { fault: do, run: move-leader, target: leader, every: 3s }
       # A leader that has restarted keeps no entries before its last snapshot, so n3 can catch up only by a snapshot.
       lagging:
         explore.options.snapshotCount: [20]
         explore.rate: { min: 60/s, max: 120/s }
-        explore.faults: []
         explore.nemesis: []
         nemesis:
           - { fault: partition, target: n3, after: 1500ms, for: 4500ms, every: 1h }
           - { fault: power-loss, target: n1, after: 4s, for: 0s, every: 1h }
+          - { fault: do, run: defrag, target: n1, after: 3s, every: 1h }
           - { fault: crash, target: n2, after: 4s, for: 0s, every: 1h }
     workload:
       kv: { workload.ops: { get: 4, put: 3, cas: 2, delete: 1 } }
       set: { workload.name: set, workload.keys: 1 }
       lists: { workload.name: list-append }
       lease: { workload.name: lease }
-      # The check must know of every compaction, so this workload compacts by itself.
+      # The check `watch` must know of every compaction, so its workload compacts by itself.
       watch:
         workload.name: watch
         workload.clients: 6
         explore.ops:
-          { put: [2, 20], delete: [2, 20], batch: [0, 4], trim: [0, 1, 8], poll: [20], open: [1], close: [0] }
+          { put: [2, 20], delete: [2, 20], batch: [0, 4], trim: [0, 0, 2], poll: [20], open: [1], close: [0] }
         explore.nemesis:
           - { fault: do, run: defrag, every: 3s }
           - { fault: crash, on: compacted, target: trigger, every: 500ms, for: 0s }
+      compacting:
+        workload.name: watch
+        explore.rate: { min: 10/s, max: 20/s }
+        explore.ops: { put: [3], delete: [3], batch: [0, 1], trim: [4], poll: [2, 6], open: [0], close: [0] }
+        explore.options.compactionBatch: [1, 2]
+        explore.nemesis:
+          - { fault: crash, on: compacted, target: trigger, every: 100ms, for: 0s }
+          - { fault: power-loss, on: compacted, target: trigger, every: 100ms, for: 0s }
