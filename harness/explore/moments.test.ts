@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { FileTracer } from '../../nemesis/moments/file-trace.ts';
 import { momentText, parseOperation } from '../../nemesis/moments/moment.ts';
-import { momentsIn } from './moments.ts';
+import { planFrom, SMALL } from './fixtures/plans.ts';
+import { interrupted, momentsIn } from './moments.ts';
 import { sequencesIn } from './observed.ts';
 
 test('each kind of operation is tried, and a common one again after a rare one', () => {
@@ -33,4 +34,9 @@ test('each kind of operation is tried, and a common one again after a rare one',
     'after sync log',
     'after write log',
   ]);
+});
+
+test('the fault hits the node that reached the moment', () => {
+  const { nemesis } = interrupted(planFrom(SMALL), { when: 'before', operation: 'sync' }, 'torn');
+  expect(nemesis).toMatchObject([{ fault: 'power-loss', loses: 'torn', target: 'trigger' }]);
 });

@@ -10,6 +10,7 @@ import { usualHost } from './host-of.ts';
 import { layoutOf } from './node-names.ts';
 import { entryOfSystem, programOf } from './program.ts';
 import { fieldsToEntry } from './fault-fields.ts';
+import { targetingTrigger } from './meaning-moments.ts';
 import type { PlanOperation } from './operation-fields.ts';
 import { usualWeights } from './offered.ts';
 import { optionValue } from './option-value.ts';
@@ -149,7 +150,7 @@ function optionsOf(
 
 /** Parses the plan fields of a fault into an entry. Throws if they are invalid. */
 export function nemesisEntry(fields: unknown): NemesisEntry {
-  return fieldsToEntry(writtenSchema.parse(fields));
+  return fieldsToEntry(writtenSchema.parse(targetingTrigger(fields)));
 }
 
 /** Derives a plan name from the file name, replacing characters that are unsafe in a directory name with `-`. */

@@ -69,18 +69,19 @@ export function checkSeesFiles(path: Path, { host, catalogue }: Setting): Mistak
   return [{ path, at: 'value', message: `host ${quoted(host)} cannot see file operations`, hint }];
 }
 
-/** Defaults `target` to `trigger` in the raw entries that wait for a moment and accept a target. */
+/** Applies `targetingTrigger` to each entry of a raw plan's `nemesis`. */
 export function targetingTriggers(data: unknown): unknown {
   const entries = own(data, 'nemesis');
-  if (!Array.isArray(entries)) return data;
-  const nemesis = entries.map((entry: unknown) => {
-    if (!isMapping(own(entry, 'on')) || own(entry, 'target') !== undefined) return entry;
-    const fault = own(entry, 'fault');
-    const hasTarget =
-      fault === 'partition'
-        ? ['one', 'clients'].includes(String(own(entry, 'shape') ?? 'one'))
-        : own(lookup(faults, fault)?.defaults, 'target') !== undefined;
-    return hasTarget ? { ...(entry as object), target: 'trigger' } : entry;
-  });
-  return { ...(data as object), nemesis };
+  return Array.isArray(entries) ? { ...(data as object), nemesis: entries.map(targetingTrigger) } : data;
+}
+
+/** Defaults `target` to `trigger` in a raw entry that waits for a moment and accepts a target. */
+export function targetingTrigger(entry: unknown): unknown {
+  if (!isMapping(own(entry, 'on')) || own(entry, 'target') !== undefined) return entry;
+  const fault = own(entry, 'fault');
+  const hasTarget =
+    fault === 'partition'
+      ? ['one', 'clients'].includes(String(own(entry, 'shape') ?? 'one'))
+      : own(lookup(faults, fault)?.defaults, 'target') !== undefined;
+  return hasTarget ? { ...(entry as object), target: 'trigger' } : entry;
 }

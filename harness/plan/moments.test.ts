@@ -1,0 +1,44 @@
+import { expect, test } from 'vitest';
+import { loadCatalogue } from './index.ts';
+import { resolvePlan } from './resolve.ts';
+import { stringifyPlan } from './stringify.ts';
+
+const loaded = await loadCatalogue();
+const netns = { available: true, faults: ['crash', 'partition', 'power-loss'], modes: ['stall'] } as const;
+const catalogue = { ...loaded, hosts: { ...loaded.hosts, netns } };
+
+const resolve = (faults: string, system = 'etcd', host = 'netns') =>
+  resolvePlan(`{ system: { name: ${system} }, host: ${host}, workload: { name: kv }, ${faults} }`, 'p.yaml', {}, catalogue);
+
+test.each([
+  "nemesis: [{ fault: crash, on: { before: rename, file: '*.tmp', to: db, nth: 2, node: n2, following: ['sync a'] } }]",
+  'nemesis: [{ fault: partition, on: { after: reply }, after: 5ms }]',
+  "schedule: [{ fault: crash, at: 0s, on: { after: sync, file: '#.wal' }, for: 1s, nodes: [n1] }]",
+])('%s is saved and read back unchanged', (faults) => {
+  const resolved = resolve(faults);
+  if ('problems' in resolved) throw new Error(JSON.stringify(resolved.problems));
+  for (const entry of resolved.plan.nemesis) expect(entry).toMatchObject({ target: 'trigger' });
+  expect(resolvePlan(stringifyPlan(resolved.plan), 'p.yaml', {}, catalogue)).toEqual({ plan: resolved.plan });
+});
+
+test.each([
+  ['{ file: a }', 'needs `before` or `after`'],
+  ['{ before: sync, after: sync }', 'mutually exclusive'],
+  ['{ before: fsync }', 'fsync'],
+  ['{ before: reply }', 'reply'],
+  ['{ after: reply, file: a }', 'takes no `file`'],
+  ['{ before: sync, to: a }', 'takes no `to`'],
+  ['{ before: sync, file: /var/a }', 'relative to the data folder'],
+  ['{ before: sync, node: n9 }', 'no node `n9`'],
+  ['{ before: sync, nth: 0 }', 'an integer from 1'],
+  ["{ before: sync, following: ['write a'] }", 'other than write'],
+  ['{ before: sync, files: a }', 'unknown field `files`'],
+])('on: %s is refused', (moment, message) => {
+  expect(JSON.stringify(resolve(`nemesis: [{ fault: crash, on: ${moment} }]`))).toMatch(new RegExp(`"problems".*${message}`));
+});
+
+test('a host without disks has only the moment after a reply', () => {
+  const on = (moment: string) => resolve(`nemesis: [{ fault: crash, on: ${moment} }]`, 'raft-kv', 'sim');
+  expect(on('{ after: reply }')).toHaveProperty('plan');
+  expect(on('{ after: sync }')).toMatchObject({ problems: [{ message: 'host `sim` cannot see file operations' }] });
+});
