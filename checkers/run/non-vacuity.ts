@@ -150,7 +150,8 @@ export class NonVacuity implements Checker {
   /** Generated faults overlap at random, and an action may then fail because its node or the cluster is unavailable. */
   #wasDisturbed(fault: Fault): boolean {
     if (this.#require.lanes !== 'some' || fault.name !== 'do' || fault.observed !== false) return false;
-    const overlaps = ({ from, until = Infinity }: Fault): boolean => from <= fault.until! && until >= fault.from;
+    const overlaps = ({ from, until = Infinity }: Fault): boolean =>
+      from <= fault.until! && until >= fault.from;
     return this.#log.faults.some((other) => other.name !== 'do' && wasOn(other) && overlaps(other));
   }
 

@@ -8,7 +8,12 @@ const netns = { available: true, faults: ['crash', 'partition', 'power-loss'], m
 const catalogue = { ...loaded, hosts: { ...loaded.hosts, netns } };
 
 const resolve = (faults: string, system = 'etcd', host = 'netns') =>
-  resolvePlan(`{ system: { name: ${system} }, host: ${host}, workload: { name: kv }, ${faults} }`, 'p.yaml', {}, catalogue);
+  resolvePlan(
+    `{ system: { name: ${system} }, host: ${host}, workload: { name: kv }, ${faults} }`,
+    'p.yaml',
+    {},
+    catalogue,
+  );
 
 test.each([
   "nemesis: [{ fault: crash, on: { before: rename, file: '*.tmp', to: db, nth: 2, node: n2, following: ['sync a'] } }]",
@@ -34,11 +39,15 @@ test.each([
   ["{ before: sync, following: ['write a'] }", 'other than write'],
   ['{ before: sync, files: a }', 'unknown field `files`'],
 ])('on: %s is refused', (moment, message) => {
-  expect(JSON.stringify(resolve(`nemesis: [{ fault: crash, on: ${moment} }]`))).toMatch(new RegExp(`"problems".*${message}`));
+  expect(JSON.stringify(resolve(`nemesis: [{ fault: crash, on: ${moment} }]`))).toMatch(
+    new RegExp(`"problems".*${message}`),
+  );
 });
 
 test('a host without disks has only the moment after a reply', () => {
   const on = (moment: string) => resolve(`nemesis: [{ fault: crash, on: ${moment} }]`, 'raft-kv', 'sim');
   expect(on('{ after: reply }')).toHaveProperty('plan');
-  expect(on('{ after: sync }')).toMatchObject({ problems: [{ message: 'host `sim` cannot see file operations' }] });
+  expect(on('{ after: sync }')).toMatchObject({
+    problems: [{ message: 'host `sim` cannot see file operations' }],
+  });
 });
