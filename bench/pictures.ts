@@ -23,7 +23,7 @@ try {
   const isBroken = (screen: string): boolean => / 1\d\.\d of 20\.0 s/.test(screen) && / ✗ /.test(screen);
   await picture('dashboard', plan, [{ shows: isBroken, keys: '\x03' }]);
   const bug = ['run', 'plans/bugs/raft-kv/stale-read.yaml', '--out', out];
-  await picture('violation', bug, [{ shows: /key "k\d+": /, keys: 's' }]);
+  await picture('violation', bug, [{ shows: /key "k\d+": process/, keys: 's' }]);
   const runs = join(out, 'bug-stale-read');
   const run = join(runs, readdirSync(runs).sort().at(-1)!);
   await picture(
@@ -51,7 +51,7 @@ async function picture(name: string, args: readonly string[], steps: readonly St
   const terminal = new Terminal(process.execPath, [FAULTLINE, ...args], SIZE);
   try {
     for (const [at, { shows, keys }] of steps.entries()) {
-      await terminal.until(shows, 120_000);
+      await terminal.frame(shows, 120_000);
       if (at === steps.length - 1) {
         const title = `faultline ${args.slice(0, 2).join(' ')}`;
         writeFileSync(
