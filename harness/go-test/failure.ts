@@ -32,6 +32,8 @@ interface Found {
 }
 
 function hang(output: string): Found {
+  // The tracer knows only the thread, and its own message says so.
+  if (!output.includes('\nfaultline: ')) return reported(output);
   return {
     message:
       'a goroutine runs without ever blocking; look for a loop with no sleep, lock or channel operation',
@@ -71,8 +73,10 @@ function firstOwnFrame(trace: string): string | undefined {
 
 /** Returns the message without the values that differ between seeds. */
 export function messagePattern(message: string): string {
-  return message
+  const masked = message
     .replace(/\[[^\]]*(\]|$)|\{[^}]*(\}|$)|"[^"]*("|$)/g, '#')
-    .replace(/-?[\w-]*\d[\w.-]*/g, '#')
-    .replace(/(.{2,24}?)\1+/g, '$1');
+    .replace(/-?[\w-]*\d[\w.-]*/g, '#');
+  // The values of the key-value tests repeat a unit such as "x # # y", which itself contains a repetition.
+  const collapse = (text: string): string => text.replace(/(.{2,24}?)\1+/g, '$1');
+  return collapse(collapse(masked));
 }

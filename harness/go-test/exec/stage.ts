@@ -1,6 +1,6 @@
 /** Builds native tests, and the programs that they start, into a copy of the labs. */
 import { createHash } from 'node:crypto';
-import { cpSync, existsSync, readFileSync, readdirSync, statSync } from 'node:fs';
+import { cpSync, existsSync, readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import type { GoPackage } from '../go-package.ts';
 import { go } from '../toolchain.ts';
@@ -18,7 +18,8 @@ const SKIPPED = /^(\..*|results|node_modules)$/;
 const MAX_COPIED_BYTES = 4 * 2 ** 20;
 
 export async function stageTests(goPackage: GoPackage, scratch: string): Promise<Stage> {
-  const { root: source, context, buildFlags } = goPackage;
+  const { root: source, context } = goPackage;
+  const buildFlags = [...goPackage.buildFlags, `-overlay=${singleProcessorOverlay(source, scratch)}`];
   const root = join(scratch, 'stage');
   const isCopied = (path: string): boolean => {
     const stats = statSync(path, { throwIfNoEntry: false });
@@ -36,6 +37,23 @@ export async function stageTests(goPackage: GoPackage, scratch: string): Promise
     hash.update(readFileSync(join(root, output)));
   }
   return { root, testBinary, build: hash.digest('hex') };
+}
+
+/**
+ * The course's tester asks for four processors, but the tracer runs one thread at a time. The Go runtime then only wastes
+ * steps, and can busy-wait for a thread that is not running.
+ */
+function singleProcessorOverlay(root: string, scratch: string): string {
+  const tester = join(root, 'tester1');
+  const names = existsSync(tester) ? readdirSync(tester).filter((name) => name.endsWith('.go')) : [];
+  const replaced = names.map((name) => {
+    const source = readFileSync(join(tester, name), 'utf8');
+    writeFileSync(join(scratch, `tester-${name}`), source.replace(/\bGOMAXPROCS\(\d+\)/g, 'GOMAXPROCS(1)'));
+    return [join(tester, name), join(scratch, `tester-${name}`)];
+  });
+  const overlay = join(scratch, 'overlay.json');
+  writeFileSync(overlay, JSON.stringify({ Replace: Object.fromEntries(replaced) }));
+  return overlay;
 }
 
 interface Program {

@@ -121,7 +121,7 @@ describe('with Go', { tags: ['deep'] }, () => {
     await faultlineIn(folder, 'init', 'mine', '--from', 'lab');
     const project = join(folder, 'mine');
     build(project);
-    const args = ['explore', 'plan.yaml', '--seed', '1', '--no-shrink'];
+    const args = ['explore', 'plan.yaml', '--seed', '1', '--set', 'time=12s', '--no-shrink'];
     const correct = await faultlineIn(project, ...args, '--seeds', '2');
     expect(correct.exitCode, correct.stdout + correct.stderr).toBe(0);
     const buggy = await faultlineIn(
