@@ -111,6 +111,7 @@ const COMMON = {
     'bullmq',
     'ioredis',
     'koffi',
+    'mongodb',
     'mysql2',
     'mysql2/promise',
     'pg',

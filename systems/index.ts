@@ -10,6 +10,7 @@ export const systems: { readonly [name: string]: () => PromiseLike<{ readonly sy
   'primary-backup': () => import('./primary-backup/index.ts'),
   etcd: () => import('./programs/etcd/index.ts'),
   postgres: () => import('./programs/postgres/index.ts'),
+  mongodb: () => import('./programs/mongodb/index.ts'),
   mysql: () => import('./programs/mysql/index.ts'),
   galera: () => import('./programs/galera/index.ts'),
   rabbitmq: () => import('./programs/rabbitmq/index.ts'),

@@ -17,6 +17,7 @@ import { changed, mysqlError, mysqlServer } from '../../../systems/programs/test
 import { DONE, pgError, postgresServer } from '../../../systems/programs/testing/postgres.ts';
 import type { ClientFields } from '../fields.ts';
 import { prepareClients } from './index.ts';
+import { mongoAnswer, mongoServer } from '../../../systems/programs/testing/mongodb.ts';
 
 type Reply = string | Buffer;
 type OnRequest = (socket: Socket) => void;
@@ -105,6 +106,15 @@ const SUBJECTS: { readonly [name: string]: Subject } = {
     ok: changed(1),
     noEffect: [1205, 1062, 1290].map(mysqlError),
     unknown: [1213, 1180, 1317, 1598].map(mysqlError),
+  },
+  mongodb: {
+    serve: mongoServer,
+    ok: mongoAnswer({ ok: 1, n: 1, nModified: 1 }),
+    noEffect: [mongoAnswer({ ok: 0, code: 10_107, errmsg: 'not primary' })],
+    unknown: [
+      mongoAnswer({ ok: 0, code: 11_602, errmsg: 'interrupted' }),
+      mongoAnswer({ ok: 1, n: 1, writeConcernError: { code: 10_107, errmsg: 'not primary' } }),
+    ],
   },
   rabbitmq: {
     serve: (onRequest) => broker((_, socket) => onRequest(socket)),

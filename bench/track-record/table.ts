@@ -1,0 +1,30 @@
+/** Formats the rows of docs/track-record.md. */
+import type { Row } from './rows.ts';
+
+export interface Search {
+  readonly outcome: 'found' | 'clean' | 'other violation' | 'inconclusive';
+  readonly seconds: number;
+}
+
+export function tableRow(row: Row, bug: Search, control: Search | undefined): string {
+  const { name, title, source, release, command } = row;
+  const controlName = [row.control.release, ...(row.control.arguments ?? [])].join(' ');
+  const cells = [
+    `\`${name}\``,
+    `[${title}](${source})`,
+    release,
+    command.startsWith('explore') ? 'swarm' : 'aimed plan',
+    `\`${command}\``,
+    bug.outcome === 'found' ? `${bug.seconds} s` : `not found in ${bug.seconds} s`,
+    `${controlName}: ${control === undefined ? 'not run' : `${control.outcome} after ${control.seconds} s`}`,
+  ];
+  return `| ${cells.join(' | ')} |`;
+}
+
+/** Replaces the row with this name, or appends the row to the page's table. */
+export function withRow(page: string, name: string, line: string): string {
+  const lines = page.split('\n');
+  const existing = lines.findIndex((one) => one.startsWith(`| \`${name}\``));
+  const end = lines.findLastIndex((one) => one.startsWith('|')) + 1;
+  return (existing < 0 ? lines.toSpliced(end, 0, line) : lines.with(existing, line)).join('\n');
+}

@@ -1,0 +1,151 @@
+/** The adapter for MongoDB: one command or one transaction for each operation, sent directly to a member or a router. */
+import type { Invocation, Json, NodeId } from '../../contract.ts';
+import type { ProgramEnv } from '../../program.ts';
+import type { Attempt } from '../kit/attempt.ts';
+import type { Adapter } from '../kit/client.ts';
+import { Connections } from '../kit/connections.ts';
+import { isRead, isReadStep, type Outcome } from '../kit/outcome.ts';
+import { decodeElement, decodeValue, storeOperation } from '../kit/store.ts';
+import { connect, DATABASE, disconnect, type Document, type MongoClient, type MongoError } from './driver.ts';
+import { DUPLICATE_KEY, outcomeOf } from './outcomes.ts';
+
+/** `documents` has one document for each key, and `members` one for each row of a group. */
+export const COLLECTIONS = ['documents', 'members'];
+
+export interface MongoOptions {
+  /** The options `readConcern` and `writeConcern`, without those that are left to the server. */
+  readonly concerns: Document;
+  readonly retries: boolean;
+  /** Milliseconds after which the driver gives up on a request; 0 for never. */
+  readonly socketTimeout: number;
+}
+
+type Step = readonly [f: string, key: Json, value: Json];
+
+export class MongoAdapter implements Adapter {
+  readonly routing = 'any-node';
+  readonly #options: MongoOptions;
+  readonly #connections: Connections<NodeId, MongoClient>;
+
+  constructor(env: ProgramEnv, options: MongoOptions) {
+    const { retries, socketTimeout } = options;
+    this.#options = options;
+    this.#connections = new Connections({
+      open: (node) =>
+        connect(env, node, {
+          retryWrites: retries,
+          retryReads: retries,
+          socketTimeoutMS: socketTimeout,
+          // A retry waits for the server to come back.
+          ...(retries && { serverSelectionTimeoutMS: 10_000 }),
+        }),
+      close: disconnect,
+    });
+  }
+
+  async invoke(invocation: Invocation, attempt: Attempt): Promise<Outcome> {
+    const client = await this.#connections.use(attempt.node!, attempt);
+    const isTransaction = invocation.f === 'txn';
+    try {
+      return await (isTransaction ? this.#transact(client, invocation, attempt) : this.#operate(client, invocation, attempt));
+    } catch (error) {
+      const write = this.#options.retries ? 'retried write' : 'write';
+      const stage = !attempt.wasSent || isRead(invocation) ? 'no effect' : isTransaction ? 'commit' : write;
+      return outcomeOf(error as MongoError, stage);
+    }
+  }
+
+  close(): void {
+    this.#connections.close();
+  }
+
+  async #transact(client: MongoClient, { value }: Invocation, attempt: Attempt): Promise<Outcome> {
+    const { concerns, retries } = this.#options;
+    const session = client.startSession({ causalConsistency: false });
+    const steps = async (): Promise<Json> => {
+      const results: Json[] = [];
+      for (const step of value as unknown as readonly Step[]) {
+        attempt.connected(); // throws after the deadline, which also ends the driver's retries
+        results.push([step[0], step[1], await perform(client, step, { session })]);
+      }
+      attempt.sending();
+      return results;
+    };
+    try {
+      if (retries) return { kind: 'ok', value: await session.withTransaction(steps, concerns) };
+      session.startTransaction(concerns);
+      const results = await steps();
+      await session.commitTransaction();
+      return { kind: 'ok', value: results };
+    } finally {
+      session.endSession().catch(() => undefined);
+    }
+  }
+
+  async #operate(client: MongoClient, invocation: Invocation, attempt: Attempt): Promise<Outcome> {
+    const operation = storeOperation(invocation, '');
+    const { readConcern, writeConcern } = this.#options.concerns;
+    const documents = client.db(DATABASE).collection('documents');
+    const _id = operation.key;
+    const read = async (): Promise<unknown> =>
+      (await documents.find({ _id }, { readConcern, limit: 1 }).toArray())[0]?.['value'] ?? undefined;
+    // A write that changes nothing is acknowledged even by a primary that has been replaced, so each write counts itself.
+    const write = async (update: Document, filter: Document = {}, upsert = true): Promise<Outcome> => {
+      const counted = { ...update, $inc: { writes: 1, ...(update['$inc'] as Document | undefined) } };
+      const result = await documents.updateOne({ _id, ...filter }, counted, { writeConcern, upsert });
+      return result.matchedCount + result.upsertedCount > 0 ? { kind: 'ok' } : NO_MATCH;
+    };
+    attempt.sending();
+    switch (operation.name) {
+      case 'get': {
+        const text = await read();
+        return { kind: 'ok', value: text === undefined ? operation.absent : decodeValue(String(text)) };
+      }
+      case 'set-read':
+        return { kind: 'ok', value: (((await read()) ?? []) as readonly string[]).map(decodeElement) };
+      case 'counter-read':
+        return { kind: 'ok', value: Number((await read()) ?? 0) };
+      case 'put':
+        return write({ $set: { value: operation.text } });
+      case 'delete':
+        return write({ $set: { value: null } });
+      case 'set-add':
+        return write({ $push: { value: operation.text } });
+      case 'counter-add':
+        return write({ $inc: { value: operation.amount } });
+      case 'append': {
+        const value = { $concat: [{ $ifNull: ['$value', ''] }, { $literal: operation.text }] };
+        await documents.updateOne({ _id }, [{ $set: { value } }], { writeConcern, upsert: true });
+        return { kind: 'ok' };
+      }
+      case 'cas': {
+        const { expected = null, text } = operation;
+        return write({ $set: { value: text } }, { value: expected }, expected === null).catch((error: MongoError) =>
+          error.code === DUPLICATE_KEY ? NO_MATCH : Promise.reject(error),
+        );
+      }
+      default:
+        return { kind: 'declined', error: `this client has no operation ${operation.name}` };
+    }
+  }
+}
+
+/** Not `mismatch`, which checkers take as a read: an update that matches nothing may have seen stale data. */
+const NO_MATCH: Outcome = { kind: 'declined', error: 'no match' };
+
+/** Performs a step of a transaction, and returns the step's value. */
+async function perform(client: MongoClient, [f, target, value]: Step, options: Document): Promise<Json> {
+  const [documents, members] = COLLECTIONS.map((name) => client.db(DATABASE).collection(name));
+  if (f === 'select') {
+    const [group, low, high] = Array.isArray(target) ? target : [target, -Infinity, Infinity];
+    const rows = await members!.find({ group, row: { $gte: low, $lte: high } }, options).toArray();
+    return rows.map(({ row }) => Number(row)).sort((a, b) => a - b);
+  }
+  if (isReadStep(f)) {
+    const [found] = await documents!.find({ _id: target }, { ...options, limit: 1 }).toArray();
+    return (found?.['value'] as Json | undefined) ?? null;
+  }
+  if (f === 'insert') await members!.insertOne({ group: target, row: value }, options);
+  else await documents!.updateOne({ _id: target }, { [f === 'append' ? '$push' : '$set']: { value } }, { ...options, upsert: true });
+  return value;
+}

@@ -1,0 +1,70 @@
+/** Forms a replica set, or a sharded cluster of replica sets. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { NodeId, OptionValues } from '../../contract.ts';
+import type { NodesByKind, ProgramEnv } from '../../program.ts';
+import { errorText } from '../kit/outcome.ts';
+import { COLLECTIONS } from './client.ts';
+import { command, DATABASE, PORT, type Document, type MongoError } from './driver.ts';
+
+/** How long each command is repeated while the servers start and elect primaries, ms. */
+const FORMING_TIMEOUT = 120_000;
+/** Errors that mean an earlier attempt succeeded. */
+const DONE_BEFORE = ['AlreadyInitialized', 'NamespaceExists'];
+
+/** By default, an election starts only after ten seconds. */
+const ELECTIONS = { electionTimeoutMillis: 1000, heartbeatIntervalMillis: 300, catchUpTimeoutMillis: 1000 };
+
+export const CONFIG_SET = 'config';
+
+/** Returns the members of each replica set. The nodes of the kind `shard` are dealt to the shards in turn. */
+export function replicaSets(
+  nodes: readonly NodeId[],
+  { config, shard = [] }: NodesByKind = {},
+  options: OptionValues,
+): ReadonlyMap<string, readonly NodeId[]> {
+  if (config === undefined) return new Map([['rs', nodes]]);
+  const count = Math.min(Number(options['shards']), shard.length);
+  const shards = Array.from({ length: count }, (_, at) => [`s${at + 1}`, shard.filter((_, index) => index % count === at)] as const);
+  return new Map([[CONFIG_SET, config], ...shards]);
+}
+
+export async function formCluster(env: ProgramEnv, options: OptionValues): Promise<void> {
+  const sets = replicaSets(env.nodes, env.kinds, options);
+  const addressesOf = (members: readonly NodeId[]): string[] => members.map((node) => env.describe!(members[0]!).at(node, PORT));
+  await Promise.all(
+    [...sets].map(([name, nodes]) => {
+      const members = addressesOf(nodes).map((host, _id) => ({ _id, host }));
+      const config = { _id: name, members, settings: ELECTIONS, ...(name === CONFIG_SET && { configsvr: true }) };
+      return repeat(env, [nodes[0]!], { replSetInitiate: config });
+    }),
+  );
+  const routers = env.kinds?.['router'];
+  // Before release 4.4, a transaction cannot create a collection.
+  if (routers === undefined) {
+    for (const create of COLLECTIONS) await repeat(env, env.nodes, { create, writeConcern: { w: 'majority' } }, DATABASE);
+    return;
+  }
+  for (const [name, nodes] of sets)
+    if (name !== CONFIG_SET) await repeat(env, routers, { addShard: `${name}/${addressesOf(nodes).join(',')}` });
+  await repeat(env, routers, { enableSharding: DATABASE });
+  for (const name of COLLECTIONS) {
+    await repeat(env, routers, { shardCollection: `${DATABASE}.${name}`, key: { _id: 'hashed' } });
+    // Loads the routing table, which the first transactions would otherwise fail for.
+    for (const router of routers) await repeat(env, [router], { distinct: name, key: '_id' }, DATABASE);
+  }
+}
+
+/** Sends a command to the nodes in turn until one of them succeeds. */
+async function repeat(env: ProgramEnv, nodes: readonly NodeId[], document: Document, database = 'admin'): Promise<void> {
+  const deadline = env.now() + FORMING_TIMEOUT;
+  for (let tries = 0; ; tries++) {
+    try {
+      await command(env, nodes[tries % nodes.length]!, document, { database, timeout: 30_000 });
+      return;
+    } catch (error) {
+      if (DONE_BEFORE.includes((error as MongoError).codeName ?? '')) return;
+      if (env.now() > deadline) throw new Error(`${Object.keys(document)[0]} failed: ${errorText(error)}`, { cause: error });
+    }
+    await sleep(300);
+  }
+}

@@ -1,0 +1,90 @@
+/** Loads the driver `mongodb` from the user's project, and opens direct connections to one server. */
+import type { NodeId } from '../../contract.ts';
+import type { ProgramEnv } from '../../program.ts';
+import { fromProject } from '../wire/project-module.ts';
+
+export const PORT = 27_017;
+export const DATABASE = 'faultline';
+
+export type Document = { readonly [field: string]: unknown };
+
+export interface MongoError extends Error {
+  readonly code?: number;
+  readonly codeName?: string;
+  readonly errorLabels?: readonly string[];
+}
+
+export interface Collection {
+  find(filter: Document, options: Document): { toArray(): Promise<readonly Document[]> };
+  insertOne(document: Document, options: Document): Promise<unknown>;
+  updateOne(
+    filter: Document,
+    update: Document | readonly Document[],
+    options: Document,
+  ): Promise<{ readonly matchedCount: number; readonly upsertedCount: number }>;
+}
+
+export interface Session {
+  startTransaction(options: Document): void;
+  commitTransaction(): Promise<unknown>;
+  withTransaction<T>(work: () => Promise<T>, options: Document): Promise<T>;
+  /** Aborts the open transaction, if there is one. */
+  endSession(): Promise<void>;
+}
+
+export interface MongoClient {
+  connect(): Promise<unknown>;
+  close(): Promise<void>;
+  startSession(options: Document): Session;
+  db(name: string): { collection(name: string): Collection; command(command: Document): Promise<Document> };
+}
+
+interface Driver {
+  readonly MongoClient: new (url: string, options: Document) => MongoClient;
+}
+
+/** Throws an error with installation instructions if the driver is missing. */
+export function driver(): Driver {
+  return fromProject('mongodb@6', 'MongoDB', (require) => require('mongodb')) as Driver;
+}
+
+/** A client whose first connection failed stays closed, so every attempt makes a new one. */
+export async function connect(env: ProgramEnv, node: NodeId, options: Document): Promise<MongoClient> {
+  const { host, port, localAddress } = env.reach(node, PORT);
+  const client = new (driver().MongoClient)(`mongodb://${host}:${port}`, {
+    directConnection: true,
+    retryWrites: false,
+    retryReads: false,
+    serverMonitoringMode: 'poll',
+    serverSelectionTimeoutMS: 1000,
+    connectTimeoutMS: 3000,
+    ...(localAddress !== undefined && { localAddress }),
+    ...options,
+  });
+  try {
+    await client.connect();
+    return client;
+  } catch (error) {
+    disconnect(client);
+    throw error;
+  }
+}
+
+export function disconnect(client: MongoClient): void {
+  client.close().catch(() => undefined);
+}
+
+/** Runs one command on a new connection. `timeout` is in ms. */
+export async function command(
+  env: ProgramEnv,
+  node: NodeId,
+  document: Document,
+  { database = 'admin', timeout = 3000 } = {},
+): Promise<Document> {
+  const client = await connect(env, node, { socketTimeoutMS: timeout });
+  try {
+    return await client.db(database).command(document);
+  } finally {
+    disconnect(client);
+  }
+}

@@ -1,0 +1,149 @@
+/** MongoDB as a replica set or, with `system.kinds`, as a sharded cluster. */
+import type { NodeId, ProgramStatus } from '../../contract.ts';
+import type { Command, NodeProgram, ProgramEnv, ProgramNode, ProgramSystem } from '../../program.ts';
+import { clientOf } from '../kit/client.ts';
+import { isAtLeast } from '../kit/version.ts';
+import { MongoAdapter } from './client.ts';
+import { CONFIG_SET, formCluster, replicaSets } from './cluster.ts';
+import { command, driver, PORT } from './driver.ts';
+
+const probes: NodeProgram = {
+  async ready(env, nodes) {
+    const all = await Promise.all(nodes.map((node) => statusOf(env, node)));
+    return all.every(({ role }) => role !== 'starting');
+  },
+  status: statusOf,
+};
+
+export const system: ProgramSystem = {
+  name: 'mongodb',
+  about: 'MongoDB, a replica set or a sharded cluster: what it guarantees depends on the read and write concerns',
+  roles: ['primary', 'secondary', 'router', 'starting'],
+  leaderRole: 'primary',
+  nodes: { default: 3, min: 1, max: 7 },
+  operations: ['get', 'put', 'cas', 'append', 'delete', 'add', 'read', 'txn', 'select'],
+  objects: { add: ['set', 'counter'], read: ['set', 'counter', 'kv', 'text'] },
+  bugs: {},
+  options: {
+    readConcern: {
+      about: 'snapshot is for transactions, and linearizable for single reads; default: the server decides',
+      kind: 'choice',
+      default: 'default',
+      values: ['default', 'local', 'majority', 'snapshot', 'linearizable'],
+    },
+    writeConcern: {
+      about: 'how many members must have a write before it is acknowledged; default: the server decides',
+      kind: 'choice',
+      default: 'default',
+      values: ['default', 'one', 'journaled', 'majority'],
+    },
+    retries: {
+      about: 'the driver retries writes, reads and whole transactions, as it does in most applications',
+      kind: 'flag',
+      default: false,
+    },
+    socketTimeout: {
+      about: 'how long the driver waits for an answer before it fails or retries; 0: without a limit',
+      kind: 'duration',
+      default: 0,
+      min: 0,
+      max: 60_000,
+    },
+    shards: {
+      about: 'with system.kinds, the number of replica sets that the nodes of the kind shard form',
+      kind: 'count',
+      default: 2,
+      min: 1,
+      max: 5,
+    },
+  },
+  ineffectiveOptions: ({ options, operations, opTimeout }) => ({
+    readConcern: operations.includes('txn')
+      ? options['readConcern'] === 'linearizable' && 'transactions do not support it'
+      : options['readConcern'] === 'snapshot' && 'this workload has no transactions',
+    socketTimeout: Number(options['socketTimeout']) >= opTimeout && 'clients give up earlier, at `workload.opTimeout`',
+  }),
+  async prepare() {
+    driver();
+  },
+  program: {
+    needs: [{ name: 'mongod' }],
+    command: (node) => mongod(node),
+    ...probes,
+    kinds: {
+      config: { nodes: { default: 1, min: 1, max: 3 }, command: (node) => mongod(node, '--configsvr'), ...probes },
+      shard: { nodes: { default: 2, min: 1, max: 15 }, command: (node) => mongod(node, '--shardsvr'), ...probes },
+      router: { nodes: { default: 1, min: 1, max: 5 }, command: mongos, ...probes },
+    },
+    clientsTo: ['router'],
+    settle: (env, _, options) => formCluster(env, options),
+    actions: {
+      'step-down': {
+        about: 'make a primary step down for two seconds',
+        async run(env, node) {
+          await command(env, node, { replSetStepDown: 2, secondaryCatchUpPeriodSecs: 1, force: true }, { timeout: 15_000 });
+          return 'stepped down';
+        },
+      },
+      checkpoint: {
+        about: 'write all changes to the data files',
+        async run(env, node) {
+          await command(env, node, { fsync: 1 }, { timeout: 15_000 });
+          return 'written';
+        },
+      },
+    },
+  },
+  createClient(env, { options }) {
+    const level = options['readConcern'];
+    const writeConcern = WRITE_CONCERNS[String(options['writeConcern'])];
+    const adapter = new MongoAdapter(env as ProgramEnv, {
+      concerns: { ...(level !== 'default' && { readConcern: { level } }), ...(writeConcern && { writeConcern }) },
+      retries: options['retries'] === true,
+      socketTimeout: Number(options['socketTimeout']),
+    });
+    return clientOf(env, adapter);
+  },
+};
+
+const WRITE_CONCERNS: { readonly [name: string]: object } = {
+  one: { w: 1 },
+  journaled: { w: 1, journal: true },
+  majority: { w: 'majority' },
+};
+
+function commonArguments({ address }: ProgramNode): readonly string[] {
+  return [`--bind_ip=${address}`, `--port=${PORT}`, '--nounixsocket', '--setParameter=diagnosticDataCollectionEnabled=false'];
+}
+
+function mongod(node: ProgramNode, ...role: readonly string[]): Command {
+  const { id, nodes, kinds, options, data, version } = node;
+  const [set] = [...replicaSets(nodes, kinds, options)].find(([, members]) => members.includes(id))!;
+  return {
+    argv: [
+      'mongod',
+      ...commonArguments(node),
+      ...role,
+      `--replSet=${set}`,
+      `--dbpath=${data}`,
+      '--oplogSize=64',
+      '--wiredTigerCacheSizeGB=0.25',
+      // By default, each node allocates 300 MB of journal files.
+      '--wiredTigerEngineConfigString=log=(prealloc=false,file_max=10MB)',
+      // The transaction of a client that is gone blocks its documents for this long.
+      '--setParameter=transactionLifetimeLimitSeconds=10',
+      ...(isAtLeast(version, '7') ? [] : ['--enableFreeMonitoring=off']),
+    ],
+  };
+}
+
+function mongos(node: ProgramNode): Command {
+  const members = node.kinds!['config']!.map((member) => node.at(member, PORT));
+  return { argv: ['mongos', ...commonArguments(node), `--configdb=${CONFIG_SET}/${members.join(',')}`] };
+}
+
+async function statusOf(env: ProgramEnv, node: NodeId): Promise<ProgramStatus> {
+  const { ismaster, secondary, msg } = await command(env, node, { isMaster: 1 });
+  const role = msg === 'isdbgrid' ? 'router' : ismaster === true ? 'primary' : secondary === true ? 'secondary' : 'starting';
+  return { role, leader: role === 'primary' ? node : null };
+}

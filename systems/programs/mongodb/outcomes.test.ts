@@ -1,0 +1,21 @@
+import { expect, test } from 'vitest';
+import { outcomeOf, type Stage } from './outcomes.ts';
+
+const TRANSIENT = ['TransientTransactionError'];
+
+test.each<[Stage, string, number, readonly string[], string]>([
+  ['no effect', 'MongoServerError', 112, TRANSIENT, 'declined'],
+  ['no effect', 'MongoServerError', 10_107, TRANSIENT, 'refused'],
+  ['commit', 'MongoServerError', 112, TRANSIENT, 'declined'],
+  ['commit', 'MongoServerError', 251, TRANSIENT, 'declined'],
+  ['commit', 'MongoServerError', 251, [], 'error'],
+  ['commit', 'MongoServerError', 10_107, ['UnknownTransactionCommitResult'], 'error'],
+  ['commit', 'MongoWriteConcernError', 251, TRANSIENT, 'error'],
+  ['commit', 'MongoNetworkError', 0, TRANSIENT, 'error'],
+  ['write', 'MongoServerError', 10_107, [], 'refused'],
+  ['write', 'MongoWriteConcernError', 10_107, [], 'error'],
+  ['write', 'MongoServerError', 11_602, [], 'error'],
+  ['retried write', 'MongoServerError', 10_107, [], 'error'],
+])('%s: %s %d with labels %j is %s', (stage, name, code, errorLabels, kind) => {
+  expect(outcomeOf(Object.assign(new Error('no'), { name, code, errorLabels }), stage).kind).toBe(kind);
+});
