@@ -21,23 +21,35 @@ const options = new Command('track-record')
   .parse()
   .opts<{ only?: string[]; releases: string; out: string; control: boolean; write?: boolean }>();
 
-async function install({ package: name }: Row, version: string): Promise<string> {
+/** Returns the arguments that select the release. */
+async function install({ package: name }: Row, version: string): Promise<readonly string[]> {
+  if (name === undefined) return [];
   const prefix = resolve(options.releases, `${name}-${version}`);
-  if (existsSync(join(prefix, 'bin'))) return prefix;
+  if (existsSync(join(prefix, 'bin'))) return ['--bin', prefix];
   const channel = ['--override-channels', '-c', 'conda-forge'];
   await execa('micromamba', ['create', '-q', '-y', '-p', prefix, ...channel, `${name}=${version}`]);
-  return prefix;
+  return ['--bin', prefix];
 }
 
 async function search(row: Row, version: string, more: readonly string[] = []): Promise<Search> {
-  const args = [...row.command.split(' '), ...more, '--bin', await install(row, version), '--out', resolve(options.out)];
+  const args = [
+    ...row.command.split(' '),
+    ...more,
+    ...(await install(row, version)),
+    '--out',
+    resolve(options.out),
+  ];
   const start = performance.now();
-  const { exitCode = 255, all } = await execa(process.execPath, [join(ROOT, 'dist/harness/cli/main.js'), ...args], {
-    cwd: ROOT,
-    env: { NO_COLOR: '1' },
-    all: true,
-    reject: false,
-  });
+  const { exitCode = 255, all } = await execa(
+    process.execPath,
+    [join(ROOT, 'dist/harness/cli/main.js'), ...args],
+    {
+      cwd: ROOT,
+      env: { NO_COLOR: '1' },
+      all: true,
+      reject: false,
+    },
+  );
   if (exitCode > 2) throw new Error(`faultline ${args.join(' ')} exited with ${exitCode}:\n${all}`);
   const seconds = Math.round((performance.now() - start) / 1000);
   if (row.symptom.test(all)) return { outcome: 'found', seconds };
@@ -51,7 +63,10 @@ if (unknown !== undefined) {
 }
 for (const row of ROWS.filter(({ name }) => options.only?.includes(name) ?? true)) {
   const bug = await search(row, row.release);
-  const control = options.control ? await search(row, row.control.release, row.control.arguments) : undefined;
+  const control =
+    options.control && row.control
+      ? await search(row, row.control.release, row.control.arguments)
+      : undefined;
   const line = tableRow(row, bug, control);
   console.log(line);
   if (options.write) writeFileSync(PAGE, withRow(readFileSync(PAGE, 'utf8'), row.name, line));

@@ -8,15 +8,16 @@ export interface Search {
 
 export function tableRow(row: Row, bug: Search, control: Search | undefined): string {
   const { name, title, source, release, command } = row;
-  const controlName = [row.control.release, ...(row.control.arguments ?? [])].join(' ');
+  const controlName = row.control && [row.control.release, ...(row.control.arguments ?? [])].join(' ');
+  const result = control === undefined ? 'not run' : `${control.outcome} after ${control.seconds} s`;
   const cells = [
     `\`${name}\``,
     `[${title}](${source})`,
-    release,
+    row.package === undefined ? `${release} (Debian)` : release,
     command.startsWith('explore') ? 'swarm' : 'aimed plan',
     `\`${command}\``,
     bug.outcome === 'found' ? `${bug.seconds} s` : `not found in ${bug.seconds} s`,
-    `${controlName}: ${control === undefined ? 'not run' : `${control.outcome} after ${control.seconds} s`}`,
+    controlName === undefined ? 'none' : `${controlName}: ${result}`,
   ];
   return `| ${cells.join(' | ')} |`;
 }

@@ -22,7 +22,7 @@ export function exploredFrom(
   written: WellFormedExploration,
   specs: { readonly [option: string]: OptionSpec },
 ): Exploration {
-  const { options, ops, sim, faults, triggers, finds } = written;
+  const { options, ops, sim, faults, triggers, finds, realTime } = written;
   return {
     ...numbersOf<NumberField, Written<number>, Choice<number>>(NUMBERS, written, choiceOf),
     ...(options && {
@@ -39,13 +39,14 @@ export function exploredFrom(
     ...(faults && { faults }),
     ...(triggers && { triggers }),
     ...(finds && { finds }),
+    ...(realTime && { realTime }),
     ...swarmOf(written),
   };
 }
 
 /** The inverse of `exploredFrom`. `durations` lists the system options that are durations. */
 export function exploredAsWritten(explore: Exploration, durations: readonly string[]): WellFormedExploration {
-  const { options, ops, sim, faults, triggers, finds } = explore;
+  const { options, ops, sim, faults, triggers, finds, realTime } = explore;
   return {
     ...numbersOf<NumberField, Choice<number>, Written<number>>(NUMBERS, explore, writtenOf),
     ...(options && {
@@ -66,6 +67,7 @@ export function exploredAsWritten(explore: Exploration, durations: readonly stri
     ...(faults && { faults: faults === 'all' ? faults : [...faults] }),
     ...(triggers && { triggers: [...triggers] }),
     ...(finds && { finds: [...finds] }),
+    ...(realTime && { realTime }),
     ...swarmOf(explore),
   };
 }

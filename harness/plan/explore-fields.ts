@@ -87,6 +87,12 @@ export const exploreSchema = fields({
     .array(text('the name of a mark'), { error: 'a list of marks' })
     .optional()
     .describe('Marks that can trigger a generated fault instead of a timer. Defaults to none.'),
+  realTime: z
+    .boolean({ error: 'true or false' })
+    .optional()
+    .describe(
+      'Runs the seeds of a program in real time, unless `--host` says otherwise. Suits high rates and races.',
+    ),
   finds: z
     .array(text('the name of a bug'), { error: 'a list of bugs' })
     .optional()

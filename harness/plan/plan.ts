@@ -162,4 +162,5 @@ export interface Exploration {
   readonly triggers?: readonly string[];
   /** Seeded bugs that `npm run matrix` expects this plan to find. */
   readonly finds?: readonly string[];
+  readonly realTime?: boolean;
 }

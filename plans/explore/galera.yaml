@@ -6,6 +6,8 @@ workload: { name: list-append, opTimeout: 3s }
 time: 30s
 settle: 90s
 explore:
+  # Rare anomalies need many transactions, which are far cheaper in real time.
+  realTime: true
   clients: { min: 6, max: 15 }
   rate: { min: 30/s, max: 150/s }
   keys: { min: 3, max: 12 }

@@ -6,6 +6,8 @@ workload: { name: list-append, opTimeout: 3s }
 time: 20s
 settle: 90s
 explore:
+  # Rare anomalies need many transactions, which are far cheaper in real time.
+  realTime: true
   clients: { min: 6, max: 18 }
   rate: { min: 40/s, max: 150/s }
   keys: { min: 5, max: 30 }
@@ -21,8 +23,14 @@ explore:
     concerns:
       default-transactions: { isolation: snapshot-isolation }
       default-writes: { workload.name: set, explore.keys: 1 }
-      snapshot: { system.options.readConcern: snapshot, system.options.writeConcern: majority, isolation: snapshot-isolation }
-      linearizable: { workload.name: kv, system.options.readConcern: linearizable, system.options.writeConcern: majority }
+      snapshot:
+        {
+          system.options.readConcern: snapshot,
+          system.options.writeConcern: majority,
+          isolation: snapshot-isolation,
+        }
+      linearizable:
+        { workload.name: kv, system.options.readConcern: linearizable, system.options.writeConcern: majority }
       sharded:
         system.kinds: { config: { nodes: 1 }, shard: { nodes: 2 }, router: { nodes: 1 } }
         system.options.readConcern: snapshot

@@ -6,6 +6,8 @@ workload: { name: list-append, opTimeout: 3s }
 time: 15s
 settle: 60s
 explore:
+  # Rare anomalies need many transactions, which are far cheaper in real time.
+  realTime: true
   clients: { min: 6, max: 20 }
   rate: { min: 100/s, max: 400/s }
   keys: { min: 3, max: 12 }

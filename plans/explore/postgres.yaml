@@ -6,6 +6,8 @@ workload: { name: list-append, opTimeout: 3s }
 time: 12s
 settle: 30s
 explore:
+  # Rare anomalies need many transactions, which are far cheaper in real time.
+  realTime: true
   clients: { min: 8, max: 24 }
   rate: { min: 150/s, max: 500/s }
   keys: { min: 3, max: 12 }

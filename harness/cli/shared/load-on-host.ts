@@ -32,6 +32,7 @@ export async function loadOnBestHost(
   const { plan, catalogue } = own;
   // A plan that names another host than the default means to test the program there.
   if (plan.host !== usualHost(systemEntryOf(plan, catalogue), catalogue.hosts)) return own;
+  if (plan.explore?.realTime === true) return own;
   const host = HOSTS.find(
     (name) => hosts[name].isDeterministic && !isSimulator(name) && hosts[name].runs === hosts[plan.host].runs,
   );

@@ -47,7 +47,9 @@ export class MongoAdapter implements Adapter {
     const client = await this.#connections.use(attempt.node!, attempt);
     const isTransaction = invocation.f === 'txn';
     try {
-      return await (isTransaction ? this.#transact(client, invocation, attempt) : this.#operate(client, invocation, attempt));
+      return await (isTransaction
+        ? this.#transact(client, invocation, attempt)
+        : this.#operate(client, invocation, attempt));
     } catch (error) {
       const write = this.#options.retries ? 'retried write' : 'write';
       const stage = !attempt.wasSent || isRead(invocation) ? 'no effect' : isTransaction ? 'commit' : write;
@@ -120,8 +122,8 @@ export class MongoAdapter implements Adapter {
       }
       case 'cas': {
         const { expected = null, text } = operation;
-        return write({ $set: { value: text } }, { value: expected }, expected === null).catch((error: MongoError) =>
-          error.code === DUPLICATE_KEY ? NO_MATCH : Promise.reject(error),
+        return write({ $set: { value: text } }, { value: expected }, expected === null).catch(
+          (error: MongoError) => (error.code === DUPLICATE_KEY ? NO_MATCH : Promise.reject(error)),
         );
       }
       default:
@@ -146,6 +148,11 @@ async function perform(client: MongoClient, [f, target, value]: Step, options: D
     return (found?.['value'] as Json | undefined) ?? null;
   }
   if (f === 'insert') await members!.insertOne({ group: target, row: value }, options);
-  else await documents!.updateOne({ _id: target }, { [f === 'append' ? '$push' : '$set']: { value } }, { ...options, upsert: true });
+  else
+    await documents!.updateOne(
+      { _id: target },
+      { [f === 'append' ? '$push' : '$set']: { value } },
+      { ...options, upsert: true },
+    );
   return value;
 }

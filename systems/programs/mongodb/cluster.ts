@@ -24,28 +24,39 @@ export function replicaSets(
 ): ReadonlyMap<string, readonly NodeId[]> {
   if (config === undefined) return new Map([['rs', nodes]]);
   const count = Math.min(Number(options['shards']), shard.length);
-  const shards = Array.from({ length: count }, (_, at) => [`s${at + 1}`, shard.filter((_, index) => index % count === at)] as const);
+  const shards = Array.from(
+    { length: count },
+    (_, at) => [`s${at + 1}`, shard.filter((_, index) => index % count === at)] as const,
+  );
   return new Map([[CONFIG_SET, config], ...shards]);
 }
 
 export async function formCluster(env: ProgramEnv, options: OptionValues): Promise<void> {
   const sets = replicaSets(env.nodes, env.kinds, options);
-  const addressesOf = (members: readonly NodeId[]): string[] => members.map((node) => env.describe!(members[0]!).at(node, PORT));
+  const addressesOf = (members: readonly NodeId[]): string[] =>
+    members.map((node) => env.describe!(members[0]!).at(node, PORT));
   await Promise.all(
     [...sets].map(([name, nodes]) => {
       const members = addressesOf(nodes).map((host, _id) => ({ _id, host }));
-      const config = { _id: name, members, settings: ELECTIONS, ...(name === CONFIG_SET && { configsvr: true }) };
+      const config = {
+        _id: name,
+        members,
+        settings: ELECTIONS,
+        ...(name === CONFIG_SET && { configsvr: true }),
+      };
       return repeat(env, [nodes[0]!], { replSetInitiate: config });
     }),
   );
   const routers = env.kinds?.['router'];
   // Before release 4.4, a transaction cannot create a collection.
   if (routers === undefined) {
-    for (const create of COLLECTIONS) await repeat(env, env.nodes, { create, writeConcern: { w: 'majority' } }, DATABASE);
+    for (const create of COLLECTIONS)
+      await repeat(env, env.nodes, { create, writeConcern: { w: 'majority' } }, DATABASE);
     return;
   }
   for (const [name, nodes] of sets)
-    if (name !== CONFIG_SET) await repeat(env, routers, { addShard: `${name}/${addressesOf(nodes).join(',')}` });
+    if (name !== CONFIG_SET)
+      await repeat(env, routers, { addShard: `${name}/${addressesOf(nodes).join(',')}` });
   await repeat(env, routers, { enableSharding: DATABASE });
   for (const name of COLLECTIONS) {
     await repeat(env, routers, { shardCollection: `${DATABASE}.${name}`, key: { _id: 'hashed' } });
@@ -55,7 +66,12 @@ export async function formCluster(env: ProgramEnv, options: OptionValues): Promi
 }
 
 /** Sends a command to the nodes in turn until one of them succeeds. */
-async function repeat(env: ProgramEnv, nodes: readonly NodeId[], document: Document, database = 'admin'): Promise<void> {
+async function repeat(
+  env: ProgramEnv,
+  nodes: readonly NodeId[],
+  document: Document,
+  database = 'admin',
+): Promise<void> {
   const deadline = env.now() + FORMING_TIMEOUT;
   for (let tries = 0; ; tries++) {
     try {
@@ -63,7 +79,8 @@ async function repeat(env: ProgramEnv, nodes: readonly NodeId[], document: Docum
       return;
     } catch (error) {
       if (DONE_BEFORE.includes((error as MongoError).codeName ?? '')) return;
-      if (env.now() > deadline) throw new Error(`${Object.keys(document)[0]} failed: ${errorText(error)}`, { cause: error });
+      if (env.now() > deadline)
+        throw new Error(`${Object.keys(document)[0]} failed: ${errorText(error)}`, { cause: error });
     }
     await sleep(300);
   }

@@ -17,7 +17,8 @@ const probes: NodeProgram = {
 
 export const system: ProgramSystem = {
   name: 'mongodb',
-  about: 'MongoDB, a replica set or a sharded cluster: what it guarantees depends on the read and write concerns',
+  about:
+    'MongoDB, a replica set or a sharded cluster: what it guarantees depends on the read and write concerns',
   roles: ['primary', 'secondary', 'router', 'starting'],
   leaderRole: 'primary',
   nodes: { default: 3, min: 1, max: 7 },
@@ -61,7 +62,8 @@ export const system: ProgramSystem = {
     readConcern: operations.includes('txn')
       ? options['readConcern'] === 'linearizable' && 'transactions do not support it'
       : options['readConcern'] === 'snapshot' && 'this workload has no transactions',
-    socketTimeout: Number(options['socketTimeout']) >= opTimeout && 'clients give up earlier, at `workload.opTimeout`',
+    socketTimeout:
+      Number(options['socketTimeout']) >= opTimeout && 'clients give up earlier, at `workload.opTimeout`',
   }),
   async prepare() {
     driver();
@@ -71,8 +73,16 @@ export const system: ProgramSystem = {
     command: (node) => mongod(node),
     ...probes,
     kinds: {
-      config: { nodes: { default: 1, min: 1, max: 3 }, command: (node) => mongod(node, '--configsvr'), ...probes },
-      shard: { nodes: { default: 2, min: 1, max: 15 }, command: (node) => mongod(node, '--shardsvr'), ...probes },
+      config: {
+        nodes: { default: 1, min: 1, max: 3 },
+        command: (node) => mongod(node, '--configsvr'),
+        ...probes,
+      },
+      shard: {
+        nodes: { default: 2, min: 1, max: 15 },
+        command: (node) => mongod(node, '--shardsvr'),
+        ...probes,
+      },
       router: { nodes: { default: 1, min: 1, max: 5 }, command: mongos, ...probes },
     },
     clientsTo: ['router'],
@@ -81,7 +91,12 @@ export const system: ProgramSystem = {
       'step-down': {
         about: 'make a primary step down for two seconds',
         async run(env, node) {
-          await command(env, node, { replSetStepDown: 2, secondaryCatchUpPeriodSecs: 1, force: true }, { timeout: 15_000 });
+          await command(
+            env,
+            node,
+            { replSetStepDown: 2, secondaryCatchUpPeriodSecs: 1, force: true },
+            { timeout: 15_000 },
+          );
           return 'stepped down';
         },
       },
@@ -98,7 +113,10 @@ export const system: ProgramSystem = {
     const level = options['readConcern'];
     const writeConcern = WRITE_CONCERNS[String(options['writeConcern'])];
     const adapter = new MongoAdapter(env as ProgramEnv, {
-      concerns: { ...(level !== 'default' && { readConcern: { level } }), ...(writeConcern && { writeConcern }) },
+      concerns: {
+        ...(level !== 'default' && { readConcern: { level } }),
+        ...(writeConcern && { writeConcern }),
+      },
       retries: options['retries'] === true,
       socketTimeout: Number(options['socketTimeout']),
     });
@@ -113,7 +131,12 @@ const WRITE_CONCERNS: { readonly [name: string]: object } = {
 };
 
 function commonArguments({ address }: ProgramNode): readonly string[] {
-  return [`--bind_ip=${address}`, `--port=${PORT}`, '--nounixsocket', '--setParameter=diagnosticDataCollectionEnabled=false'];
+  return [
+    `--bind_ip=${address}`,
+    `--port=${PORT}`,
+    '--nounixsocket',
+    '--setParameter=diagnosticDataCollectionEnabled=false',
+  ];
 }
 
 function mongod(node: ProgramNode, ...role: readonly string[]): Command {
@@ -144,6 +167,13 @@ function mongos(node: ProgramNode): Command {
 
 async function statusOf(env: ProgramEnv, node: NodeId): Promise<ProgramStatus> {
   const { ismaster, secondary, msg } = await command(env, node, { isMaster: 1 });
-  const role = msg === 'isdbgrid' ? 'router' : ismaster === true ? 'primary' : secondary === true ? 'secondary' : 'starting';
+  const role =
+    msg === 'isdbgrid'
+      ? 'router'
+      : ismaster === true
+        ? 'primary'
+        : secondary === true
+          ? 'secondary'
+          : 'starting';
   return { role, leader: role === 'primary' ? node : null };
 }

@@ -22,7 +22,9 @@ export function outcomeOf(error: MongoError, stage: Stage): Outcome {
     errorLabels.includes('TransientTransactionError') &&
     !errorLabels.includes('UnknownTransactionCommitResult');
   const hadNoEffect =
-    stage === 'no effect' || (stage === 'commit' && isAborted) || (stage === 'write' && code === NOT_WRITABLE_PRIMARY);
+    stage === 'no effect' ||
+    (stage === 'commit' && isAborted) ||
+    (stage === 'write' && code === NOT_WRITABLE_PRIMARY);
   if (!isAnswer || !hadNoEffect) return { kind: 'error', error: text };
   return { kind: WRONG_NODE.includes(code) ? 'refused' : 'declined', error: text };
 }

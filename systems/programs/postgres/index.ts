@@ -95,7 +95,7 @@ const server: Server = {
       const [host, port] = at(nodes[0]!, POSTGRES_PORT).split(':') as [string, string];
       // Before version 12, a standby takes its name from the recovery.conf that -R writes.
       const from = ['-h', host, '-p', port, '-U', USER, '-d', `application_name=${id}`];
-      await run({ argv: ['pg_basebackup', ...from, '-D', `${data}/pg`, '-R', '-X', 'stream', '-c', 'fast'] });
+      await run({ argv: ['pg_basebackup', ...from, '-D', `${data}/pg`, '-R', '-X', 'fetch', '-c', 'fast'] });
     },
     files: () => ({ 'hba.conf': 'host all all all trust\nhost replication all all trust\n' }),
     command: (node) => ({

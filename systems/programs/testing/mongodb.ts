@@ -4,7 +4,14 @@ import { BSON } from 'mongodb';
 import { mockServer, type Mock } from './mock.ts';
 
 const [OP_REPLY, OP_QUERY, OP_MSG] = [1, 2004, 2013];
-const HELLO = { ok: 1, ismaster: true, isWritablePrimary: true, minWireVersion: 0, maxWireVersion: 17, maxBsonObjectSize: 2 ** 24 };
+const HELLO = {
+  ok: 1,
+  ismaster: true,
+  isWritablePrimary: true,
+  minWireVersion: 0,
+  maxWireVersion: 17,
+  maxBsonObjectSize: 2 ** 24,
+};
 
 export function mongoAnswer(document: object, operation = OP_MSG): Buffer {
   const header = Buffer.alloc(operation === OP_MSG ? 21 : 36);

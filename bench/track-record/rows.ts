@@ -1,0 +1,106 @@
+/** The published bugs of docs/track-record.md. Packages and releases are those of conda-forge. */
+export interface Row {
+  readonly name: string;
+  readonly title: string;
+  readonly source: string;
+  /** Undefined for the release that is installed from Debian. */
+  readonly package?: string;
+  readonly release: string;
+  /** The arguments of `faultline`, without `--bin`. */
+  readonly command: string;
+  /** Matches the output if the bug was found. */
+  readonly symptom: RegExp;
+  /** A fixed release or, if there is none, further arguments that select a safe configuration. */
+  readonly control?: { readonly release: string; readonly arguments?: readonly string[] };
+}
+
+const POSTGRES_G2 = {
+  title: 'PostgreSQL: G2-item at serializable',
+  source: 'https://jepsen.io/analyses/postgresql-12.3',
+  package: 'postgresql',
+  release: '12.3',
+  symptom: /not serializable: write skew/,
+  control: { release: '13.2' },
+};
+
+const MYSQL_REPEATABLE_READ = {
+  title: 'MySQL: anomalies at repeatable read',
+  source: 'https://jepsen.io/analyses/mysql-8.0.34',
+  package: 'mysql-server',
+  release: '8.0.33',
+  symptom: /not (repeatable-read|snapshot-isolation): /,
+};
+
+const MONGODB = { package: 'mongodb', release: '4.2.6' };
+const MONGODB_LOST_WRITES = {
+  ...MONGODB,
+  title: 'MongoDB: lost writes at the default concerns',
+  source: 'https://jepsen.io/analyses/mongodb-4.2.6',
+  symptom: /✗.*\blost\b/,
+};
+
+const DEBIAN_ETCD = { release: '3.4.23' };
+const LAGGING_WATCH = 'explore etcd --variant cluster=lagging --variant workload=watch --host netns';
+const etcdIssue = (number: number) => ({
+  name: `etcd-${number}`,
+  source: `https://github.com/etcd-io/etcd/issues/${number}`,
+});
+
+export const ROWS: readonly Row[] = [
+  { ...POSTGRES_G2, name: 'postgres-g2', command: 'explore postgres --for 5m --no-shrink' },
+  { ...POSTGRES_G2, name: 'postgres-g2-aimed', command: 'run published/postgres-12.3-g2-item' },
+  {
+    ...MYSQL_REPEATABLE_READ,
+    name: 'mysql-repeatable-read',
+    command: 'explore mysql --for 5m --no-shrink',
+    control: { release: '8.0.33', arguments: ['--variant', 'isolation=serializable'] },
+  },
+  {
+    ...MYSQL_REPEATABLE_READ,
+    name: 'mysql-repeatable-read-aimed',
+    command: 'run real/violations/mysql-repeatable-read --set expect=valid',
+    control: { release: '8.0.33', arguments: ['--set', 'system.options.isolation=serializable'] },
+  },
+  {
+    ...MONGODB_LOST_WRITES,
+    name: 'mongodb-lost-writes',
+    command: 'explore mongodb --for 5m --no-shrink',
+    control: { release: '8.0.23' },
+  },
+  {
+    ...MONGODB_LOST_WRITES,
+    name: 'mongodb-lost-writes-aimed',
+    command: 'run published/mongodb-4.2.6-lost-writes',
+    control: { release: '4.2.6', arguments: ['--set', 'system.options.writeConcern=majority'] },
+  },
+  {
+    ...MONGODB,
+    name: 'mongodb-48307',
+    title: 'MongoDB: a retried commit is applied twice',
+    source: 'https://jira.mongodb.org/browse/SERVER-48307',
+    command: 'run published/mongodb-server-48307',
+    symptom: /✗.*duplicate element/,
+    control: { release: '4.2.8' },
+  },
+  {
+    ...DEBIAN_ETCD,
+    ...etcdIssue(17_780),
+    title: 'etcd: the revision decreases',
+    command: 'run published/etcd-17780',
+    symptom: /position went back/,
+  },
+  {
+    ...DEBIAN_ETCD,
+    ...etcdIssue(15_271),
+    title: 'etcd: a watch goes back in time',
+    command: LAGGING_WATCH,
+    symptom: /event out of order/,
+  },
+  {
+    ...DEBIAN_ETCD,
+    ...etcdIssue(19_179),
+    title: 'etcd: a watch misses a deletion',
+    command: LAGGING_WATCH,
+    symptom: /missed event[^]*skipping the deletion/,
+  },
+];
