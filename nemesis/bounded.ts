@@ -33,6 +33,7 @@ export function bounded(host: NemesisHost, clock: Clock): NemesisHost {
   return {
     nodes: host.nodes,
     groups: host.groups,
+    confirmsCuts: host.confirmsCuts,
     cut: (links, mode) => within('cutting links', host.cut(links, mode)),
     heal: (links) => within('healing links', host.heal(links)),
     shape: (links, shape) => within('shaping links', host.shape(links, shape)),

@@ -112,6 +112,8 @@ export interface NemesisHost {
   readonly groups?: ReadonlyMap<string, readonly string[]> | undefined;
   /** Breaks these links in the way given, in one step; other links stay as they are. */
   cut(links: readonly Link[], mode: CutMode): Promise<void>;
+  /** Set if `cut` rejects unless the cut was seen to work. Such a host has no `counters`. */
+  readonly confirmsCuts?: true | undefined;
   /** Undoes `cut` for these links; one that is not cut stays as it is. */
   heal(links: readonly Link[]): Promise<void>;
   /** Shapes these links. `null` removes the shaping. */

@@ -81,6 +81,10 @@ export const partition: Fault<PartitionEntry, z.infer<typeof effect>> = {
 
   async start({ isolated, links, mode }, { host, holds }) {
     const release = await holds.cut(links, mode);
+    if (host.confirmsCuts) {
+      const evidence = { links: links.length, confirmed: true };
+      return { targets: isolated, stop: release, observe: () => ({ observed: true, evidence }) };
+    }
     const counts = new LinkCounts(host, links);
     const before = await counts.read();
     let after: readonly LinkCounters[] | undefined;

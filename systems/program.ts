@@ -88,7 +88,13 @@ export interface Address {
   readonly host: string;
   readonly port: number;
   readonly localAddress?: string;
+  /** The options of `tls.connect`, if the plan has `system.tls`. */
+  readonly tls?: { readonly [option in 'ca' | 'cert' | 'key' | 'servername']?: string };
+  /** The plan's `system.login`, with the values of its environment variables. */
+  readonly login?: Credentials;
 }
+
+export type Credentials = { readonly [field in 'user' | 'password' | 'token' | 'header']?: string };
 
 /**
  * The `ClientEnv` for programs: `reach` is available, and `request` is not supported. For clients and `prepare`, `nodes`
@@ -96,6 +102,8 @@ export interface Address {
  */
 export interface ProgramEnv extends ClientEnv {
   reach(node: NodeId, port: number): Address;
+  /** For a running system: the start of every name that this run may use. The keys of invocations already have it. */
+  readonly prefix?: string;
   /** The nodes of each kind. Empty if the run has no kinds. */
   readonly kinds?: NodesByKind;
   /** Returns the information that the node's command was built from. */
@@ -187,6 +195,13 @@ export interface Program extends NodeProgram {
 /** A system whose nodes are processes of a program. */
 export interface ProgramSystem extends SystemTraits {
   readonly program: Program;
+  /** Set if the client can use nodes that are already running (`system.at`). */
+  readonly attach?: {
+    /** The options that configure the client. All others have no effect there. */
+    readonly options: readonly string[];
+    /** The operations that would affect more than the run's own data. */
+    readonly unsafe?: readonly string[];
+  };
   /** `env` is always a `ProgramEnv`, so an implementation may declare that type. */
   createClient(env: ClientEnv, config: SystemConfig): Client;
 }

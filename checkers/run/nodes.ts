@@ -37,11 +37,13 @@ export class Nodes implements Checker {
   readonly #ended: NodeEnd[] = [];
   /** Histories of other tools do not record the ends of nodes. */
   #isOurs = false;
+  #isAttached = false;
 
   push(op: Op): void {
     if (isClientOp(op)) return this.#restarts.push(op, undefined);
     this.#restarts.push(op, this.#faults.push(op));
     this.#isOurs ||= isOurs(op);
+    this.#isAttached ||= op.process === 'host' && op.f === 'attached';
     if (op.process !== 'host' || (op.f !== 'node.halted' && op.f !== 'node.exited')) return;
     const failedRestart = this.#restarts.failedRestart(op, this.#faults.faults);
     this.#ended.push({
@@ -66,6 +68,7 @@ export class Nodes implements Checker {
     const unexcused = ended.filter(({ because }) => because === null);
     const first = unexcused.find(({ failedRestart }) => failedRestart !== undefined) ?? unexcused[0];
     if (first === undefined) {
+      if (this.#isAttached) return result('valid', 'exits of nodes are not visible on a running system');
       if (!this.#isOurs) return result('valid', 'the history does not record node exits');
       return result(
         'valid',

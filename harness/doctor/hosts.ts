@@ -57,7 +57,11 @@ const MAELSTROM = TRIAL.replace(
   })}`,
 ).replace(/workload: .*/, 'workload: { name: echo, clients: 3, rate: 50/s }');
 
-const PLANS: Record<SystemKind, string> = { modules: TRIAL, programs: PROGRAM, maelstrom: MAELSTROM };
+const PLANS: Partial<Record<SystemKind, string>> = {
+  modules: TRIAL,
+  programs: PROGRAM,
+  maelstrom: MAELSTROM,
+};
 
 export async function hosts(): Promise<readonly Finding[]> {
   const findings: Finding[] = [];
@@ -77,7 +81,7 @@ async function tried(host: HostName, faults: readonly string[]): Promise<Omit<Fi
   const out = mkdtempSync(join(tmpdir(), 'faultline-doctor-'));
   const hint = `run a plan with --host ${host} to see the failure, and check its run folder`;
   const isForPrograms = runsPrograms(host);
-  const trial = PLANS[definitions[host].runs];
+  const trial = PLANS[definitions[host].runs] ?? '';
   const ran = isForPrograms
     ? 'a test run of one program, with partitions and pauses,'
     : 'a test run of three nodes, with pauses and crashes,';

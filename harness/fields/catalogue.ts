@@ -4,6 +4,7 @@ import type { PartitionShape } from '../../nemesis/entry.ts';
 import type { ShapeSpec } from '../../nemesis/grudge.ts';
 import type { CutMode } from '../../nemesis/host.ts';
 import type { SystemTraits } from '../../systems/contract.ts';
+import type { ProgramSystem } from '../../systems/program.ts';
 import type { Workload } from '../../workloads/types.ts';
 
 export interface Catalogue {
@@ -36,6 +37,9 @@ export type SystemEntry = Pick<
   readonly hasPorts?: boolean;
   /** The protocol that the nodes use on stdin and stdout. Such nodes run on the `stdio` host. */
   readonly protocol?: 'maelstrom' | 'labrpc';
+  /** True if the plan gives the addresses of running nodes. */
+  readonly isRunning?: boolean;
+  readonly attach?: ProgramSystem['attach'];
   /** The actions available to the `do` fault. */
   readonly actions?: readonly string[];
   readonly shape?: ProgramShape;

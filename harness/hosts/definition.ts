@@ -5,11 +5,15 @@
 import type { Effect, FaultName, NemesisEntry } from '../../nemesis/faults.ts';
 import type { CutMode } from '../../nemesis/host.ts';
 import type { NodeId } from '../../systems/contract.ts';
+import type { AttachOptions } from './attached/host.ts';
 import type { Host, HostOptions } from './host.ts';
 import type { Backend } from './program/backend.ts';
 
 export interface HostDefinition {
-  /** Modules implement the node contract, programs are external executables, and Maelstrom nodes use stdin and stdout. */
+  /**
+   * Modules implement the node contract, programs are external executables, Maelstrom nodes use stdin and stdout, and
+   * a running system was started by someone else.
+   */
   readonly runs: SystemKind;
   /** Whether a program must declare its `ports` to run on this host. */
   readonly needsPorts?: true;
@@ -28,7 +32,7 @@ export interface HostDefinition {
   readonly start: HostStart;
 }
 
-export type SystemKind = 'modules' | 'programs' | 'maelstrom';
+export type SystemKind = 'modules' | 'programs' | 'maelstrom' | 'running';
 
 export type Availability = { readonly available: true } | { readonly available: false; readonly why: string };
 
@@ -48,14 +52,17 @@ export type HostStart =
   | { readonly driver: 'direct'; host(options: HostOptions): Promise<Host> }
   | SandboxStart;
 
-/** The experiment runs in a child process, the sandbox, where `hosts/program` starts the nodes on a backend. */
-export interface SandboxStart {
+/** The experiment runs in a child process, the sandbox. `backend` or `attach` is called there. */
+export type SandboxStart = {
   readonly driver: 'sandbox';
   /** Called in the harness. Returns the command that runs `argv`, the sandbox process; see `sandbox/enter.ts`. */
   launch(argv: readonly string[], run: SandboxRun): Promise<SandboxLaunch>;
-  /** Called in the sandbox process. */
-  backend(run: SandboxRun, program: BackendOptions): Promise<Backend>;
-}
+} &
+  /** `hosts/program` starts the nodes on the backend. */
+  (
+    | { backend(run: SandboxRun, program: BackendOptions): Promise<Backend> }
+    | { attach(options: AttachOptions): Promise<Host> }
+  );
 
 export interface SandboxLaunch {
   /** Started with `SANDBOX_STDIO` and an IPC channel, both of which it must pass on. */

@@ -1,4 +1,5 @@
 /** The hosts on which nodes can run. Other code asks a host's definition what it can do, and never compares names. */
+import { attached } from './attached/definition.ts';
 import type { HostDefinition } from './definition.ts';
 import { lockstep } from './lockstep/definition.ts';
 import { netns } from './netns/definition.ts';
@@ -15,6 +16,7 @@ const registry = {
   proxies,
   lockstep,
   stdio,
+  attached,
 };
 
 export type HostName = keyof typeof registry;

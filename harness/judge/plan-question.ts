@@ -42,7 +42,9 @@ export function requirementsOf(plan: Plan): Requirements {
     workload: {
       isScripted: workload.operations !== undefined,
       operations: workload.operations?.length ?? (workload.rate * plan.time) / 1000,
-      ...(runsPrograms(plan.host) && { nodes: planTopology(plan).clientNodes }),
+      ...((runsPrograms(plan.host) || hosts[plan.host].runs === 'running') && {
+        nodes: planTopology(plan).clientNodes,
+      }),
     },
   };
 }

@@ -4,9 +4,10 @@ import { own } from '../fields/mistake.ts';
 import type { SystemKind } from '../hosts/definition.ts';
 import { hostNamed, HOSTS, hosts as definitions, type HostName } from '../hosts/registry.ts';
 
-type Traits = Pick<SystemEntry, 'isProgram' | 'hasPorts' | 'protocol'> | undefined;
+type Traits = Pick<SystemEntry, 'isProgram' | 'hasPorts' | 'protocol' | 'isRunning'> | undefined;
 
 export function kindOf(system: Traits): SystemKind {
+  if (system?.isRunning === true) return 'running';
   if (system?.protocol !== undefined) return 'maelstrom';
   return system?.isProgram === true ? 'programs' : 'modules';
 }

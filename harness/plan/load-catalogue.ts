@@ -93,6 +93,7 @@ async function unavailableHosts(kinds: readonly SystemKind[]): Promise<Catalogue
 
 /** `system` is the unvalidated section of a plan. */
 function kindIn(system: unknown, known: Catalogue['systems']): SystemKind {
+  if (own(system, 'at') !== undefined) return 'running';
   if (own(system, 'protocol') !== undefined) return 'maelstrom';
   return describesProgram(system) ? 'programs' : kindOf(known[String(own(system, 'name'))]);
 }

@@ -3,7 +3,7 @@ import { MODES } from '../../nemesis/entry.ts';
 import type { ValidationContext } from '../faults/definition.ts';
 import { faultDefinitions } from '../faults/index.ts';
 import type { Catalogue, HostEntry, SystemEntry } from '../fields/catalogue.ts';
-import { runsPrograms } from '../hosts/registry.ts';
+import { hostNamed, runsPrograms } from '../hosts/registry.ts';
 import { checkMoment } from './meaning-moments.ts';
 import { checkTiming } from './meaning-timing.ts';
 import { lookup, oneOf, own, quoted, type Mistake, type Path } from '../fields/mistake.ts';
@@ -72,7 +72,7 @@ export function checkHostCan(
     const here = lookup(catalogue.hosts, host);
     // An unavailable host is reported separately.
     if (!here?.available || offered(here).includes(word)) return [];
-    const isForProgram = runsPrograms(host);
+    const isForProgram = runsPrograms(host) || hostNamed(host)?.runs === 'running';
     const others = Object.entries(catalogue.hosts).filter(([name]) => !isForProgram || runsPrograms(name));
     const able = others.flatMap(([name, other]) =>
       other.available && offered(other).includes(word) ? [name] : [],

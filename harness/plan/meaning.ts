@@ -4,9 +4,10 @@
  */
 import { models } from 'porcupine-ts';
 import { needsValues, ownWorkload } from '../../workloads/own.ts';
-import { runsPrograms } from '../hosts/registry.ts';
+import { hostNamed, runsPrograms } from '../hosts/registry.ts';
 import { isSystemPath } from '../hosts/system.ts';
 import type { Catalogue, SystemEntry, WorkloadEntry } from '../fields/catalogue.ts';
+import { checkAttached } from './meaning-attached.ts';
 import { checkChecks, checkDurableAfter, checkLevels } from './meaning-checks.ts';
 import { checkEffect } from './meaning-effect.ts';
 import { checkExplore } from './meaning-explore.ts';
@@ -47,6 +48,7 @@ export function checkMeaning(data: unknown, catalogue: Catalogue): Mistake[] {
   return [
     ...(describesProgram(system) ? [] : checkSystemName(system, catalogue)),
     ...checkProgram(system, knownSystem),
+    ...checkAttached(data, meant(catalogue.systems, systemName)),
     ...checkWorkloadName(workload, catalogue),
     ...(knownSystem ? checkSystem(system, knownSystem) : []),
     ...(knownWorkload ? checkOps(own(workload, 'ops'), knownWorkload) : []),
@@ -239,13 +241,17 @@ function checkHost(name: unknown, system: SystemEntry | undefined, { hosts }: Ca
     available && runs(other) ? [other] : [],
   );
   if (!runs(String(name))) {
-    const why = system?.protocol
-      ? 'its nodes communicate over stdin and stdout'
-      : !system?.isProgram
-        ? 'the host runs only external programs'
-        : runsPrograms(String(name))
-          ? 'the ports of its nodes are unknown; set `ports`'
-          : 'an external program needs real time and its own network';
+    const why = system?.isRunning
+      ? 'it is already running'
+      : hostNamed(String(name))?.runs === 'running'
+        ? 'the plan has no `system.at`'
+        : system?.protocol
+          ? 'its nodes communicate over stdin and stdout'
+          : !system?.isProgram
+            ? 'the host runs only external programs'
+            : runsPrograms(String(name))
+              ? 'the ports of its nodes are unknown; set `ports`'
+              : 'an external program needs real time and its own network';
     const message = `host ${quoted(String(name))} cannot run this system: ${why}`;
     return [{ path: ['host'], at: 'value', message, expected: oneOf(there) }];
   }

@@ -12,7 +12,7 @@ export function nodeNames(plan: Pick<Plan, 'system'>): readonly NodeId[] {
 }
 
 export function planTopology({ system }: Pick<Plan, 'system'>): Topology {
-  return topologyOf(plainNames(system.described, system.nodes), system.layout);
+  return topologyOf(plainNames(system.described ?? system.extension, system.nodes), system.layout);
 }
 
 /** Like `planTopology`, for a raw and possibly invalid `system` section. Returns undefined if the size is unknown. */
@@ -48,6 +48,8 @@ export function layoutOf(system: unknown, known: Pick<SystemEntry, 'shape'> | un
 
 function plainNames(system: unknown, count: number): readonly NodeId[] {
   const first = own(system, 'protocol') === undefined ? 1 : 0;
+  const running = entriesOf(own(system, 'at')).map(([node]) => node);
+  if (running.length > 0) return running;
   return namesIn(system) ?? Array.from({ length: count }, (_, index) => `n${index + first}`);
 }
 

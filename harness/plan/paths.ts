@@ -8,7 +8,7 @@ import { commandLine } from '../programs/command-line.ts';
 import { hasProgramFields } from './program.ts';
 
 const COMMAND_FIELD =
-  /^system(\.kinds\.[^.]+)?\.(command|setup|version|processes\.[^.]+|client\.program|(ready|status|prepare(\.\*)?|actions\.[^.]+)\.command)$/;
+  /^system(\.kinds\.[^.]+)?\.(command|setup|version|processes\.[^.]+|client\.program|faults\.[^.]+\.(start|stop|seen)|(ready|status|prepare(\.\*)?|actions\.[^.]+)\.command)$/;
 /** Deeper than any field. Aliases can make the data cyclic. */
 const MAX_DEPTH = 12;
 
@@ -41,7 +41,8 @@ export function movedTo(data: unknown, from: string, to: string): unknown {
 /** Makes the files in commands, the client module and `{folder}` absolute. `path` is that of `value`. */
 function anchored(value: unknown, folder: string, path: readonly string[]): unknown {
   const field = path.join('.');
-  if (field === 'system.client.module' && typeof value === 'string') return resolve(folder, value);
+  if (/^system\.(client\.module|tls\.(ca|cert|key))$/.test(field) && typeof value === 'string')
+    return resolve(folder, value);
   const words = COMMAND_FIELD.test(field) ? commandLine.safeParse(value).data : undefined;
   if (words !== undefined) {
     const isFolder = (word: string): boolean => /^\.\.?\//.test(word) && existsSync(resolve(folder, word));

@@ -37,17 +37,25 @@ function extendedEntry(system: unknown, base: SystemEntry): SystemEntry {
   const listed = own(client, 'operations');
   const marks = entriesOf(own(system, 'marks'));
   const parts = [system, ...entriesOf(own(system, 'kinds')).map(([, kind]) => kind)];
-  const count = layoutOf(system, base)?.kinds?.flatMap(({ nodes }) => nodes).length;
+  const isRunning = own(system, 'at') !== undefined;
+  const count = isRunning
+    ? entriesOf(own(system, 'at')).length
+    : layoutOf(system, base)?.kinds?.flatMap(({ nodes }) => nodes).length;
   const hasOwnClient =
     definesClient(client) || own(client, 'sql') !== undefined || base.operations.length === 0;
   return {
     ...base,
     ...(count !== undefined && { nodes: { default: count, min: count, max: count } }),
     ...(own(system, 'ports') !== undefined && { hasPorts: true }),
+    ...(isRunning && {
+      isRunning,
+      marks: {},
+      operations: base.operations.filter((f) => !base.attach?.unsafe?.includes(f)),
+    }),
+    // Built-in actions manage servers, or affect more than the run's own data.
     actions: [
-      ...(base.actions ?? []),
+      ...(isRunning ? [] : [...(base.actions ?? []), ...sqlActionsOf(client)]),
       ...entriesOf(own(system, 'actions')).map(([name]) => name),
-      ...sqlActionsOf(client),
     ],
     // The roles that a `status` probe reports are known only at run time.
     ...(parts.some((part) => own(part, 'status') !== undefined) && { roles: undefined }),

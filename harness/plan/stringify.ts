@@ -75,6 +75,8 @@ export function stringifyPlan(plan: Plan, folder?: string): string {
   };
   const doc = new Document(z.encode(planSchema, written), { aliasDuplicateObjects: false });
   // Omit sections that have no effect.
+  // With a name, `at` would refer to the system of that name.
+  if (described?.at !== undefined) doc.deleteIn(['system', 'name']);
   if (layout?.kinds !== undefined) doc.deleteIn(['system', 'nodes']);
   if (Object.keys(plan.seeds).length === 0) doc.delete('seeds');
   if (!isSimulator(plan.host) && isDeepStrictEqual(plan.sim, QUIET)) doc.delete('sim');

@@ -27,10 +27,12 @@ export function describedSystem(described: Described, args: readonly string[] = 
       after: [after].flat(),
     },
   ]);
-  const commands = commandLinesOf(described);
+  const commands = described.at === undefined ? commandLinesOf(described) : [];
   const bare: ProgramSystem = {
     name,
-    about: `a program of your own: ${commands.map((words) => words.join(' ')).join('; ')}`,
+    about: described.at
+      ? `a running system at ${Object.values(described.at).join(', ')}`
+      : `a program of your own: ${commands.map((words) => words.join(' ')).join('; ')}`,
     roles: [leader],
     leaderRole: leader,
     nodes: DESCRIBED_NODES,

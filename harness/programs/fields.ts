@@ -6,6 +6,7 @@ import { z } from 'zod';
 import { MAX_NODES, count, fields, oneOrMore, text } from '../fields/fields.ts';
 import { own } from '../fields/mistake.ts';
 import { TOPOLOGIES } from '../hosts/stdio/topologies.ts';
+import { attachFields } from './attach-fields.ts';
 import { commandLine } from './command-line.ts';
 import { METHODS, action, port, prepare, ready, status } from './probe-fields.ts';
 import { forms, sqlFields } from './sql-fields.ts';
@@ -202,6 +203,7 @@ export type KindFields = z.output<typeof kind>;
 /** The fields in addition to `name`, `nodes` and `options`, which every system has. */
 export const programFields = {
   ...nodeFields,
+  ...attachFields,
   kinds: z
     .record(partName, kind, {
       error: ({ code }) => (code === 'invalid_key' ? PART_NAME : 'a mapping of kinds'),
@@ -263,6 +265,7 @@ export const programFields = {
 export function describesProgram(system: unknown): boolean {
   const parts = [system, ...Object.values(own(system, 'kinds') ?? {})];
   const hasCommand = parts.some((part) => (own(part, 'command') ?? own(part, 'processes')) !== undefined);
+  if (own(system, 'at') !== undefined) return hasCommand || own(system, 'name') === undefined;
   return hasCommand || (own(system, 'kinds') !== undefined && own(system, 'name') === undefined);
 }
 

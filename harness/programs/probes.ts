@@ -4,6 +4,7 @@ import type { NodeId } from '../../systems/contract.ts';
 import type { Address, ProgramEnv, RunOn } from '../../systems/program.ts';
 import { sendOnce, statusText } from '../../systems/programs/kit/http.ts';
 import { errorText } from '../../systems/programs/kit/outcome.ts';
+import { openSocket } from '../../systems/programs/wire/socket.ts';
 import { elided } from '../words/text.ts';
 import { commandFor, wordsFor, type Templates } from './node-templates.ts';
 import type { Probe } from './probe-fields.ts';
@@ -77,7 +78,7 @@ function headersFor(body: string): { readonly [name: string]: string } {
 /** Sends `text`, and reads until the server closes the connection, or falls silent once `awaited` has matched. */
 function exchange(address: Address, text: string, awaited: RegExp, timeout: number): Promise<string> {
   return new Promise((resolve, reject) => {
-    const socket = connect(address, () => socket.write(text)).setEncoding('utf8');
+    const socket = openSocket(address, () => socket.write(text)).setEncoding('utf8');
     let answer = '';
     let silence: NodeJS.Timeout | undefined;
     const finish = (error?: Error): void => {

@@ -3,6 +3,7 @@ import type { SystemTraits } from '../../systems/contract.ts';
 import { isProgram } from '../../systems/program.ts';
 import type { Layout } from '../fields/topology.ts';
 import { systemNamed } from '../hosts/system.ts';
+import { withoutServers, withOwnData } from './attached.ts';
 import { describedSystem, type Described } from './described.ts';
 import { extendedSystem, type Extension } from './extended.ts';
 import { maelstromSystem } from './maelstrom/system.ts';
@@ -19,6 +20,8 @@ interface NamedSystem {
 /** Rejects with `Unprepared`, as `systemNamed` does. */
 export async function systemOf(named: NamedSystem): Promise<SystemTraits> {
   const system = await withFields(named);
+  const fields = named.described ?? named.extension;
+  if (fields?.at !== undefined && isProgram(system)) return withOwnData(system, fields);
   const count = named.layout?.kinds?.flatMap(({ nodes }) => nodes).length;
   // The kinds determine the number of nodes, so exploration and shrinking must not vary it.
   return count === undefined ? system : { ...system, nodes: { default: count, min: count, max: count } };
@@ -29,8 +32,9 @@ async function withFields({ name, described, extension, args }: NamedSystem): Pr
     return described.protocol !== undefined
       ? maelstromSystem(described)
       : withPlanSql(describedSystem(described, args), described);
-  const system = await systemNamed(name);
-  if (!isProgram(system) || (extension ?? args) === undefined) return system;
+  const named = await systemNamed(name);
+  if (!isProgram(named) || (extension ?? args) === undefined) return named;
+  const system = extension?.at === undefined ? named : withoutServers(named);
   return extendedSystem(extension ? withPlanSql(system, extension) : system, {
     folder: process.cwd(),
     ...extension,

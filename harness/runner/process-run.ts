@@ -4,7 +4,7 @@ import type { SystemTraits } from '../../systems/contract.ts';
 import { isProgram, type ProgramEnv } from '../../systems/program.ts';
 import { HistoryWriter } from '../../history/writer.ts';
 import type { Host, HostOptions } from '../hosts/host.ts';
-import { prepareSystem } from '../hosts/prepare.ts';
+import { prepareSystem, Unprepared } from '../hosts/prepare.ts';
 import { hosts } from '../hosts/registry.ts';
 import { systemOf } from '../programs/system-of.ts';
 import { attributed, catchUncaught, userCodeOf } from '../programs/user-code.ts';
@@ -42,6 +42,10 @@ export async function realRun(
     stop.abort();
   };
 
+  if (options.task !== undefined && hosts[plan.host].runs === 'running')
+    throw new Unprepared(
+      'SQL scripts drop and create a fixed schema, so they do not run on a system with `at`',
+    );
   const system = await systemOf(plan.system);
   const userCode = userCodeOf(plan);
   // The clients of a program run in the sandbox process.
@@ -117,6 +121,8 @@ export async function realRun(
       marks: plan.require.marks ?? [],
       onMark: (mark, node) => recordReached(history, mark, node),
       onPrograms: (programs) => onEvent({ kind: 'programs', programs }),
+      onAttached: (prefix) =>
+        history.record({ process: 'host', type: 'info', f: 'attached', value: { prefix } }),
       onStranger: () => strangers++,
       now: ms,
       onMisfit: (node, what) => {

@@ -36,9 +36,17 @@ async function startHost(
   schedule: readonly RecordedFault[] = [],
 ) {
   if (!isProgram(system)) throw new Error(`${system.name} is not a program`);
-  const { program, user } = plan.system;
+  const { program, user, described, extension } = plan.system;
+  const start = sandboxStartOf(plan);
+  if ('attach' in start)
+    return start.attach({
+      ...options,
+      system,
+      topology: planTopology(plan),
+      settings: (described ?? extension)!,
+    });
   const { onStranger = () => undefined } = options;
-  const backend = await sandboxStartOf(plan).backend(run, { ports: system.program.ports ?? [], onStranger });
+  const backend = await start.backend(run, { ports: system.program.ports ?? [], onStranger });
   return startProgramHost(backend, {
     ...options,
     system,

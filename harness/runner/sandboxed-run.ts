@@ -6,6 +6,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { appendFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { builtModule } from '../built.ts';
+import { redactorOf } from '../hosts/attached/access.ts';
 import { LIFELINE, SANDBOX_STDIO, sandboxEnvironment } from '../hosts/sandbox/enter.ts';
 import { withoutRedirections } from '../hosts/sandbox/environment.ts';
 import { MAX_OUTPUT } from '../hosts/os/output-limit.ts';
@@ -40,7 +41,8 @@ export const inSandbox: Running = async (plan, folder, options) => {
     serialization: 'advanced',
     env: { ...withoutRedirections(sandboxEnvironment(), { isShipped }), ...launch.env },
   });
-  const output = captureOutput(sandbox, folder.clientLog);
+  const redact = redactorOf(plan.system.described ?? plan.system.extension ?? {});
+  const output = captureOutput(sandbox, folder.clientLog, redact);
   let ending: Ending | undefined;
   let failure: SerializedError | undefined;
   const peer: Peer<SandboxApi> = connect<SandboxApi, SandboxOwner>(sandbox, {
@@ -49,7 +51,12 @@ export const inSandbox: Running = async (plan, folder, options) => {
       event: onEvent,
       controllable: () => live?.onHandle(handleOf(peer)),
       over: (result) => void (ending = result),
-      failed: (error) => void (failure = error),
+      failed: (error) =>
+        void (failure = {
+          ...error,
+          message: redact(error.message),
+          stack: error.stack && redact(error.stack),
+        }),
     },
   });
   let endTimer: NodeJS.Timeout | undefined;
@@ -110,11 +117,16 @@ function handleOf(sandbox: Peer<SandboxApi>): RunHandle {
 }
 
 /** Appends the sandbox's output, mostly that of client programs, to `file`. Returns a function that gives its last lines. */
-function captureOutput({ stdout, stderr }: ChildProcess, file: string): () => readonly string[] {
+function captureOutput(
+  { stdout, stderr }: ChildProcess,
+  file: string,
+  redact: (text: string) => string,
+): () => readonly string[] {
   let tail = '';
   let size = 0;
   for (const stream of [stdout, stderr]) {
-    stream?.setEncoding('utf8').on('data', (chunk: string) => {
+    stream?.setEncoding('utf8').on('data', (text: string) => {
+      const chunk = redact(text);
       tail = (tail + chunk).slice(-OUTPUT_TAIL);
       if (size > MAX_OUTPUT) return;
       size += Buffer.byteLength(chunk);

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { HOSTS } from '../../hosts/registry.ts';
 import { faultlineIn } from '../testing/in-process.ts';
 
 const program = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
@@ -62,13 +63,7 @@ describe('what may come next', () => {
 
   test('names that options and plans take', async () => {
     expect(await next('check', 'old.jsonl', '--model', 'kv')).toEqual(['kv']);
-    expect(await next('run', 'plan.yaml', '--host', '')).toEqual([
-      'process',
-      'sim',
-      'netns',
-      'proxies',
-      'stdio',
-    ]);
+    expect(await next('run', 'plan.yaml', '--host', '')).toEqual(HOSTS);
     expect(await next('run', 'plan.yaml', '--set', 'system.bugs')).toContain('system.bugs=[stale-read]');
     expect(await next('run', 'plan.yaml', '--set', 'nemesis')).toContain('nemesis.0.fault=partition');
     expect(await next('list', 'mo')).toEqual(['models']);

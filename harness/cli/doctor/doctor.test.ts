@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { looked, type Section } from '../../doctor/finding.ts';
+import { HOSTS } from '../../hosts/registry.ts';
 
 const program = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
 
@@ -43,11 +44,7 @@ test('says what works, each with a figure or a reason, and leaves nothing', { ta
     'fsync',
     'terminal',
     'characters',
-    'host process',
-    'host sim',
-    'host netns',
-    'host proxies',
-    'host stdio',
+    ...HOSTS.map((host) => `host ${host}`),
   ];
   expect(findings.map(({ name }) => name)).toEqual(names);
   for (const { name, state, found, hint } of findings) {

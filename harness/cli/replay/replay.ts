@@ -15,6 +15,7 @@ import { findRunFolder } from '../../store/run-folder.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { interruption } from '../interruption.ts';
 import { rememberingFolder } from '../failure.ts';
+import { mayConnect } from '../shared/consent.ts';
 import { plainPrinter } from '../shared/plain.ts';
 import { besideJson, complain, stderr, stdout } from '../output.ts';
 import { replayExactly, type ExactOptions } from './replay-exact.ts';
@@ -27,6 +28,7 @@ import type { VerboseOptions } from '../options/verbose-option.ts';
 export interface ReplayCliOptions extends VerboseOptions {
   readonly out: string;
   readonly json?: boolean;
+  readonly yes?: boolean;
   readonly host?: string;
   readonly bin?: string;
   readonly times?: number;
@@ -64,6 +66,7 @@ export async function replay(path: string, options: ReplayCliOptions): Promise<E
     return EXIT.usage;
   }
   const { plan } = loaded;
+  if (!(await mayConnect(plan, options.yes))) return EXIT.usage;
   // A plan's own `schedule` is already exact. Generated faults are taken from the recording.
   const schedule = plan.schedule === undefined ? recorded.schedule : undefined;
   const write = besideJson(options.json).line;

@@ -112,7 +112,7 @@ test('what the end of a fault shows', () => {
     }),
   ).toBe('▲ disk over (of 7 syncs 0 slowed, 4 failed)');
   expect(told('disk.stop', { observed: false, idle: true, evidence: {} })).toBe(
-    '▲ disk over; the fault had nothing to affect',
+    '▲ disk over; it had nothing to affect',
   );
   expect(
     told('flip.stop', {

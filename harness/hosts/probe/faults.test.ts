@@ -6,7 +6,7 @@ import { HOSTS, hosts, isSimulator, type HostName } from '../registry.ts';
 import { diskRows } from './testing/disk-rows.ts';
 import { networkRows } from './testing/network-rows.ts';
 import { nodeRows } from './testing/node-rows.ts';
-import { availableHosts } from './testing/probe-run.ts';
+import { availableHosts, PROBED } from './testing/probe-run.ts';
 import { checkDuring, type Row } from './testing/row.ts';
 import { runRows, type TableRun } from './testing/run-rows.ts';
 
@@ -49,14 +49,17 @@ describe('every fault', { tags: ['deep'] }, () => {
   // PROBE_HOSTS=netns,stdio selects hosts.
   const selected = process.env['PROBE_HOSTS']?.split(',') ?? HOSTS;
   table(
-    HOSTS.filter((host) => selected.includes(host) && !isSimulator(host)).map((host) => [host, rowsOf(host)]),
+    PROBED.filter((host) => selected.includes(host) && !isSimulator(host)).map((host) => [
+      host,
+      rowsOf(host),
+    ]),
   );
 });
 
 /** An upgrade needs two releases of a program; its own tests provide them. */
 const TESTED_ELSEWHERE: readonly string[] = ['upgrade'];
 
-test.each(HOSTS)('the table has a row for every fault of host %s', (host) => {
+test.each(PROBED)('the table has a row for every fault of host %s', (host) => {
   const expected = hosts[host].faults.filter((fault) => !TESTED_ELSEWHERE.includes(fault));
   expect(new Set(rowsOf(host).map(({ entry }) => entry.fault))).toEqual(new Set(expected));
 });

@@ -2,8 +2,8 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Op } from '../../../history/op.ts';
 import { childrenOf, isAlive, withArgument } from '../os/testing/proc.ts';
-import { HOSTS, hosts, type HostName } from '../registry.ts';
-import { availableHosts, ProbeRun } from './testing/probe-run.ts';
+import { hosts, type HostName } from '../registry.ts';
+import { availableHosts, PROBED, ProbeRun } from './testing/probe-run.ts';
 
 const available = await availableHosts();
 
@@ -38,7 +38,7 @@ async function exercise(probe: ProbeRun): Promise<void> {
   });
 }
 
-describe.each(HOSTS)('host %s', (host: HostName) => {
+describe.each(PROBED)('host %s', (host: HostName) => {
   describe.runIf(available.includes(host))('in a run', () => {
     let probe: ProbeRun;
     const entries = (f: string): Op[] => probe.history().filter((op) => op.f === f && op.type !== 'invoke');

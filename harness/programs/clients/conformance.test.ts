@@ -215,7 +215,7 @@ describe.each(Object.entries(SUBJECTS))('%s', (name, subject) => {
   test('after a timeout a write is `info`, a read is `fail`, and a late reply is not used', async () => {
     const late = (socket: Socket, expire: () => void): void => {
       expire();
-      socket.write(subject.noEffect[0]!);
+      socket.write(subject.noEffect[0] ?? subject.unknown[0]!);
     };
     const { client, requests } = await start([late, late, replying(subject.ok)]);
     expect(await invoked(client, write)).toEqual({ type: 'info', node: 'n1', error: 'timeout' });

@@ -67,7 +67,12 @@ export class EtcdAdapter implements Adapter {
       if (object === 'stream') return await performOnStream(invocation, this.#env, this.#gateway, attempt);
       if (object === 'lease') return await performOnLease(invocation, this.#gateway, attempt);
       if (f === 'txn') {
-        const { request, resultOf } = planTransaction(value, object === 'lists', this.#serializable);
+        const { request, resultOf } = planTransaction(
+          value,
+          object === 'lists',
+          this.#serializable,
+          this.#env.prefix,
+        );
         return ok(resultOf(await this.#gateway.post(request, attempt, !isRead(invocation))));
       }
       return await this.#perform(storeOperation(invocation, this.#name), attempt);
@@ -84,6 +89,8 @@ export class EtcdAdapter implements Adapter {
 
   async #perform(operation: StoreOperation, attempt: Attempt): Promise<Outcome> {
     const { key } = operation;
+    const { prefix = '' } = this.#env;
+    const bank = `${prefix}bank/`;
     const serializable = this.#serializable;
     const read = async (request: Request): Promise<readonly KeyValue[]> =>
       found(await this.#gateway.post(request, attempt, false));
@@ -137,7 +144,7 @@ export class EtcdAdapter implements Adapter {
           ),
         );
       case 'generate':
-        return ok(revisionOf(await this.#gateway.post(put('ids', ''), attempt, true)));
+        return ok(revisionOf(await this.#gateway.post(put(`${prefix}ids`, ''), attempt, true)));
       case 'acquire':
         return writeIf(
           [isUnchanged(key, '0')],
@@ -160,23 +167,21 @@ export class EtcdAdapter implements Adapter {
       case 'counter-add':
         return addTo(await read(get(key, false)), [[key, operation.amount]]);
       case 'bank-read': {
-        const accounts = await read(list(BANK, serializable));
+        const accounts = await read(list(bank, serializable));
         return ok(
-          Object.fromEntries(accounts.map((kv) => [kv.key.slice(BANK.length), decodeNumber(kv.value)])),
+          Object.fromEntries(accounts.map((kv) => [kv.key.slice(bank.length), decodeNumber(kv.value)])),
         );
       }
       case 'transfer':
-        return addTo(await read(list(BANK, false)), [
-          [BANK + operation.from, -operation.amount],
-          [BANK + operation.to, operation.amount],
+        return addTo(await read(list(bank, false)), [
+          [bank + operation.from, -operation.amount],
+          [bank + operation.to, operation.amount],
         ]);
       case 'append':
         throw new Error('etcd has no operation append');
     }
   }
 }
-
-const BANK = 'bank/';
 
 function ok(value: Json): Outcome {
   return { kind: 'ok', value };

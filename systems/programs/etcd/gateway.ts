@@ -1,6 +1,6 @@
 /** Requests to one member's JSON gateway, with authentication. Each request is sent once. */
 import type { Json, NodeId } from '../../contract.ts';
-import type { ProgramEnv } from '../../program.ts';
+import type { Address, ProgramEnv } from '../../program.ts';
 import type { Attempt } from '../kit/attempt.ts';
 import { HttpSender, sendOnce, type HttpRequest, type HttpResponse } from '../kit/http.ts';
 import { decodeElement } from '../kit/store.ts';
@@ -42,10 +42,39 @@ function resultOf({ status, body }: HttpResponse): Json {
   throw new Error(typeof message === 'string' ? message : `unexpected response with status ${status}`);
 }
 
-const login = (name: string): Request => ({
+const login = (name: string, password = PASSWORD): Request => ({
   path: '/v3/auth/authenticate',
-  body: { name, password: PASSWORD },
+  body: { name, password },
 });
+
+/** Omits the plan's credentials, because the gateway takes a token instead of a password. */
+function addressOf(env: ProgramEnv, node: NodeId): Address {
+  const { login: _, ...address } = env.reach(node, CLIENT_PORT);
+  return address;
+}
+
+/** Returns the request that logs in with the plan's `system.login`, if there is one. */
+function planLogin(env: ProgramEnv, node: NodeId): Request | undefined {
+  const given = env.reach(node, CLIENT_PORT).login;
+  return given && login(given.user ?? 'root', given.password ?? '');
+}
+
+/** Sends one request on a connection of its own, with the plan's login if there is one. */
+export async function sendAsUser(
+  env: ProgramEnv,
+  node: NodeId,
+  request: Request,
+  timeout: number,
+): Promise<HttpResponse> {
+  const send = (one: Request, token?: string): Promise<HttpResponse> =>
+    sendOnce(addressOf(env, node), httpRequest(env, node, one, token), timeout);
+  const credentials = planLogin(env, node);
+  if (credentials === undefined) return send(request);
+  if (!tokens.has(node)) tokens.set(node, String(fieldOf(resultOf(await send(credentials)), 'token')));
+  const response = await send(request, tokens.get(node));
+  if (response.status !== 200) tokens.delete(node);
+  return response;
+}
 
 export class Gateway {
   readonly #env: ProgramEnv;
@@ -54,7 +83,7 @@ export class Gateway {
 
   constructor(env: ProgramEnv, hasAuth: boolean) {
     this.#env = env;
-    this.#hasAuth = hasAuth;
+    this.#hasAuth = hasAuth || planLogin(env, env.nodes[0]!) !== undefined;
   }
 
   /** `canTakeEffect` is false for a request that only reads. */
@@ -73,7 +102,10 @@ export class Gateway {
   async token(attempt: Attempt): Promise<string | undefined> {
     const node = attempt.node!;
     if (this.#hasAuth && !tokens.has(node))
-      tokens.set(node, String(fieldOf(await this.#send(login(USER), attempt, false), 'token')));
+      tokens.set(
+        node,
+        String(fieldOf(await this.#send(planLogin(this.#env, node) ?? login(USER), attempt, false), 'token')),
+      );
     return tokens.get(node);
   }
 
@@ -84,7 +116,7 @@ export class Gateway {
   async #send(request: Request, attempt: Attempt, canTakeEffect: boolean, token?: string): Promise<Json> {
     const [env, node] = [this.#env, attempt.node!];
     const message = httpRequest(env, node, request, token);
-    return resultOf(await this.#http.send(env.reach(node, CLIENT_PORT), message, attempt, canTakeEffect));
+    return resultOf(await this.#http.send(addressOf(env, node), message, attempt, canTakeEffect));
   }
 }
 

@@ -2,13 +2,13 @@
 import type { Json, NodeId, OptionValues, ProgramStatus } from '../../contract.ts';
 import type { ProgramEnv, ProgramSystem } from '../../program.ts';
 import { clientOf } from '../kit/client.ts';
-import { sendOnce, statusText } from '../kit/http.ts';
+import { statusText } from '../kit/http.ts';
 import { STORE_OBJECTS } from '../kit/store.ts';
 import { isAtLeast } from '../kit/version.ts';
 import { actions } from './actions.ts';
 import { EtcdAdapter } from './client.ts';
-import { CLIENT_PORT, enableAuth } from './gateway.ts';
-import { fieldOf, pathOn } from './requests.ts';
+import { CLIENT_PORT, enableAuth, sendAsUser } from './gateway.ts';
+import { fieldOf } from './requests.ts';
 
 const PEER_PORT = 2380;
 /** Status timeout in ms, generous for slow machines. */
@@ -30,6 +30,8 @@ export const system: ProgramSystem = {
   ],
   objects: STORE_OBJECTS,
   bugs: {},
+  // The workload `watch` compacts the history of the whole cluster.
+  attach: { options: ['reads'], unsafe: ['batch', 'trim', 'open', 'poll', 'close'] },
   options: {
     reads: {
       about: 'serializable: the member serves reads from its local state, which may be stale',
@@ -122,8 +124,7 @@ function flagsOf(options: OptionValues, version: string | undefined): readonly s
 }
 
 async function statusOf(env: ProgramEnv, node: NodeId): Promise<Json> {
-  const request = { method: 'POST', path: pathOn(env, node, '/v3/maintenance/status'), body: '{}' };
-  const response = await sendOnce(env.reach(node, CLIENT_PORT), request, STATUS_TIMEOUT);
+  const response = await sendAsUser(env, node, { path: '/v3/maintenance/status', body: {} }, STATUS_TIMEOUT);
   if (response.status !== 200) throw new Error(`${node}: ${statusText(response)}`);
   const status = JSON.parse(response.body) as Json;
   members.set(memberIdOf(status), node);

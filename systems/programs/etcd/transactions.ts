@@ -13,14 +13,14 @@ export interface Planned {
 }
 
 /** Each element of a list is a key of its own, so an append needs no read. */
-export function planTransaction(value: Json, areLists: boolean, serializable: boolean): Planned {
+export function planTransaction(value: Json, areLists: boolean, serializable: boolean, prefix = ''): Planned {
   const steps = value as readonly MicroOp[];
   const isLocal = serializable && steps.every(([f]) => isReadStep(f));
   const requests: Step[] = [];
   /** etcd refuses two puts of one key, so only the last is sent. These are the values of the omitted ones. */
   const omitted = new Map<Json, Json>();
   const results = steps.map(([f, key, argument], index): ((responses: readonly Json[]) => Json) => {
-    const name = `txn/${String(key)}`;
+    const name = `${prefix}txn/${String(key)}`;
     if (f === 'append')
       requests.push(
         putting(

@@ -7,6 +7,7 @@ import type { ProgramEnv, ProgramNode } from '../../program.ts';
 import { once } from '../sql/database.ts';
 import { mysql } from '../sql/mysql/index.ts';
 import {
+  CLIENT_OPTIONS,
   ineffectiveSqlOptions,
   serverSettings,
   settingsFrom,
@@ -43,6 +44,7 @@ const server: Server = {
   leaderRole: 'synced',
   nodes: { default: 3, min: 1, max: 9 },
   bugs: {},
+  attach: { options: [...CLIENT_OPTIONS, 'syncWait'] },
   options: {
     syncWait: {
       about: 'wsrep_sync_wait: a node applies all earlier commits before it responds',

@@ -1,6 +1,7 @@
 /** Sends HTTP requests exactly once, and reports when a request leaves. HTTP libraries retry and hide both. */
 import { Agent, request, type OutgoingHttpHeaders } from 'node:http';
-import type { Address } from '../../program.ts';
+import { createRequire } from 'node:module';
+import type { Address, Credentials } from '../../program.ts';
 import { within } from '../wire/within.ts';
 import type { Attempt } from './attempt.ts';
 import { shortLine } from './outcome.ts';
@@ -25,6 +26,7 @@ type Progress = Pick<Attempt, 'onAbort' | 'connected' | 'sending'>;
 /** Keeps connections alive between requests. Ignores proxy variables and does not follow redirects. */
 export class HttpSender {
   readonly #agent = new Agent({ keepAlive: true });
+  #secureAgent: Agent | undefined;
 
   /** `canTakeEffect` is false for a request that only reads, even as part of a write operation. */
   send(
@@ -38,8 +40,12 @@ export class HttpSender {
       const length = body === undefined ? undefined : { 'content-length': Buffer.byteLength(body) };
       // Throws after the deadline, before a request exists.
       attempt.onAbort(() => undefined);
-      const headers = { ...length, ...message.headers };
-      const sent = request({ ...address, method, path, headers, agent: this.#agent }, (response) => {
+      const { tls, login, ...endpoint } = address;
+      const headers = { ...length, ...(login && authorizationOf(login)), ...message.headers };
+      const transport = tls
+        ? { ...tls, protocol: 'https:', agent: (this.#secureAgent ??= secureAgent()) }
+        : { agent: this.#agent };
+      const sent = request({ ...endpoint, ...transport, method, path, headers }, (response) => {
         const chunks: Buffer[] = [];
         let size = 0;
         response.on('data', (chunk: Buffer) => {
@@ -61,7 +67,9 @@ export class HttpSender {
         if (canTakeEffect) attempt.sending();
         else attempt.connected();
       };
-      sent.on('socket', (socket) => (socket.connecting ? socket.once('connect', onConnect) : onConnect()));
+      sent.on('socket', (socket) =>
+        socket.connecting ? socket.once(tls ? 'secureConnect' : 'connect', onConnect) : onConnect(),
+      );
       sent.on('error', reject);
       sent.end(body);
     });
@@ -69,7 +77,20 @@ export class HttpSender {
 
   close(): void {
     this.#agent.destroy();
+    this.#secureAgent?.destroy();
   }
+}
+
+/** Loads `node:https` only if a run uses TLS. */
+function secureAgent(): Agent {
+  const https = createRequire(import.meta.url)('node:https') as typeof import('node:https');
+  return new https.Agent({ keepAlive: true });
+}
+
+function authorizationOf({ user = '', password, token, header }: Credentials): OutgoingHttpHeaders {
+  if (token !== undefined)
+    return header === undefined ? { authorization: `Bearer ${token}` } : { [header]: token };
+  return { authorization: `Basic ${Buffer.from(`${user}:${password ?? ''}`).toString('base64')}` };
 }
 
 const UNTRACKED: Progress = { onAbort() {}, connected() {}, sending() {} };

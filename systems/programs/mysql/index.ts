@@ -9,6 +9,7 @@ import { NEED_RETURNING } from '../sql/mysql/store.ts';
 import { OPERATIONS } from '../sql/operations.ts';
 import type { Settings } from '../sql/settings.ts';
 import {
+  CLIENT_OPTIONS,
   ineffectiveSqlOptions,
   settingsFrom,
   sqlOptions,
@@ -25,6 +26,7 @@ const server: Server = {
   leaderRole: 'primary',
   nodes: { default: 1, min: 1, max: 5 },
   bugs: {},
+  attach: { options: [...CLIENT_OPTIONS, 'reads'] },
   options: {
     replication: {
       about: 'sync: semisynchronous; a commit waits, without a timeout, until a standby has received it',

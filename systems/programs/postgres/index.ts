@@ -11,6 +11,7 @@ import type { Row } from '../sql/dialect.ts';
 import { postgres } from '../sql/postgres/index.ts';
 import type { Settings } from '../sql/settings.ts';
 import {
+  CLIENT_OPTIONS,
   ineffectiveSqlOptions,
   serverSettings,
   settingsFrom,
@@ -36,6 +37,7 @@ const server: Server = {
   leaderRole: 'primary',
   nodes: { default: 2, min: 1, max: 5 },
   bugs: {},
+  attach: { options: [...CLIENT_OPTIONS, 'reads', 'cancelAfter'] },
   options: {
     replication: {
       about: 'sync: a commit waits until a standby has it on its disk',

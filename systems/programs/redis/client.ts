@@ -79,8 +79,8 @@ export class RedisAdapter implements Adapter {
     const draw = (count: number): number => (count === 1 ? 0 : Math.floor(this.#env.random('form') * count));
     // A final read must not take one of the slow paths.
     const form = invocation.final ? 'plain' : this.#forms[draw(this.#forms.length)]!;
-    if (invocation.f === 'txn') return transactionFor(invocation, form.endsWith('script'));
-    const { key, words, outcome } = commandFor(storeOperation(invocation, this.#name));
+    if (invocation.f === 'txn') return transactionFor(invocation, form.endsWith('script'), this.#env.prefix);
+    const { key, words, outcome } = commandFor(storeOperation(invocation, this.#name), this.#env.prefix);
     return { key, outcome, batch: FORMS[form]!(words, draw) };
   }
 

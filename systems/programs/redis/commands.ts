@@ -34,7 +34,7 @@ redis.call('hincrby', KEYS[1], ARGV[2], ARGV[3]) return 1`;
 export const OPERATIONS =
   'get put cas append delete add read enqueue dequeue acquire release generate transfer txn'.split(' ');
 
-export function commandFor(operation: StoreOperation): RedisCommand {
+export function commandFor(operation: StoreOperation, prefix = ''): RedisCommand {
   const { key } = operation;
   const command = (words: readonly (string | number)[], outcome: Decode): RedisCommand => ({
     key: String(words[0] === 'eval' ? words[3] : words[1]),
@@ -73,15 +73,18 @@ export function commandFor(operation: StoreOperation): RedisCommand {
     case 'release':
       return command(['eval', RELEASE, 1, key, operation.text], unlessZero(DECLINED.release, done));
     case 'generate':
-      return command(['incr', 'ids'], numeric);
+      return command(['incr', `${prefix}ids`], numeric);
     case 'counter-add':
       return command(['incrby', key, operation.amount], done);
     case 'counter-read':
       return command(['get', key], numeric);
     case 'transfer':
-      return command(['eval', TRANSFER, 1, 'bank', operation.from, operation.to, operation.amount], done);
+      return command(
+        ['eval', TRANSFER, 1, `${prefix}bank`, operation.from, operation.to, operation.amount],
+        done,
+      );
     case 'bank-read':
-      return command(['hgetall', 'bank'], (reply) => ok(balancesOf(listOf(reply))));
+      return command(['hgetall', `${prefix}bank`], (reply) => ok(balancesOf(listOf(reply))));
   }
 }
 

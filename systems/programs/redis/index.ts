@@ -18,6 +18,7 @@ export const system: ProgramSystem = {
   operations: OPERATIONS,
   objects: STORE_OBJECTS,
   bugs: {},
+  attach: { options: ['commands', 'waitaof'] },
   options: {
     appendfsync: {
       about: 'when its log is synced; only `always` keeps all acknowledged writes when the power fails',

@@ -19,18 +19,24 @@ export async function ask(
   words: readonly string[],
   port = REDIS_PORT,
 ): Promise<RespValue | undefined> {
-  let connection: Resp | undefined;
+  return request(env, node, words, port).catch(() => undefined);
+}
+
+async function request(
+  env: ProgramEnv,
+  node: NodeId,
+  words: readonly string[],
+  port: number,
+): Promise<RespValue | undefined> {
+  const connection = await Resp.open(env.reach(node, port), TIMEOUT);
   try {
-    connection = await Resp.open(env.reach(node, port), TIMEOUT);
     for (const deadline = env.now() + TIMEOUT; ; await sleep(BUSY_PAUSE)) {
       const reply = await within(TIMEOUT, connection.ask(words));
       const isBusy = reply instanceof ErrorReply && reply.message.startsWith('BUSY');
       if (!isBusy || env.now() > deadline) return reply;
     }
-  } catch {
-    return undefined;
   } finally {
-    connection?.close();
+    connection.close();
   }
 }
 
@@ -41,7 +47,8 @@ export async function answersPing(env: ProgramEnv, nodes: readonly NodeId[]): Pr
 
 /** `ROLE` returns `master`, offset and replicas; or `slave`, the master's address and port, state and offset. */
 export async function statusOf(env: ProgramEnv, node: NodeId): Promise<ProgramStatus | undefined> {
-  const answer = await ask(env, node, ['role']);
+  const answer = await request(env, node, ['role'], REDIS_PORT);
+  if (answer instanceof ErrorReply) throw new Error(answer.message);
   if (!Array.isArray(answer)) return undefined;
   const [role, ...rest] = answer as readonly RespValue[];
   if (role === 'master') return { role: 'master', leader: node, logEnd: Number(rest[0]) };

@@ -19,10 +19,11 @@ type Step = readonly [name: string, key: Json, value?: Json];
 export function transactionFor(
   { value, object }: Invocation,
   isScript: boolean,
+  prefix = '',
 ): Omit<RedisCommand, 'words'> & { readonly batch: Batch } {
   const steps = value as unknown as readonly Step[];
   const commands = steps.map(([name, key, element]): Words => {
-    const stored = `${TAG}${String(key)}`;
+    const stored = `${TAG}${prefix}${String(key)}`;
     if (name === 'append') return ['rpush', stored, JSON.stringify(element)];
     if (name === 'w') return ['set', stored, JSON.stringify(element)];
     if (name === 'r') return object === 'lists' ? ['lrange', stored, '0', '-1'] : ['get', stored];

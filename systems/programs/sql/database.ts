@@ -44,7 +44,12 @@ export class Database {
 
   connect(env: ProgramEnv, node: NodeId): Promise<Connection> {
     const { login, isolation } = this.settings;
-    return this.dialect.connect(env.reach(node, login.port), login, CONNECT_TIMEOUT, isolation);
+    return this.dialect.connect(
+      env.reach(node, login.port),
+      loginFor(env, node, login),
+      CONNECT_TIMEOUT,
+      isolation,
+    );
   }
 
   /** Returns the primary, or the first node if all nodes are equal. */
@@ -64,6 +69,10 @@ export class Database {
   /** Creates the schema and leaves out the forms that the server does not support. */
   async setUp(env: ProgramEnv): Promise<void> {
     const node = await this.writer(env);
+    if (env.prefix !== undefined) {
+      await this.once(env, node, [`create schema ${env.prefix}`]);
+      this.prepared.prefix = env.prefix;
+    }
     const setUp = new SetUp(this.dialect, this.settings, this.catalogue, async (work) => {
       const connection = await this.connect(env, node);
       return limited(connection, SLOW_TIMEOUT, work(connection)).finally(() => connection.close());
@@ -128,6 +137,12 @@ export class Database {
   }
 }
 
+/** On a running system, the plan's credentials apply, and the run has a schema of its own. */
+function loginFor(env: ProgramEnv, node: NodeId, login: Settings['login']): Settings['login'] {
+  const { user = login.user, password = login.password } = env.reach(node, login.port).login ?? {};
+  return { ...login, user, password, schema: env.prefix };
+}
+
 /** Sends statements on a new connection, and returns the last result. */
 export async function once(
   dialect: Dialect,
@@ -137,7 +152,7 @@ export async function once(
   texts: readonly string[],
   timeout: number,
 ): Promise<Result> {
-  const connection = await dialect.connect(env.reach(node, login.port), login, timeout);
+  const connection = await dialect.connect(env.reach(node, login.port), loginFor(env, node, login), timeout);
   const sendAll = async (): Promise<Result> => {
     let result: Result = { count: 0 };
     for (const text of texts) result = await connection.query(text);

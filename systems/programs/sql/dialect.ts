@@ -31,6 +31,8 @@ export interface Login {
   readonly user: string;
   readonly password?: string | undefined;
   readonly database: string;
+  /** The schema for all tables, which may not exist yet. In MySQL, it replaces `database`. */
+  readonly schema?: string | undefined;
 }
 
 export type NoEffect = Extract<Outcome, { readonly kind: 'declined' | 'refused' }>;

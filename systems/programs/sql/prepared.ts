@@ -5,9 +5,9 @@
 import { filled, textOf, type Catalogue } from './catalogue.ts';
 import type { Connection, Dialect } from './dialect.ts';
 
-const PREFIX = 'faultline_';
-
 export class PreparedTransactions {
+  /** Marks the transactions of this run. Their names are shared by all users of a server. */
+  prefix = 'faultline_';
   readonly #dialect: Dialect;
   readonly #catalogue: () => Catalogue;
   readonly #active = new Set<string>();
@@ -20,7 +20,7 @@ export class PreparedTransactions {
 
   /** Returns a new value for `{txn}`. */
   begin(): string {
-    const name = `${PREFIX}${++this.#count}`;
+    const name = `${this.prefix}${++this.#count}`;
     this.#active.add(name);
     return name;
   }
@@ -36,7 +36,7 @@ export class PreparedTransactions {
     await rollBackPrepared(
       this.#dialect,
       connection,
-      (name) => name.startsWith(PREFIX) && !this.#active.has(name),
+      (name) => name.startsWith(this.prefix) && !this.#active.has(name),
     );
   }
 }

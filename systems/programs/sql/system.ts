@@ -82,6 +82,9 @@ export function withSqlClient(
   };
 }
 
+/** The options in `sqlOptions` that configure the client, not the server. */
+export const CLIENT_OPTIONS = ['isolation', 'statements', 'subset', 'tables', 'pause'];
+
 /** The options that all built-in SQL systems have. */
 export function sqlOptions({ levels, defaultLevel }: Dialect): { readonly [name: string]: OptionSpec } {
   return {

@@ -1,6 +1,7 @@
 /** The Redis protocol (RESP2) on one connection. Commands are never queued while disconnected, and never retried. */
-import { connect, type Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import type { Address } from '../../program.ts';
+import { openSocket } from './socket.ts';
 
 /** An error reply. Only some errors guarantee that the command had no effect. */
 export class ErrorReply {
@@ -34,21 +35,28 @@ export class Resp {
     });
   }
 
-  /** Rejects if there is no connection after `timeout` ms. */
+  /** Rejects if there is no connection after `timeout` ms, or if the server refuses the login. */
   static open(address: Address, timeout: number, onClose?: () => void): Promise<Resp> {
     return new Promise((resolve, reject) => {
-      const socket = connect({ ...address, noDelay: true });
       const timer = setTimeout(() => socket.destroy(new Error('timeout while connecting')), timeout);
       const fail = (error: Error): void => {
         clearTimeout(timer);
+        socket.destroy();
         reject(error);
       };
-      socket.once('error', fail);
-      socket.once('connect', () => {
-        clearTimeout(timer);
-        socket.off('error', fail);
-        resolve(new Resp(socket, onClose));
+      const socket = openSocket(address, () => {
+        const connection = new Resp(socket, onClose);
+        const done = (reply?: RespValue): void => {
+          if (reply instanceof ErrorReply) return fail(new Error(`login failed: ${reply.message}`));
+          clearTimeout(timer);
+          socket.off('error', fail);
+          resolve(connection);
+        };
+        const { user, password } = address.login ?? {};
+        if (password === undefined) done();
+        else connection.ask(['auth', ...(user === undefined ? [] : [user]), password]).then(done, fail);
       });
+      socket.once('error', fail);
     });
   }
 

@@ -24,7 +24,7 @@ export function diskRows({ runs }: HostDefinition): readonly Row[] {
   const crash = { fault: 'crash', target: 'n1' } as const;
   return [
     ...TROUBLES.map((trouble) => TROUBLE_ROWS[trouble]),
-    { modules: moduleCrash, programs: armed, maelstrom: restart }[runs]('crash', crash),
+    { modules: moduleCrash, programs: armed, maelstrom: restart, running: restart }[runs]('crash', crash),
     armed('shutdown', { fault: 'shutdown', target: 'n1' }),
     ...LOSSES.map((loses) =>
       armed(`power-loss, ${loses}`, { fault: 'power-loss', target: 'n1', loses }, loses),

@@ -10,6 +10,8 @@ import type { RunOptions } from '../../../runner/running.ts';
 import type { SystemKind } from '../../definition.ts';
 import { HOSTS, hosts, type HostName } from '../../registry.ts';
 
+/** The hosts that start their nodes. A running system has no probe; see `attached/attached.test.ts`. */
+export const PROBED = HOSTS.filter((name) => hosts[name].runs !== 'running');
 export const NODES = ['n1', 'n2', 'n3'];
 const fixture = (name: string): string => join(import.meta.dirname, '..', 'fixtures', name);
 

@@ -63,18 +63,32 @@ export const mysql: Dialect = {
 
 async function connect(
   address: Address,
-  { user, password, database }: Login,
+  { user, password, database, schema }: Login,
   timeout: number,
 ): Promise<Connection> {
+  const { tls } = address;
   let socket: Socket | undefined;
   const connection = await mysql2().createConnection({
-    stream: () => (socket = connectTo({ ...address, noDelay: true })),
+    // The driver tells TLS no IP address. Node.js then checks the certificate against the socket's `_host`.
+    stream: () =>
+      (socket = Object.assign(connectTo({ ...address, noDelay: true }), tls && { _host: address.host })),
     user,
     password,
-    database,
+    ...(schema === undefined && { database }),
+    ...(tls && {
+      host: tls.servername ?? address.host,
+      ssl: { ...tls, rejectUnauthorized: true, verifyIdentity: true },
+    }),
     connectTimeout: Math.max(1, timeout),
   });
   connection.on('error', () => undefined); // the current or the next statement rejects
+  if (schema !== undefined) {
+    await connection.query(`use ${schema}`).catch((error: unknown) => {
+      if (codeOf(error) === 'ER_BAD_DB_ERROR') return;
+      socket?.destroy();
+      throw error;
+    });
+  }
   return {
     async query(text, values) {
       // The driver's placeholders are positional.

@@ -83,22 +83,23 @@ export const postgres: Dialect = {
 
 async function connect(
   address: Address,
-  { user, password, database }: Login,
+  { user, password, database, schema }: Login,
   timeout: number,
   isolation = 'read committed',
 ): Promise<Connection> {
   // The driver takes every setting that is left out from a PG* variable or from ~/.pgpass.
   const client = new (pg().Client)({
     stream: () => socketTo(address),
-    host: address.host,
+    // The driver uses the host only as the name that the server's certificate must have.
+    host: address.tls?.servername ?? address.host,
     port: address.port,
     user,
     password: () => password ?? '',
     database,
-    ssl: false,
+    ssl: address.tls === undefined ? false : { host: address.host, ...address.tls },
     sslnegotiation: 'postgres',
     replication: 'false',
-    options: `-c default_transaction_isolation=${isolation.replace(' ', '\\ ')}`,
+    options: `-c default_transaction_isolation=${isolation.replace(' ', '\\ ')}${schema === undefined ? '' : ` -c search_path=${schema}`}`,
     connectionTimeoutMillis: Math.max(1, timeout),
   });
   let isUnreplicated = false;

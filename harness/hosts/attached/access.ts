@@ -1,0 +1,73 @@
+/** Resolves the addresses, credentials and certificates of a running system, and hides its secrets in text. */
+import { readFileSync } from 'node:fs';
+import { isIP } from 'node:net';
+import { resolve } from 'node:path';
+import { errorText } from '../../../nemesis/holds.ts';
+import type { NodeId } from '../../../systems/contract.ts';
+import type { Address, Credentials } from '../../../systems/program.ts';
+import { Unprepared } from '../prepare.ts';
+import { ENDPOINT, VARIABLE, type AttachSettings } from './settings.ts';
+
+/** Returns a function that gives the address of a node's port. Throws `Unprepared` if a variable or file is missing. */
+export function accessOf(settings: AttachSettings): (node: NodeId, port: number) => Address {
+  const login = settings.login && credentialsOf(settings.login);
+  const tls = settings.tls && certificatesOf(settings.tls, settings.folder);
+  return (node, usualPort) => {
+    const endpoint = ENDPOINT.exec(settings.at?.[node] ?? '');
+    if (endpoint === null) throw new Error(`no node is named ${JSON.stringify(node)}`);
+    const [, name, ipv6 = '', port = usualPort] = endpoint;
+    const host = name ?? ipv6;
+    // TLS allows no IP address as a server name.
+    const servername = isIP(host) === 0 && { servername: host };
+    return {
+      host,
+      port: Number(port),
+      ...(login && { login }),
+      ...(tls && { tls: { ...servername, ...tls } }),
+    };
+  };
+}
+
+function credentialsOf(login: NonNullable<AttachSettings['login']>): Credentials {
+  const values = Object.entries(login).map(([field, text = '']) => {
+    const variable = VARIABLE.exec(text)?.[1];
+    const value = variable === undefined ? text : process.env[variable];
+    if (!value)
+      throw new Unprepared(
+        `system.login.${field} needs the environment variable ${variable}, which is not set`,
+      );
+    return [field, value];
+  });
+  return Object.fromEntries(values) as Credentials;
+}
+
+function certificatesOf(
+  tls: NonNullable<AttachSettings['tls']>,
+  folder: string,
+): NonNullable<Address['tls']> {
+  const { name, ...files } = tls === true ? { name: undefined } : tls;
+  const contents = Object.entries(files).map(([field, path]) => {
+    try {
+      return [field, readFileSync(resolve(folder, String(path)), 'utf8')];
+    } catch (error) {
+      throw new Unprepared(`cannot read system.tls.${field}: ${errorText(error)}`);
+    }
+  });
+  return { ...Object.fromEntries(contents), ...(name !== undefined && { servername: name }) };
+}
+
+/** Returns a function that replaces the password and the token in a text, also in the forms in which they are sent. */
+export function redactorOf({ login = {} }: Pick<AttachSettings, 'login'>): (text: string) => string {
+  const valueOf = (text = ''): string => text.replace(VARIABLE, (_, name: string) => process.env[name] ?? '');
+  const [user, password, token] = [login.user, login.password, login.token].map(valueOf) as [
+    string,
+    string,
+    string,
+  ];
+  const basic = password === '' ? [] : [Buffer.from(`${user}:${password}`).toString('base64')];
+  const secrets = [password, token]
+    .filter((secret) => secret !== '')
+    .flatMap((secret) => [secret, JSON.stringify(secret).slice(1, -1), encodeURIComponent(secret)]);
+  const forms = [...new Set([...basic, ...secrets])];
+  return (text) => forms.reduce((hidden, form) => hidden.replaceAll(form, '***'), text);
+}

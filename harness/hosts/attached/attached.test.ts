@@ -1,0 +1,129 @@
+/** `system.at` through the CLI, against a store that the test starts. */
+import { execaSync } from 'execa';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { stateOf } from '../os/process-table.ts';
+import { withArgument } from '../os/testing/proc.ts';
+import { freePort, SECRET, Site, untilListening, WAIT } from './testing/site.ts';
+
+const STORE = join(import.meta.dirname, 'fixtures', 'store.mjs');
+const sh = (script: string): string[] => ['sh', '-c', script];
+const once = (fault: string, fields: object = {}) => ({
+  fault,
+  after: '300ms',
+  for: '200ms',
+  every: '1m',
+  ...fields,
+});
+const PAUSE = { start: sh('kill -STOP $(cat pid)'), stop: sh('kill -CONT $(cat pid)') };
+
+async function store() {
+  const site = new Site();
+  const port = await freePort();
+  const start = `'${process.execPath}' '${STORE}' '${site.folder}' ${port} "$SECRET" >/dev/null 2>&1 &`;
+  execaSync('sh', ['-c', start], { env: { SECRET } });
+  onTestFinished(() =>
+    withArgument(`${STORE}\0${site.folder}`).forEach((pid) => process.kill(pid, 'SIGKILL')),
+  );
+  await untilListening(port);
+  const system = {
+    at: { db: `127.0.0.1:${port}` },
+    tls: { ca: 'cert.pem' },
+    login: { token: '${SECRET}' },
+    ready: { http: 'PUT :443/ready', within: '1s' },
+    client: {
+      http: 443,
+      get: { do: 'GET /{key}', ok: { 200: 'text', 404: null } },
+      put: { do: 'PUT /{key}', body: '{value}', ok: 204 },
+    },
+  };
+  return { site, system, start };
+}
+
+test('a second run is not misled by old data, no secret is recorded, and a replay needs consent', async () => {
+  const { site, system } = await store();
+  const first = await site.run(system);
+  expect(first.exitCode, first.all).toBe(0);
+  const [, prefix = ''] = /"prefix":"(\w+)"/.exec(site.recorded()) ?? [];
+  expect(site.read('data')).toContain(`/${prefix}k1`);
+  expect(site.recorded()).toContain('exits of nodes are not visible');
+  expect(site.recorded()).not.toContain(SECRET);
+
+  const stored = site.read('data');
+  const refused = await site.faultline(['replay', 'out/latest', '--out', 'out']);
+  expect(refused).toMatchObject({
+    exitCode: 254,
+    all: expect.stringMatching(/connects to 127\.0\.0\.1[^]*\$\{SECRET\}[^]*--yes/),
+  });
+  expect(site.read('data')).toBe(stored);
+
+  const second = await site.faultline(['replay', 'out/latest', '--out', 'out', '--yes']);
+  expect(second.exitCode, second.all).toBe(0);
+  expect(site.read('data').slice(stored.length)).not.toContain(prefix);
+});
+
+test(
+  'a wrong token, a missing variable and an untrusted certificate are named, without the secret',
+  { tags: ['deep'] },
+  async () => {
+    const { site, system } = await store();
+    const wrong = await site.run(system, {}, { SECRET: 'wrong-secret' });
+    expect(wrong.all).toMatch(/cannot use db at .*401: unknown: Bearer \*\*\*/);
+    const unchecked = await site.run(
+      { ...system, ready: undefined },
+      { settle: '1s' },
+      { SECRET: 'wrong-secret' },
+    );
+    expect(unchecked.exitCode, unchecked.all).toBe(2);
+    expect(site.recorded()).toContain('Bearer ***');
+    expect(wrong.all + unchecked.all + site.recorded()).not.toContain('wrong-secret');
+    expect((await site.run(system, {}, { SECRET: undefined })).all).toContain('environment variable SECRET');
+    expect((await site.run({ ...system, tls: true })).all).toMatch(/self.signed certificate/);
+    expect((await site.run({ ...system, tls: { ca: 'cert.pem', name: 'other.test' } })).all).toContain(
+      'other.test',
+    );
+  },
+);
+
+test('a fault counts only if it is observed', { tags: ['deep'] }, async () => {
+  const { site, system, start } = await store();
+  const partition = {
+    start: 'touch cut-{from}-{to}',
+    stop: 'rm -f cut-{from}-{to}',
+    seen: 'test -e cut-{from}-{to}',
+  };
+  const working = [
+    ['pause', PAUSE, {}],
+    ['crash', { start: sh('kill -KILL $(cat pid)'), stop: sh(start) }, {}],
+    ['partition', partition, { shape: 'clients' }],
+  ] as const;
+  for (const [fault, commands, fields] of working) {
+    const { exitCode, all } = await site.run(
+      { ...system, faults: { [fault]: commands } },
+      { nemesis: [once(fault, fields)], time: '3s' },
+    );
+    expect(exitCode, all).toBe(0);
+    expect(all).toContain('1 fault observed');
+  }
+  expect(existsSync(join(site.folder, 'cut-clients-db'))).toBe(false);
+
+  const idle = await site.run(
+    { ...system, faults: { crash: { start: 'true', stop: 'touch undone' } } },
+    { nemesis: [once('crash')] },
+  );
+  expect(idle.exitCode, idle.all).toBe(2);
+  expect(site.recorded()).toContain('the sign of the crash of db did not appear');
+  expect(existsSync(join(site.folder, 'undone'))).toBe(true);
+});
+
+test('a fault is undone after SIGKILL of the harness', async () => {
+  const { site, system } = await store();
+  const running = site.run(
+    { ...system, faults: { pause: PAUSE } },
+    { nemesis: [once('pause', { for: '5m', every: '10m' })], time: '10m' },
+  );
+  const state = (): string | undefined => stateOf(Number(site.read('pid')));
+  await vi.waitUntil(() => state() === 'T', WAIT).finally(() => running.kill('SIGKILL'));
+  await expect.poll(state, WAIT).toMatch(/[SR]/);
+});

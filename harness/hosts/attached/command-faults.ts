@@ -1,0 +1,88 @@
+/** Injects faults with the plan's commands. An exit code proves nothing, so each fault must also be seen to begin and end. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { errorText } from '../../../nemesis/holds.ts';
+import { within } from '../../../systems/programs/wire/within.ts';
+import { GuardedFault, type GuardedFaultOptions } from './guarded-fault.ts';
+
+/** Timeouts in ms. Starting and ending a fault must each stay below the nemesis's own limit of 30 s. */
+const BEGIN_TIMEOUT = 3000;
+const COMMAND_TIMEOUT = 10_000;
+const END_TIMEOUT = 15_000;
+const INTERVAL = 100;
+
+export interface Injection extends GuardedFaultOptions {
+  /** Identifies the fault in messages, such as `the crash of n1`. */
+  readonly name: string;
+  /** Returns whether the fault is in effect. */
+  readonly isSeen: () => Promise<boolean>;
+  /** What `isSeen` looks for, such as `n1 does not answer`. */
+  readonly sign: string;
+}
+
+export class CommandFaults {
+  readonly #active = new Map<string, { readonly injection: Injection; readonly guard: GuardedFault }>();
+
+  isActive(name: string): boolean {
+    return this.#active.has(name);
+  }
+
+  /** Resolves when the fault is seen. Otherwise runs `stop` and rejects. */
+  async begin(injection: Injection): Promise<void> {
+    const { name, isSeen, sign, start } = injection;
+    if (this.isActive(name)) return;
+    if (await isSeen())
+      throw new Error(`${name} was not started, because its sign was already there: ${sign}`);
+    const guard = new GuardedFault(injection);
+    this.#active.set(name, { injection, guard });
+    try {
+      await limited(start, guard.started);
+      if (!(await becomes(true, isSeen, BEGIN_TIMEOUT)))
+        throw new Error(`\`${start.join(' ')}\` succeeded, but the sign of ${name} did not appear: ${sign}`);
+    } catch (error) {
+      this.#active.delete(name);
+      await limited(injection.stop, guard.stop()).catch((another: unknown) => {
+        throw new Error(`${errorText(error)}; ${errorText(another)}`);
+      });
+      throw error;
+    }
+  }
+
+  /** Resolves when the fault is no longer seen. If it rejects, the fault remains active. */
+  async end(name: string): Promise<void> {
+    const active = this.#active.get(name);
+    if (active === undefined) return;
+    const { injection, guard } = active;
+    await limited(injection.stop, guard.stop());
+    if (!(await becomes(false, injection.isSeen, END_TIMEOUT)))
+      throw new Error(
+        `${name} was not over ${END_TIMEOUT / 1000} s after \`${injection.stop.join(' ')}\`: ${injection.sign}`,
+      );
+    this.#active.delete(name);
+  }
+
+  /** Runs the `stop` command of every fault that is still active. Never rejects. */
+  async close(): Promise<void> {
+    await Promise.allSettled(
+      [...this.#active.values()].map(({ injection, guard }) => limited(injection.stop, guard.stop())),
+    );
+  }
+}
+
+async function limited(command: readonly string[], work: Promise<void>): Promise<void> {
+  if (
+    (await within(
+      COMMAND_TIMEOUT,
+      work.then(() => true),
+    )) === undefined
+  )
+    throw new Error(`\`${command.join(' ')}\` did not exit within ${COMMAND_TIMEOUT / 1000} s`);
+}
+
+async function becomes(wanted: boolean, isSeen: () => Promise<boolean>, timeout: number): Promise<boolean> {
+  const deadline = performance.now() + timeout;
+  while ((await isSeen()) !== wanted) {
+    if (performance.now() > deadline) return false;
+    await sleep(INTERVAL);
+  }
+  return true;
+}

@@ -1,0 +1,75 @@
+/**
+ * One injection of a fault by the plan's commands. A shell in its own session runs `start`, waits until a pipe from this
+ * process closes, and then runs `stop`. So the fault is undone even if the harness is killed.
+ */
+import { spawn, type ChildProcess } from 'node:child_process';
+import { closeSync, fstatSync, mkdtempSync, openSync, readSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { shellWord } from '../../words/shell-words.ts';
+
+/** How much of a failed command's output is shown, in bytes. */
+const OUTPUT_TAIL = 4096;
+
+export interface GuardedFaultOptions {
+  readonly start: readonly string[];
+  readonly stop: readonly string[];
+  readonly cwd: string;
+}
+
+export class GuardedFault {
+  /** Rejects if `start` fails. `stop` must still be called, because `start` may have done a part of its work. */
+  readonly started: Promise<void>;
+  readonly #shell: ChildProcess;
+  readonly #stopped: Promise<void>;
+
+  constructor({ start, stop, cwd }: GuardedFaultOptions) {
+    const run = (words: readonly string[]): string =>
+      `(exec ${words.map(shellWord).join(' ')}) </dev/null 3>&-`;
+    // Unlike an ignored signal, a handled one is not inherited by the commands.
+    const script = `trap : PIPE; ${run(start)}; echo $? >&3; read -r _; ${run(stop)}`;
+    const output = anonymousFile();
+    this.#shell = spawn('sh', ['-c', script], {
+      cwd,
+      detached: true,
+      stdio: ['pipe', output, output, 'pipe'],
+    });
+    const failure = (words: readonly string[], code: unknown): Error =>
+      new Error(`\`${words.join(' ')}\` exited with ${String(code)}${lastLineOf(output)}`);
+    this.started = new Promise((resolve, reject) => {
+      this.#shell.once('error', reject);
+      this.#shell.stdio[3]?.once('data', (text: Buffer) =>
+        Number(text) === 0 ? resolve() : reject(failure(start, Number(text))),
+      );
+    });
+    this.#stopped = new Promise<void>((resolve, reject) => {
+      this.#shell.once('error', reject);
+      this.#shell.once('close', (code, signal) =>
+        code === 0 ? resolve() : reject(failure(stop, signal ?? code)),
+      );
+    }).finally(() => closeSync(output));
+    this.#stopped.catch(() => undefined); // `stop` reports the error
+    this.#shell.stdin?.on('error', () => undefined);
+  }
+
+  /** Rejects if the `stop` command fails. */
+  stop(): Promise<void> {
+    this.#shell.stdin?.end();
+    return this.#stopped;
+  }
+}
+
+/** A file instead of a pipe, because a server that `stop` starts inherits the descriptor and outlives the run. */
+function anonymousFile(): number {
+  const folder = mkdtempSync(join(tmpdir(), 'faultline-'));
+  const file = openSync(join(folder, 'output'), 'a+');
+  rmSync(folder, { recursive: true });
+  return file;
+}
+
+function lastLineOf(file: number): string {
+  const tail = Buffer.alloc(OUTPUT_TAIL);
+  const length = readSync(file, tail, 0, OUTPUT_TAIL, Math.max(0, fstatSync(file).size - OUTPUT_TAIL));
+  const line = tail.toString('utf8', 0, length).trim().split('\n').at(-1);
+  return line ? `: ${line}` : '';
+}

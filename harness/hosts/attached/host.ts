@@ -1,0 +1,249 @@
+/** Connects to a system that is already running. Starts and stops nothing, except through the plan's fault commands. */
+import { randomBytes } from 'node:crypto';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { errorText } from '../../../nemesis/holds.ts';
+import { CLIENTS, type Link, type NodeState } from '../../../nemesis/host.ts';
+import type { ClientEnv, Json, NodeId, ProgramStatus } from '../../../systems/contract.ts';
+import type { ProgramEnv, ProgramSystem, RunOn } from '../../../systems/program.ts';
+import { within } from '../../../systems/programs/wire/within.ts';
+import type { Topology } from '../../fields/topology.ts';
+import { placed } from '../executables.ts';
+import type { Host, HostOptions } from '../host.ts';
+import { MarkWaiters } from '../mark-waiters.ts';
+import { uniform } from '../os/random.ts';
+import { setTimer } from '../os/timer.ts';
+import { Unprepared } from '../prepare.ts';
+import { runCommand } from '../sandbox/run-command.ts';
+import { accessOf, redactorOf } from './access.ts';
+import { CommandFaults } from './command-faults.ts';
+import type { AttachSettings, COMMAND_FAULTS } from './settings.ts';
+
+/** Timeouts in ms. A node that does not answer within `SILENCE` counts as silent. */
+const READY_TIMEOUT = 5000;
+const SILENCE = 1500;
+const COMMAND_TIMEOUT = 5000;
+const INTERVAL = 250;
+
+export interface AttachOptions extends Omit<HostOptions, 'system' | 'bugs'> {
+  readonly system: ProgramSystem;
+  readonly topology: Topology;
+  readonly settings: AttachSettings;
+}
+
+/** Resolves when every node answers and the plan's preparation is done. */
+export async function attach(options: AttachOptions): Promise<Host> {
+  const host = new AttachedHost(options);
+  await host.start();
+  return host;
+}
+
+class AttachedHost implements Host {
+  readonly nodes: readonly NodeId[];
+  readonly groups: Topology['groups'];
+  readonly confirmsCuts = true;
+  readonly #options: AttachOptions;
+  /** Valid at the start of a key, of an SQL identifier and of a URL's path segment. */
+  readonly #prefix = `faultline_${randomBytes(5).toString('hex')}_`;
+  readonly #reach: ProgramEnv['reach'];
+  readonly #redact: (text: string) => string;
+  readonly #faults = new CommandFaults();
+  /** The output of a running system is not visible, so no mark is ever reached. */
+  readonly #marks = new MarkWaiters();
+
+  constructor(options: AttachOptions) {
+    this.nodes = options.nodes;
+    this.groups = options.topology.groups;
+    this.#options = options;
+    this.#reach = accessOf(options.settings);
+    this.#redact = redactorOf(options.settings);
+  }
+
+  async start(): Promise<void> {
+    const { system, topology, options, onAttached } = this.#options;
+    try {
+      await Promise.all(this.nodes.map((node) => this.#untilAnswering(node)));
+      onAttached?.(this.#prefix);
+      await system.program.prepare?.({ ...this.#env(0), nodes: topology.clientNodes }, this.#runOn, options);
+    } catch (error) {
+      throw new Unprepared(this.#redact(errorText(error)));
+    }
+  }
+
+  clientEnv(seed: number, client = 0): ClientEnv {
+    const nodes = this.#options.topology.clientNodes;
+    return { ...this.#env(seed), nodes, home: nodes[client % nodes.length]! };
+  }
+
+  cut(links: readonly Link[]): Promise<void> {
+    return this.#all(
+      links.map(({ from, to }) => this.#begin('partition', cutName({ from, to }), { from, to })),
+    );
+  }
+
+  heal(links: readonly Link[]): Promise<void> {
+    return this.#all(links.map((link) => this.#faults.end(cutName(link))));
+  }
+
+  pause(node: NodeId): Promise<void> {
+    return this.#all([this.#begin('pause', `the pause of ${node}`, { node })]);
+  }
+
+  resume(node: NodeId): Promise<void> {
+    return this.#all([this.#faults.end(`the pause of ${node}`)]);
+  }
+
+  async crash(node: NodeId): Promise<void> {
+    // The silence of a paused node would not show that the crash worked.
+    await this.resume(node);
+    await this.#all([this.#begin('crash', `the crash of ${node}`, { node })]);
+  }
+
+  restart(node: NodeId): Promise<void> {
+    return this.#all([this.#faults.end(`the crash of ${node}`)]);
+  }
+
+  state(node: NodeId): NodeState {
+    if (this.#faults.isActive(`the crash of ${node}`)) return 'down';
+    return this.#faults.isActive(`the pause of ${node}`) ? 'paused' : 'up';
+  }
+
+  async status(node: NodeId, timeout = 500): Promise<ProgramStatus | undefined> {
+    const status = this.#options.system.program.status?.(this.#env(0), node, this.#runOn);
+    return (
+      status &&
+      within(
+        timeout,
+        status.catch(() => undefined),
+      )
+    );
+  }
+
+  async act(node: NodeId, name: string): Promise<Json> {
+    const action = this.#options.system.program.actions?.[name];
+    if (action === undefined) throw new Error(`this system has no action ${JSON.stringify(name)}`);
+    const answer = await action.run(this.#env(0), node, this.#runOn).catch((error: unknown) => {
+      throw new Error(this.#redact(errorText(error)));
+    });
+    return typeof answer === 'string' ? this.#redact(answer) : answer;
+  }
+
+  shape(): Promise<never> {
+    return Promise.reject(new Error('host attached cannot shape links'));
+  }
+
+  counters(): Promise<never> {
+    return Promise.reject(new Error('host attached cannot count traffic'));
+  }
+
+  reached(mark: string, signal: AbortSignal): Promise<NodeId | undefined> {
+    return this.#marks.next(mark, signal);
+  }
+
+  stop(): Promise<void> {
+    this.#marks.close();
+    return this.#faults.close();
+  }
+
+  /** Returns why the node does not answer, or undefined if it does. */
+  async #problemOf(node: NodeId, timeout: number): Promise<string | undefined> {
+    const { status, ready } = this.#options.system.program;
+    const ask = async (): Promise<string> => {
+      if (status && (await status(this.#env(0), node, this.#runOn)) === undefined)
+        return 'it reports no status';
+      return (await ready?.(this.#env(0), [node], this.#runOn)) === false ? 'it is not ready' : '';
+    };
+    const problem = (await within(timeout, ask().catch(errorText))) ?? `no response within ${timeout} ms`;
+    return problem === '' ? undefined : problem;
+  }
+
+  async #untilAnswering(node: NodeId): Promise<void> {
+    const { system, settings, signal } = this.#options;
+    const deadline = performance.now() + (system.program.within ?? READY_TIMEOUT);
+    for (;;) {
+      const problem = await this.#problemOf(node, READY_TIMEOUT);
+      if (problem === undefined) return;
+      if (performance.now() > deadline)
+        throw new Error(`cannot use ${node} at ${settings.at?.[node]}: ${problem}`);
+      await sleep(INTERVAL, undefined, { signal });
+    }
+  }
+
+  /** `ends` has the node of the fault, or both ends of its link. */
+  async #begin(
+    fault: (typeof COMMAND_FAULTS)[number],
+    name: string,
+    ends: { node: NodeId } | Link,
+  ): Promise<void> {
+    const { faults, folder } = this.#options.settings;
+    const commands = faults?.[fault];
+    if (commands === undefined) throw new Error(`the plan has no \`system.faults.${fault}\``);
+    const hostOf = (end: string): string => (end === CLIENTS ? end : this.#reach(end, 0).host);
+    const values: Record<string, string> =
+      'node' in ends
+        ? { node: ends.node, host: hostOf(ends.node), folder }
+        : { ...ends, fromHost: hostOf(ends.from), toHost: hostOf(ends.to), folder };
+    const filled = (words: readonly string[]): readonly string[] =>
+      placed(words, folder).map((word) =>
+        word.replaceAll(/\{\{(\w+)\}\}|\{(\w+)\}/g, (all, literal?: string, key = '') =>
+          literal === undefined ? (values[key] ?? all) : `{${literal}}`,
+        ),
+      );
+    const seen = commands.seen && filled(commands.seen);
+    await this.#faults.begin({
+      name,
+      start: filled(commands.start),
+      stop: filled(commands.stop),
+      cwd: folder,
+      sign: seen ? `\`${seen.join(' ')}\` exits with 0` : `${values['node']} does not answer`,
+      isSeen: seen
+        ? () =>
+            this.#runOn('', { argv: seen }).then(
+              () => true,
+              () => false,
+            )
+        : async () => (await this.#problemOf(values['node']!, SILENCE)) !== undefined,
+    });
+  }
+
+  /** Waits for all changes, and rejects with the first error. */
+  async #all(changes: readonly Promise<void>[]): Promise<void> {
+    const failed = (await Promise.allSettled(changes)).find((change) => change.status === 'rejected');
+    if (failed !== undefined) throw new Error(this.#redact(errorText(failed.reason)));
+  }
+
+  /** Commands run on this machine, in the plan's folder. */
+  readonly #runOn: RunOn = (_node, { argv, env = {} }) =>
+    runCommand(argv, { cwd: this.#options.settings.folder, env, timeout: COMMAND_TIMEOUT });
+
+  #env(seed: number): ProgramEnv {
+    const draw = uniform(seed);
+    const { nodes, options, settings } = this.#options;
+    const addressOf = (node: NodeId): string => this.#reach(node, 0).host;
+    return {
+      nodes,
+      prefix: this.#prefix,
+      now: () => performance.now(),
+      after: setTimer,
+      random: () => draw(),
+      request: () => {
+        throw new Error('a program has no such requests: connect to `reach(node, port)`');
+      },
+      reach: this.#reach,
+      describe: (id) => ({
+        id,
+        nodes,
+        options,
+        at: (node, port) => `${addressOf(node)}:${port}`,
+        address: addressOf(id),
+        addressOf,
+        pathOf: (name) => name,
+        data: settings.folder,
+        restarted: false,
+      }),
+    };
+  }
+}
+
+function cutName({ from, to }: Link): string {
+  return `the cut from ${from} to ${to}`;
+}

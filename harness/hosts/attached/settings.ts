@@ -1,0 +1,29 @@
+/** The fields of a plan's `system` that describe a running system. `programs/attach-fields.ts` has their schema. */
+import type { NodeId } from '../../../systems/contract.ts';
+
+export const COMMAND_FAULTS = ['crash', 'pause', 'partition'] as const;
+
+/** `HOST`, `HOST:PORT`, `[IPV6]` or `[IPV6]:PORT`. */
+export const ENDPOINT = /^(?:([\w.-]+)|\[([\da-fA-F:.]+)\])(?::(\d{1,5}))?$/;
+/** A reference to an environment variable. */
+export const VARIABLE = /^\$\{([A-Za-z_]\w*)\}$/;
+
+export interface FaultCommands {
+  readonly start: readonly string[];
+  readonly stop: readonly string[];
+  /** Exits with 0 while the fault is in effect. By default, the node must stop answering. */
+  readonly seen?: readonly string[] | undefined;
+}
+
+type Texts<Field extends string> = { readonly [field in Field]?: string | undefined };
+
+export interface AttachSettings {
+  readonly at?: { readonly [node: NodeId]: string } | undefined;
+  readonly login?: Texts<'user' | 'password' | 'token' | 'header'> | undefined;
+  readonly tls?: true | Texts<'ca' | 'cert' | 'key' | 'name'> | undefined;
+  readonly faults?:
+    | { readonly [fault in (typeof COMMAND_FAULTS)[number]]?: FaultCommands | undefined }
+    | undefined;
+  /** An absolute path. */
+  readonly folder: string;
+}

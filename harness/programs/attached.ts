@@ -1,0 +1,46 @@
+/** Adapts a system to nodes that are already running: drops what manages servers, and keeps the run's data apart. */
+import type { Client } from '../../systems/contract.ts';
+import type { ProgramEnv, ProgramSystem } from '../../systems/program.ts';
+import { isSqlSystem, withSqlClient } from '../../systems/programs/sql/system.ts';
+import { redactorOf } from '../hosts/attached/access.ts';
+import type { Extension } from './extended.ts';
+import { definesClient } from './fields.ts';
+
+/** Keeps only a named system's client and status probe. Its other hooks assume servers that Faultline started. */
+export function withoutServers(system: ProgramSystem): ProgramSystem {
+  const { status } = system.program;
+  const program = { needs: [], ...(status && { status }) };
+  if (!isSqlSystem(system)) return { ...system, program };
+  return withSqlClient({ ...system.sql.server, program }, system.sql.client);
+}
+
+/** Puts the run's prefix before every key that clients send, and hides secrets in their errors. */
+export function withOwnData(system: ProgramSystem, fields: Extension): ProgramSystem {
+  const redact = redactorOf(fields);
+  // The SQL client works in a schema that is named after the prefix.
+  const prefixesKeys = !isSqlSystem(system) || definesClient(fields.client);
+  const count = Object.keys(fields.at ?? {}).length;
+  return {
+    ...system,
+    nodes: { default: count, min: count, max: count },
+    createClient(env, config): Client {
+      const client = system.createClient(env, config);
+      const { prefix = '' } = env as ProgramEnv;
+      return {
+        invoke: (invocation, timeout, done) =>
+          client.invoke(
+            prefixesKeys ? { ...invocation, key: prefix + (invocation.key ?? '') } : invocation,
+            timeout,
+            (completion) =>
+              done(
+                completion.error === undefined
+                  ? completion
+                  : Object.assign(completion, { error: redact(completion.error) }),
+              ),
+          ),
+        ...(client.waited && { waited: () => client.waited!() }),
+        close: () => client.close(),
+      };
+    },
+  };
+}
