@@ -165,5 +165,5 @@ test('nodes: one that halted makes the run unknown, with its reason', () => {
   expect(result.summary).toBe('n2 halted unexpectedly at 1.0 s: log is corrupt at byte 7');
 
   const thrown = judged(new Nodes(), [mark, { ...ended, f: 'node.exited', error: 'Error: oh no' }]);
-  expect(thrown.summary).toBe('n2 exited by itself at 1.0 s: Error: oh no; see nodes/n2/node.log');
+  expect(thrown.summary).toBe('n2 exited unexpectedly at 1.0 s: Error: oh no; see nodes/n2/node.log');
 });

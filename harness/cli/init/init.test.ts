@@ -137,7 +137,7 @@ test('what throws in a node is said, with where its stack is', async () => {
   );
   writeFileSync(file, broken);
   const run = await faultline('demo', 'run', 'plan.yaml', '--host', 'sim', '--time', '7s');
-  expect(run.stdout).toMatch(/n1 exited by itself at .*: Error: oh no; see nodes\/n1\/node.log/);
+  expect(run.stdout).toMatch(/n1 exited unexpectedly at .*: Error: oh no; see nodes\/n1\/node.log/);
   const log = readFileSync(join(folder, 'demo', 'results', 'latest', 'nodes', 'n1', 'node.log'), 'utf8');
   expect(log).toMatch(/Primary\.onRequest .*primary\.js:\d+/);
 });
