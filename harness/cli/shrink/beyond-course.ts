@@ -2,7 +2,10 @@
 import type { Plan } from '../../plan/index.ts';
 
 /** Returns one line for a shrunk plan of lab code or Maelstrom nodes that still has such faults, and otherwise none. */
-export function beyondCourseLines({ system, network, nemesis, schedule = [] }: Plan): readonly string[] {
+export function beyondCourseLines(
+  { system, network, nemesis, schedule = [] }: Plan,
+  isMinimal: boolean,
+): readonly string[] {
   const protocol = system.described?.protocol;
   if (protocol === undefined) return [];
   const faults = [...nemesis, ...schedule.map(({ effect }) => effect)];
@@ -16,5 +19,7 @@ export function beyondCourseLines({ system, network, nemesis, schedule = [] }: P
   ];
   if (beyond.length === 0) return [];
   const tests = protocol === 'labrpc' ? "the course's tests" : 'the Gossip Glomers challenges';
-  return [`this case needs more than ${tests} do: they never ${beyond.join(' or ')}`];
+  return [
+    `this case ${isMinimal ? 'needs' : 'may need'} more than ${tests} do: they never ${beyond.join(' or ')}`,
+  ];
 }

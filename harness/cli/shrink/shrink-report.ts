@@ -49,7 +49,7 @@ export function shrinkLines(
       : [chalk.yellow('stopped early, so this case may not be minimal; try shrink with a larger --budget')]),
     ...(verbose ? [effort, '', ...stepTable(report), ''] : []),
     ...planLines(plan, minimal),
-    ...beyondCourseLines(plan).map((line) => chalk.yellow(line)),
+    ...beyondCourseLines(plan, minimal).map((line) => chalk.yellow(line)),
     ...confirmationLines(report),
     '',
     ...verdictLines({ ...verdict, expect, met: verdict.met && expect === 'invalid' }, folder, { verbose }),
