@@ -22,8 +22,8 @@ const options = new Command('track-record')
   .opts<{ only?: string[]; releases: string; out: string; control: boolean; write?: boolean }>();
 
 /** Returns the arguments that select the release. */
-async function install({ package: name }: Row, version: string): Promise<readonly string[]> {
-  if (name === undefined) return [];
+async function install({ package: name, control }: Row, version: string): Promise<readonly string[]> {
+  if (name === undefined || (version === control?.release && control.isInstalled === true)) return [];
   const prefix = resolve(options.releases, `${name}-${version}`);
   if (existsSync(join(prefix, 'bin'))) return ['--bin', prefix];
   const channel = ['--override-channels', '-c', 'conda-forge'];
@@ -35,6 +35,8 @@ async function search(row: Row, version: string, more: readonly string[] = []): 
   const args = [
     ...row.command.split(' '),
     ...more,
+    // Aimed plans may expect their violation, which would invert the exit code of a control.
+    ...(row.command.startsWith('run') ? ['--set', 'expect=valid'] : []),
     ...(await install(row, version)),
     '--out',
     resolve(options.out),

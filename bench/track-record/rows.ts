@@ -11,7 +11,12 @@ export interface Row {
   /** Matches the output if the bug was found. */
   readonly symptom: RegExp;
   /** A fixed release or, if there is none, further arguments that select a safe configuration. */
-  readonly control?: { readonly release: string; readonly arguments?: readonly string[] };
+  readonly control?: {
+    readonly release: string;
+    readonly arguments?: readonly string[];
+    /** True for the release that is installed from Debian. */
+    readonly isInstalled?: boolean;
+  };
 }
 
 const POSTGRES_G2 = {
@@ -102,5 +107,55 @@ export const ROWS: readonly Row[] = [
     title: 'etcd: a watch misses a deletion',
     command: LAGGING_WATCH,
     symptom: /missed event[^]*skipping the deletion/,
+  },
+  {
+    name: 'etcd-14370',
+    title: 'etcd: a write is acknowledged before it is synced',
+    source: 'https://github.com/etcd-io/etcd/issues/14370',
+    package: 'etcd',
+    release: '3.4.3',
+    command: 'run published/etcd-14370',
+    symptom: /lost element/,
+    control: { release: '3.4.23', isInstalled: true },
+  },
+  {
+    name: 'etcd-11651',
+    title: 'etcd: writes are dropped after a restart',
+    source: 'https://github.com/etcd-io/etcd/issues/11651',
+    package: 'etcd',
+    release: '3.4.3',
+    command: 'run published/etcd-11651',
+    symptom: /not linearizable/,
+    control: { release: '3.4.16' },
+  },
+  {
+    name: 'etcd-10219',
+    title: 'etcd: a member does not restart',
+    source: 'https://github.com/etcd-io/etcd/issues/10219',
+    package: 'etcd',
+    release: '3.4.3',
+    command: 'run published/etcd-10219',
+    symptom: /could not restart on its own data/,
+    control: { release: '3.4.16' },
+  },
+  {
+    name: 'redis-9678',
+    title: 'Redis: writes are acknowledged before they are logged',
+    source: 'https://github.com/redis/redis/issues/9678',
+    package: 'redis-server',
+    release: '6.2.5',
+    command: 'run published/redis-9678',
+    symptom: /lost element/,
+    control: { release: '7.0.15', isInstalled: true },
+  },
+  {
+    name: 'redis-11004',
+    title: 'Redis: a rewrite closes the log without a sync',
+    source: 'https://github.com/redis/redis/issues/11004',
+    package: 'redis-server',
+    release: '7.0.0',
+    command: 'run published/redis-11004',
+    symptom: /lost element/,
+    control: { release: '7.0.15', isInstalled: true },
   },
 ];

@@ -26,7 +26,8 @@ export async function setUp(node: ProgramNode, run: (command: Command) => Promis
   const role = id === nodes[0] ? '' : 'read_only';
   const script = `printf '[mysqld]\\n%s\\n' "$1" >${ROLE_FILE}; echo "$2" >${SOURCE_FILE}`;
   await run({ argv: ['sh', '-c', script, 'sh', role, at(nodes[0]!, mysql.login.port)] });
-  const common = ['--no-defaults', `--datadir=${data}/db`, ...sizesOf(version)];
+  // A starting server deletes the temporary tables of every other server with the same tmpdir.
+  const common = ['--no-defaults', `--datadir=${data}/db`, `--tmpdir=${data}`, ...sizesOf(version)];
   const noKeys = ['auto-generate-certs', 'sha256-password-auto-generate-rsa-keys'].map(
     (name) => `--loose-${name}=0`,
   );
@@ -44,6 +45,7 @@ export function commandOf(node: ProgramNode): Command {
       'mysqld',
       `--defaults-file=${data}/${ROLE_FILE}`,
       `--datadir=${data}/db`,
+      `--tmpdir=${data}`,
       `--socket=${data}/socket`,
       `--init-file=${data}/init.sql`,
       `--bind-address=${address}`,
