@@ -131,21 +131,31 @@ describe('an error in a check', () => {
     { index: 0, time: 0, type: 'invoke', process: 0, f: 'put', key: 'a', value: '1' },
     { index: 1, time: 1, type: 'ok', process: 0, f: 'put', key: 'a', value: '1' },
   ];
-  beforeAll(() =>
-    writeFileSync(join(folder, 'puts.jsonl'), ops.map((op) => `${JSON.stringify(op)}\n`).join('')),
-  );
+  // A valid history this simple is decided on arrival, so only an invalid one reaches a thread.
+  const phantom = [
+    ...ops,
+    { index: 2, time: 2, type: 'invoke', process: 0, f: 'get', key: 'a' },
+    { index: 3, time: 3, type: 'ok', process: 0, f: 'get', key: 'a', value: '2' },
+  ];
 
   test.each([
-    ['in it', '/run/stats.js', `(source) => source.replace('push(op) {', '$&' + ${JSON.stringify(THROW)})`],
+    [
+      'in it',
+      ops,
+      '/run/stats.js',
+      `(source) => source.replace('push(op) {', '$&' + ${JSON.stringify(THROW)})`,
+    ],
     [
       'in its thread',
+      phantom,
       '/linearizable/parallel.js',
       `(source) => source
         .replace('FIRST_TRY_MS = 1000', 'FIRST_TRY_MS = -1000')
         .replace('startThreads(threads', 'brokenThreads(threads') +
         "\\nfunction brokenThreads() { return { run: async () => { ${THROW} }, destroy() {} }; }"`,
     ],
-  ])('%s', async (_, module, change) => {
+  ])('%s', async (_, history, module, change) => {
+    writeFileSync(join(folder, 'puts.jsonl'), history.map((op) => `${JSON.stringify(op)}\n`).join(''));
     const check = await faultline(changed(module, change), 'check', 'puts.jsonl');
     expect(check.exitCode, check.stdout).toBe(255);
     expect(check.stderr).toMatch(
