@@ -83,3 +83,7 @@ test('each name that is listed can be run, and says what it is for', () => {
     expect(about, name).not.toBe('');
   }
 });
+
+test("a system's name selects its valid plan, not the violation or the swarm of the same name", () => {
+  expect(find('galera')).toEqual(find('real/galera'));
+});

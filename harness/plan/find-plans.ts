@@ -46,13 +46,14 @@ function filesOf(asked: string): readonly string[] {
   return [withEnding(asked) ?? withEnding(join(FOLDER, asked)) ?? shippedPlan(asked) ?? asked];
 }
 
-/** Finds a built-in plan by its full name, or by its last path segment if that is unique. Other plans precede swarms. */
+/** Finds a built-in plan by its full name, or by its last path segment if that is unique. Swarms and violations come last. */
 function shippedPlan(name: string): string | undefined {
   const all = planNames();
   const exact = all.find((plan) => plan.name === name);
   const alike = all.filter((plan) => plan.name.endsWith(`/${name}`));
   const besideSwarms = alike.filter((plan) => !plan.name.startsWith('explore/'));
-  return (exact ?? [alike, besideSwarms].find((plans) => plans.length === 1)?.[0])?.file;
+  const besideViolations = besideSwarms.filter((plan) => !plan.name.includes('/violations/'));
+  return (exact ?? [alike, besideSwarms, besideViolations].find((plans) => plans.length === 1)?.[0])?.file;
 }
 
 /** Returns the plans directly in `folder`, or those in its subdirectories if there are none. */
