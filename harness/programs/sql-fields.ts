@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { ISOLATION_LEVELS } from '../../systems/programs/sql/catalogue.ts';
 import { count, duration, fields, text } from '../fields/fields.ts';
 
-export const DIALECTS = ['postgres', 'mysql'] as const;
+const DIALECTS = ['postgres', 'mysql'] as const;
 
 const sql = text('an SQL statement');
 
