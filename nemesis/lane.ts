@@ -199,7 +199,9 @@ export class Lane {
     const { host, holds, clients, clock, time, onFault } = this.#context;
     const at = clock.now();
     const duration = Math.max(0, Math.min(until(at), time) - at);
-    if (reached && faults[effect.fault].needsRunningNode) await reached.held.release();
+    // A node that another fault is shutting down must finish first, because changes to one node are serialized.
+    if (reached && (faults[effect.fault].needsRunningNode || holds.wanted(reached.held.node) === 'down'))
+      await reached.held.release();
     else if (reached) holds.atMoment.add(reached.held.node);
     let active: Active;
     try {
