@@ -80,6 +80,8 @@ export function passesFor(system: SystemEntry, checker: string, cost: Trial['cos
 function programPasses(leastNodes: number): readonly Pass[] {
   const patiently = (pass: Pass): Pass => ({ ...pass, retries: 2 });
   return [
+    // One run per candidate removes most faults, before retries are spent on the faults that remain.
+    fewerLanes,
     patiently(fewerLanes),
     patiently(listedOneByOne),
     untilViolation,
