@@ -36,6 +36,27 @@ describe.each(['set', 'set-full'] as const)('%s', (name) => {
     expect((await resultOf(historyOf(added, fault), 2000)).verdict).toBe(verdict);
   });
 
+  test.each([
+    [9000, 'valid'],
+    [6000, 'invalid'],
+  ])('after a pause from 5.5 s to %d ms, the loss of an element from 5 s is %s', async (until, verdict) => {
+    const pause = [5500, 5501, until - 1, until].map((ms, step) => ({
+      process: 'nemesis-1',
+      type: step % 2 === 0 ? 'invoke' : 'ok',
+      f: step < 2 ? 'pause.start' : 'pause.stop',
+      time: ms * 1e6,
+    }));
+    const history = [...historyOf(5000, 'power-loss'), ...pause].sort((a, b) => a.time - b.time);
+    expect(
+      (
+        await resultOf(
+          history.map((op, index) => ({ ...op, index }) as Op),
+          2000,
+        )
+      ).verdict,
+    ).toBe(verdict);
+  });
+
   test('reports the excused elements, and excuses none for a skipped fault or without the option', async () => {
     expect((await resultOf(historyOf(8500, 'crash'), 2000)).summary).toContain(
       '1 lost within `durableAfter`',

@@ -1,13 +1,15 @@
 /**
  * Lets a set check excuse the losses of a store that promises to lose only its last writes: an element may be lost if
- * it became known less than `durableAfter` before a crash or power loss.
+ * it became known less than `durableAfter` before a crash or power loss. Time in which the store could not sync does not count.
  */
 import type { Op } from '../../history/op.ts';
-import { FaultLog } from '../run/faults.ts';
+import { FaultLog, wasOn, type Fault } from '../run/faults.ts';
 import type { Checker } from '../types.ts';
 import type { SetOptions } from './set.ts';
 
 const STOPS = ['crash', 'power-loss'];
+/** Faults during which a store cannot sync. */
+const HINDRANCES = ['pause', 'disk'];
 
 export interface DurableAfterOptions {
   /** In ms. By default no element may be lost. */
@@ -33,7 +35,8 @@ export function withDurableAfter<Options extends SetOptions>(
             outcome !== 'skipped' &&
             index < missed &&
             added < (started?.index ?? Infinity) &&
-            times.get(known)! > from - durableAfter * 1e6,
+            from - times.get(known)! - hinderedBetween(log.faults, times.get(known)!, from) <
+              durableAfter * 1e6,
         ),
     } satisfies SetOptions);
     return {
@@ -45,4 +48,17 @@ export function withDurableAfter<Options extends SetOptions>(
       finish: () => checker.finish(),
     };
   };
+}
+
+/** Returns how long in the period at least one hindrance was active, in ns. `faults` are ordered by their start. */
+function hinderedBetween(faults: readonly Fault[], start: number, end: number): number {
+  let [total, counted] = [0, start];
+  for (const { from, until = end } of faults.filter(
+    (fault) => HINDRANCES.includes(fault.name) && wasOn(fault),
+  )) {
+    const last = Math.min(until, end);
+    total += Math.max(0, last - Math.max(from, counted));
+    if (from < end) counted = Math.max(counted, last);
+  }
+  return total;
 }

@@ -51,11 +51,15 @@ test.runIf(works).for(['netns', 'proxies'])(
       writeFileSync(join(folder, `v${major}/store`), store(`${major}.0`), { mode: 0o755 });
     }
     writeFileSync(join(folder, 'plan.yaml'), PLAN);
-    const { stdout, all } = await execa(process.execPath, [CLI, 'run', 'plan.yaml', '--json', '--host', host], {
-      cwd: folder,
-      reject: false,
-      all: true,
-    });
+    const { stdout, all } = await execa(
+      process.execPath,
+      [CLI, 'run', 'plan.yaml', '--json', '--host', host],
+      {
+        cwd: folder,
+        reject: false,
+        all: true,
+      },
+    );
     const { verdict } = JSON.parse(stdout) as { readonly verdict?: RunVerdict };
     expect(verdict?.verdict, all).toBe('valid');
     expect(verdict?.environment['store']).toMatch(/^1\.0 \(.*\), 2\.0 \(/);

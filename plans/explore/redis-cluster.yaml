@@ -19,7 +19,10 @@ explore:
       manual-failover:
         system.options.nodeTimeout: 30s
         explore.faults: []
-        nemesis: [{ fault: do, run: failover, target: replica, every: 3s }]
+        explore.nemesis:
+          - { fault: do, run: failover, target: replica, every: 3s }
+          - { fault: do, run: failover, target: replica, every: 7s }
+          - { fault: do, run: rewrite, every: 2s }
       # No node is silent for long enough to be replaced.
       no-failover:
         system.options.nodeTimeout: 60s

@@ -20,7 +20,11 @@ explore:
       no-failover:
         workload: { name: kv, clients: 4, keys: 3 }
         explore.faults: []
-        nemesis: [{ fault: crash, target: random, among: sentinel, every: 3s, for: 1s }]
+        explore.nemesis:
+          - { fault: crash, target: random, among: sentinel, every: 3s, for: 1s }
+          - { fault: crash, target: replica, every: 4s, for: 1s }
+          - { fault: do, run: rewrite, every: 2s }
+          - { fault: do, run: drop-replicas, target: master, every: 3s }
       wait: { system.options.wait: true, checks: [set] }
       asynchronous: { explore.faults: [partition, pause, crash, shutdown], expect: invalid }
   nemesis:

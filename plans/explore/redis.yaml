@@ -40,7 +40,11 @@ explore:
         system.options.waitaof: true
         workload: { name: set, clients: 20, keys: 1, opTimeout: 3s }
         checks: [set]
-      kills-only: { system.options.appendfsync: 'no', explore.faults: [pause, crash, shutdown] }
+      kills-only:
+        system.options.appendfsync: 'no'
+        explore.faults: [pause, crash, shutdown]
+        explore.nemesis:
+          [{ fault: do, run: rewrite, every: 1s }, { fault: crash, on: rewriting, every: 2s, for: 0s }]
   nemesis:
     - { fault: do, run: rewrite, every: { min: 500ms, max: 3s } }
     - { fault: do, run: snapshot, every: 3s }
