@@ -80,6 +80,20 @@ describe.runIf(available)('a command in lockstep', { timeout: 120_000 }, () => {
     },
   );
 
+  test('lets a thread give way that spins until another has run', { tags: ['deep'] }, async () => {
+    const script = `
+      const { Worker } = require('node:worker_threads');
+      const flags = new Int32Array(new SharedArrayBuffer(8));
+      const source = 'const flags = require("worker_threads").workerData; Atomics.wait(flags, 0, 0, 50); Atomics.wait(flags, 0, 0, 5); flags[1] = 1';
+      new Worker(source, { eval: true, workerData: flags }).once('online', () => {
+        Atomics.wait(flags, 0, 0, 50);
+        while (Atomics.load(flags, 1) === 0);
+        console.log('done');
+      });`;
+    const { output, end } = await run([process.execPath, '--single-threaded', '-e', script]);
+    expect([output, end]).toEqual(['done\n', { kind: 'exited', code: 0 }]);
+  });
+
   test.for([
     ['pipe A, B; <A>', { kind: 'deadlock', reason: 'the command (perl, thread 100) in read' }],
     ['sleep 1 while 1', { kind: 'timeout' }],

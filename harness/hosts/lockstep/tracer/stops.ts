@@ -9,7 +9,9 @@ export const EVENT = { fork: 1, vfork: 2, clone: 3, exec: 4, seccomp: 7, stop: 1
 /** The signal of a stop at the entry or exit of a system call. */
 export const SYSCALL_STOP = signals.SIGTRAP | 0x80;
 /** Interval of the watchdog, in µs. */
-const WATCH_INTERVAL = 250_000;
+const WATCH_INTERVAL = 25_000;
+/** The CPU time without a system call after which a thread first counts as busy, in ns. */
+const FIRST_BUSY = 40e6;
 
 export const isStop = (status: number): boolean => (status & 0xff) === 0x7f;
 export const stopSignal = (status: number): number => (status >> 8) & 0xff;
@@ -42,16 +44,18 @@ export class Stops {
   /**
    * Returns the thread's next wait status. Waiting for one thread is faster than waiting for any, but the end of a main
    * thread is reported only after its siblings were collected. Pass `mayEnd` to avoid a delay in that case.
+   * `onBusy` is called now and then while the thread computes, and may end the wait with a status.
    */
-  next(tid: number, mayEnd = false): number {
+  next(tid: number, mayEnd = false, onBusy?: () => number | undefined): number {
     const early = this.early.get(tid);
     if (early !== undefined && this.early.delete(tid)) return early;
-    let watchdog: (() => void) | undefined;
+    let watchdog: (() => boolean) | undefined;
     for (let awaited = mayEnd ? ANY : tid; ; awaited = ANY) {
       const stopped = sys.wait4(awaited, this.#status, WAIT_ALL, null);
       if (stopped === -errno.ECHILD && awaited !== ANY) continue;
       if (stopped === -errno.EINTR) {
-        (watchdog ??= this.#watchdog(tid))();
+        const status = (watchdog ??= this.#watchdog(tid))() ? onBusy?.() : undefined;
+        if (status !== undefined) return status;
         continue;
       }
       checked('wait4', stopped);
@@ -70,14 +74,20 @@ export class Stops {
     }
   }
 
-  /** Counts CPU time and sleep, so that a loaded machine or a slow disk does not end a run. */
-  #watchdog(tid: number): () => void {
+  /**
+   * Counts CPU time and sleep, so that a loaded machine or a slow disk does not end a run. The result returns true each
+   * time that the thread's CPU time has doubled.
+   */
+  #watchdog(tid: number): () => boolean {
     const start = activityOf(tid).cpu;
-    let asleep = 0;
+    let [asleep, busy] = [0, FIRST_BUSY];
     return () => {
       const { cpu, isAsleep } = activityOf(tid);
       if (cpu - start > this.#limit * SECOND) throw new Stalled(true);
       if (isAsleep && ++asleep * WATCH_INTERVAL > this.#limit * 1e6) throw new Stalled(false);
+      if (cpu - start < busy) return false;
+      busy *= 2;
+      return true;
     };
   }
 }

@@ -90,6 +90,8 @@ export class Thread extends Tracee {
   mayHaveSignal = false;
   /** Whether the thread runs before others, to receive a signal. */
   isUrgent = false;
+  /** How many times the thread was found spinning since its last system call. */
+  spins = 0;
 
   constructor(tid: number, process: Process, stops: Stops) {
     super(tid, stops);

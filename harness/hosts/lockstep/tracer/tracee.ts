@@ -2,7 +2,7 @@
 import { sys } from './libc.ts';
 import { EVENT, isStop, stopEvent, stopSignal, SYSCALL_STOP, type Stops } from './stops.ts';
 
-const PTRACE = { cont: 7, getRegs: 12, setRegs: 13, syscall: 24, eventMessage: 0x4201 } as const;
+const PTRACE = { cont: 7, singleStep: 9, interrupt: 0x4207, getRegs: 12, setRegs: 13, syscall: 24, eventMessage: 0x4201 } as const;
 const SIGNAL_MASK = { get: 0x420a, set: 0x420b } as const;
 /** Indices in `user_regs_struct`. */
 export const REGISTER = { rax: 10, rcx: 11, rdx: 12, call: 15, rip: 16, cs: 17, rsp: 19 } as const;
@@ -64,11 +64,11 @@ export class Tracee {
     sys.ptraceData(PTRACE.setRegs, this.tid, 0, this.#registers);
   }
 
-  /** Runs the thread until its next stop, and returns the wait status. `mayEnd` is passed to `Stops.next`. */
-  resume(signal = 0, mayEnd = false): number {
+  /** Runs the thread until its next stop, and returns the wait status. See `Stops.next` for the options. */
+  resume(signal = 0, mayEnd = false, onBusy?: (thread: this) => number | undefined): number {
     this.position = 'elsewhere';
     sys.ptrace(PTRACE.cont, this.tid, 0, signal);
-    const status = this.#stops.next(this.tid, mayEnd);
+    const status = this.#stops.next(this.tid, mayEnd, onBusy && (() => onBusy(this)));
     if (stopEvent(status) === EVENT.seccomp) {
       this.loadRegisters();
       this.syscall = this.register(REGISTER.call);
@@ -82,7 +82,25 @@ export class Tracee {
     return this.#stops.next(this.tid);
   }
 
-  /** Resumes a thread whose end will not be reported. */
+  /** Stops a running thread, and returns the wait status. */
+  interrupt(): number {
+    sys.ptrace(PTRACE.interrupt, this.tid, 0, 0);
+    return this.#stops.next(this.tid, true);
+  }
+
+  /** Runs one instruction, and returns the wait status. */
+  singleStep(): number {
+    sys.ptrace(PTRACE.singleStep, this.tid, 0, 0);
+    return this.#stops.next(this.tid);
+  }
+
+  /** Returns the current registers as a string. */
+  snapshot(): string {
+    this.loadRegisters();
+    return this.#registers.join();
+  }
+
+  /** Resumes the thread without waiting for it. */
   release(): void {
     sys.ptrace(PTRACE.cont, this.tid, 0, 0);
   }

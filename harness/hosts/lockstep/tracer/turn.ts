@@ -6,7 +6,8 @@ import { MILLISECOND } from './clock.ts';
 import { afterExec } from './exec.ts';
 import { signals, sys } from './libc.ts';
 import { isInterrupted } from './signals.ts';
-import { EVENT, isStop, statFields, stopEvent, stopSignal } from './stops.ts';
+import { IN_CYCLE, stopInCycle } from './spin.ts';
+import { EVENT, isStop, Stalled, statFields, stopEvent, stopSignal } from './stops.ts';
 import { PASS, RESTART, type Outcome, type Task, type Thread, type Wait } from './thread.ts';
 import { Ended, REGISTER } from './tracee.ts';
 import { Unsupported, type World } from './world.ts';
@@ -19,6 +20,8 @@ const MAX_QUIET_CALLS = 10_000;
 const MAX_DRIVER_CALLS = 200_000;
 /** A thread also gives way after this many readings of the processor's cycle counter. */
 const MAX_COUNTER_READS = 1000;
+/** A spinning thread sleeps for 1 ms this many times before it ends the run. */
+const MAX_SPINS = 10;
 /** A timed wait lasts this much longer than requested, in ns. The variation gives each seed its own order of timers. */
 const SLACK = { least: 50_000, spread: 200_000 } as const;
 
@@ -87,16 +90,22 @@ function runToNextCall(thread: Thread, world: World): boolean {
   if (leavesProcess && thread.tid === process.pid) return endMainThread(thread, world);
   for (let signal = 0, counterReads = 0; counterReads < MAX_COUNTER_READS;) {
     clock.show(process.group);
-    const status = thread.resume(signal, signal !== 0 || isExiting);
+    const status = thread.resume(signal, signal !== 0 || isExiting, thread.isDriver ? undefined : stopInCycle);
     clock.collect();
     if (!isStop(status)) {
       if (leavesProcess) threads.threadEnded(thread);
       else threads.processEnded(thread, status);
       return false;
     }
+    if (status === IN_CYCLE) {
+      if (++thread.spins > MAX_SPINS) throw new Stalled(true);
+      park(thread, { until: clock.after(MILLISECOND) }, world);
+      return false;
+    }
     signal = 0;
     switch (stopEvent(status)) {
       case EVENT.seccomp:
+        thread.spins = 0;
         return true;
       case EVENT.exec:
         afterExec(thread, world);

@@ -1,0 +1,39 @@
+/**
+ * Lets a thread give way that spins until another thread finishes a short task, as the runtimes of Go and Erlang do.
+ *
+ * The tracer notices such a loop in real time. Stopping it is still repeatable if the loop changes nothing: its
+ * registers then go through a fixed cycle, and the thread is always left at the same point of that cycle.
+ */
+import { signals } from './libc.ts';
+import { EVENT, isStop, stopEvent, stopSignal } from './stops.ts';
+import type { Tracee } from './tracee.ts';
+
+/** A wait status that the kernel never reports: the thread is stopped in a loop that changes nothing. */
+export const IN_CYCLE = 0x7fff007f;
+/** In instructions. */
+const MAX_CYCLE = 800;
+/** How many times the cycle must be seen. */
+const ROUNDS = 3;
+
+/** Examines a running thread. Returns its status if it is left stopped, or undefined if it runs on. */
+export function stopInCycle(thread: Tracee): number | undefined {
+  let status = thread.interrupt();
+  if (stopEvent(status) !== EVENT.stop) return status;
+  const cycle: string[] = [];
+  let length: number | undefined;
+  let last = Infinity;
+  for (let steps = 0; steps <= last; steps++) {
+    status = thread.singleStep();
+    if (!isStop(status) || stopEvent(status) !== 0 || stopSignal(status) !== signals.SIGTRAP) return status;
+    const state = thread.snapshot();
+    if (length === undefined && state === cycle[0]) {
+      length = steps;
+      last = length * ROUNDS + cycle.indexOf(cycle.toSorted()[0]!);
+    }
+    if (length === undefined ? cycle.push(state) > MAX_CYCLE : state !== cycle[steps % length]) {
+      thread.release();
+      return undefined;
+    }
+  }
+  return IN_CYCLE;
+}
