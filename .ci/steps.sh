@@ -1,5 +1,7 @@
 # The steps of .ci/run, which sources this file. Steps of each kind start in the order given here.
-PACKAGES=(iproute2 procps util-linux python3 nftables chromium etcd-server redis-server redis-sentinel postgresql-15)
+PACKAGES=(iproute2 procps util-linux python3 nftables chromium etcd-server redis-server redis-sentinel postgresql-15 openssl)
+# From conda-forge, for the tests of `go-test` and the lab template.
+TOOLCHAIN=go-nocgo
 
 faultline() { node dist/harness/cli/main.js "$@"; }
 # For work in virtual time, which a lower priority only delays. Runs in real time need the CPU first.
@@ -62,6 +64,13 @@ lockstep() {
   mapfile -t plans < <(rotate etcd redis-sentinel postgres python)
   bash .ci/lockstep.sh "${plans[@]}"
 }
+old_release() {
+  micromamba create -q -y -p "$scratch/postgres" --override-channels -c conda-forge postgresql=9.5.4 &&
+    faultline run postgres --bin "$scratch/postgres" --time 10s --out "$scratch/old-release"
+}
+track_record() {
+  npm run --silent track-record -- --only etcd-14370 etcd-11651 --releases "$scratch/releases" --out "$scratch/track-record"
+}
 # Cases that end at once run at every commit.
 guards() {
   local slow
@@ -89,6 +98,8 @@ step computes soak 'every model agrees with its definition on random histories' 
 
 step waits start "the README's main job" npm start -- --out "$scratch/start"
 step waits real 'real programs' real_programs
+step waits old-release 'the oldest supported PostgreSQL' old_release
+step waits track-record 'published bugs are found, and not in the releases that fix them' track_record
 step waits tutorial 'the tutorial prints what it shows' node .ci/tutorial.mjs docs/tutorial.md
 step waits javascript 'the JavaScript guide prints what it shows' node .ci/tutorial.mjs docs/javascript.md
 step waits pages 'every command in the documentation runs' pages

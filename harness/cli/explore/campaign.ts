@@ -97,7 +97,7 @@ async function unfinished(hosted: Hosted, options: ExploreCliOptions): Promise<R
   if (journal === undefined) return { problem: `${parent} has no unfinished campaign` };
   // If no seed was given, reuse the random one that the campaign started with.
   const plan = hosted.isSeedDrawn ? { ...hosted.plan, seed: journal.head.seed } : hosted.plan;
-  const { campaignMismatch } = await import('./queue-executor.ts');
+  const { campaignMismatch } = await import('./journal-head.ts');
   const other = campaignMismatch(journal, plan, options);
   if (other === undefined) return { plan, journal };
   return {

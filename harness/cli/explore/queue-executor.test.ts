@@ -5,7 +5,8 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { planFrom, SMALL } from '../../explore/fixtures/plans.ts';
 import { Journal } from '../../explore/journal.ts';
 import type { Plan } from '../../plan/index.ts';
-import { headOf, howToJoin, campaignMismatch } from './queue-executor.ts';
+import { campaignMismatch, headOf } from './journal-head.ts';
+import { howToJoin } from './queue-executor.ts';
 
 test.each(['redis://queue:6379', 'rediss://queue:6380/2'])(
   'the command for a worker keeps the scheme and database of %s',

@@ -2,14 +2,13 @@
 import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { shardName, type Shard } from '../../explore/shard.ts';
 import { AHEAD } from '../../explore/ahead.ts';
 import type { ExplorationFolder } from '../../explore/exploration-folder.ts';
-import { Journal, type JournalHead } from '../../explore/journal.ts';
+import { Journal } from '../../explore/journal.ts';
 import { isSystemPath, shownSystem } from '../../hosts/system.ts';
 import { formatProblems, loadPlan, type Plan } from '../../plan/index.ts';
 import { Asker } from '../../queue/asker.ts';
-import { digestOf, digestOfPlan, programVersion } from '../../queue/identity.ts';
+import { digestOf } from '../../queue/identity.ts';
 import {
   explanationOf,
   fetchedRun,
@@ -30,12 +29,10 @@ import { replayCommandFor as replay } from '../shared/commands.ts';
 import type { Campaign } from './campaign.ts';
 import type { Executor, ShrinkRun } from './executor.ts';
 import { shrinkLines } from '../shrink/shrink-report.ts';
+import { headOf, type Deciding } from './journal-head.ts';
 
-export interface QueueExecutorOptions {
+export interface QueueExecutorOptions extends Deciding {
   readonly out: string;
-  readonly steer: boolean;
-  readonly shard?: Shard | undefined;
-  readonly variant?: { readonly [dimension: string]: string } | undefined;
   readonly queue: string;
   readonly folder: ExplorationFolder;
   readonly write: (line: string) => void;
@@ -49,50 +46,6 @@ const SILENCE_MS = 5000;
 
 /** Number of runs on processes in flight. A larger number would delay steering. */
 const PROCESS_LAG = 32;
-
-/** The options that decide what a seed runs. */
-type Deciding = Pick<QueueExecutorOptions, 'steer' | 'shard' | 'variant'>;
-
-/** Builds the journal header, which identifies the campaign. */
-export function headOf(plan: Plan, { steer, shard, variant }: Deciding): Omit<JournalHead, 'id'> {
-  const { seed, system, host } = plan;
-  return {
-    faultline: programVersion(),
-    plan: digestOfPlan({ ...plan, seed: 0 }),
-    module: isSystemPath(system.name) ? digestOf(system.name) : undefined,
-    seed,
-    shard: shard && shardName(shard),
-    steer,
-    variants:
-      variant &&
-      Object.entries(variant)
-        .map((pair) => pair.join('='))
-        .sort()
-        .join(' '),
-    host,
-  };
-}
-
-/** Describes how the journal's campaign differs from the current one, or returns undefined if they match. */
-export function campaignMismatch(journal: Journal, plan: Plan, options: Deciding): string | undefined {
-  const now = headOf(plan, options);
-  const was = journal.head;
-  const differs = (what: string, field: keyof typeof now): readonly string[] =>
-    now[field] === was[field]
-      ? []
-      : [`${what} ${String(now[field] ?? 'none')}, and ${String(was[field] ?? 'none')} when it began`];
-  const differences = [
-    ...differs('Faultline is', 'faultline'),
-    ...differs('the plan’s text is', 'plan'),
-    ...differs('the code of your system is', 'module'),
-    ...differs('the seed is', 'seed'),
-    ...differs('the shard is', 'shard'),
-    ...differs('steering is', 'steer'),
-    ...differs('--variant is', 'variants'),
-    ...differs('the host is', 'host'),
-  ];
-  return differences.length === 0 ? undefined : differences.join('; ');
-}
 
 /** Connects to the queue and returns the executor. Rejects with `QueueUnusable`. */
 export async function queueExecutor(campaign: Campaign, options: QueueExecutorOptions): Promise<Executor> {

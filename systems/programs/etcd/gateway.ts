@@ -9,7 +9,7 @@ import { fieldOf, pathOn, type Request } from './requests.ts';
 export const CLIENT_PORT = 2379;
 export const USER = 'faultline';
 /** The password of both users. The cluster is reachable only from within the run. */
-export const PASSWORD = 'test';
+const PASSWORD = 'test';
 /** Timeout of an administrative request, in ms. */
 const ADMIN_TIMEOUT = 10_000;
 

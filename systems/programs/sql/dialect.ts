@@ -2,17 +2,9 @@
 import type { Address } from '../../program.ts';
 import type { Outcome } from '../kit/outcome.ts';
 import type { Catalogue } from './catalogue.ts';
+import type { Result, Row } from './result.ts';
 
-export type Row = { readonly [column: string]: unknown };
-
-export interface Result {
-  /** Undefined if the statement returns no result set. */
-  readonly rows?: readonly Row[];
-  /** The number of rows that the statement changed or returned. */
-  readonly count: number;
-  /** The server stopped waiting for its standby, so the commit may exist on this server only. */
-  readonly isUnreplicated?: boolean;
-}
+export type { Result, Row };
 
 export interface Connection {
   /** Sends one statement without retries. `values` replace `$1`, `$2`, …. */

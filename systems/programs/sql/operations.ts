@@ -2,7 +2,7 @@
 import type { Json } from '../../contract.ts';
 import { DECLINED, type Outcome } from '../kit/outcome.ts';
 import { decodeElement, decodeNumber, decodeValue, type StoreOperation } from '../kit/store.ts';
-import type { Result } from './dialect.ts';
+import type { Result } from './result.ts';
 
 /** Each comment lists the parameters `$1`, `$2`, … of the statement. Results are in the column `v`. */
 export interface StoreStatements {

@@ -2,7 +2,15 @@
 import { sys } from './libc.ts';
 import { EVENT, isStop, stopEvent, stopSignal, SYSCALL_STOP, type Stops } from './stops.ts';
 
-const PTRACE = { cont: 7, singleStep: 9, interrupt: 0x4207, getRegs: 12, setRegs: 13, syscall: 24, eventMessage: 0x4201 } as const;
+const PTRACE = {
+  cont: 7,
+  singleStep: 9,
+  interrupt: 0x4207,
+  getRegs: 12,
+  setRegs: 13,
+  syscall: 24,
+  eventMessage: 0x4201,
+} as const;
 const SIGNAL_MASK = { get: 0x420a, set: 0x420b } as const;
 /** Indices in `user_regs_struct`. */
 export const REGISTER = { rax: 10, rcx: 11, rdx: 12, call: 15, rip: 16, cs: 17, rsp: 19 } as const;

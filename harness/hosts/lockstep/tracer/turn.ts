@@ -90,7 +90,11 @@ function runToNextCall(thread: Thread, world: World): boolean {
   if (leavesProcess && thread.tid === process.pid) return endMainThread(thread, world);
   for (let signal = 0, counterReads = 0; counterReads < MAX_COUNTER_READS;) {
     clock.show(process.group);
-    const status = thread.resume(signal, signal !== 0 || isExiting, thread.isDriver ? undefined : stopInCycle);
+    const status = thread.resume(
+      signal,
+      signal !== 0 || isExiting,
+      thread.isDriver ? undefined : stopInCycle,
+    );
     clock.collect();
     if (!isStop(status)) {
       if (leavesProcess) threads.threadEnded(thread);
