@@ -8,6 +8,9 @@ import type { MemoryFolders } from './memory-folders.ts';
 import { signalSent } from './signals.ts';
 import type { World } from './world.ts';
 
+/** While one operation is held at a moment, the node's other threads have this long to send their replies. */
+const REACTION_TIME = 5 * MILLISECOND;
+
 export function controlOf(world: World, memoryFolders: MemoryFolders): NonNullable<World['control']> {
   const methods = methodsOf(world, memoryFolders);
   let unread: Buffer[] = [];
@@ -58,11 +61,13 @@ function methodsOf(world: World, memoryFolders: MemoryFolders): TracerControl {
     failWaitingSyncs: (node) => disks.of(node).abortRequests(),
     flip: (node, where) => flipStored(disks.of(node).folder, where) ?? null,
     watch: (node, id, moment) =>
-      disks.of(node).gate.observe(id, moment, (operation) => {
-        moments.push([id, operation]);
-        sys.kill(world.root!.pid, signals[MOMENT_SIGNAL]);
-        signalSent(world.root!);
-      }),
+      disks.of(node).gate.observe(id, moment, (operation) =>
+        world.timers.set(clock.after(REACTION_TIME), () => {
+          moments.push([id, operation]);
+          sys.kill(world.root!.pid, signals[MOMENT_SIGNAL]);
+          signalSent(world.root!);
+        }),
+      ),
     release: (node, id) => (id === null ? disks.of(node).gate.open(false) : disks.of(node).gate.release(id)),
     takeMoments: () => moments.splice(0),
     fileTrace: (node) => disks.of(node).gate.trace,
