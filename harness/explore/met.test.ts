@@ -65,7 +65,12 @@ test('what reaches a mark is found by trying, an option and then a fault with it
   const runner = {
     run: ({ system, nemesis }: Plan) =>
       Promise.resolve({
-        ...({ kind: 'judged', verdict: 'valid', problems: [], ops: 1, virtual: 1, events: 1 } as const),
+        kind: 'judged' as const,
+        verdict: 'valid' as const,
+        problems: [],
+        ops: 1,
+        virtual: 1,
+        events: 1,
         marks: {
           lease: Number(system.options['leaseReads'] === true),
           both: Number(

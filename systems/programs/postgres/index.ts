@@ -156,9 +156,12 @@ function settingsOf({ id, nodes, at, address, data, options, version }: ProgramN
     `hba_file=${data}/hba.conf`,
     `synchronous_commit=${String(options['commit'])}`,
     // By default, a partition is detected only after a minute.
-    ...['wal_receiver_timeout=2s', 'wal_sender_timeout=2s', 'wal_retrieve_retry_interval=200ms'],
+    'wal_receiver_timeout=2s',
+    'wal_sender_timeout=2s',
+    'wal_retrieve_retry_interval=200ms',
     // Allow many connections: a client that times out leaves a backend process waiting for the standby.
-    ...['max_connections=500', 'shared_buffers=32MB'],
+    'max_connections=500',
+    'shared_buffers=32MB',
     'max_prepared_transactions=100',
     // By default, a deadlock is detected only after a second, when the client has timed out.
     'deadlock_timeout=20ms',
