@@ -12,7 +12,7 @@ const { fileURLToPath } = process.getBuiltinModule('node:url');
 const root = new URL('../', import.meta.url);
 const dist = import.meta.url.endsWith('.js') ? root : new URL('dist/', root);
 
-/** `name` is a module's path from the folder of `beside`, the caller's `import.meta.url`. */
+/** `name` is a module's path relative to the folder of `beside`, which is the caller's `import.meta.url`. */
 export function builtModule(beside: string, name: string, extension = '.js'): URL {
   const bundle = new URL(`bundled/${name.split('/').at(-1)}${extension}`, dist);
   if (isCurrent(bundle)) return bundle;

@@ -1,7 +1,7 @@
 /** Typed calls and events between two processes or threads, on `birpc`. */
 import { createBirpc } from 'birpc';
 
-/** What one side offers. A call has a result; an event has none, and an error in its handler is uncaught. */
+/** The handlers of one side. A call returns a result. An event does not, and an error in its handler is uncaught. */
 export interface Api {
   readonly calls?: object;
   readonly events?: object;
@@ -10,7 +10,7 @@ export interface Api {
 type ArgumentsOf<F> = F extends (...args: infer A) => unknown ? A : never;
 type ResultOf<F> = F extends (...args: never[]) => infer R ? Awaited<R> : never;
 
-/** The other side. Calls and events are handled in the order in which they were sent. */
+/** A proxy for the remote side. Calls and events are handled in the order in which they were sent. */
 export interface Peer<Remote extends Api> {
   /** Has no timeout. Rejects with the handler's error, or with the error given to `close`. */
   call<K extends keyof Remote['calls'] & string>(
@@ -69,7 +69,7 @@ export function connect<Remote extends Api, Local extends Api = Api>(
 function post(channel: Channel, message: object): Promise<void> | undefined {
   if ('postMessage' in channel) return void channel.postMessage(message);
   if (!channel.connected) return undefined;
-  // With a callback, a closed channel is no `error` event. The owner of the process sees its exit.
+  // Passing a callback keeps a closed channel from emitting `error`. The process's owner handles the exit.
   let written = (): void => {};
   const writing = new Promise<void>((resolve) => (written = resolve));
   channel.send?.(message, () => written());
@@ -91,7 +91,7 @@ function handlersOf({ calls = {}, events = {} }: Api): object {
     ]);
   return Object.fromEntries([
     ...guarded(calls, (error) => Promise.reject(serializeError(error))),
-    // `birpc` would ignore the error.
+    // Rethrow an event handler's error as an uncaught exception, because `birpc` would ignore the error.
     ...guarded(events, (error) =>
       queueMicrotask(() => {
         throw error;

@@ -1,7 +1,7 @@
 /**
- * Where each thread of a pool begins: it imports the module that it is given, and hands over its default.
- * Piscina loads this file with `require`. Were it an ES module, Node 20 would abort the whole process when
- * the thread is ended in that moment (`IsGraphAsync`, in `ModuleWrap::InstantiateSync`): once in 200 pools.
+ * Entry point of each pool thread: imports the module named in `workerData` and exports that module's default export.
+ * This file is CommonJS because Piscina loads it with `require`. With an ES module, Node 20 aborts the whole process if
+ * the thread is terminated during loading (`IsGraphAsync` in `ModuleWrap::InstantiateSync`), about once in 200 pools.
  */
 const { workerData } = require('node:worker_threads') as typeof import('node:worker_threads');
 

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 
 /** The folder of Faultline's own modules: `dist/`, or the repository under test. */
 const OWN_CODE = fileURLToPath(new URL('../', import.meta.url));
-/** Libraries, and the kit that users build systems from. Their caller is responsible for what they throw. */
+/** Libraries, and Faultline's kit for building systems. Errors thrown in these are attributed to the caller. */
 const LIBRARY = /[\\/](systems[\\/]kit|checkers[\\/]porcupine)[\\/]/;
 const PACKAGE = /[\\/]node_modules[\\/]/;
 const FRAME = /^\s+at (?:async )?(?:.*? \()?((?:file:\/\/|\/|[A-Za-z]:\\).*?):(\d+):\d+\)?$/gm;

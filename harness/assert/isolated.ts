@@ -15,7 +15,7 @@ import { checkLines } from '../report/terminal/verdict.ts';
 import { HistoryMistake, opsOf } from './given-history.ts';
 import type { GivenHistory, Judged, LinearizableOptions } from './linearizable.ts';
 
-/** The options of `faultline check` with the same names; `timeout` is in milliseconds and `memory` in bytes. */
+/** These options match the options of `faultline check` with the same names. `timeout` is in ms, `memory` in bytes. */
 export type IsolationOptions = Pick<LinearizableOptions, 'timeout' | 'memory'> & Pick<CheckRequest, 'init'>;
 
 /** Checks `txn` ops on lists or registers. Rejects with `HistoryMistake` if the input is not a valid history. */

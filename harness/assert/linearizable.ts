@@ -35,12 +35,12 @@ import { HistoryMistake, opsOf, type GivenOp, givenValue } from './given-history
 
 /** An array of ops, or the path of a run folder or of a file in any format that `faultline check` reads. */
 export type GivenHistory = readonly GivenOp[] | string;
-/** The name of a model or of a workload (`faultline list models`), or a model of your own. */
+/** The name of a model or of a workload (`faultline list models`), or a custom model object. */
 export type GivenModel = string | Model;
 
 /** These options match the options of `faultline check` with the same names. */
 export interface LinearizableOptions {
-  /** The key source: `none`, `value` (`[key, value]`), or the name of a field. */
+  /** Where an op's key comes from: `none`, `value` (if values are `[key, value]` pairs), or the name of a field. */
   readonly key?: string;
   /** The initial value. Defaults to null. */
   readonly init?: unknown;
@@ -51,7 +51,7 @@ export interface LinearizableOptions {
   readonly map?: { readonly [f: string]: string };
   /** The time in ms after which the verdict is `unknown`. */
   readonly timeout?: number;
-  /** The bytes that the search of one key may use before its verdict is `unknown`. */
+  /** The memory limit in bytes for checking one key. If the limit is exceeded, the key's verdict is `unknown`. */
   readonly memory?: number;
   /** The folder in which a failing history is saved. Defaults to `results`; `false` disables saving. */
   readonly keepIn?: string | false;
@@ -71,7 +71,7 @@ interface Found {
   readonly checks: readonly CheckResult[];
   readonly explanation: Explanation | undefined;
   readonly operations: number;
-  /** The interpretation, such as `register from null, one object`. */
+  /** A description of how the history was interpreted, such as `register from null, one object`. */
   readonly about: string;
   readonly otherChoice?: OtherChoice | undefined;
 }
@@ -229,7 +229,7 @@ function commandFor(
   model: GivenModel | undefined,
   { key, init, nilReads, failedCas, map = {} }: LinearizableOptions,
 ): string | undefined {
-  // A model object cannot be passed on the command line.
+  // Only a model name can appear in the command that repeats the check; a model object cannot.
   if (typeof model === 'object') return undefined;
   const names = Object.entries(map).map(([ours, theirs]) => `${ours}=${theirs}`);
   const options: readonly (readonly [string, string | undefined])[] = [

@@ -1,6 +1,6 @@
 /**
  * Converts the JavaScript values that JSON lacks (`Set`, `Map`, `Buffer`, `Date`, bigint) to the tagged form in which a
- * history stores them, and back for a model of the user's own.
+ * history stores them. Also converts tagged values back, for custom models.
  */
 import { inspect, types } from 'node:util';
 import type { Model } from 'porcupine-ts';

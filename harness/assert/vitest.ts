@@ -1,10 +1,7 @@
 /**
- * `import 'faultline/vitest'` in a test, or in vitest's `setupFiles`:
- *
- *   await expect(history).toBeLinearizable('register');
- *
- * vitest is the user's own. It is no optional peer dependency of this package, as npm 10 fails to install a
- * tarball that has it as one.
+ * Vitest matchers. Add `import 'faultline/vitest'` to a test or to Vitest's `setupFiles`, and then write `await
+ * expect(history).toBeLinearizable('register')`. The user installs Vitest. It is not declared as an optional peer
+ * dependency, because npm 10 then fails to install this package from a tarball.
  */
 import { expect } from 'vitest';
 import type { RequestedLevel } from '../../checkers/transactions/levels.ts';
@@ -20,9 +17,9 @@ import {
 export { runPlan } from './run.ts';
 
 interface Linearizability<R> {
-  /** A matcher that is awaited. What could not be decided is not linearizable, and not `not` linearizable either. */
+  /** Must be awaited. If the check is inconclusive, the assertion fails both with and without `.not`. */
   toBeLinearizable(model?: GivenModel, options?: LinearizableOptions): Promise<R>;
-  /** The same of transactions (`f: 'txn'`), whatever real time says; `toSatisfyLevel` names any level. */
+  /** Asserts that the transactions (`f: 'txn'`) are serializable. Real-time order is not required. */
   toBeSerializable(options?: IsolationOptions): Promise<R>;
   toSatisfyLevel(level: RequestedLevel, options?: IsolationOptions): Promise<R>;
 }
@@ -46,7 +43,7 @@ expect.extend({
   },
 });
 
-/** Where nothing was decided, neither the matcher nor its opposite holds. */
+/** Converts a verdict to a matcher result. An `unknown` verdict fails the assertion, with or without `.not`. */
 function matched({ verdict, message }: Judged, isNot = false) {
   const pass = verdict === 'unknown' ? isNot : verdict === 'valid';
   return { pass, message: () => message, actual: verdict, expected: isNot ? 'invalid' : 'valid' };

@@ -8,7 +8,7 @@ const NEEDED = [20, 19] as const;
 /** First Node.js version that strips types, so that a system can be written in TypeScript. */
 const STRIPS = [22, 18] as const;
 const GIB = 2 ** 30;
-/** A run of five nodes needs about this much. */
+/** The approximate memory that a run of five nodes needs. */
 const LITTLE_MEMORY = GIB;
 /** Open file limits below this are reported. Each node and each link uses a few file descriptors. */
 const FEW_FILES = 1024;

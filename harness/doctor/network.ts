@@ -56,7 +56,7 @@ function ports(): Finding {
   }
 }
 
-/** Checks the prerequisites of the `netns` host. The host itself is tested in `programs.ts`. */
+/** Checks the prerequisites of the `netns` host. The host itself is tested in `hosts.ts`. */
 async function namespaces(): Promise<Finding> {
   const name = 'network namespaces';
   if (process.platform !== 'linux')

@@ -30,7 +30,7 @@ export function counterIn({ last, acts, about }: Subject): Finding | undefined {
   return jumped(read, last, acts, changes);
 }
 
-/** An update returned a number that the counter cannot have had before or after it. */
+/** Detects an update that returned a value that the counter cannot have had, either before or after the update. */
 function wrongResult({ last, acts, about }: Subject): Finding | undefined {
   const { result } = last;
   if (typeof result !== 'number') return undefined;

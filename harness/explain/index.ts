@@ -60,7 +60,7 @@ export class Explainer {
   /** Returns undefined if there is no linearizability counterexample. */
   static of(checks: readonly CheckResult[], options: ExplainOptions = {}): Explainer | undefined {
     const found = checks.find(({ checker, verdict }) => checker === 'linearizable' && verdict === 'invalid');
-    // The checker documents this type for its details.
+    // The cast is safe: `details` has the type that the checker documents for its result.
     const details = found?.details as unknown as LinearizableDetails | undefined;
     const key = details?.keys?.[0];
     return key?.counterexample == null ? undefined : new Explainer(details!, key, options);

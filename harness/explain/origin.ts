@@ -6,13 +6,13 @@ import { shown } from './value.ts';
 interface Wording {
   /** `added`, `enqueued`, … */
   readonly verb: string;
-  /** The noun of the pattern `early …`. */
+  /** The noun for the operation in the violation's name, `early NOUN`. */
   readonly noun: string;
-  /** The finding for an element that was never put there. */
+  /** Returns the explanation for an element that no operation tried to add. */
   never(): Finding;
 }
 
-/** `attempts` are all operations that tried to put the element there. Returns undefined if one can explain `last`. */
+/** `attempts` are all operations that tried to add the element. Returns undefined if one of them explains `last`. */
 export function impossibleOrigin(
   attempts: readonly Act[],
   last: Act,

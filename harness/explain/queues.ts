@@ -52,7 +52,7 @@ function outOfNowhere(element: Json, { last, puts }: Moves): Finding | undefined
 }
 
 function takenTwice(element: Json, { last, puts, takes }: Moves): Finding | undefined {
-  // An operation that ended later may have taken a copy that was put in later.
+  // Count only removals that ended before `last`: a later removal may have taken a copy that was added later.
   const before = takes.filter((act) => isSame(act.result, element) && act.end < last.end);
   const own = puts.filter((act) => isSame(act.value, element) && mayCount(act) && act.op < last.end);
   if (before.length < own.length) return undefined;
@@ -66,7 +66,7 @@ function takenTwice(element: Json, { last, puts, takes }: Moves): Finding | unde
   };
 }
 
-/** A value that was put in more often than it can have come out. Equal values cannot be told apart. */
+/** A value that was added more often than it can have been removed. Equal values are indistinguishable. */
 interface Surplus {
   readonly value: Json;
   readonly puts: readonly Act[];
@@ -92,7 +92,7 @@ function insideOf(
   return [...byValue.values()].filter((one) => one.puts.length > one.taken);
 }
 
-/** Prefers a value that never came out, for which one operation is the whole proof. */
+/** Prefers a value that was never removed, because the operation that added the value is then a complete proof. */
 function clearest(inside: readonly Surplus[]): readonly Surplus[] {
   const untaken = inside.filter(({ taken }) => taken === 0);
   return untaken.length > 0 ? untaken : inside;
@@ -117,7 +117,7 @@ function notEmpty(moves: Moves): Finding | undefined {
   };
 }
 
-/** Finds another element that had to come out first. */
+/** Finds another element that had to be removed first. */
 function overtaken(element: Json, moves: Moves, order: Exclude<Order, 'any'>): Finding | undefined {
   const { last } = moves;
   const own = moves.puts.filter((act) => isSame(act.value, element) && mayCount(act) && act.op < last.end);

@@ -32,7 +32,7 @@ function outOfNowhere(
 ): Finding | undefined {
   if (initial === undefined || isSame(saw, initial)) return undefined;
   const attempts = changes.filter(({ to, act }) => isSame(to, saw) && act !== last).map(({ act }) => act);
-  // An attempt that began after the answer and failed wrote nothing at any time.
+  // Ignore failed writes that began after `last` completed, because they cannot have written the value.
   const writers = attempts.filter((act) => act.op < last.end || mayCount(act));
   const inTime = writers.filter(({ op }) => op < last.end);
   if (writers.length === 0) {
@@ -86,7 +86,7 @@ function replaced(last: Sight, versions: Versions, about: About): Finding | unde
       isBefore(change.act, act) &&
       made < change.act.op,
   );
-  // A compare-and-set that found another value did not overwrite this one.
+  // A compare-and-set that expected a different value cannot have overwritten the observed value.
   const replacing = later.filter((change) => change.act.f !== 'cas' || isSame(seenBy(change.act)!, saw));
   const over = latest((replacing.length > 0 ? replacing : later).map((change) => change.act));
   if (over === undefined) return undefined;
@@ -118,7 +118,7 @@ function replaced(last: Sight, versions: Versions, about: About): Finding | unde
   };
 }
 
-/** The write `over` survived if a read returns any of the `later` writes. */
+/** Returns a sentence if the write `over` was lost. It survived if a read returns the value of any `later` write. */
 function lossOf(
   over: Act,
   later: readonly Change[],

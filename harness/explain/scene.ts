@@ -24,7 +24,7 @@ export class Scene {
   readonly happenings: Happening[] = [];
   /** Index of the `final-reads` entry, after which the runner reads the final state. */
   finalReads: number | undefined;
-  /** Whether our harness wrote the history. */
+  /** Whether Faultline recorded the history. */
   isOurs = false;
   readonly #key: string | undefined;
   readonly #open = new Map<ProcessId, Happening>();

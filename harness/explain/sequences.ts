@@ -94,7 +94,7 @@ function missing({ pieces, from }: Sequence, growth: Growth): Finding | undefine
   );
   if (lost === undefined) return undefined;
   const loss = growth.lossOf?.(lost);
-  // If the piece was appended more than once, a later read may show another copy.
+  // If the same value was appended more than once, a later read may show another copy instead of the missing one.
   const isUnique = adders.every((act) => act === lost || !mayCount(act) || !isSame(act.value, lost.value));
   const isLate =
     isUnique && growth.acts.some((act) => isBefore(last, act) && holds(growth.seen(act), lost.value));
@@ -129,7 +129,7 @@ function turned({ pieces }: Sequence, { adders }: Growth): Finding | undefined {
   const once = new Map(
     [...grouped(adders)].flatMap(([text, all]) => (all.length === 1 ? [[text, all[0]!] as const] : [])),
   );
-  // The latest-invoked append among the preceding elements. An append that ended before it began must come earlier.
+  // The last-invoked append among the elements so far. No later element's append may have ended before that invocation.
   let newest: Act | undefined;
   for (const piece of pieces) {
     const act = once.get(textOf(piece));

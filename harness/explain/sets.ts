@@ -94,7 +94,7 @@ function wronglyMissing(
     const others =
       missing.length > 1 ? [`In total it lacks ${listed(missing.map(({ value }) => value))}.`] : [];
     const again = acts.find((one) => isBefore(last, one) && holds(one, act.value));
-    // Another add of the same element may be what the later read saw.
+    // If the element was added again, the later read may have seen the second add instead.
     const isAddedAgain = acts.some(
       (one) =>
         one !== act &&

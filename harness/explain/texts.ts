@@ -73,7 +73,7 @@ type Parts =
   | { readonly only: readonly Json[] }
   /** The string can be split in several ways. */
   | { readonly several: true }
-  /** The string cannot be split. `rest` is the length of the longest prefix that can. */
+  /** The string cannot be split. `rest` is the length of the longest prefix that can be split. */
   | { readonly rest: number };
 
 /** Splits `text` into consecutive members of `pieces`. */

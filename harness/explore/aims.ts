@@ -1,4 +1,7 @@
-/** The sequences of file operations that runs have shown, and which of them a power loss has not interrupted yet. */
+/**
+ * Tracks the sequences of file operations seen in runs. A sequence that no power loss has interrupted yet is an open
+ * aim: a later run can cut the power during that sequence.
+ */
 import { parseOperation } from '../../nemesis/moments/moment.ts';
 import type { Random } from '../../nemesis/random.ts';
 import { pick } from '../faults/draw.ts';
@@ -17,7 +20,7 @@ export interface Aim {
   isOpen: boolean;
 }
 
-/** A sequence that did not occur in this many aimed runs is given up. */
+/** A sequence is abandoned after this many runs that tried to interrupt the sequence but never reached it. */
 const MAX_TRIES = 2;
 const MAX_AIMS = 20_000;
 
@@ -29,7 +32,7 @@ export class Aims {
   add(parent: Candidate, { operations, sequences }: Observed): void {
     for (const [text, count] of Object.entries(operations))
       this.#counts[text] = (this.#counts[text] ?? 0) + count;
-    // Other nodes can repair what one node loses, so a cluster of one is a separate case.
+    // Other nodes can repair what one node loses, so sequences are tracked separately for single-node clusters.
     const cluster = parent.plan.system.nodes === 1 ? 'single' : 'replicated';
     for (const sequence of sequences) {
       const key = [cluster, ...sequence].join('\n');
@@ -40,7 +43,7 @@ export class Aims {
     }
   }
 
-  /** Takes the rarest open sequence. Every fourth aim, starting with the first, is on the path of every write instead. */
+  /** Takes the rarest open sequence. Every fourth call, starting with the first, takes the most common one instead. */
   take(): Aim | undefined {
     const open = [...this.#aims.values()].filter(({ isOpen }) => isOpen);
     const rarity = new Map(open.map((aim) => [aim, rarityOf(aim.sequence, this.#counts)]));
@@ -51,13 +54,13 @@ export class Aims {
     return Object.assign(aim, { isOpen: false, tries: aim.tries + 1 });
   }
 
-  /** Reopens a sequence that did not occur in its aimed run. */
+  /** Makes a sequence available again after the run that was meant to interrupt the sequence never reached it. */
   missed(aim: Aim): void {
     aim.isOpen = aim.tries < MAX_TRIES;
   }
 }
 
-/** Returns a plan that repeats the aim's parent and cuts the power before the last operation of the sequence. */
+/** Returns the plan of the run that showed the sequence, with a power loss before the sequence's last operation. */
 export function aimedPlan({ parent: { plan }, sequence }: Aim, seed: number, random: Random): Plan {
   const { operation, ...names } = parseOperation(sequence.at(-1)!)!;
   const following = sequence.slice(0, -1);

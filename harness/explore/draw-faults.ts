@@ -42,7 +42,7 @@ export function drawLane(
     on ?? (space.triggers.length > 0 && chance(40, random) ? pick(space.triggers, random) : undefined);
   const { mayBeAlways, mayBeInstant, isAtOnce, draw } = faultDefinitions[fault].exploration;
   const always = mayBeAlways === true && trigger === undefined && chance(25, random);
-  // A node that ends right after a reply shows whether the reply came before the data was safe.
+  // Stopping a node right after a reply reveals whether the node replied before the data was durable.
   const isAfterReply =
     space.program !== undefined && trigger === undefined && mayBeInstant === true && chance(20, random);
   const triggered = trigger !== undefined || isAfterReply;
@@ -58,7 +58,7 @@ export function drawLane(
   const drawParameters = (): DrawnFields => draw({ space, scene, triggered, always, random });
   let parameters = drawParameters();
   while (space.program?.hasRoles === false && needsRoles(parameters)) parameters = drawParameters();
-  // A node recovers differently when no other node is left to help it.
+  // Sometimes target all nodes: recovery differs when no running node is left to copy data from.
   if (space.program !== undefined && mayBeInstant === true && !triggered && chance(15, random))
     parameters = { ...parameters, target: 'all' };
   // An instant restart loses unsynced data before the other nodes notice.

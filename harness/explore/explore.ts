@@ -168,7 +168,7 @@ export async function explore(space: Space, options: ExploreOptions): Promise<Ex
       count(candidate, outcome, true);
       group(known, candidate, outcome);
     } else if (hasFailed(fresh) && !keepGoing && fresh.kind !== 'hung') {
-      // A timeout proves nothing, so only other failures end the exploration: another seed may reveal the cause.
+      // A timeout proves nothing, so keep exploring: another seed may reveal the cause. Other failures end the search.
       endings.push({ place, candidate, outcome: fresh });
       return end(place);
     } else {

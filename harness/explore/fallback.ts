@@ -25,7 +25,7 @@ export function withFallback(run: Run, host: Plan['host'], discard: (outcome: Se
   };
 }
 
-/** A host reports its own limits as a check with the host's name. */
+/** Returns why the host could not run the seed. A host reports unsupported behavior as a check named after the host. */
 function whyUnsupported({ host }: Plan, outcome: SeedOutcome): string | undefined {
   if (outcome.kind === 'crashed') return outcome.error.split('\n', 1)[0];
   if (outcome.kind === 'hung') return `a run did not end within ${outcome.limit / 1000} s`;

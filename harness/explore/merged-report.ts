@@ -68,7 +68,7 @@ function mergedGroups(groups: readonly FailureGroup[]): readonly FailureGroup[] 
   for (const group of groups) {
     const name = JSON.stringify([group.checker, group.kind]);
     const known = merged.get(name);
-    // The summary describes the first seed, so that one stays in front.
+    // Keep the first seed in front, because the group's summary describes that seed.
     const all = [...(known?.failures ?? []), ...group.failures];
     const failures = [...all.slice(0, 1), ...all.slice(1).sort((a, b) => a.seed - b.seed)];
     merged.set(name, { ...(known ?? group), count: group.count + (known?.count ?? 0), failures });

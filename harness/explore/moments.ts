@@ -1,4 +1,7 @@
-/** The strategy of `explore --moments`: one run shows the kinds of moment, and each later run interrupts one kind. */
+/**
+ * The strategy of `explore --moments`. A first run records which kinds of file operation the program performs, and each
+ * later run injects a fault at one of those kinds.
+ */
 import type { Losses } from '../../nemesis/host.ts';
 import { parseOperation, type Moment } from '../../nemesis/moments/moment.ts';
 import { writtenMoment } from '../faults/moment-fields.ts';
@@ -8,13 +11,13 @@ import type { Candidate, Strategy } from './strategy.ts';
 
 const REPLY: Moment = { when: 'after', operation: 'reply' };
 
-/** Returns the moments to try. Those on the path of every write come first, and then the rarest. */
+/** Returns the moments at which to inject faults: the most common file operation first, and then the rarest ones. */
 export function momentsIn({ operations, sequences, writes = [] }: Observed): readonly Moment[] {
   const count = (text: string): number => operations[text] ?? 0;
   const at = (when: Moment['when'], text: string): Moment => ({ when, ...parseOperation(text)! });
   const kinds = Object.keys(operations).sort((a, b) => count(a) - count(b));
 
-  // A common operation is a different moment right after a rare one, for example within the transfer of a snapshot.
+  // Also try a common file operation right after a rare one, for example a sync during the transfer of a snapshot.
   const inContext = new Map<string, readonly [number, Moment]>();
   for (const sequence of sequences) {
     const [last, earlier] = [sequence.at(-1)!, sequence.slice(0, -1)];
@@ -29,7 +32,7 @@ export function momentsIn({ operations, sequences, writes = [] }: Observed): rea
     REPLY,
     ...[...plain, ...inContext.values()].sort(([a], [b]) => a - b).map(([, moment]) => moment),
     ...kinds.map((text) => at('after', text)),
-    // The state before a write is the state after the previous operation.
+    // No moment before a write is needed: the state at that point equals the state after the previous operation.
     ...writes.map((text) => at('after', text)),
   ];
 }
@@ -45,7 +48,7 @@ export function interrupted(plan: Plan, moment: Moment, loses: Losses | 'nothing
   return { ...plan, nemesis: [...plan.nemesis, fault] };
 }
 
-/** The survey's seed runs the survey's plan. Each following seed repeats that plan with a fault at one moment. */
+/** The first seed runs the plan of `survey`. Each following seed repeats that plan with a fault at one of `moments`. */
 export function momentStrategy(
   survey: Candidate,
   moments: readonly Moment[],

@@ -14,7 +14,7 @@ export interface Observed {
   readonly features: readonly string[];
   /** How often each kind of file operation other than a write occurred. */
   readonly operations: { readonly [operation: string]: number };
-  /** The distinct sequences of up to `SEQUENCE` such operations on one node. */
+  /** The distinct sequences of up to `SEQUENCE` file operations on one node, excluding writes. */
   readonly sequences: readonly (readonly string[])[];
   /** The kinds of write, which `operations` and `sequences` omit. */
   readonly writes?: readonly string[];
@@ -22,13 +22,13 @@ export interface Observed {
   readonly wasMomentHit: boolean;
 }
 
-/** Shorter sequences do not tell an ordinary snapshot from one that a lagging node installs. */
+/** Maximum sequence length. Shorter sequences cannot distinguish taking a snapshot from installing a received one. */
 const SEQUENCE = 4;
 /** Limits that keep an outcome small. */
 const MAX_SEQUENCES = 300;
 const MAX_TEMPLATES = 300;
 const MAX_LINES = 50_000;
-/** The start of a line identifies the statement that printed it; the rest is mostly data. */
+/** The start of a log line identifies the log statement that printed the line; the rest is mostly data. */
 const TEMPLATE_LENGTH = 60;
 
 export function observedIn(path: string, { history, schedule }: TrialRun): Observed {
@@ -71,7 +71,7 @@ export function sequencesIn(traces: FileTraces): Pick<Observed, 'operations' | '
   const operations: Record<string, number> = {};
   const sequences = new Map<string, readonly string[]>();
   for (const { kinds, sequence } of Object.values(traces)) {
-    // A power loss undoes an unsynced write anyway, so a cut before a write adds nothing.
+    // Skip writes: a power loss undoes an unsynced write anyway, so cutting the power before a write tests nothing new.
     const texts = sequence.flatMap((index) =>
       kinds[index]!.operation === 'write' ? [] : operationText(kinds[index]!),
     );

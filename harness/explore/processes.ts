@@ -14,9 +14,9 @@ import type { Threads } from './threads.ts';
 export interface ProcessesOptions {
   /** Number of runs at a time. */
   readonly jobs: number;
-  /** Timeout per seed in ms of wall time, excluding the wait for its turn. */
+  /** Timeout per seed in ms of wall time, excluding the time that the seed waits to start. */
   readonly limit: number;
-  /** The real-time host for seeds that their own host cannot run. */
+  /** The real-time host to use if the plan's host cannot run a seed. */
   readonly fallback?: Plan['host'] | undefined;
   /** Where run folders go. */
   readonly out: string;

@@ -25,8 +25,8 @@ export function programDefaults(plan: Plan, system: SystemEntry, host: HostEntry
 }
 
 /**
- * A plan's own faults say what the program is meant to survive, so only their types are generated. A plan with a
- * schedule, a trigger or an action depends on the order of its faults, so none are generated for such a plan.
+ * A plan's own faults show what the program is meant to survive, so only faults of the same types are generated. No
+ * faults are generated for a plan with a schedule, a trigger or an action, which depends on the order of its faults.
  */
 function defaultFaults({ nemesis, schedule }: Plan, { protocol }: SystemEntry): readonly FaultName[] {
   const isScripted = nemesis.some(

@@ -21,7 +21,7 @@ export class ProgramSteering implements Strategy {
   readonly #aimed = new WeakMap<Candidate, Aim>();
   readonly #features = new Set<string>();
   readonly #settings = new Set<string>();
-  /** The latest candidates that showed something new. */
+  /** The latest candidates whose runs showed a new log template, change of role or mark. */
   #pool: readonly Candidate[] = [];
   #count = 0;
 
@@ -53,13 +53,13 @@ export class ProgramSteering implements Strategy {
       if (!observed.wasMomentHit) this.#aims.missed(aim);
       return;
     }
-    // A repetition of a failing seed would only fail again.
+    // Do not build on a failing seed, because repeating that seed would only fail again.
     if (verdict === 'invalid') return;
     if (cutsPower(candidate.space)) this.#aims.add(candidate, observed);
     if (isNew && !wasFirst) this.#pool = [...this.#pool, candidate].slice(-MAX_POOL);
   }
 
-  /** Of several fresh candidates, returns the one with the most settings that no seed has had. Cluster sizes come first. */
+  /** Generates several candidates and returns the one with the most untried settings. An untried cluster size wins. */
   #untried(seed: number): Candidate {
     const candidates = Array.from({ length: DRAWS }, (_, nth) =>
       freshCandidate(this.#space, seed, nth === 0 ? seed : subSeed(seed, `draw ${nth}`)),
@@ -91,7 +91,7 @@ function cutsPower({ faults, base }: Space): boolean {
   return (faults?.families ?? base.nemesis.map(({ fault }) => fault)).includes('power-loss');
 }
 
-/** Makes the run record what steering learns from. */
+/** Enables the recording of the data that steering learns from. */
 function traced(candidate: Candidate): Candidate {
   const { space, plan } = candidate;
   const traces = {

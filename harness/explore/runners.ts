@@ -1,4 +1,4 @@
-/** Starts the seed runner that suits a trial's cost. */
+/** Starts a runner for seeds: worker threads for simulations, or child processes for other hosts. */
 import type { Trial } from '../trial/index.ts';
 import { seedProcesses, type ProcessesOptions } from './processes.ts';
 import { seedThreads, THREAD_MEMORY, type Threads } from './threads.ts';

@@ -3,7 +3,7 @@ import type { RunVerdict } from '../store/verdict.ts';
 
 type Check = Pick<RunVerdict['checks'][number], 'checker' | 'summary'>;
 
-/** Checks whose summary quotes the program. The quoted text is what tells one bug from another. */
+/** Checks whose summary quotes the program's output. The quoted text distinguishes one bug from another. */
 const QUOTING = ['nodes', 'log-pattern', 'assertions'];
 const MAX_KIND = 240;
 

@@ -39,7 +39,7 @@ export interface Space {
   readonly faults: FaultSpace | undefined;
   /** Entries of `explore.nemesis` that are added to every variation of this space. */
   readonly extraFaults?: readonly NemesisEntry[];
-  /** The choices from `explore.variants` that this space stands for, each as `dimension=choice`. */
+  /** The choices from `explore.variants` that produced this parameter space, each as `dimension=choice`. */
   readonly variants?: readonly string[];
   /** Every choice that `configure` may make. */
   readonly allVariants?: readonly string[];
@@ -54,7 +54,7 @@ const NODES = [3, 4, 5] as const;
 const LANES: Choice<number> = [1, 2, 3, 4, 5];
 /** Probabilities of message loss, duplication and reordering. Mostly low, so that the system makes progress. */
 const SHARES = [0, 0, 0.001, 0.01, 0.05] as const;
-/** Weights for read operations, and below for operations that may be omitted. */
+/** Weights to choose from for read operations. `WEIGHTS` is for other operations, which may be omitted (weight 0). */
 const READ_WEIGHTS: Choice<number> = [1, 3, 10];
 const WEIGHTS: Choice<number> = [0, 0, 1, 3, 10];
 
@@ -74,7 +74,7 @@ export function spaceOf(given: Plan, catalogue: Catalogue, host: Plan['host'] = 
   const able = catalogue.hosts[host]!;
   const plan = isProgram ? { ...given, explore: programDefaults(given, system, able) } : given;
   const { explore = {}, ...rest } = plan;
-  // An empty list of fault types replaces the plan's own faults like any other list.
+  // An empty `explore.faults` removes the plan's own faults.
   const base: Plan = { ...rest, host, ...(explore.faults?.length === 0 && { nemesis: [] }) };
   const { workload } = plan;
   const time = explore.time ?? [plan.time];

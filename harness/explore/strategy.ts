@@ -7,7 +7,7 @@ import { drawVariation, planOf, type Variation } from './variation.ts';
 
 /** The plan of one seed, with what it was generated from. */
 export interface Candidate {
-  /** The space of the seed's variants and subsets. */
+  /** The parameter space after the seed's choices from `explore.variants` and `explore.subsets` were applied. */
   readonly space: Space;
   readonly variation: Variation;
   readonly plan: Plan;

@@ -1,4 +1,4 @@
-/** Builds the space of a plan that was loaded from a file. */
+/** Builds the parameter space for exploring a plan that was loaded from a file. */
 import { loadPlan, type Catalogue, type Overrides, type Plan } from '../plan/index.ts';
 import { Unexplorable, type Space } from './space.ts';
 import { swarmOf, type SwarmOptions } from './swarm.ts';

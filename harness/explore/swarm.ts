@@ -31,7 +31,7 @@ export function hasChoices({ explore = {} }: Plan): boolean {
   return (explore.variants ?? explore.subsets ?? explore.nemesis) !== undefined;
 }
 
-/** Returns the space of a plan. Throws `Unexplorable` if a choice never gives a valid plan. */
+/** Returns the parameter space of a plan. Throws `Unexplorable` if a choice never gives a valid plan. */
 export function swarmOf(plan: Plan, options: SwarmOptions): Space {
   const root = spaceOf(plan, options.catalogue, options.host);
   const { variants = {} } = plan.explore ?? {};
@@ -124,7 +124,7 @@ class Swarm {
         if (!Array.isArray(items))
           return setting(path, Object.fromEntries(nonEmpty(Object.entries(items), source)));
         const kept = nonEmpty(items, source);
-        // A system option is a scalar.
+        // A system option cannot be a list, so its items are joined with commas.
         return setting(path, path.startsWith('system.options.') ? kept.join(',') : kept);
       });
     const source = random?.('nemesis');

@@ -67,12 +67,12 @@ export function seedThreads({ threads, limit, memory, worker = WORKER }: Threads
 
 /** Tunes the garbage collector. V8 supports these flags only per process, not per thread. */
 function tuneCollector(threads: number): void {
-  // V8 takes a history for long-lived and allocates it in the old generation, but it is garbage after its seed.
+  // V8 would allocate histories in the old generation, although a history is garbage as soon as its seed ends.
   setFlagsFromString('--no-allocation-site-pretenuring');
-  // A full collection discards the compiled code of a seed's closures. V8 ignores that cost, and by default runs one
+  // Make full collections rare. Each one discards the compiled code of a seed's closures, and by default V8 runs one
   // every few seconds.
   setFlagsFromString('--heap-growing-percent=300');
-  // The code of a rare fault is needed again in a later seed.
+  // Keep the bytecode of rarely used functions, such as those of rare faults, because later seeds need it again.
   setFlagsFromString('--no-flush-bytecode');
   if (threads < availableParallelism()) return;
   // The collector's helper threads only help if a core is free.

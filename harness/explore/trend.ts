@@ -61,7 +61,7 @@ export function addToTrend(file: string, report: ExplorationReport, now: Date, s
   return {
     line,
     before,
-    // A value that the plan no longer has is in neither list.
+    // A coverage item that the plan no longer has counts as neither gained nor lost.
     gained: before?.never.filter((name) => (seedsBy.get(name) ?? 0) > 0) ?? [],
     lost: before === undefined ? [] : line.never.filter((name) => !before.never.includes(name)),
   };

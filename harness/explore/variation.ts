@@ -83,7 +83,7 @@ export function planOf(
   const { nodes, options, ops, sim, nemesis, time, ...workload } = variation;
   const asked = base.workload.rate * base.time;
   const share = (variation.rate * time) / asked;
-  // Scale down with the number of operations, but never up.
+  // Scale the required number of successful operations down with the expected number of operations, but never up.
   const okOps =
     Number.isFinite(share) && share < 1
       ? Math.max(1, Math.floor(base.require.okOps * share))
@@ -119,7 +119,7 @@ function drawOps({ ops }: Space, seed: number): Variation['ops'] {
     ([f, choice]) => [f, choose(choice, stream(seed, 'explore', 'ops', f), Math.round)] as const,
   );
   const only = drawn.filter(([, weight]) => weight > 0);
-  // A single operation cannot show a violation, so add another.
+  // A workload with only one type of operation cannot show a violation, so add a second type.
   const missing = drawn.filter(([f, weight]) => weight === 0 && most(ops[f]!) > 0);
   if (only.length > 1 || missing.length === 0) return Object.fromEntries(only);
   const [f] = pick(missing, stream(seed, 'explore', 'ops'));

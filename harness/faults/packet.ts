@@ -89,7 +89,7 @@ export const packet: FaultDefinition<'packet', z.output<typeof written>, z.outpu
   exploration: {
     draw(drawing) {
       const { random } = drawing;
-      // Set at least one of the three probabilities, or the default would apply.
+      // Set at least one of the three probabilities, or the fault's default probability would apply.
       const kinds = CHANCES.filter(() => chance(50, random));
       const drawn = kinds.length > 0 ? kinds : (['loss'] as const);
       return {

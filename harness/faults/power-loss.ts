@@ -59,7 +59,7 @@ export const powerLoss: FaultDefinition<
   exploration: {
     isAtOnce: true,
     mayBeInstant: true,
-    // `pages` and `folders` are left out: common file systems and programs do not agree on them.
+    // The modes `pages` and `folders` are not generated, because file systems and programs differ in what they assume.
     draw: (drawing) => ({
       target: drawTarget(drawing),
       loses: pick(['unsynced', 'unsynced', 'torn', 'names'], drawing.random),

@@ -3,7 +3,7 @@ import type { Span, Target } from '../../nemesis/entry.ts';
 
 export function targetWords(target: Target): string {
   if (typeof target === 'object' && 'node' in target) return target.node;
-  // A name that ends in a number or has a dot is that of a node or process.
+  // Node and process names, which end in a digit or contain a dot, take no article.
   if (typeof target === 'object') return /\d$|\./.test(target.role) ? target.role : `the ${target.role}`;
   return {
     one: 'a node',

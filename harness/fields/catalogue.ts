@@ -52,7 +52,7 @@ export interface ProgramShape {
   readonly kinds?: {
     readonly [name: string]: { readonly nodes: SystemTraits['nodes']; readonly processes: readonly string[] };
   };
-  /** False if the kinds apply only to plans with `system.kinds`. */
+  /** True if the system always uses its node kinds. Otherwise they apply only to plans with `system.kinds`. */
   readonly needsKinds?: boolean;
   /** The processes of a node without a kind. */
   readonly processes?: readonly string[];
@@ -77,7 +77,7 @@ export type HostEntry =
       readonly available: true;
       readonly faults: readonly FaultName[];
       readonly modes: readonly CutMode[];
-      /** Set if the host runs fewer nodes than a system may have. */
+      /** The maximum number of nodes, if the host has a lower limit than systems do. */
       readonly maxNodes?: number;
       readonly why?: undefined;
     }

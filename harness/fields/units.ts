@@ -27,7 +27,7 @@ const UNIT_WORDS: readonly (readonly [RegExp, Unit])[] = [
   [/^(us|µs|μs|usecs?|micros?|microseconds?)$/i, 'us'],
 ];
 
-/** The same syntax as JSON Schema, for editors. */
+/** The duration syntax as a JSON Schema, for editors. */
 export const DURATION_SCHEMA = {
   anyOf: [{ type: 'string', pattern: '^\\s*(0|\\d+(\\.\\d+)?\\s*(h|m|s|ms|us))\\s*$' }, { const: 0 }],
 };

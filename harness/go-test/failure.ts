@@ -13,7 +13,7 @@ const CRASH = /^(?:panic|fatal error): .*/m;
 const TIMEOUT = /^panic: test timed out after (\S+)/m;
 /** Printed by `t.Fatalf` and `t.Errorf`. */
 const TEST_LOG = /^ +(\w[\w.-]*\.go:\d+): (.*)/gm;
-/** Printed by the course's tester since 2025, followed by the calling lines. */
+/** The failure message that the course's test framework prints since 2025, followed by the call stack. */
 const TESTER_FATAL = /Fatal: (.*)(?:[^]*?^ +\S.*?([\w.-]+\.go:\d+)$)?/m;
 const LOG_PREFIX = /^(\d{4}\/\d\d\/\d\d )?(\d\d:\d\d:\d\d(\.\d+)? )?/;
 /** A frame of a Go stack trace: the function, and its file on the next line. */
@@ -32,7 +32,7 @@ interface Found {
 }
 
 function hang(output: string): Found {
-  // The tracer knows only the thread, and its own message says so.
+  // Under the tracer, the stuck goroutine is unknown, so use the tracer's own message about the stuck thread.
   if (!output.includes('\nfaultline: ')) return reported(output);
   return {
     message:
@@ -61,7 +61,7 @@ function reported(output: string): Found {
   const hasVerdict = /^--- FAIL/m.test(output);
   if (hasVerdict && logged !== undefined) return { message: logged[2]!, place: logged[1] };
   if (hasVerdict) return { message: fatal?.[1] ?? 'failed without a message' };
-  // log.Fatalf and os.Exit end the program without a verdict.
+  // `log.Fatalf` and `os.Exit` end the program without printing a test result, so use the last line of output.
   const last = output.trimEnd().split('\n').at(-1) ?? '';
   return { message: last.startsWith('=== RUN') ? 'exited without a message' : last.replace(LOG_PREFIX, '') };
 }

@@ -8,7 +8,7 @@ import { failureOf, messagePattern } from './failure.ts';
 
 const recordSchema = z.object({ build: z.string(), pattern: z.string(), schedule: z.string().optional() });
 
-/** What became of a failure after the code changed. */
+/** The result of running a previously failing seed again after the code changed. */
 export type Recurrence = 'same schedule' | 'same message' | 'other message' | 'passes';
 
 export class KeptFailures {

@@ -5,7 +5,7 @@ import { processUse, type GoPackage } from './go-package.ts';
 import { GoTestError } from './toolchain.ts';
 import { wasmEngine } from './wasm/engine.ts';
 
-/** `onNote` is told if the slower engine is needed, and why. */
+/** If the tests need the slower native engine, `onNote` is called with the reason. */
 export async function openEngine(
   goPackage: GoPackage,
   options: EngineOptions,

@@ -47,7 +47,7 @@ export function askedOf(
     reading: {
       aliases: meaning.aliases,
       key: keys.value.from === 'member' || keys.value.from === 'nowhere' ? keys.value : KEY_MEMBER,
-      // A run's history already uses the names that its checks expect.
+      // A history that Faultline recorded already uses the function names that its checks expect.
       wording:
         plan !== undefined && meaning.model === undefined ? undefined : wordingOf(meaning, own !== undefined),
     },

@@ -1,11 +1,11 @@
-/** Adds the `durability` check to a history of list transactions that turns out to end with marked final reads. */
+/** Adds the `durability` check if a history of list transactions has a `final-reads` entry. */
 import { Durability } from '../../checkers/transactions/durability.ts';
 import type { TransactionsDetails } from '../../checkers/transactions/transactions.ts';
 import { composeVerdicts } from '../../checkers/types.ts';
 import type { Judged } from './judge.ts';
 import { readMeant, type Reading } from '../interpret/read-meant.ts';
 
-/** Reads the history a second time, so that histories without the mark pay nothing. */
+/** Reads the history a second time if it has final reads, so that other histories are not slowed down. */
 export async function withDurability(judged: Judged, file: string, reading?: Reading): Promise<Judged> {
   const [first] = judged.checks;
   const details =

@@ -22,13 +22,13 @@ import { AmbiguousHistoryError } from '../interpret/ambiguous-history-error.ts';
 
 /** The user's options. */
 export interface CheckRequest extends UserOptions {
-  /** Milliseconds. */
+  /** The check timeout in ms. */
   readonly timeout: number;
-  /** See `Question`. */
+  /** True if the user chose no timeout. */
   readonly isTimeoutDefault?: boolean;
-  /** Bytes. */
+  /** The memory limit in bytes. */
   readonly memory: number;
-  /** Set if the user chose no memory limit. The default then limits only searches. */
+  /** True if the user chose no memory limit. The default limit applies only to linearizability searches. */
   readonly isMemoryDefault?: boolean;
   readonly algorithm?: NonNullable<Question['linearizable']>['algorithm'];
   /** The path of the witness file. */

@@ -42,8 +42,8 @@ export interface Question {
   readonly invariants?: SystemInvariants | undefined;
   readonly checks: readonly CheckerName[];
   /**
-   * The minimum that the run must have exercised. A run that was ended early is never valid, whatever it recorded.
-   * Undefined for a third-party history, which has no such requirements.
+   * The minimum that the run must have exercised. With requirements, a run that was ended early is never valid.
+   * Undefined for a third-party history.
    */
   readonly require: Requirements | undefined;
   /** The verdict that the plan expects. Defaults to `valid`. */
@@ -70,13 +70,13 @@ export interface Question {
   readonly supervisor?: Supervisor | undefined;
   /** Whether to also measure latency and availability under faults. Defaults to true. */
   readonly measured?: boolean;
-  /** Further options of the check `linearizable`. */
+  /** Additional options for the `linearizable` check. */
   readonly linearizable?: Omit<LinearizableOptions, 'timeout' | 'startThreads'>;
   /** Options for reading and interpreting the history. */
   readonly reading?: Omit<Reading, 'onTorn' | 'onChange'>;
 }
 
-/** The thread that terminates a check at its limits. It can report only the results that it has been given by then. */
+/** The thread that terminates a check at its time or memory limit, and then reports the results received so far. */
 export interface Supervisor {
   /** A value of `performance.now()` at which searches should stop by themselves. */
   readonly deadline: number | undefined;
@@ -131,7 +131,7 @@ async function judgeInSegments(file: string, question: Question): Promise<Judged
   );
   const judged = await finished(judgement, notes, format, isLate ? {} : question);
   if (!isLate) return judged;
-  // No check has seen the whole history.
+  // The time limit ended reading early, so no check has seen the whole history.
   const seconds = long.timeLimit() / 1000;
   const summary = `no verdict within ${seconds} s: ${judged.ops} operations were read; allow more with faultline check --timeout`;
   const checks = [{ checker: 'linearizable', verdict: 'unknown' as const, summary, details: null }];

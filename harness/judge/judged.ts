@@ -16,7 +16,7 @@ export interface JudgedHistory {
   readonly otherChoice: OtherChoice | undefined;
 }
 
-/** Like `Supervisor`, for all steps from the verdict to its explanation. */
+/** Like `Supervisor`, but also covers the steps after the verdict, such as the explanation. */
 export interface HistorySupervisor extends Omit<Supervisor, 'onPartial'> {
   /** `pending` names the checks that have no result yet. */
   onPartial(
@@ -43,7 +43,7 @@ export async function judgePrepared(
   const deadline = (supervisor ?? question.limits)?.deadline;
   try {
     const asked = await judge(prepared.history, question);
-    // A plan or `--checker` says which checks apply.
+    // Add the `durability` check only if neither a plan nor `--checker` selects the checks.
     const isImplied = question.require === undefined && wishes.checker === undefined;
     const mayLoseAppends = isImplied && prepared.meaning.transactionsOn === 'lists';
     if (mayLoseAppends) supervisor?.onPartial(prepared, asked, ['durability']);

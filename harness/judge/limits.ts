@@ -2,5 +2,5 @@
 
 /** The time in ms after which the verdict is `unknown`. */
 export const CHECK_TIMEOUT_MS = 120_000;
-/** The bytes that the search of one key may use before its verdict is `unknown`. */
+/** The memory limit in bytes for checking one key. If the limit is exceeded, the key's verdict is `unknown`. */
 export const CHECK_MEMORY = 2 ** 30;

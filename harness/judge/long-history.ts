@@ -21,7 +21,7 @@ export function looksLong(file: string): boolean {
   return size * (/\.(?:gz|zst)$/.test(file) ? 4 : 1) > LONG_HISTORY_BYTES;
 }
 
-/** The passes over a long history. They share one time limit. */
+/** Reads a long history in one or more passes, which share one time limit. */
 export class LongHistory implements LongOptions {
   readonly #file: string;
   readonly #reading: Reading;

@@ -77,7 +77,7 @@ function keysOf({
   return `keys from ${JSON.stringify(keys.name)}`;
 }
 
-/** Whether the title omits the initial value. A semaphore's is shown only if it was given. */
+/** Returns whether the title omits the initial value. A semaphore's initial value is shown only if the user set it. */
 function startsEmpty({ model, initial }: Interpretation): boolean {
   return initial.from !== 'option' && (model?.value === 'semaphore' || !startsWithValue(model?.value));
 }

@@ -126,7 +126,8 @@ function checksOf(survey: Survey, plan: Plan | undefined, said: UserOptions): re
   if (said.checker !== undefined) return [said.checker];
   if (plan !== undefined) return plan.checks;
   const workload = said.model === undefined ? workloads[said.workload ?? ''] : undefined;
-  // A model has no `drain`, which ends Jepsen's queue workload. `answers` needs the errors that Faultline's clients record.
+  // Use the workload's checks if the history has `drain` (from Jepsen's queue workload), which no model supports. Skip
+  // `answers`, which needs the errors that Faultline's own clients record.
   if (workload !== undefined && (workload.model === undefined || survey.functions.has('drain')))
     return workload.checks.filter((check) => check !== 'answers' && check !== 'durability');
   const hasModel = (said.ownModel ?? said.model ?? said.workload) !== undefined;
@@ -178,7 +179,7 @@ function refuseUnknown(
   if (unknown.length === 0) return;
   const fitting = fittingOptions(survey, names);
   const advice = codesAdvice(survey, names) ?? (fitting && `use ${fitting}`);
-  // If only the model is wrong, the reader reports the first such op with its line.
+  // If another model would fit, do not throw: the reader reports the first unsupported op with its line number.
   if (model !== undefined && (advice === undefined || advice.startsWith('use --model'))) return;
   const subject = model === undefined ? `check ${checker}` : `model ${model}`;
   const free = known.find((name) => ![...names.values()].includes(name)) ?? known[0];

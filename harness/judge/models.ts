@@ -91,7 +91,10 @@ export function unfit(name: string): (op: Op) => string | undefined {
   };
 }
 
-/** Models throw a `TypeError` for a value of the wrong type. Trying each op on the initial state finds it with its line. */
+/**
+ * Returns a function that applies an op to the model's initial state. Models throw a `TypeError` for a value of the
+ * wrong type, so a malformed op is found while its line number is still known.
+ */
 function modelProbe(name: string): (op: Op) => string | undefined {
   const entry = models[name]!;
   const model = entry.make();

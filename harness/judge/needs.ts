@@ -21,7 +21,7 @@ export interface Available {
 
 export interface Needs {
   readonly operations: number;
-  /** Bytes. */
+  /** In bytes. */
   readonly disk: number;
   readonly memory: number;
   /** False if the history must be held in memory to be checked. */
@@ -35,9 +35,9 @@ export interface Needs {
 const PLAIN_BYTES = 208;
 const COMPRESSED_BYTES = 40;
 const HELD_BYTES = 400;
-/** Shrinking keeps the ops of the failing run and of one candidate as objects. */
+/** Bytes per operation during shrinking, which keeps the ops of the failing run and of one candidate as objects. */
 const SHRINKING_BYTES = 800;
-/** About this share of what a check holds is on the JavaScript heap. */
+/** The approximate fraction of a check's memory that is on the JavaScript heap. */
 const HEAP_SHARE = 0.5;
 const SEGMENTED_MEMORY = 2 ** 30;
 /** Operations per second that are assumed for `rate: max`. */
@@ -57,7 +57,7 @@ export function needsOf(plan: Plan, available: () => Available): Needs | undefin
     (name) => !STREAMING.includes(name) && !(name === 'linearizable' && isSegmented),
   );
   const bounded = holding.length === 0;
-  // The plain file exists until its compressed copy is complete.
+  // The uncompressed history stays on disk until its compressed copy is complete.
   const disk = 2 * LONG_HISTORY_BYTES + operations * COMPRESSED_BYTES;
   const memory = bounded ? SEGMENTED_MEMORY : operations * HELD_BYTES;
   const warnings = shortages({ disk, memory, bounded }, available());
@@ -105,7 +105,7 @@ export function tooLongToShrink(
   return `shrinking holds the run's ${count(operations)} operations in about ${size(needed)} of memory, but Node's heap has ${size(heap)}; set NODE_OPTIONS=--max-old-space-size=${Math.ceil(needed / 2 ** 20)}, or find a shorter failing run with faultline explore`;
 }
 
-/** What is available to a run whose folder is created under `out`, which need not exist yet. */
+/** Returns the disk space and memory available to a run under the folder `out`, which need not exist yet. */
 export function availableAt(out: string): () => Available {
   return () => {
     let folder = resolve(out);

@@ -35,7 +35,7 @@ export async function otherChoice(
 ): Promise<OtherChoice | undefined> {
   const found = checks.find(({ checker }) => checker === 'linearizable');
   if (found === undefined || found.verdict === 'unknown') return undefined;
-  // The checker documents this shape for its details.
+  // The cast is safe: `details` has the type that the checker documents for its result.
   const details = found.details as unknown as LinearizableDetails | null;
   const counterexample = details?.keys[0]?.counterexample;
   const choices =

@@ -32,7 +32,7 @@ export async function invariantsBeside(
   };
 }
 
-/** Why `check` is unknown without the module `name`. */
+/** Returns a message that says why `check` cannot be repeated without loading the user's module `name`. */
 export function notCheckedAgain(check: string, name: string, verdictFile: string): string {
   const read = readVerdict(verdictFile);
   const found = 'verdict' in read ? read.verdict.checks.find(({ checker }) => checker === check) : undefined;

@@ -5,7 +5,7 @@ import { count } from '../words/text.ts';
 import { AmbiguousHistoryError } from '../interpret/ambiguous-history-error.ts';
 
 export interface Heap {
-  /** Bytes. */
+  /** The heap limit in bytes. */
   readonly limit: number;
   /** Bytes in use, including garbage. */
   used(): number;
@@ -13,7 +13,7 @@ export interface Heap {
   collect(): void;
 }
 
-/** The share of the heap that reading may fill. Checking needs about as much again. */
+/** The fraction of the heap that reading a history may fill. Checking needs about the same amount in addition. */
 const MOST = 0.5;
 /** Garbage collection takes a second or two, so it is repeated only after usage grows by this share of the heap. */
 const STEP = 0.05;

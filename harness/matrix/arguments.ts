@@ -38,7 +38,7 @@ export interface Arguments {
   readonly seed: number;
   readonly seeds: number;
   readonly tries: number;
-  /** ms */
+  /** In milliseconds. */
   readonly duration: number;
   readonly jobs: number;
   readonly out: string;

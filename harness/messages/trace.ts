@@ -161,7 +161,10 @@ function carrying(
   carries: (message: RecordedMessage) => boolean,
   until: number,
 ): { readonly hops: readonly Hop[]; readonly informed: ReadonlyMap<string, number> } {
-  /** `aware`: when each node could first know of the request. `informed`: when another node first delivered it. */
+  /**
+   * For each node, `aware` is the earliest time at which the node could know of the request, and `informed` is the time
+   * at which another node first delivered the request to it.
+   */
   const aware = new Map<string, number>();
   const informed = new Map<string, number>();
   const hops: Hop[] = [];

@@ -15,16 +15,16 @@ import { locate, parseYaml, position, toData, type Source } from './source.ts';
 /** Limits the work for files that extend the same bases many times. */
 const MAX_BASES = 64;
 
-/** Fields that exclude each other. If a plan chooses another one than its base, the base's is dropped. */
+/** Pairs of mutually exclusive fields. If a plan sets one field of a pair, the other is not inherited. */
 const ALTERNATIVES = [
   ['nemesis', 'schedule'],
   ['command', 'processes'],
   ['nodes', 'names'],
   ['name', 'model'],
 ];
-/** The ways of a client or probe. If a plan chooses another way than its base, nothing of the base's applies. */
+/** Fields that select the type of a client or probe. A plan that changes the type inherits only the `to` field. */
 const WAYS = ['http', 'module', 'program', 'sql', 'command', 'send'];
-/** Mappings that are one value: weights, in which an omitted operation means none, and the outcomes of a request. */
+/** Mappings that replace the base's instead of being merged, such as `ops`, where an omitted operation has weight 0. */
 const WHOLE = ['ops', 'ok', 'json'];
 
 export interface Bases {
@@ -121,7 +121,7 @@ function inherit(doc: Document, map: YAMLMap, base: unknown, parent: string): vo
   }
 }
 
-/** Each `null` that hides an inherited field, as opposed to a `null` that is a value. */
+/** Each `null` that removes an inherited field, as opposed to a `null` that is a value. */
 const hiding = new WeakSet<object>();
 
 function removeNulls(map: YAMLMap): void {

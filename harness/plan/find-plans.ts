@@ -30,7 +30,7 @@ export function swarmPlanNamed(name: string): string | undefined {
   const isUsers =
     kindOf(name) === 'file' || (withEnding(name) ?? withEnding(join(FOLDER, name))) !== undefined;
   const all = isUsers ? [] : planNames();
-  // A plan at the top level belongs to a simulated system, and its name has always meant that plan.
+  // If a built-in plan has exactly this name, the name keeps referring to that plan and not to a swarm.
   return all.some((plan) => plan.name === name)
     ? undefined
     : all.find((plan) => plan.name === `explore/${name}`)?.file;

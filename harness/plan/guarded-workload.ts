@@ -23,7 +23,7 @@ export function guardedWorkload(workload: Workload): Workload {
       }
       const problem = check?.(result);
       if (problem === undefined) return result;
-      // The run ends with the message below; a rejection of this promise must not be reported as well.
+      // The error thrown below ends the run. Ignore a rejection of the promise, so that only one error is reported.
       if (result instanceof Promise) result.catch(() => undefined);
       const shown =
         result instanceof Promise

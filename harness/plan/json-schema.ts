@@ -34,7 +34,7 @@ export function planJsonSchema(catalogue?: Catalogue) {
     },
   });
   if (catalogue === undefined) return { title: 'Faultline plan', ...schema };
-  // A plan can inherit its required fields.
+  // No field is required, because a plan can inherit any field with `extends`.
   const { required: _, ...rest } = schema;
   return { title: 'Faultline plan', ...rest };
 }

@@ -108,7 +108,7 @@ function checkLogin(system: unknown): Mistake[] {
   ];
 }
 
-/** The key carries the run's prefix, so a request without it would share its data with other runs. */
+/** Rejects HTTP requests that omit the key. The key has a per-run prefix, which keeps the data of runs separate. */
 function checkRequests(client: unknown): Mistake[] {
   if (own(client, 'http') === undefined) return [];
   const requests = [

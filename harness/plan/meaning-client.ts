@@ -60,7 +60,7 @@ export function checkClient(client: unknown): Mistake[] {
   ];
 }
 
-/** One process serves several nodes, so the placeholders of a node are not replaced in its command. */
+/** Rejects node placeholders in the command of a client program, because one client process serves several nodes. */
 function checkClientCommand(command: unknown): Mistake[] {
   const word = /(?<!\{)\{(node|number|ip|host|data)\}/.exec([command].flat().join(' '))?.[0];
   if (word === undefined) return [];

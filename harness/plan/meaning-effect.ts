@@ -15,7 +15,7 @@ export function checkEffect(data: unknown, system: SystemEntry, workload: Worklo
   ];
 }
 
-/** `add` and `read` need an object type that the client knows. */
+/** Checks that the client supports the workload's object type, which determines the meaning of `add` and `read`. */
 function checkObject(
   given: unknown,
   { objects = {}, operations: offered }: SystemEntry,
@@ -50,7 +50,7 @@ function checkOptions(data: unknown, system: SystemEntry, operations: readonly s
     nodes: Number(own(own(data, 'system'), 'nodes') ?? system.nodes.default),
     opTimeout: milliseconds(own(own(data, 'workload'), 'opTimeout')) ?? DEFAULT_OP_TIMEOUT,
   });
-  // A run's own plan lists every option, so a default is never rejected.
+  // Never reject a default value, because the plan saved in a run folder lists every option.
   return Object.entries(reasons).flatMap(([name, reason]): Mistake[] => {
     if (reason === false || options[name] === system.options[name]?.default) return [];
     const message = `${quoted(`${name}: ${String(own(given, name))}`)} would have no effect: ${reason}`;

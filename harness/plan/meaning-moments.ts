@@ -55,7 +55,7 @@ export function checkMoment(path: Path, entry: object, setting: Setting): Mistak
   return isReply ? mistakes : [...mistakes, ...checkSeesFiles([...path, 'on'], setting)];
 }
 
-/** A host sees file operations if it can undo them, that is, if it supports power losses. */
+/** Reports a host that cannot observe file operations. Only hosts that support power losses can observe them. */
 export function checkSeesFiles(path: Path, { host, catalogue }: Setting): Mistake[] {
   const able = Object.entries(catalogue.hosts).flatMap(([name, entry]) =>
     entry.available && entry.faults.includes('power-loss') ? [name] : [],

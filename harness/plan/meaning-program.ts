@@ -15,7 +15,7 @@ export function checkProgram(system: unknown, known: SystemEntry | undefined): M
   // Maelstrom nodes use built-in clients, and their fields are validated separately.
   if (own(system, 'protocol') !== undefined || known === undefined) return [];
   if (known.isProgram !== true) {
-    // `folder` has been filled in if there is any other program field.
+    // Report `folder` only if it is the only program field. Otherwise it may have been filled in as a default.
     const given = Object.keys(programFields).filter((field) => own(system, field) !== undefined);
     const fields = [
       ...given.filter((field) => field !== 'folder' || given.length === 1),

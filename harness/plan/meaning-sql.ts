@@ -7,7 +7,7 @@ import { entriesOf } from './placeholders.ts';
 
 const PATH = ['system', 'client'];
 
-/** The placeholders without which a step would ignore its arguments. */
+/** The placeholders that the SQL of each transaction step must contain, or the step's arguments would be ignored. */
 const NEEDED: { readonly [step in StepName]: readonly string[] } = {
   r: ['key'],
   append: ['key', 'value'],

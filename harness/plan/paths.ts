@@ -65,7 +65,7 @@ function withFolder(text: string, folder: string): string {
 
 function resolvingPaths(data: unknown, folder: string): unknown {
   const module = (path: unknown): unknown => (typeof path === 'string' ? absoluteSystem(path, folder) : path);
-  // A folder is never looked up by name, so it needs no `./`.
+  // Treat a bare folder name as a relative path. Unlike a module, a folder cannot refer to a built-in name.
   const directory = (path: unknown): unknown =>
     module(typeof path === 'string' && path !== '' && !isSystemPath(path) ? `./${path}` : path);
   const faults = (entries: unknown): unknown =>

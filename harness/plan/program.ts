@@ -52,7 +52,7 @@ function extendedEntry(system: unknown, base: SystemEntry): SystemEntry {
       marks: {},
       operations: base.operations.filter((f) => !base.attach?.unsafe?.includes(f)),
     }),
-    // Built-in actions manage servers, or affect more than the run's own data.
+    // A running system gets no built-in actions: they manage servers, or affect more than the run's own data.
     actions: [
       ...(isRunning ? [] : [...(base.actions ?? []), ...sqlActionsOf(client)]),
       ...entriesOf(own(system, 'actions')).map(([name]) => name),

@@ -48,7 +48,7 @@ export function typeName(field: Field): string {
 
 function unionName(alternatives: readonly Field[]): string {
   if (alternatives.some(({ properties }) => properties?.['fault'])) return 'fault';
-  // A duration also accepts a bare 0, which the introduction mentions once.
+  // Omit the bare 0 that durations also accept. The introduction of the reference documents it.
   const names = alternatives.filter((one) => one.const !== 0).map(typeName);
   if (names[0] === 'fraction') return 'fraction';
   const shortened = names.map((name) => (name === `list of ${names[0]}` ? 'list' : name));

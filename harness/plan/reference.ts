@@ -35,7 +35,7 @@ function sections(path: string, field: Field, level: string): string[] {
   const heading = `${level} \`${path}\``;
   const faults = alternativesOf(fieldOf(field.items));
   if (faults.some(({ properties }) => properties?.['fault'])) return [heading, ...faultSections(faults)];
-  // A kind has the same `ready` and `status` as the system.
+  // Skip the subfields of a node kind, such as `ready` and `status`. They are already documented under `system`.
   if (path.startsWith('system.kinds.')) return [];
   const alternatives = path === 'system.prepare' ? alternativesOf(field) : [];
   const mapping = [field, fieldOf(field.items), fieldOf(field.additionalProperties), ...alternatives].find(

@@ -99,7 +99,7 @@ function inPlan(
   const option = settings.findLast(
     (setting) => startsWith(setting.path, path) || startsWith(path, setting.path),
   )?.option;
-  // An inherited field has its position in a base. A missing field is shown at its parent.
+  // Locate an inherited field in the base file that sets it. For a missing field, locate the parent mapping.
   const written = bases.some((base) => base.doc.hasIn(path)) ? path : path.slice(0, -1);
   for (const base of option === undefined ? bases : []) {
     const inherited = base.doc.hasIn(written) ? locate(base.doc, path, at) : undefined;

@@ -74,8 +74,8 @@ export function stringifyPlan(plan: Plan, folder?: string): string {
     ...(plan.explore && { explore: exploredAsWritten(plan.explore, durations) }),
   };
   const doc = new Document(z.encode(planSchema, written), { aliasDuplicateObjects: false });
-  // Omit sections that have no effect.
-  // With a name, `at` would refer to the system of that name.
+  // Omit fields that have no effect. Also omit the generated `system.name` of a program that has `system.at`: the name
+  // would be read back as a reference to a built-in system.
   if (described?.at !== undefined) doc.deleteIn(['system', 'name']);
   if (layout?.kinds !== undefined) doc.deleteIn(['system', 'nodes']);
   if (Object.keys(plan.seeds).length === 0) doc.delete('seeds');

@@ -1,4 +1,4 @@
-/** Adapts a system to nodes that are already running: drops what manages servers, and keeps the run's data apart. */
+/** Adapts a system to nodes that are already running: removes server management, and isolates the run's data. */
 import type { Client } from '../../systems/contract.ts';
 import type { ProgramEnv, ProgramSystem } from '../../systems/program.ts';
 import { isSqlSystem, withSqlClient } from '../../systems/programs/sql/system.ts';

@@ -1,4 +1,4 @@
-/** Builds a system that a plan describes from nothing. `extended.ts` adds all fields except the commands. */
+/** Builds a system from a plan's own description of a program. `extended.ts` applies all fields except the commands. */
 import type { Executable, Kind, NodeProgram, ProgramNode, ProgramSystem } from '../../systems/program.ts';
 import { placed } from '../hosts/executables.ts';
 import { fieldsOfKind, type NodeFields } from './extended-node.ts';
@@ -9,7 +9,7 @@ import { commandFor } from './node-templates.ts';
 export const DESCRIBED_NODES = { default: 3, min: 1, max: 250 };
 /** Shells have no version worth recording. */
 const SHELL = /^(env|(ba|da|z)?sh)$/;
-/** Programs that run the user's code and belong to no release of it. */
+/** Interpreters, which run the user's code but are not part of a release of that code. */
 const INTERPRETER = /^(python[\d.]*|node|deno|bun|java|ruby|perl|php|dotnet|erl|elixir)$/;
 
 export interface Described extends Extension {

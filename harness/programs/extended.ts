@@ -16,7 +16,7 @@ import { portsOf } from './ports.ts';
 import type { PrepareStep, Probe } from './probe-fields.ts';
 import { matchingAnswerTo } from './probes.ts';
 
-/** Timeout of the request of an action, in ms. Below the nemesis's own timeout. */
+/** Timeout in ms of an action's request. Shorter than the time for which the nemesis waits for the action. */
 const ACTION_TIMEOUT = 20_000;
 const PREPARE_TIMEOUT = 30_000;
 const PREPARE_INTERVAL = 250;
@@ -90,7 +90,7 @@ function kindsOf(system: NodeFields): readonly NodeFields[] {
 /** Throws if a probe's command is a path that does not exist, because nodes would then seem not to answer. */
 function checkProbeFiles({ ready, status, setup, files = {}, folder }: NodeFields): void {
   for (const [path = ''] of [ready?.command ?? [], status?.command ?? []]) {
-    // `setup` or `files` may put the command into the data folder, which is its working directory.
+    // `setup` or `files` may create the command in the data folder, which is the probe's working directory.
     const mayBeMade = setup !== undefined || Object.keys(files).some((file) => path.endsWith(file));
     if (!path.includes('/') || path.includes('{') || mayBeMade || existsSync(resolve(folder, path))) continue;
     throw new Unprepared(
@@ -99,7 +99,7 @@ function checkProbeFiles({ ready, status, setup, files = {}, folder }: NodeField
   }
 }
 
-/** Returns the executables that probes and preparation need. Without a probe's, nodes would only seem not to answer. */
+/** Returns the executables that probes and `prepare` need. A missing one would otherwise look like a node failure. */
 function toolsOf(system: NodeFields): readonly Executable[] {
   const probes = kindsOf(system)
     .filter(({ env }) => env?.['PATH'] === undefined)

@@ -136,7 +136,7 @@ const list = fields({
 const PART_NAME = 'a name made of lowercase letters, digits and "-"';
 const partName = z.string().regex(/^[a-z][a-z\d-]{0,23}$/, { error: PART_NAME });
 
-/** The fields that describe a node. A kind overrides the system's. */
+/** The fields that describe a node. A value set on a node kind overrides the value set on `system`. */
 const nodeFields = {
   command: commandLine
     .optional()

@@ -39,7 +39,7 @@ const parts = {
 const STORE_STATEMENTS =
   'get put cas create append delete add read enqueue dequeue acquire release generate count sum transfer accounts';
 
-/** `append` is defined with the HTTP fields, which have a field of the same name. */
+/** The SQL client's fields, except `append`: the HTTP client has a field of that name, and defines it for both. */
 export const sqlFields = {
   sql: z.enum(DIALECTS).optional().describe('Selects the [SQL client](sql.md) and its protocol.'),
   port: count(1, 65_535).optional().describe('Port of the SQL server. Defaults to 5432 or 3306.'),

@@ -156,7 +156,7 @@ export class Asker implements SeedRunner {
     const id = createHash('sha256').update(plans.join()).digest('hex').slice(0, 16);
     const answer = this.#ask(`seeds-${id}`, { kind: 'seeds', plans });
     const out = this.#out.get(`seeds-${id}`)!;
-    // A run on processes would keep a worker from shrinking for many seconds.
+    // Withdraw an aborted batch of runs on processes, which would occupy a worker for many seconds and delay shrinking.
     if (trialOf(this.#options.campaign).cost === 'processes')
       batch[0]!.signal.addEventListener('abort', () => (out.isWithdrawn = true), { once: true });
     const result = await answer;
@@ -171,7 +171,7 @@ export class Asker implements SeedRunner {
     if (one === undefined) return { kind: 'crashed', error: 'a worker gave no answer for this seed' };
     const { outcome, run } = one;
     if (outcome.kind !== 'judged' && outcome.kind !== 'crashed') return outcome;
-    // A path on the worker means nothing here.
+    // Drop `folder`, which is a path on the worker's machine.
     const { folder: _, ...rest } = outcome;
     return run === undefined ? rest : { ...rest, folder: this.#options.onRun(plan, run) };
   }
@@ -203,7 +203,7 @@ export class Asker implements SeedRunner {
     while (!signal.aborted) {
       try {
         const done = await this.#queue.getRanges(['completed', 'failed'], 0, -1, true);
-        // Keep other results: after --resume, their seeds may not have been requested again yet.
+        // Fetch only the awaited results. After --resume, the seeds of other results may still be requested.
         const awaited = done.filter((id) => this.#out.has(id));
         if ((await Promise.all(awaited.map((id) => this.#fetch(id)))).includes(true)) continue;
         await this.#removeWithdrawn();
@@ -234,9 +234,9 @@ export class Asker implements SeedRunner {
     for (const [id, out] of [...this.#out].reverse()) {
       if (!out.isWithdrawn) continue;
       const state = await this.#queue.getJobState(id);
-      // Only another worker would notice that the worker of an active job is gone.
+      // Without any live worker, an active job is abandoned: only workers detect stalled jobs.
       const isUnattended = state === 'waiting' || (state === 'active' && this.#workers === 0);
-      // BullMQ keeps a job that a worker has locked meanwhile.
+      // `remove` returns 0 if a worker has locked the job in the meantime.
       if (!isUnattended || (await this.#queue.remove(id)) === 0) continue;
       this.#out.delete(id);
       out.settle({ kind: 'aborted' });

@@ -13,7 +13,7 @@ import { version } from '../runner/environment.ts';
 /** Files that are not published or do not affect a run. */
 const LEFT_OUT = /\.test\.|\.d\.[cm]?ts$|^(fixtures|testing|bench|node_modules)$/;
 const RELATIVE_IMPORT = /\b(?:from|import|require)\s*\(?\s*['"](\.\.?\/[^'"\n]*)['"]/g;
-/** `require` may omit these. */
+/** Suffixes that a path given to `require` may omit. */
 const ENDINGS = ['', '.js', '.json', '/index.js'];
 
 let known: string | undefined;

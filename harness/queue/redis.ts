@@ -38,7 +38,7 @@ export interface ServerOptions {
   readonly signal?: AbortSignal;
 }
 
-/** The first connection fails early, because the address may be mistyped. */
+/** Number of attempts for the first connection. Kept low, because the address may be mistyped. */
 const FIRST_TRIES = 3;
 const CONNECT_MS = 5000;
 const FIRST_RESPONSE_MS = 20_000;
@@ -54,7 +54,7 @@ export async function openServer(url: string, options: ServerOptions = {}): Prom
   const client = new redis.Redis(url, {
     lazyConnect: true,
     connectTimeout: CONNECT_MS,
-    // A silent server never acknowledges the end of a connection.
+    // Keep this timeout short, because an unresponsive server never acknowledges a disconnect.
     disconnectTimeout: 200,
     maxRetriesPerRequest: null,
     retryStrategy: (times) => {

@@ -116,7 +116,7 @@ export async function work(options: WorkerOptions): Promise<void> {
   function serve(campaign: CampaignNotice): Served {
     const { limit, fallback, project } = campaign;
     const isCheap = trialOf(campaign).cost === 'thread';
-    // The nodes of a JavaScript system run at high rates, and two such runs would disturb each other's timing.
+    // Run a JavaScript system on real processes one seed at a time, because concurrent runs would disturb the timing.
     const jobs = isCheap || project !== undefined ? threads : 1;
     const pool = isCheap
       ? startThreads({ threads, limit, memory: options.memory })
@@ -168,7 +168,7 @@ export async function work(options: WorkerOptions): Promise<void> {
         throw new server.bull.UnrecoverableError(error instanceof Error ? error.message : String(error));
       }
     };
-    /** Returns the plan with the paths that it has where the campaign was started. */
+    /** Serializes a plan with its paths mapped back to the machine that started the campaign. */
     const returned = (plan: Plan): string =>
       packedPlan(campaign.project && able.programs ? movedPlan(plan, able.programs, campaign.project) : plan);
     const isCheap = trialOf(campaign).cost === 'thread';

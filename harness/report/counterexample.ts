@@ -49,7 +49,7 @@ export function counterexampleOf(
 /** Returns the keys that are not linearizable, in the order in which they failed. */
 export function invalidKeys(checks: RunVerdict['checks']): readonly KeyDetails[] {
   const found = checks.find(({ checker, verdict }) => checker === 'linearizable' && verdict === 'invalid');
-  // The checker documents this type for its details.
+  // The cast is safe: `details` has the type that the checker documents for its result.
   const keys = (found?.details as unknown as LinearizableDetails | undefined)?.keys ?? [];
   return keys.filter(({ verdict }) => verdict === 'invalid');
 }

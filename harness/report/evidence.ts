@@ -53,7 +53,7 @@ function indexesIn(details: Json): number[] {
   if (typeof details !== 'object' || details === null) return [];
   return Object.entries(details).flatMap(([name, value]) => {
     if (typeof value === 'number') return INDEX_FIELDS.includes(name) ? [value] : [];
-    // These lists hold elements that are reported for information and are not violations.
+    // The fields `recovered` and `stale` are informational and do not list violations.
     return name === 'recovered' || name === 'stale' ? [] : indexesIn(value);
   });
 }

@@ -8,7 +8,7 @@ import type { FaultWindow } from './page/data.ts';
 
 export function faultsOf(checks: RunVerdict['checks']): readonly FaultWindow[] {
   const details = checks.find(({ checker }) => checker === 'availability')?.details;
-  // The checker documents this type for its details.
+  // The cast is safe: `details` has the type that the checker documents for its result.
   const windows = (details as unknown as AvailabilityDetails | null)?.windows ?? [];
   return windows.map(
     ({ fault, lane, targets, parameters, from, started, until, ok, fail, info, firstOk }) => {

@@ -10,7 +10,7 @@ export function tellingOps(checks: RunVerdict['checks']): readonly number[] {
   const { operations = [], blocked } = invalidKeys(checks)[0]?.counterexample ?? {};
   const others = operations.filter(({ invoke, needed }) => invoke !== blocked && needed !== false);
   const everywhere = checks.find(({ checker, verdict }) => checker === 'everywhere' && verdict === 'invalid');
-  // The checker documents this type for its details.
+  // The cast is safe: `details` has the type that the checker documents for its result.
   const details = everywhere?.details as unknown as EverywhereDetails | null | undefined;
   return (
     [

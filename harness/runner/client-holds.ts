@@ -1,4 +1,4 @@
-/** Tracks which clients the faults `quiet` and `stall` hold, and the work that waits for their release. */
+/** Tracks which clients the faults `quiet` and `stall` have suspended, and the results that are withheld meanwhile. */
 import type { ClientHold, Clients } from '../../nemesis/clients.ts';
 
 interface Hold {
@@ -11,7 +11,7 @@ interface Hold {
 export class ClientHolds implements Clients {
   readonly count: number;
   readonly #holds = new Set<Hold>();
-  /** Delivers the result that a deaf client has not received yet. */
+  /** By client, the callback that delivers a withheld result. */
   readonly #results = new Map<number, () => void>();
   readonly #onChange: () => void;
 
@@ -46,12 +46,12 @@ export class ClientHolds implements Clients {
     return this.#results.has(client);
   }
 
-  /** Call for each invocation, so that a hold can show that it worked. */
+  /** Counts an invocation by a suspended client. Call for every invocation; the counts show whether a fault worked. */
   countInvocation(client: number): void {
     for (const hold of this.#holds) if (hold.clients.has(client)) hold.invoked++;
   }
 
-  /** Calls `deliver` now, or when the client is no longer deaf. */
+  /** Calls `deliver` immediately, or after the end of the fault that withholds the client's results. */
   whenListening(client: number, deliver: () => void): void {
     for (const hold of this.#holds) {
       if (!hold.isDeaf || !hold.clients.has(client)) continue;

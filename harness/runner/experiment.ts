@@ -58,7 +58,7 @@ export interface ExperimentOptions {
   readonly schedule?: readonly RecordedFault[] | undefined;
   /** For a live observer such as the dashboard: more events, and control of the run. */
   readonly live?: Live | undefined;
-  /** Called if a client or the workload throws; it must abort `signal`. Without it the error propagates. */
+  /** Called if a client or the workload throws, and must abort `signal`. Without this callback the error propagates. */
   readonly onFailure?: ((error: unknown) => void) | undefined;
 }
 
@@ -239,7 +239,7 @@ function handleOn(
   };
 }
 
-/** Records that the system is stuck: all faults are healed, and a slow machine is no excuse in virtual time. */
+/** Records that the system is stuck: final reads went unanswered in virtual time, although all faults were healed. */
 function recordStuck(history: Recorder, unanswered: readonly Invocation[], within: number): void {
   const reads = unanswered.map(({ f, key }) => (key === undefined ? f : `${f} ${key}`));
   history.record({ process: 'runner', type: 'info', f: 'stuck', value: { reads, within } });

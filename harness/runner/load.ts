@@ -73,17 +73,17 @@ interface Pending {
 type Phase = 'idle' | 'running' | 'draining' | 'final';
 
 export class Load {
-  /** Lets faults hold clients. */
+  /** The clients that the faults `quiet` and `stall` have suspended. */
   readonly holds: ClientHolds;
   readonly #options: LoadOptions;
   readonly #workers: Worker[];
   #idle: Worker[];
-  /** Workers that have no operation in progress but are held by a fault. */
+  /** Idle workers that a fault has suspended. */
   #held: Worker[] = [];
   #nextProcess: number;
   #phase: Phase = 'idle';
   #pumping = false;
-  /** Cancels the next pump, which a timer or the next turn would start. */
+  /** Cancels the scheduled dispatch of operations. */
   #cancelPump: () => void = () => {};
   /** Cancels the next check for late clients. */
   #cancelGuard: () => void = () => {};
@@ -98,7 +98,7 @@ export class Load {
   #later = 0;
   #onIdle: (() => void) | undefined;
   #hasFailed = false;
-  /** Undefined unless the system is a program. */
+  /** Undefined unless the system is an external program. */
   readonly #objectOf: ((invocation: Invocation) => string | undefined) | undefined;
 
   constructor(options: LoadOptions) {
@@ -229,7 +229,7 @@ export class Load {
 
   readonly #pumpLater = (): void => this.#pump();
 
-  /** Returns the operation that is due now. If there is none, a timer or a completion pumps again. */
+  /** Returns the operation that is due now. If there is none, a timer or the next completion resumes dispatching. */
   #next(): Extract<Next, { by: number }> | undefined {
     if (this.#phase === 'final') {
       const invocation = this.#final.shift();

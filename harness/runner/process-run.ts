@@ -48,7 +48,7 @@ export async function realRun(
     );
   const system = await systemOf(plan.system);
   const userCode = userCodeOf(plan);
-  // The clients of a program run in the sandbox process.
+  // For an external program, this is the sandbox process, so uncaught errors may come from the user's client code.
   if (isProgram(system)) catchUncaught(userCode, fail);
   await prepareSystem(system, plan.system);
   const workload = await workloadNamed(plan.workload);
@@ -76,7 +76,7 @@ export async function realRun(
     else void live.mayEnd(violation).then((ends) => ends && stop.abort(), fail);
   };
   const checks = onlineChecks({ ...asked, model, invariants: system.invariants });
-  // In virtual time checking delays nothing, so it needs no thread of its own.
+  // In virtual time, checking cannot delay the workload, so the online checks need no separate thread.
   const history = checks && isVirtual ? new WatchedRecorder(file, checks, onViolation) : file;
   const watch =
     checks && !isVirtual
@@ -113,7 +113,7 @@ export async function realRun(
       onEvent: (event) => {
         history.record(hostEntry(event));
         onEvent({ kind: 'host', event, ms: ms() });
-        // Nothing restarts a node that exited by itself, so nothing is left to test.
+        // A node that exited by itself is never restarted, so end the run once all nodes have exited.
         if (event.state === 'exited') exited.add(event.node);
         if (exited.size === plan.system.nodes) stop.abort();
       },
@@ -142,7 +142,7 @@ export async function realRun(
         { system, workload, host, timeline, history, statements },
         { signal, onEvent, schedule, live, onFailure: (error) => fail(attributed(userCode, error)) },
       );
-      // In virtual time the load has no effect, and recording it would make every history different.
+      // In virtual time the machine's load has no effect, and recording the load would make every history different.
       if (!isVirtual) history.record(machine());
       folder.write(folder.schedule, `${JSON.stringify(happened, null, 2)}\n`);
       writeFileOperations(folder, (await host.fileTraces?.()) ?? {});

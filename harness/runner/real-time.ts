@@ -36,6 +36,6 @@ export class RealTime implements Timeline {
   }
 
   settled(): void {
-    // Nothing to do: real time does not wait for promises.
+    // Nothing to do: unlike virtual time, real time advances without waiting for pending promises.
   }
 }

@@ -65,7 +65,7 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
   };
   const { interrupted, seen, abandoned } = await running(plan, folder, { ...options, onEvent });
   options.onEvent({ kind: 'judging', ops: 0 });
-  // Loaded only now, so that the first operation doesn't wait for it.
+  // Load the judge only after the run, so that loading does not delay the first operation.
   const { judge } = await import('../judge/judge.ts');
   const { questionOf } = await import('../judge/plan-question.ts');
   const { explainFile } = await import('../explain/index.ts');

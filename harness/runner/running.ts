@@ -26,9 +26,9 @@ export interface RunOptions {
   readonly live?: Live;
   /** Which output of Maelstrom nodes to report as `log` events. */
   readonly log?: readonly LogSource[];
-  /** Keeps Maelstrom nodes in lockstep from running under the tracer, to repeat a run that was recorded without it. */
+  /** Runs Maelstrom nodes in lockstep without the tracer, to repeat a run that was recorded without the tracer. */
   readonly avoidsTracer?: boolean;
-  /** Performed on the running system in place of the experiment. */
+  /** An SQL task to perform on the running system instead of the experiment. */
   readonly task?: SqlTask | undefined;
   /** Returns the commands that reproduce the run in `folder`. */
   readonly reproduce: (folder: string) => readonly string[];

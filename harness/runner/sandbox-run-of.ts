@@ -19,7 +19,7 @@ export function sandboxRunOf(
   schedule: readonly RecordedFault[] = [],
 ): SandboxRun {
   const { system, workload } = plan;
-  // A replay keeps the plan's faults too, because they decide what a crash loses even if they never started.
+  // A replay also includes the plan's faults, which determine what a crash loses even if they never started.
   const faults = [...plan.nemesis, ...[...(plan.schedule ?? []), ...schedule].map(({ effect }) => effect)];
   const named = [
     system.name,

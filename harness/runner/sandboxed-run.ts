@@ -23,7 +23,7 @@ import { sandboxRunOf, sandboxStartOf } from './sandbox-run-of.ts';
 const MAIN = fileURLToPath(builtModule(import.meta.url, 'sandbox-main'));
 /** How many characters of the sandbox's output are kept to explain a crash. */
 const OUTPUT_TAIL = 20_000;
-/** How long the sandbox may take to end after an interrupt, in ms. A client module in an endless loop never would. */
+/** Time in ms for the sandbox to exit after an interrupt. Needed if a client module is stuck in an endless loop. */
 const END_TIMEOUT = 15_000;
 
 export const inSandbox: Running = async (plan, folder, options) => {

@@ -46,7 +46,7 @@ export async function withStatements(
   const check = checks.find(({ checker, verdict }) => checker === 'transactions' && verdict === 'invalid');
   const file = statementsBeside(history);
   if (check === undefined || file === undefined) return checks;
-  // The checker documents this type for its details.
+  // The cast is safe: the `transactions` checker documents this type for its details.
   const details = check.details as unknown as TransactionsDetails;
   const begins = new Set(
     [...details.broken, ...details.others].flatMap(({ transactions }) =>

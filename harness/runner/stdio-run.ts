@@ -11,7 +11,7 @@ import { stdioOptions, type StdioListeners } from './stdio-options.ts';
 /** The size limit of `messages.jsonl`, in characters. */
 const MAX_MESSAGES = 256 * 1024 * 1024;
 
-/** In lockstep, the tracer runs the nodes where it can. Elsewhere only their messages are delivered in lockstep. */
+/** In lockstep, the nodes run under the tracer if it is available. Otherwise only message delivery is in lockstep. */
 export const onStdio: Running = async (plan, folder, options) => {
   if (plan.network?.lockstep !== true) return withNodes('real time', plan, folder, options);
   if (options.avoidsTracer === true || !(await lockstepAvailability()).available)
@@ -19,7 +19,9 @@ export const onStdio: Running = async (plan, folder, options) => {
   return (await import('./sandboxed-run.ts')).inSandbox(plan, folder, options);
 };
 
-/** Call in the tracer's driver, where timers run in virtual time. */
+/**
+ * Runs Maelstrom nodes under the tracer. Must be called in the process that drives the tracer, where time is virtual.
+ */
 export const onTracedStdio: Running = (...run) => withNodes('traced', ...run);
 
 async function withNodes(

@@ -63,7 +63,7 @@ export async function search(start: Failing, violation: Violation, options: Sear
   const { passes, stages = REDRAWS, signal, goOn, onProgress } = options;
   /** Number of network seeds with which each candidate did not fail, by digest. */
   const missed = new Map<string, number>();
-  /** A candidate whose nodes crash in a new way fails for another reason. */
+  /** The crashes of the original run. A candidate with any other crash fails for a different reason. */
   const crashes = crashesOf(start.run);
   const steps: Step[] = [];
   let smallest = start;

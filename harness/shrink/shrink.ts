@@ -28,7 +28,7 @@ export interface ShrinkOptions {
 export interface Shrunk extends Found {
   readonly start: Failing;
   readonly violation: Violation;
-  /** ms */
+  /** Wall time in ms. */
   readonly elapsed: number;
 }
 
@@ -95,7 +95,7 @@ function isRunnable(plan: Plan, catalogue: Catalogue): boolean {
 /** Maximum time in ms for Maelstrom nodes in lockstep to converge at the end of a run. */
 const SETTLE = 1000;
 
-/** Leaves room for the suffix, since folder names have a length limit. */
+/** Maximum length of a plan name before the suffix `-shrunk` is added, since folder names have a length limit. */
 const LONGEST_NAME = 93;
 
 function toBeShrunk(plan: Plan, settlesSoon: boolean): Plan {

@@ -50,7 +50,7 @@ function kindsOf(checker: string, details: Json, history: Iterable<Op>): readonl
   }
 }
 
-/** Whether a run shows this violation, whatever else it shows. */
+/** Returns whether a run shows the given violation, possibly among others. */
 export function shows(run: CheckedRun, { checker, kinds }: Violation): boolean {
   return violationsOf(run).some(
     (other) =>

@@ -9,7 +9,7 @@ import { readStatements, statementsBeside } from '../store/statements.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 import type { Evidence, Recorded } from './reproducer.ts';
 
-/** The most transactions besides those of the proof; the latest are kept. */
+/** Maximum number of transactions to collect in addition to those of the proof. The latest are kept. */
 const MAX_OTHERS = 150;
 
 /** Returns undefined unless the run has recorded statements and violates its isolation level. */

@@ -1,4 +1,4 @@
-/** Finds out which anomalies each isolation level allows, with one script for each. The columns are those of Hermitage. */
+/** Tests which anomalies each isolation level allows, with one script per anomaly, as the Hermitage test suite does. */
 import { filled, textOf } from '../../systems/programs/sql/catalogue.ts';
 import { Unprepared } from '../hosts/prepare.ts';
 import { answerText } from '../words/statements.ts';
@@ -10,7 +10,10 @@ export interface Probe {
   readonly about: string;
   /** True for the variant in which the transaction that sees the anomaly also writes. */
   readonly isByWriter?: boolean;
-  /** `T1 SQL`. The anomaly occurred if every commit succeeded and the steps with ` → RESULT` returned that result. */
+  /**
+   * Each step is `SESSION SQL`, optionally followed by ` → RESULT`. The anomaly occurred if every commit succeeded and
+   * every step returned its listed result.
+   */
   readonly steps: readonly string[];
 }
 
@@ -203,7 +206,7 @@ function scriptOf(
   return [...SETUP.map((text) => ({ text })), ...steps];
 }
 
-/** Only a conflict prevents an anomaly. Any other error or a missing answer means that the script was not really tried. */
+/** Throws if a statement got no response or an error other than a conflict, because the test is then inconclusive. */
 function refuseFailures({ dialect }: Server, played: readonly Played<ScriptStep>[]): void {
   const failed = played.find(
     ({ error, answered }) =>

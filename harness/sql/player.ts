@@ -17,16 +17,18 @@ export interface Server {
   connect(): Promise<Connection>;
 }
 
-/** `sent` and `answered` count events, so they give the order in which the server was seen to act. */
+/** A statement that was sent. `sent` and `answered` are sequence numbers that give the observed order of events. */
 export interface Played<Step> extends Omit<SentStatement, 'step'> {
   readonly step: Step;
   readonly waited: boolean;
 }
 
 export interface PlayOptions<Step> {
-  /** After such a statement, the session rolls back and skips its remaining steps. */
+  /**
+   * If this returns true for a completed statement, the statement's session rolls back and skips its remaining steps.
+   */
   readonly aborts?: (played: Played<Step>) => boolean;
-  /** Sessions that are closed as soon as their last step has been answered. */
+  /** If this returns true for a completed statement, the statement's session is closed. */
   readonly isFinished?: (played: Played<Step>) => boolean;
 }
 

@@ -19,7 +19,7 @@ const ORDERS = 30;
 
 type TxnStep = readonly [f: string, key: Json, value: Json];
 
-/** A recorded transaction, or maintenance, which has no steps. */
+/** A recorded transaction. Maintenance statements are recorded in the same form, with empty `steps`. */
 export interface Recorded {
   readonly steps: readonly TxnStep[];
   readonly session: readonly string[];
@@ -76,7 +76,7 @@ export async function reproduce(
     best!.map(({ step, text }) =>
       text === step.text ? step : { ...step, text, recorded: { text, sent: 0 } },
     );
-  /** Removes the groups of steps that `groupOf` names, in chunks of decreasing size. */
+  /** Removes groups of steps, in chunks of decreasing size. `groupOf` returns the group of a step. */
   const reduce = async (groupOf: (step: Step) => unknown): Promise<void> => {
     const groups = (): readonly unknown[] =>
       [...new Set(current().map(groupOf))].filter((group) => group !== undefined);
@@ -109,12 +109,15 @@ export async function reproduce(
   return { ...scriptOf(evidence, best), tries };
 }
 
-/** Without its isolation level or a unique index, an anomaly would prove nothing. */
+/** Returns whether a statement sets the isolation level or adds a unique index. Such statements are never removed. */
 function isEssential(text: string): boolean {
   return /isolation|unique|add primary/i.test(text);
 }
 
-/** A statement took effect between its request and its answer. Order 0 takes the first, 1 the second, others a random time. */
+/**
+ * Sorts the statements by the time at which they may have taken effect: the request time if `order` is 0, the response
+ * time if `order` is 1, and otherwise a random time between the two.
+ */
 function ordered(transactions: readonly Recorded[], order: number): readonly Step[] {
   const random = randomOf(order);
   const timed = transactions.flatMap(({ session: settings, statements }, owner) => {
@@ -132,7 +135,10 @@ function ordered(transactions: readonly Recorded[], order: number): readonly Ste
   return timed.sort((a, b) => a.time - b.time).map(({ step }) => step);
 }
 
-/** Which statements a write sends depends on their results, so a script holds only while the results are alike. */
+/**
+ * Returns whether a statement's result differs from the recorded one in a way that invalidates the script. A client
+ * chooses the next statement of a write from the result of the previous one.
+ */
 function diverges({ step: { recorded, session }, error, count, rows }: Played<Step>): boolean {
   if (session === undefined || recorded === undefined) return false;
   if (error !== undefined) return recorded.recovers !== true;
@@ -191,7 +197,7 @@ function proofOf({ transactions, level, anomaly, isOfLists }: Evidence, played: 
   return [broken[0]!, ...others].find((proof) => titleOf(proof) === anomaly);
 }
 
-/** Names the sessions as the proof names its transactions. */
+/** Builds the final script, in which each session has the name of its transaction in the proof. */
 function scriptOf(evidence: Evidence, played: readonly Played<Step>[]) {
   const { transactions, sentences } = proofOf(evidence, played)!;
   const owners = [

@@ -1,4 +1,6 @@
-/** Work that uses a running SQL server in place of an experiment. Tasks and results cross into and out of the sandbox. */
+/**
+ * Tasks that run on an SQL server instead of an experiment. Tasks are sent to the sandbox, which sends results back.
+ */
 import type { ProgramEnv } from '../../systems/program.ts';
 import { isSqlSystem } from '../../systems/programs/sql/system.ts';
 import { Unprepared } from '../hosts/prepare.ts';

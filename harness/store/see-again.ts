@@ -43,7 +43,7 @@ export function safeCommands(written: readonly string[]): readonly string[] {
   return written.flatMap((command) => parse(command) ?? []).map(format);
 }
 
-/** A run that ended during its start lacks some of these files. */
+/** Returns whether the run has the files that a replay needs. A run that ended during startup lacks some of them. */
 function canBeReplayed(path: string): boolean {
   const run = new RunFolder(path);
   return [run.plan, run.history, run.schedule].every(existsSync) && movedModule(run.path) !== 'missing';

@@ -1,4 +1,4 @@
-/** The trial for nodes that are processes: makes an ordinary recorded run and reads the result from its folder. */
+/** The `Trial` for nodes that are processes: makes an ordinary recorded run and reads the result from its folder. */
 import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -22,7 +22,7 @@ export function recordedTrial(isDeterministic: boolean): Trial {
 async function runInScratch(plan: Plan, signal: AbortSignal): Promise<TrialRun> {
   const out = mkdtempSync(join(tmpdir(), 'faultline-trial-'));
   try {
-    // A program that runs as another user must reach its data folder.
+    // A program that runs as another user needs permission to reach its data folder.
     chmodSync(out, 0o711);
     const { recording: _, ...run } = await record(plan, signal, { out, reproduce: () => [] });
     return run;

@@ -1,8 +1,8 @@
-/** The trial that simulates a plan in memory. */
+/** The `Trial` that simulates a plan in memory. */
 import { simulate } from '../runner/run-in-memory.ts';
 import type { Trial } from './trial.ts';
 
-/** In a quick run, a slower check yields `unknown`, since the time is better spent on another seed. */
+/** Check timeout of a quick run. A slower check yields `unknown`, since the time is better spent on another seed. */
 const QUICK_CHECK_MS = 10_000;
 
 export const simulatedTrial: Trial = {
@@ -12,7 +12,7 @@ export const simulatedTrial: Trial = {
     simulate(plan, {
       ...(signal && { signal }),
       ...(isQuick && {
-        // Checking online ends a failing run early, but slows down a passing one by a tenth.
+        // Online checking ends a failing run early, but makes a passing run about 10% slower.
         watched: plan.expect === 'invalid',
         explained: false,
         measured: false,

@@ -13,7 +13,7 @@ const ABORT = anyOf(
   /crashed by signal|=== ASSERTION FAILED ===/, // Redis
 );
 
-/** Lines that count only near the end, because programs also survive them. The strongest evidence comes first. */
+/** Error lines that count only near the end of the output, because programs can survive them. Strongest first. */
 const ERRORS = [
   /\bPANIC\b|"level":"panic"/,
   anyOf(

@@ -15,7 +15,7 @@ const totalOf = ({ result }: Act): number =>
 export function bankTopic(check: CheckResult): Topic {
   const { key, details } = worstObject<BankDetails>(check);
   const wrong = details.errors.first[0]!;
-  /** The last read that completed before the wrong one, and the last read of all. */
+  /** The last read that completed before the read with the wrong total, and the last read in the history. */
   let previous: Act | undefined;
   let last: Act | undefined;
   return {

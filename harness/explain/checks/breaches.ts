@@ -1,4 +1,4 @@
-/** Explains a broken rule of the checks `watch` and `lease`. */
+/** Explains a violation found by the `watch` or `lease` check. */
 import type { BreachDetails } from '../../../checkers/breaches.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import type { Act } from '../act.ts';

@@ -27,7 +27,7 @@ function suspectIn(details: Json, summary: string): Json | undefined {
   return memberOf(details, 'ok') === undefined ? memberOf(entry, 'element') : entry;
 }
 
-/** Holds the contents of the last read only, since a set is read many times. */
+/** Explains a violation of a set. Keeps only the contents of the last read, to limit memory use. */
 export function setTopic(check: CheckResult): Topic {
   const { key, details } = worstObject(check);
   const suspect = suspectIn(details, check.summary);

@@ -10,7 +10,7 @@ import { capital, worstObject, type Account, type Topic } from './topic.ts';
 
 const MAX_READS = 3;
 
-/** Sums the additions that were acknowledged before op `from`, and those that may count by op `until`. */
+/** Sums the additions that were acknowledged before op `from`, and those that may have taken effect by op `until`. */
 class Additions {
   readonly #from: number;
   readonly #until: number;
@@ -36,7 +36,7 @@ class Additions {
     }
   }
 
-  /** `when` completes "acknowledged …". */
+  /** Describes the additions. `when` is the time phrase that follows the word "acknowledged" in the sentences. */
   sentences(when: string): readonly string[] {
     const [{ count, sum }, { count: others, up, down }] = [this.#sure, this.#possible];
     return [

@@ -39,7 +39,7 @@ export class CheckExplainer {
   readonly #topics: readonly { readonly topic: Topic; readonly acts: Act[] }[];
   readonly #open = new Map<ProcessId, Op>();
   readonly #faults = new FaultLog();
-  /** The period of the cited operations. Set by `finish`. */
+  /** The time span of the operations that the explanation cites. Set by `finish`. */
   period: Period = WHOLE_RUN;
 
   constructor(check: CheckResult) {

@@ -1,4 +1,4 @@
-/** Explains results that no order allows, for sequential consistency and for drawn tokens. */
+/** Explains results that no order of the operations allows: violations of sequential consistency, and wrong tokens. */
 import type { LinearizableDetails } from '../../../checkers/linearizable/linearizable.ts';
 import type { SequentialDetails } from '../../../checkers/sequential/sequential.ts';
 import type { CheckResult } from '../../../checkers/types.ts';

@@ -8,7 +8,9 @@ import { isAlike, kindOf, shown } from '../value.ts';
 import { answered } from './loss.ts';
 import { capital, outcomeSentence, worstObject, type Topic } from './topic.ts';
 
-/** A topic about the successful operations with these completion indices. `explain` gets them in that order. */
+/**
+ * Returns a `Topic` that passes the successful operations with the completion indices `ends` to `explain`, in order.
+ */
 function about(
   pattern: string,
   ends: readonly number[],

@@ -11,12 +11,12 @@ import { GoTestError } from '../toolchain.ts';
 import { stageTests } from './stage.ts';
 
 /**
- * Gives each run its own tree of links to the stage, in the sandbox's private part of `/tmp`. The course's tester
- * finds its programs by the name `src`.
+ * A shell script that gives each run its own tree of symbolic links to the built tests, in the sandbox's private
+ * `/tmp`. The tree is named `src`, because the course's test framework finds its programs by that name.
  */
 const SCRIPT =
   'mkdir /tmp/faultline-go-test && cp -rs "$1" /tmp/faultline-go-test/src && cd "/tmp/faultline-go-test/src/$2" && shift 2 && exec "$@"';
-/** Lets Go's own timeout, which prints the goroutines, come before the tracer's. */
+/** Added to the tracer's timeout, so that Go's own timeout, which prints all goroutines, fires first. */
 const TIMEOUT_MARGIN_MS = 10_000;
 
 export async function execEngine(goPackage: GoPackage, options: EngineOptions): Promise<Engine> {

@@ -6,7 +6,7 @@ import type { GoPackage } from '../go-package.ts';
 import { go } from '../toolchain.ts';
 
 export interface Stage {
-  /** The copy of the package's root. */
+  /** The copy of the package's root directory. */
   readonly root: string;
   readonly testBinary: string;
   /** A hash of everything that was built. */
@@ -14,7 +14,7 @@ export interface Stage {
 }
 
 const SKIPPED = /^(\..*|results|node_modules)$/;
-/** Larger files are earlier builds and logs. */
+/** Files above this size are not copied, because they are usually old binaries or logs. */
 const MAX_COPIED_BYTES = 4 * 2 ** 20;
 
 export async function stageTests(goPackage: GoPackage, scratch: string): Promise<Stage> {
@@ -40,8 +40,8 @@ export async function stageTests(goPackage: GoPackage, scratch: string): Promise
 }
 
 /**
- * The course's tester asks for four processors, but the tracer runs one thread at a time. The Go runtime then only wastes
- * steps, and can busy-wait for a thread that is not running.
+ * Patches the course's test framework to use one processor instead of four. The tracer runs one thread at a time, so
+ * with more processors the Go runtime wastes steps and can busy-wait for a thread that is not running.
  */
 function singleProcessorOverlay(root: string, scratch: string): string {
   const tester = join(root, 'tester1');

@@ -10,10 +10,12 @@ import type { InstanceResult, InstanceTask } from './instance-worker.ts';
 
 const WORKER_HEAP_BYTES = 2 ** 30;
 const WATCH_INTERVAL_MS = 100;
-/** The scheduler starts collections itself. The memory limit only matters if a single step allocates that much. */
+/** The virtual-time scheduler triggers garbage collection itself. `GOMEMLIMIT` is a fallback for one huge step. */
 const RUNTIME_ENV = { GOGC: 'off', GOMEMLIMIT: '2GiB', GOMAXPROCS: '1' };
 
-/** The course's tests that need many operations in a limited time, such as TestSpeed4A and TestMemPutManyClients. */
+/**
+ * Matches the course's throughput tests, such as TestSpeed4A and TestMemPutManyClients, whose RPCs are not throttled.
+ */
 const THROUGHPUT_TEST = /Speed|Mem(?![a-z])|Memory/;
 
 type Invocation = Pick<InstanceTask, 'args' | 'seed' | 'throttles' | 'stopAt'>;
@@ -36,7 +38,8 @@ export async function wasmEngine(goPackage: GoPackage, options: EngineOptions): 
     let last = { step: 0, cpu: process.cpuUsage() };
     let stuckMs = 0;
     const timer = setInterval(() => {
-      // Node cannot measure one thread, so charge an equal share. Wall time would misfire on a busy machine.
+      // Node.js reports CPU time only per process, so divide it among the running tests. Wall time would report false
+      // hangs on a busy machine.
       const { user, system } = process.cpuUsage(last.cpu);
       const shareMs = Math.min((user + system) / 1000 / running, WATCH_INTERVAL_MS);
       stuckMs = steps[0] === last.step && last.step > 0 ? stuckMs + shareMs : 0;

@@ -90,7 +90,7 @@ export class FileSystem {
     return files;
   }
 
-  /** The real `/tmp` is hidden, but only as far as its listing goes, because the package itself can be in there. */
+  /** `/tmp` and `/` never count as new, so that their real contents stay readable: the package may be in `/tmp`. */
   #isNewDirectory(path: string): boolean {
     return path !== '/tmp' && path !== '/' && this.#changed.has(path);
   }

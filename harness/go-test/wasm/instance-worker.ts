@@ -65,7 +65,7 @@ export default function runInstance(task: InstanceTask): InstanceResult {
       Object.entries(variables).map((pair) => pair.join('=')),
     ),
     random_get: (address: number, length: number) => (random(length).copy(memory.bytes(address, length)), 0),
-    // The scheduler has its own clock, so the runtime's remaining waits end at once.
+    // Return immediately instead of sleeping, because the scheduler uses virtual time.
     poll_oneoff: (_in: number, _out: number, _count: number, result: number) => memory.result32(result, 0),
     sched_yield: () => 0,
     proc_exit(code: number) {

@@ -57,7 +57,7 @@ function successOf(invocation: Invocation, part: string | null, body: string): O
 function flagOutcome(f: string, part: string, selected: Json | undefined, body: string): Outcome {
   const flag = typeof selected === 'string' ? (parsedJson(selected.toLowerCase()) ?? selected) : selected;
   if (f === 'acquire' && typeof flag === 'number' && flag !== 0) return { kind: 'ok', value: flag };
-  // An unconditional write may return a number such as a new sum, so only a conditional one fails with 0.
+  // Treat 0 as failure only for a conditional write. An unconditional write may return 0 as a result, such as a sum.
   const isFalse = flag === undefined || flag === null || flag === false || (flag === 0 && isConditional(f));
   if (!isFalse) return { kind: 'ok' };
   if (isConditional(f)) return { kind: 'declined', error: DECLINED[f] };

@@ -28,7 +28,7 @@ function isIdle(pid: number, sockets: ReadonlySet<string>): boolean {
   );
 }
 
-/** Returns the TCP and UDP sockets in the process's network namespace, as their descriptors' links name them. */
+/** Returns the TCP and UDP sockets in the process's network namespace, as `socket:[INODE]` like in `/proc/PID/fd`. */
 function networkSockets(pid: number): ReadonlySet<string> {
   const tables = readdirSync(`/proc/${pid}/net`).filter((name) => /^(tcp|udp)6?$/.test(name));
   const rows = tables.flatMap((table) => readFileSync(`/proc/${pid}/net/${table}`, 'utf8').split('\n'));

@@ -26,7 +26,8 @@ export class LineAdapter implements Adapter {
     if (this.#pooled === undefined || this.#pooled.program.hasEnded) this.#pooled = pool.take(env);
     const pooled = this.#pooled;
     if (final) pool.checkAlive(env, pooled);
-    // Waiting for the program says nothing about the node, so the client does not move to another one.
+    // Mark the attempt as connected, so that a slow start of the client program does not cause a switch to another
+    // node.
     attempt.connected();
     try {
       await pooled.started;

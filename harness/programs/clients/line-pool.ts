@@ -37,9 +37,9 @@ export class LinePool {
   #firstStart: number | undefined;
   #hasStarted = false;
   #hasAnswered = false;
-  /** The program that most recently let an operation time out. */
+  /** The client program in which an operation most recently timed out. */
   #silent: LineProgram | undefined;
-  /** Since when every operation that timed out has found its program stalled. */
+  /** The start time of the current series of timeouts during which the client program was stalled. */
   #stalledSince: number | undefined;
 
   constructor(options: LineOptions) {
@@ -78,7 +78,7 @@ export class LinePool {
     if (!this.#hasAnswered) this.#abort(env, problem);
   }
 
-  /** Called for each final read, so that a run does not wait for a program that has answered nothing. */
+  /** Called for each final read, so that a run does not wait for a client program that has never responded. */
   checkAlive(env: ProgramEnv, { program }: PooledProgram): void {
     if (this.#hasAnswered) return;
     if (this.#silent !== undefined) {
@@ -110,7 +110,7 @@ export class LinePool {
         throw new Error(program.explain(problem));
       },
     );
-    // A later start can fail because the program connects to a node that is down.
+    // Only a failed first start ends the run. A restart can fail merely because the program connects to a stopped node.
     started.catch(({ message }: Error) => this.#hasStarted || this.#abort(env, message));
     if (!this.#hasStarted) this.#watchStart(env, program);
     return { program, started };

@@ -74,7 +74,8 @@ function guarded(subject: string, env: ClientEnv, create: () => unknown): Client
       const returned: unknown = call('invoke', () => client.invoke!(invocation, timeout, complete));
       if (!(returned instanceof Promise)) return;
       returned.then(
-        // An async invoke() may return its completion. The load ignores a second completion.
+        // An async `invoke()` may return its completion. If the callback was also called, the second completion is
+        // ignored.
         (value: unknown) => problemWith(value) === undefined && complete(value),
         (error: unknown) => env.abort?.(userError(`invoke() of ${subject}`, error)),
       );

@@ -17,7 +17,7 @@ export function nonJsonPart(value: unknown, depth = 0): string | undefined {
   if (typeof value !== 'object' || value === null) return undefined;
   if (depth > MAX_DEPTH) return 'a circular reference';
   const isBinary = value instanceof Uint8Array;
-  // A Date has a JSON form. So has a Buffer, but it never equals the string that was written.
+  // Accept objects with `toJSON`, such as a Date. Reject a Buffer, whose JSON form never equals the written string.
   if (!isBinary && 'toJSON' in value) return undefined;
   if (isBinary || !['[object Object]', '[object Array]'].includes(Object.prototype.toString.call(value)))
     return `an instance of ${value.constructor.name}`;

@@ -24,7 +24,7 @@ function requestOf({ f: type, key = '', value = null }: Invocation): Body {
 }
 
 function completionOf({ f }: Invocation, answer: Answer): Completion {
-  // A read without a response has certainly had no effect.
+  // A read changes nothing, so a read that timed out can be recorded as `fail`.
   if (answer.kind !== 'reply') return { type: f === 'get' ? 'fail' : 'info', error: 'timeout' };
   const { outcome, value = null, server } = answer.body as Body;
   const node = typeof server === 'string' ? { node: server } : {};

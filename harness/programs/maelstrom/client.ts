@@ -40,7 +40,7 @@ export class MaelstromClient implements Client {
       request(node, body, timeout, (answer) => answered(completionOf(invocation, body, expected, answer)));
     };
     const finish = (isRead: boolean) => (completion: Completion) =>
-      // A read without a response has certainly had no effect.
+      // A read changes nothing, so a read with an unknown outcome can be recorded as `fail`.
       done({ ...completion, type: isRead && completion.type === 'info' ? 'fail' : completion.type, node });
     if (LOG_FUNCTIONS.includes(f))
       return this.#logs.invoke(invocation, send, finish(f !== 'send' && f !== 'commit'));

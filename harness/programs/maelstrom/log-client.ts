@@ -19,7 +19,7 @@ type Messages = Map<string, readonly Pair[]>;
 
 export const LOG_FUNCTIONS = ['send', 'poll', 'commit', 'assign', 'poll-all'];
 
-/** Ends a `poll-all` of a node that invents messages without end. */
+/** Maximum number of polls in one `poll-all`, in case a faulty node never stops returning messages. */
 const MAX_POLLS = 100_000;
 
 export class LogClient {
@@ -57,7 +57,7 @@ export class LogClient {
     }
   }
 
-  /** Seeks to the committed offset itself, because many nodes list 0 for a key that has no commit. */
+  /** Seeks to the committed offset, not the one after it, because many nodes report 0 for a key without a commit. */
   #assign(keys: readonly string[], send: Send, done: Callback): void {
     send(
       { type: 'list_committed_offsets', keys: keys.map(wireKey) },

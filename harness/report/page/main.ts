@@ -102,7 +102,7 @@ class Timeline {
     };
   }
 
-  /** Returns round times on the axis by time, and the times of the events on the axis by order. */
+  /** Returns the tick positions: round times if the axis is to scale, and otherwise the times of the events. */
   #ticks(width: number): readonly number[] {
     if (this.#isByTime) return ticks(this.#from, this.#until, width / 100);
     const events = this.#counterexample.operations.flatMap(({ from, until }) => [from, until ?? from]);
@@ -150,7 +150,7 @@ class Timeline {
     const base = this.#rows.length * row + 20;
     let free = 0;
     for (const tick of this.#ticks(width - label)) {
-      // On the axis by order, ticks can be closer together than their labels are wide.
+      // Skip a tick whose label would overlap the previous label.
       if (x(tick) < free) continue;
       free = x(tick) + 90;
       const anchor = x(tick) > width - 45 ? 'end' : 'middle';

@@ -74,8 +74,9 @@ export function passesFor(system: SystemEntry, checker: string, cost: Trial['cos
 }
 
 /**
- * A run of a program takes seconds, so the budget may end before the last pass, and faults go first. Removing a fault
- * shifts all that follows, so a fault is kept only after three runs without it have passed.
+ * Returns the passes for an external program. Its runs take seconds and the time limit may end the search early, so the
+ * passes that remove faults come first. Failures are not repeatable, so a fault is considered necessary only after
+ * three runs without the fault have passed.
  */
 function programPasses(leastNodes: number): readonly Pass[] {
   const patiently = (pass: Pass): Pass => ({ ...pass, retries: 2 });
@@ -101,7 +102,7 @@ function programPasses(leastNodes: number): readonly Pass[] {
   ];
 }
 
-/** A run of Maelstrom nodes takes about a second, so these are only the productive passes. */
+/** Returns only the most effective passes, because a run of Maelstrom nodes takes about a second. */
 function maelstromPasses(checker: string): readonly Pass[] {
   return [
     onlyCheck(checker),

@@ -170,7 +170,7 @@ function violatedAt(failing: Failing): number | undefined {
 /** Returns the listed operations of the first counterexample, or the operation that added a lost element. */
 function provingOf({ plan, run }: Failing): readonly PlanOperation[] {
   const everywhere = run.checks.find(({ checker }) => checker === 'everywhere')?.details;
-  // The checker documents this type for its details.
+  // The cast is safe: `details` has the type that the checker documents for its result.
   const lost = (everywhere as unknown as EverywhereDetails | null | undefined)?.lost.first[0];
   if (lost !== undefined)
     return listed(plan).filter(
@@ -197,7 +197,7 @@ function provingOf({ plan, run }: Failing): readonly PlanOperation[] {
 
 function detailsOf(checks: Failing['run']['checks']): LinearizableDetails | undefined {
   const found = checks.find(({ checker, verdict }) => checker === 'linearizable' && verdict === 'invalid');
-  // The checker documents this type for its details.
+  // The cast is safe: `details` has the type that the checker documents for its result.
   return (found?.details ?? undefined) as unknown as LinearizableDetails | undefined;
 }
 

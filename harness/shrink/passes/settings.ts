@@ -56,12 +56,12 @@ export const lowCounts = (options: { readonly [name: string]: OptionSpec }): Pas
   },
 });
 
-/** An eighth, a quarter, a half. */
+/** Returns an eighth, a quarter and a half of `value`, rounded down. */
 function halves(value: number): number[] {
   return [8, 4, 2].map((share) => Math.floor(value / share));
 }
 
-/** Removes irrelevant seeded bugs. Keeps at least one, since a violation without any would be a different one. */
+/** Removes irrelevant seeded bugs. Keeps at least one, because a violation without a seeded bug has another cause. */
 export const fewerBugs: Pass = {
   name: 'fewer bugs',
   shrink: (from, attempt) =>
@@ -95,8 +95,8 @@ export const plainNetwork: Pass = {
 };
 
 /**
- * Removes duplication, loss and reordering of messages between Maelstrom nodes. Duplication goes first, so that a result
- * that keeps it needs it.
+ * Tries to disable duplication, reordering and loss of messages between Maelstrom nodes, in that order. Duplication is
+ * tried first, so that it stays in the shrunk plan only if the violation depends on duplicated messages.
  */
 export const plainMessages: Pass = {
   name: 'a plain network',

@@ -42,7 +42,7 @@ export const closedGaps = (least = 0): Pass => ({
         const closer = fits(candidate) ? await attempt(candidate) : undefined;
         if (closer === undefined) share /= 2;
         else best = closer;
-        // The two times have merged, so the next one now has this index.
+        // The gap is closed completely, so the next gap now has the current index.
         if (closer !== undefined && share === 1) {
           index--;
           break;

@@ -67,7 +67,7 @@ export class Dashboard implements View {
     this.#ui = uiAfter(this.#ui, before, this.#picture);
     if (event.kind === 'started') this.#started(event);
     if ('ms' in event) this.#start = performance.now() - event.ms;
-    // The run is already finishing normally, which reveals more about the violation than stopping now would.
+    // Do not stop a run that is already finishing, because its final reads may reveal more about the violation.
     if (event.kind === 'ending' || event.kind === 'final-reads') this.#decide(false);
     this.#redraw();
   };

@@ -159,7 +159,7 @@ export class CounterexamplePane implements Pane {
     const progress =
       order === undefined ? { standing: new Map(), current: undefined } : progressOf(order, this.#step);
     const layout = layoutOf(shown, columns - TIMELINE_LABEL);
-    // The pane opens on the last step, where the failing operation matters more than the one just ordered.
+    // On the last step, where the pane opens, focus on the failing operation instead of the last one linearized.
     const focusId = this.#step >= this.#steps.length - 1 ? blocked : (progress.current ?? blocked);
     const focus = layout.placed.find(({ operation }) => operation.id === focusId);
     const visible = columns - TIMELINE_LABEL;
