@@ -25,7 +25,9 @@ export interface HostOptions {
   readonly onMark?: (mark: string, node: NodeId) => void;
   /** Called after closing a connection from outside this run to `node` or to one of its links. */
   readonly onStranger?: (node: NodeId) => void;
-  /** Called on a running system with the prefix of the run's keys, before anything is written. */
+  /**
+   * Called with the prefix of the run's keys before anything is written. Only for a system that was already running.
+   */
   readonly onAttached?: (prefix: string) => void;
   /** Fires when the run is interrupted; the host then stops waiting for nodes to become ready. */
   readonly signal?: AbortSignal;

@@ -49,7 +49,9 @@ export class MarkWaiters {
     return new Promise((resolve) => this.wait(mark, signal, resolve));
   }
 
-  /** Settles the current waits for `mark`. A wait that one of their callbacks starts is for the next time. */
+  /**
+   * Calls the callbacks that wait for `mark`. A wait that a callback adds is settled only when `mark` is reached again.
+   */
   reached(mark: string, node: NodeId): void {
     const last = this.#lastId;
     for (const { watch } of this.#waiters.values()) {

@@ -119,7 +119,7 @@ export class NodeLifecycle<P extends Incarnation> {
     return this.#process;
   }
 
-  /** `meanwhile` runs after the signal was sent. */
+  /** Pauses the node. `meanwhile` is called after the signal was sent, without waiting for the process to stop. */
   pause(meanwhile?: () => Promise<void> | undefined): Promise<void> {
     return this.change(async () => {
       await Promise.all([this.running('pause').pause(), meanwhile?.()]);
@@ -127,7 +127,7 @@ export class NodeLifecycle<P extends Incarnation> {
     });
   }
 
-  /** `then` runs as part of the same change. */
+  /** Resumes the node, and runs `then` before any other change of the node's state can start. */
   resume(then?: () => Promise<void>): Promise<void> {
     return this.change(async () => {
       await this.running('resume').resume();

@@ -32,7 +32,7 @@ export function reportAtLimit(
     ...(judged?.checks ?? []),
   ];
   const verdict = composeVerdicts(checks.map((check) => check.verdict));
-  // The result of `transactions` contains its own explanation.
+  // The result of the `transactions` checker contains its own explanation.
   const lacksExplanation =
     explanation === undefined &&
     checks.some((check) => check.verdict === 'invalid' && check.checker !== 'transactions');

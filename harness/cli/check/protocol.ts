@@ -14,13 +14,13 @@ export interface Task {
   readonly path: string;
   /** A copy of a history that can be read only once, such as standard input. */
   readonly copy: { readonly path: string; readonly fd: number } | undefined;
-  /** Milliseconds from now. */
+  /** The time left until `--timeout` expires, in ms. */
   readonly timeLeft: number | undefined;
   /** The limit of the process's resident memory, in bytes. */
   readonly memory: number | undefined;
 }
 
-/** What is known of a history if the worker is terminated now. */
+/** The results so far, from which the report is built if the worker is terminated at a limit. */
 export interface PartialReport extends Pick<Report, 'prepared' | 'explanation'> {
   /** Undefined until the whole file has been read and a check has a result. */
   readonly judged: Omit<Judged, 'verdict'> | undefined;

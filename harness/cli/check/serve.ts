@@ -51,7 +51,9 @@ export function serve(): void {
   post({ kind: 'ready' });
 }
 
-/** Copying a million keys to another thread takes seconds. */
+/**
+ * Omits the results of valid keys, except the first key, because copying a million keys between threads takes seconds.
+ */
 function withoutValidKeys<T extends Pick<Judged, 'checks'>>(judged: T): T {
   const keys = keysOf(judged).filter(({ verdict }, at) => at === 0 || verdict !== 'valid');
   const checks = judged.checks.map((check) =>

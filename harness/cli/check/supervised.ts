@@ -1,7 +1,7 @@
 /**
- * Checks histories in a worker thread, and terminates the thread at `--timeout` or `--memory`. Searches stop by
- * themselves just before, but only termination also binds reading, sorting, explaining and every checker. The worker
- * reports partial results, so a verdict that was reached before the limit is kept.
+ * Checks histories in a worker thread, and terminates the thread at `--timeout` or `--memory`. A linearizability search
+ * stops by itself just before a limit, but reading, sorting, explaining and other checkers may not. The worker reports
+ * partial results, so a verdict that was reached before the limit is kept.
  */
 import { statSync } from 'node:fs';
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
@@ -17,12 +17,12 @@ import type { PartialReport, Task, WorkerMessage, WorkerSetup } from './protocol
 import type { Report } from './report.ts';
 
 const MB = 2 ** 20;
-/** After the deadline, a search that stopped by itself gets this long to report, or this share of the timeout. */
+/** The grace period after the deadline in which the worker can still report, in ms and as a share of the timeout. */
 const GRACE_MS = 600;
 const GRACE_SHARE = 0.05;
 const MOST_START_MS = 1000;
 const POLL_MS = 5;
-/** Node.js needs memory of its own, so a very small limit still leaves the check this much. */
+/** The memory that the check may always use on top of what Node.js itself needs, however small `--memory` is. */
 const LEAST_ROOM = 24 * MB;
 
 export interface SupervisedOptions extends WorkerSetup {
@@ -65,7 +65,7 @@ export class SupervisedChecks implements HistoryChecks {
     const { wishes } = this.#options;
     const history = historyAt(path);
     const worker = (this.#worker ??= await this.#start());
-    // The first history is charged for the start of the process, so that the command as a whole keeps the limit.
+    // The startup time of the process counts towards the first history's timeout, so that the command ends in time.
     if (this.#isFirst) spent += Math.min(performance.now(), MOST_START_MS, wishes.timeout / 4);
     this.#isFirst = false;
     const deadline = wishes.isTimeoutDefault ? undefined : performance.now() + wishes.timeout - spent;
@@ -131,7 +131,7 @@ export class SupervisedChecks implements HistoryChecks {
     const memory = this.#memory;
     return new Promise((resolve) => {
       const poll = (): void => {
-        // Waiting helps only once the search has begun. A small file is read in one piece.
+        // Skip the grace period if the worker is still reading a large file, because no result will arrive in time.
         const isReading =
           known.lastRead > deadline && known.bytes > MB && known.partial?.judged === undefined;
         if (isReading || performance.now() > end) resolve('timeout');

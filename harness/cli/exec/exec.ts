@@ -25,7 +25,7 @@ export interface ExecOptions {
   readonly json?: boolean;
 }
 
-/** The defaults of the options that a repeat command passes on. */
+/** Option defaults. The printed command for rerunning a seed includes only the options that differ from them. */
 export type Defaults = Pick<ExecOptions, 'timeout' | 'limit' | 'out'>;
 
 const MAX_LISTED_SEEDS = 30;
@@ -97,7 +97,7 @@ async function runSeeds(
       if (result === undefined) return;
       results.push(result);
       if (result.status === 'passed') continue;
-      // What one seed cannot run, the others rarely can.
+      // Stop after an `unknown` result, because its cause, such as an unsupported system call, affects most seeds.
       isOver ||= failFast || result.status === 'unknown';
       showStatus('');
       if (isCampaign && ++failed <= MAX_LISTED_SEEDS)

@@ -28,7 +28,7 @@ export interface Executor {
   readonly trial: SeedRunner;
   /** The number of seeds to keep in flight. */
   readonly jobs: number;
-  /** The number of seeds by which steering may lag behind. */
+  /** How many seeds may start before the result of an earlier seed is used to choose new variations. */
   readonly lag: number;
   /** Returns the number of threads that were used, for the report. */
   readonly threads: () => number;
@@ -65,7 +65,8 @@ export function localExecutor(
     runner: threads,
     trial: threads,
     jobs,
-    // A campaign on processes has few seeds, so steering must learn from each one soon.
+    // A campaign of real processes runs few seeds, so the choice of new seeds must use each result as early as
+    // possible.
     lag: trial.cost === 'thread' ? AHEAD : 2 * jobs - 1,
     record: runPlan,
     shrink,

@@ -14,7 +14,7 @@ import type { VerboseOptions } from '../options/verbose-option.ts';
 const MAX_SEEDS = 10;
 const MAX_GROUPS = 20;
 const MAX_REASONS = 5;
-/** Long enough to keep the advice at the end of a reason. */
+/** The maximum length of a printed reason. Long enough to keep the advice at the reason's end. */
 const REASON_LENGTH = 400;
 
 /** `verbose` adds throughput, the coverage tables and more seeds for each kind of failure. */

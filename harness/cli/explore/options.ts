@@ -10,7 +10,7 @@ export interface ExploreCliOptions extends OverrideOptions, VerboseOptions {
   readonly jobs: number;
   readonly keepGoing?: boolean;
   readonly steer: boolean;
-  /** Interrupt each kind of moment of one run, instead of generating variations. */
+  /** Whether to cut the power once at each kind of moment that a first run shows, instead of generating variations. */
   readonly moments?: boolean;
   readonly loses?: Losses | 'nothing';
   readonly limit?: number;
@@ -31,7 +31,10 @@ export interface ExploreCliOptions extends OverrideOptions, VerboseOptions {
   readonly updateKnown?: boolean;
 }
 
-/** Defaults of `--seeds` and `--limit` (ms), by the cost of a run. On processes, the run's duration is added to the limit. */
+/**
+ * Defaults of `--seeds` and `--limit` (ms), for simulations (`thread`) and for runs that start processes. For the
+ * latter, the run's duration is added to the limit.
+ */
 export const DEFAULTS = {
   thread: { seeds: 1000, limit: 60_000 },
   processes: { seeds: 100, limit: 300_000 },

@@ -6,7 +6,9 @@ import { toCount, toDuration, toSeed } from '../options/parsers.ts';
 import type { Defaults, GoTestOptions } from './go-test.ts';
 
 const DEFAULT_SEEDS = 100;
-/** The course's testers fail a test that takes more than two minutes, but only once the test ends. */
+/**
+ * The timeout exceeds the two minutes that MIT 6.5840 allows a test, a limit that is checked only when the test ends.
+ */
 const DEFAULTS: Defaults = { timeout: 180_000, limit: 5000, out: 'results' };
 
 export function goTestCommand(): Command {

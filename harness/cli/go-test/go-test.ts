@@ -31,7 +31,7 @@ export interface GoTestOptions {
   readonly json?: boolean;
 }
 
-/** The defaults of the options that a repeat command passes on. */
+/** Option defaults. The printed command for rerunning a seed includes only the options that differ from them. */
 export type Defaults = Pick<GoTestOptions, 'timeout' | 'limit' | 'out'>;
 
 export async function goTest(path: string, options: GoTestOptions, defaults: Defaults): Promise<ExitCode> {

@@ -20,7 +20,7 @@ export interface Summary {
   readonly elapsedMs: number;
   /** `output` and `repeat` are the file and the command for the group's first seed. */
   readonly failures: readonly (FailureGroup & { readonly output: string; readonly repeat: string })[];
-  /** The runs that failed before the code last changed. */
+  /** The tests and seeds that failed before the Go code last changed, and whether each still fails. */
   readonly earlierFailures: readonly (TestCase & { readonly now: Recurrence })[];
 }
 

@@ -25,7 +25,7 @@ const OF_RUNS: readonly Name[] = [
   'logNetRecv',
 ];
 
-/** Returns the error message for the first such option. `isGiven` returns whether an option was on the command line. */
+/** Returns an error message for the first option without effect. `isGiven` returns whether the user gave an option. */
 export function ignoredOption(
   options: MaelstromCliOptions,
   isGiven: (name: Name) => boolean,

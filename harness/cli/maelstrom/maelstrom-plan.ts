@@ -113,7 +113,10 @@ const NEMESES: { readonly [name: string]: object } = {
 /** Maelstrom's default, in seconds. */
 const NEMESIS_INTERVAL = 10;
 
-/** A fault is on and off for one interval each. A short run has a shorter default, so that a fault occurs. */
+/**
+ * Returns the nemesis entries for a fault, which alternates between one interval on and one off. The default interval
+ * is at most a quarter of the run, so that even a short run has a fault.
+ */
 function nemesisOf(fault: string, { nemesisInterval, timeLimit }: MaelstromOptions): object[] {
   const entry = NEMESES[fault];
   if (entry === undefined) return [];

@@ -167,7 +167,7 @@ function brought(
   return { ...run, folder: here, verdict: again, failure };
 }
 
-/** Copies a file or folder of a shard into `out`, and returns its path. The shard may not have uploaded it. */
+/** Copies a file or folder of a shard into `out`, if the shard uploaded it, and returns its path. */
 function broughtTo(out: string, path: string, { out: from }: FoundRecord): string {
   const [source, target] = [resolve(from, path), resolve(out, path)];
   // A record may come from elsewhere: copy nothing from outside the shard's folder, and nothing to outside `out`.

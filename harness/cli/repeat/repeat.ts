@@ -58,7 +58,7 @@ export async function repeat(asked: string | undefined, options: RepeatOptions):
     return EXIT.usage;
   }
   const scratch = mkdtempSync(join(tmpdir(), 'faultline-repeat-'));
-  // A program that runs as another user must reach its data folder.
+  // Let a program that runs as another user reach its data folder inside `scratch`.
   chmodSync(scratch, 0o711);
   const interrupt = interruption(stderr.line);
   try {

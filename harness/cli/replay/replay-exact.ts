@@ -66,7 +66,7 @@ export async function replayExactly(run: RunFolder, plan: Plan, options: ExactOp
     );
     return EXIT.unknown;
   }
-  // A program has inputs that Faultline does not control.
+  // A differing replay of an external program need not be a bug in Faultline, which cannot control all its inputs.
   if (readSummary(folder) !== undefined) return EXIT.unknown;
   write(
     'The same version should repeat a run exactly. This is a bug in Faultline; please report it with both run folders.',

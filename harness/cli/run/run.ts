@@ -126,7 +126,7 @@ export async function runLoaded(plans: readonly LoadedPlan[], options: RunCliOpt
   return interrupt.signal.aborted ? EXIT.interrupted : worstExit(outcomes.map(({ exit }) => exit));
 }
 
-/** Returns the outcome of a skipped run. Skipping a plan's first run is unknown; skipping a repetition passes. */
+/** Returns the outcome of a skipped run: unknown if it was the plan's first run, and a pass if it was a repetition. */
 function notRun({ file, plan, round }: ScheduledRun, failure: string): PlanOutcome {
   const exit = round === 0 ? EXIT.unknown : EXIT.met;
   return {

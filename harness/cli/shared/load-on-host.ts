@@ -30,7 +30,7 @@ export async function loadOnBestHost(
   const own = await load(file, overrides);
   if (own === undefined || trialOf(own.plan).isDeterministic) return own;
   const { plan, catalogue } = own;
-  // A plan that names another host than the default means to test the program there.
+  // Keep the plan's host if it is not the default one, because the user then chose that host deliberately.
   if (plan.host !== usualHost(systemEntryOf(plan, catalogue), catalogue.hosts)) return own;
   if (plan.explore?.realTime === true) return own;
   const host = HOSTS.find(

@@ -1,7 +1,7 @@
 /** Tells students when a failure depends on faults that the tests of their course never inject. */
 import type { Plan } from '../../plan/index.ts';
 
-/** Returns one line for a shrunk plan of lab code or Maelstrom nodes that still has such faults, and otherwise none. */
+/** Returns a one-line note if a shrunk plan of lab code or Maelstrom nodes has faults that the course never injects. */
 export function beyondCourseLines(
   { system, network, nemesis, schedule = [] }: Plan,
   isMinimal: boolean,

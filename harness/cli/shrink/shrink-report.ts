@@ -20,7 +20,7 @@ const COLUMNS = [
   'time',
 ] as const satisfies readonly (keyof Size)[];
 
-/** Longer cases are not listed, because they would push the verdict off the screen. */
+/** The maximum number of operations and faults to list. A longer list would push the verdict off the screen. */
 const MAX_LISTED = 30;
 
 export interface ShrunkRun {

@@ -103,7 +103,7 @@ export async function shrink(path: string, options: ShrinkCliOptions): Promise<E
   }
 }
 
-/** Returns undefined unless the command is done, because a script shows the violation of an SQL run. */
+/** Tries to reduce an SQL run to a script. Returns the exit code, or undefined if the plan must be shrunk instead. */
 async function shrinkSql(
   folder: RunFolder | undefined,
   options: ShrinkCliOptions,
@@ -140,7 +140,9 @@ export const shrinkFound: ShrinkFound = async (folder, { out, signal, write, ver
   return true;
 };
 
-/** Returns the plan in its deterministic form, followed by its real-time form if the failure may need that. */
+/**
+ * Returns the plans to try in order: the deterministic one, then the real-time one if the failure may need real time.
+ */
 async function plansToTry(
   hosted: Hosted,
   overrides: Overrides,

@@ -48,7 +48,7 @@ async function ofFile(path: string, options: OverrideOptions): Promise<Plan | un
   const loaded = await loadPlans([file], overridesOf(options));
   if (loaded === undefined) return undefined;
   const { plan } = loaded.plans[0]!;
-  // The player needs real time.
+  // SQL scripts run in real time, so replace a deterministic host.
   if (!hosts[plan.host].isDeterministic) return plan;
   return { ...plan, host: loaded.catalogue.hosts['netns']?.available ? 'netns' : 'proxies' };
 }

@@ -16,7 +16,7 @@ import { planOfDatabase } from './database.ts';
 export interface Reproducer {
   readonly file: string;
   readonly script: readonly string[];
-  /** The script and what to do with it, for a terminal. */
+  /** Terminal output: the script and instructions for running it. */
   readonly lines: readonly string[];
 }
 
@@ -26,7 +26,10 @@ interface Shrinking {
   readonly write: (line: string) => void;
 }
 
-/** Writes `reproducer.sql` into the run folder. Returns undefined if the run has no SQL proof or no script shows it. */
+/**
+ * Writes `reproducer.sql` into the run folder. Returns undefined if the verdict has no anomaly among SQL transactions,
+ * or if no script reproduces the anomaly.
+ */
 export async function shrinkToScript(
   folder: RunFolder,
   options: Pick<OverrideOptions, 'bin'>,

@@ -27,7 +27,7 @@ export async function script(database: string, file: string, options: SqlCliOpti
   const { result, release } = await performOn(plan, { kind: 'script', steps });
   if (result === undefined) return EXIT.interrupted;
   const compared = steps.map((step, at) => {
-    // A step behind one that was never answered is not sent, so later results are found by their session.
+    // Match results to steps per session, because a session sends no more steps after one that gets no answer.
     const position = steps.slice(0, at).filter(({ session }) => session === step.session).length;
     const actual = result.filter(({ session }) => session === step.session)[position]?.expected ?? 'not sent';
     const isFailure = /^(waits, then )?(error|no answer)|^not sent/.test(actual);
@@ -52,7 +52,10 @@ export async function script(database: string, file: string, options: SqlCliOpti
   return differences === 0 ? EXIT.met : EXIT.violated;
 }
 
-/** Ignores waiting, and the text of an error after its code, which differ between releases. */
+/**
+ * Reduces a result for comparison. Drops whether the step waited and the text after an error code, because both differ
+ * between database releases.
+ */
 function gist(result: string): string {
   return result.replace(/^waits(, then )?/, '').replace(/^(error \w+):.*/, '$1');
 }

@@ -8,7 +8,10 @@ import { onTestFinished } from 'vitest';
 
 const CLI = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
 
-/** Replaces its file on each add. With `careless`, it removes the old file before the rename, so a crash can lose all. */
+/**
+ * A server that replaces its data file on each add. In mode `careless`, it removes the old file before renaming the new
+ * one, so a crash can lose all data.
+ */
 const SERVER = `
 import fs from 'node:fs';
 import { createServer } from 'node:http';

@@ -1,4 +1,7 @@
-/** Injects faults with the plan's commands. An exit code proves nothing, so each fault must also be seen to begin and end. */
+/**
+ * Injects faults with the plan's commands. A command can succeed without effect, so the start and the end of each fault
+ * are also verified by polling.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorText } from '../../../nemesis/holds.ts';
 import { within } from '../../../systems/programs/wire/within.ts';

@@ -26,7 +26,7 @@ export class GuardedFault {
   constructor({ start, stop, cwd }: GuardedFaultOptions) {
     const run = (words: readonly string[]): string =>
       `(exec ${words.map(shellWord).join(' ')}) </dev/null 3>&-`;
-    // Unlike an ignored signal, a handled one is not inherited by the commands.
+    // Handle SIGPIPE instead of ignoring it, because `start` and `stop` would inherit an ignored signal.
     const script = `trap : PIPE; ${run(start)}; echo $? >&3; read -r _; ${run(stop)}`;
     const output = anonymousFile();
     this.#shell = spawn('sh', ['-c', script], {

@@ -42,7 +42,7 @@ class AttachedHost implements Host {
   readonly groups: Topology['groups'];
   readonly confirmsCuts = true;
   readonly #options: AttachOptions;
-  /** Valid at the start of a key, of an SQL identifier and of a URL's path segment. */
+  /** The prefix of this run's keys. Its characters are valid in a key, an SQL identifier and a URL's path segment. */
   readonly #prefix = `faultline_${randomBytes(5).toString('hex')}_`;
   readonly #reach: ProgramEnv['reach'];
   readonly #redact: (text: string) => string;
@@ -93,7 +93,7 @@ class AttachedHost implements Host {
   }
 
   async crash(node: NodeId): Promise<void> {
-    // The silence of a paused node would not show that the crash worked.
+    // Resume the node first: a crash is verified by the node not answering, and a paused node does not answer either.
     await this.resume(node);
     await this.#all([this.#begin('crash', `the crash of ${node}`, { node })]);
   }

@@ -15,7 +15,7 @@ export interface CommandOptions {
   /** The limit of virtual time, in ms. */
   readonly timeout?: number;
   readonly spinLimit?: number;
-  /** Defaults to the harness's. */
+  /** The working directory. Defaults to that of the harness. */
   readonly cwd?: string;
   /** Kills the command. */
   readonly signal?: AbortSignal;

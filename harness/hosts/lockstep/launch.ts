@@ -10,14 +10,15 @@ import { claimProcessor } from './processor.ts';
 import { SUMMARY_FILE, type TracerOptions, type TracerSummary } from './protocol.ts';
 import { TUNING } from './tuning.ts';
 
-/** In seconds of CPU time. */
+/** The default for how long a thread may run without a system call, in seconds of CPU time. */
 export const SPIN_LIMIT = 10;
-/** The sandbox's IPC channel follows its lifeline. */
+/** The file descriptor of the sandbox's IPC channel. */
 const CHANNEL = LIFELINE + 1;
 
 /**
- * Incremental marking paces itself by the clock, which stands still while the driver runs. Background threads would
- * only add switches, and the optimizing compiler costs more than it saves in a short run.
+ * Node.js flags for the driver. V8's incremental marking paces itself by the clock, which stands still while the driver
+ * runs. Background threads would only add thread switches, and the optimizing compiler costs more than it saves in a
+ * short run.
  */
 const DRIVER_FLAGS = ['--no-incremental-marking', '--single-threaded', '--no-opt'];
 

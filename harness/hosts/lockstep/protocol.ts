@@ -16,11 +16,11 @@ import type { Flipped } from '../program/disk/flip.ts';
 
 /** The wall clock at the start of every run, in seconds since 1970: 2030-01-01T00:00:00Z. */
 export const EPOCH = 1_893_456_000;
-/** Names the node that a process belongs to, from its `exec` on. */
+/** The environment variable that assigns a process to a node. The tracer reads it when the process calls `exec`. */
 export const NODE_VARIABLE = 'FAULTLINE_NODE';
 /** The driver writes a request to this descriptor, which does not exist, and then reads the answer's length and the answer. */
 export const CONTROL_FD = 1_000_000;
-/** Tells the driver that `takeMoments` has results. */
+/** The signal that tells the driver to call `takeMoments`. */
 export const MOMENT_SIGNAL = 'SIGUSR2';
 
 export const SUMMARY_FILE = 'lockstep.json';
@@ -93,7 +93,7 @@ export interface TracerControl {
   skew(node: string, skew: Skew | null): void;
   /** Returns null if the node has no processes. */
   clockError(node: string): number | null;
-  /** Covers a folder with a copy in memory, which is written back at the end of the run. */
+  /** Mounts an in-memory copy over a folder. The copy is written back at the end of the run. */
   keepInMemory(folder: string): void;
   addDisk(node: string, folder: string, settings: DiskSettings): void;
   trouble(node: string, trouble: DiskTrouble | null): void;
@@ -104,7 +104,9 @@ export interface TracerControl {
   failWaitingSyncs(node: string): void;
   flip(node: string, where: number): Flipped | null;
   watch(node: string, id: number, moment: Moment): void;
-  /** Ends one watch and its hold, or with null, all of the node's holds. */
+  /**
+   * Stops watching for a moment and lets the operation held there continue. With null, lets all of the node's continue.
+   */
   release(node: string, id: number | null): void;
   /** Returns the watches that have ended since the last call. */
   takeMoments(): readonly (readonly [id: number, operation: FileOperation | null])[];

@@ -6,10 +6,10 @@ import { closeSync, openSync, readFileSync, writeSync } from 'node:fs';
 import { crc32 } from 'node:zlib';
 import { syscallName } from './syscall-names.ts';
 
-/** 16 bits of the hash, 9 bits of system call and 7 of group, and the time in ms. */
+/** Bytes per record: 16 bits of the hash, 9 for the system call, 7 for the process group, and 32 for the time in ms. */
 const RECORD = 8;
 const BUFFERED = 8192;
-/** Later steps only count towards the final hash, which limits the file to 64 MiB. */
+/** Limits the log to 64 MiB. Steps beyond this number are not recorded, but still enter the final hash. */
 const MAX_RECORDS = 8 * 1024 * 1024;
 const NO_CALL = 511;
 const MAX_GROUP = 127;

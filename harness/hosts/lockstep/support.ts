@@ -12,11 +12,11 @@ interface Problem {
   readonly hint: string;
 }
 
-/** Takes no real time, unless the virtual clock does not work. */
+/** A test command that ends at once if virtual time works. */
 const TRIAL = ['sh', '-c', 'sleep 3600'];
 const TRIAL_LIMIT = 60_000;
 
-/** Does not start the tracer, because this runs for every plan with a program. */
+/** A quick check that does not start the tracer, because it is called for every plan with a program. */
 export async function lockstepAvailability(): Promise<Availability> {
   const problem = missingRequirement();
   return problem === undefined

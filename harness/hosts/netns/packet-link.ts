@@ -26,7 +26,7 @@ export class PacketLink {
     });
   }
 
-  /** Packets that were lost, doubled or held back. */
+  /** The number of packets that were lost, duplicated or reordered. */
   get mangled(): number {
     return this.#link.mangled;
   }

@@ -57,7 +57,8 @@ export async function wire(nodes: readonly NodeId[], folder: string, tuning: Tun
       `neighbor add ${address} lladdr ${far} dev ${device}`,
       `route add ${address} dev ${device} src ${CLIENTS_ADDRESS} ${routeOptions}`,
     ]),
-    // The first node discards these packets, because they carry a hardware address that is not its own.
+    // Route the black hole address to the first node with a wrong hardware address, so that the node discards the
+    // packets.
     `neighbor add ${BLACKHOLE_ADDRESS} lladdr ${hardwareAddress(2, 0)} dev to-1`,
     `route add ${BLACKHOLE_ADDRESS} dev to-1 src ${CLIENTS_ADDRESS}`,
   ];

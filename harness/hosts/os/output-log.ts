@@ -17,12 +17,12 @@ const CHUNK = 32 * 1024;
 const PAUSE = 20;
 /** With more unread bytes than this, all but the last chunk are skipped. */
 const MAX_BACKLOG = 8 * 1024 * 1024;
-/** `read` cannot yield, so it reads only this many of the last bytes. */
+/** `read` blocks the event loop, so it reads at most this many bytes, from the end of the file. */
 const MAX_READ = 1024 * 1024;
-/** Longer lines are complete only in `output.log`. */
+/** The maximum length of a line in `node.log`. Longer lines are complete only in `output.log`. */
 const MAX_LINE = 2000;
 const LAST_LINES = 5;
-/** Enough lines to reach back over a dump of all threads to the panic before it. */
+/** The number of recent lines to keep: enough to include a panic message that is followed by a dump of all threads. */
 const RECENT_LINES = 5000;
 
 interface OutputLogOptions {

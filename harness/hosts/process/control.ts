@@ -44,7 +44,10 @@ export interface NodeReport {
   readonly disk: DiskCounters;
 }
 
-/** A node that has ended answers no call, so that the host learns of the end from the exit of the process. */
+/**
+ * The host's calls to a node's process. After the node has ended, calls get no answer: the host learns of the end when
+ * the process exits.
+ */
 export interface NodeApi {
   readonly calls: {
     listen(): Promise<Address>;

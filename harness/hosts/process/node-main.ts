@@ -22,7 +22,7 @@ const secret = takeSecret();
 const config = JSON.parse(process.argv[2] ?? '') as NodeConfig;
 const turn = new EndOfTurn();
 const log = new NodeLog(`${config.directory}/node.log`, config.incarnation, turn);
-/** Connected once the system is loaded. Until then, Node.js queues the host's messages. */
+/** The connection to the host, opened once the system is loaded. Until then, Node.js queues the host's messages. */
 let host: Peer<NodeOwner> | undefined;
 
 const runtime = await load().catch(failToStart);

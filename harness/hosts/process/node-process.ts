@@ -77,7 +77,7 @@ export class NodeProcess implements Incarnation {
       const end = killed
         ? undefined
         : (this.#lastWord ?? { state: 'exited', reason: describeFailure(ended, readOutputTail(output)) });
-      // Only the calls of a start pass this error on.
+      // Reject the pending calls. The message is about startup, because only the startup calls report this error.
       this.peer.close(new Error(`${config.id} ended at its start: ${end?.reason ?? 'it was killed'}`));
       onEnd(end);
       gone.resolve(true);

@@ -143,7 +143,7 @@ class ProgramHost implements Host {
         onEnd: (event) =>
           this.#isUp && onEvent(this.#restarting.has(id) ? { ...event, isRestarting: true } : event),
       });
-      // The name of an executable with a placeholder is known only now.
+      // The executable's name may contain a placeholder, so the name is known only once the node exists.
       const name = executable === undefined ? undefined : own.command?.(node.about).argv[0];
       if (name !== undefined && program.needs.length === 0)
         node.release = { ...first, executables: new Map([[name, executable!]]) };
@@ -269,11 +269,11 @@ class ProgramHost implements Host {
     return process === undefined ? node.state : node.stateOf(process);
   }
 
-  /** A process that runs has the status of its node. */
+  /** Returns the status of a node. If `id` names one running process of a node, returns the status of that node. */
   async status(id: NodeId, timeout = 500): Promise<ProgramStatus | undefined> {
     const { node } = this.#part(id);
     if (node.state !== 'up' || (id !== node.id && this.state(id) !== 'up')) return undefined;
-    // A search for the leader must not wait for a kind that has no status.
+    // A node kind without a status request answers at once, so that a search for the leader does not wait for it.
     if (node.program.status === undefined && node.kind !== undefined)
       return { role: node.kind, leader: null };
     let question = this.#asking.get(node.id);

@@ -8,7 +8,7 @@ import type { ProgramProcess } from './program-process.ts';
 
 const PROCESS_MARK = 'FAULTLINE_PROCESS';
 
-/** The processes that a fault holds down or paused on their own. Such a hold outlasts a restart of the node. */
+/** The processes that a fault has killed or paused individually. They stay that way even if the whole node restarts. */
 export type ProcessHolds = Map<string, 'down' | 'paused'>;
 
 export interface ProcessSetOptions {
@@ -43,7 +43,9 @@ export class ProcessSet {
     return [...this.#members.values()].toReversed().flatMap(({ process }) => process.recentOutput);
   }
 
-  /** Returns the state of the processes that no fault holds on their own. */
+  /**
+   * Returns the combined state of the node's processes, ignoring those that a fault has killed or paused individually.
+   */
   observe(): 'running' | 'stopped' | 'ended' {
     const free = [...this.#members].filter(([name]) => !this.#options.holds.has(name));
     const states = free.map(([, { process }]) => process.observe());

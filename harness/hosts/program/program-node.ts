@@ -215,7 +215,8 @@ export class ProgramNode {
 
   powerLoss(loses: Losses, seed: number): Promise<DataLoss> {
     return this.#life.change(async () => {
-      // Together, because a process that waits for a slow sync ends only when the power goes.
+      // Kill and cut the power concurrently, because a process that waits for a slow sync ends only once the power is
+      // off.
       const [, loss] = await Promise.all([this.#life.kill(), this.clockAndDisk.powerOff(loses, seed)]);
       return loss;
     });

@@ -11,7 +11,9 @@ import type { ProgramNode } from './program-node.ts';
 const START_TIMEOUT = 120_000;
 /** A restarted node may be cut off from its peers, so the run continues without it after this many ms. */
 const RESTART_TIMEOUT = 10_000;
-/** `ready.within` can raise the timeout of a restart to this, which stays below the nemesis's own timeout. */
+/**
+ * The upper limit to which `ready.within` can raise the timeout of a restart, in ms. Below the nemesis's own timeout.
+ */
 const MAX_RESTART_TIMEOUT = 25_000;
 const INTERVAL = 50;
 
@@ -70,7 +72,7 @@ export class Readiness {
       program.readyAfterRestart?.(env, id, runOn) ??
       (asksReady ? program.ready?.(env, [id], runOn) : undefined);
     await this.#poll([node], timeout, async () => {
-      // A node cannot get ready while a fault holds part of it.
+      // Stop waiting if a fault has killed or paused the node or one of its processes, because it cannot become ready.
       if (node.state === 'down' || node.state === 'paused' || node.hasHeldProcess) return undefined;
       if (program.status !== undefined && !(await hasStatus(id, timeout))) return 'no status';
       return (await problemOf(isReady)) ?? notLogged([node]);

@@ -86,7 +86,10 @@ export async function releaseOf(needs: readonly Executable[], choice: ReleaseCho
   };
 }
 
-/** Returns the release's file of the same name. A script may stay outside the release, whose programs it finds in PATH. */
+/**
+ * Returns the file in the release's `folders` that has the same name as `file`. If `file` is a script that the release
+ * lacks, returns `file` itself, because the script finds the release's programs through PATH.
+ */
 function fileIn(folders: readonly string[], file: string): string {
   const name = basename(file);
   if (folders.length === 0) return file;

@@ -1,4 +1,4 @@
-/** Starts the nodes of a program for the first time, in the order that their kinds require. */
+/** Starts the nodes of a program for the first time, in the order that the dependencies between node kinds require. */
 import type { Program } from '../../../systems/program.ts';
 import type { ProgramNode } from './program-node.ts';
 import type { Readiness } from './readiness.ts';

@@ -74,5 +74,5 @@ export class EntranceGuard {
 }
 
 function ignore(): void {
-  // A 'close' follows.
+  // Socket errors need no handling, because a 'close' event always follows.
 }

@@ -1,6 +1,6 @@
 /** Environment variables of the user's shell that would point nodes or clients somewhere other than the run's nodes. */
 
-/** Nodes would dial each other through a proxy that the sandbox cannot reach. */
+/** Proxy settings, with which nodes would connect to each other through a proxy that the sandbox cannot reach. */
 const PROXY = /^((https?|all|ftp|grpc|socks|no)_proxy|NODE_USE_ENV_PROXY|NOTIFY_SOCKET)$/i;
 
 /** Addresses, folders and credentials that the shipped systems and their drivers read. */
@@ -11,7 +11,10 @@ const VENDOR = [
   /^(REDISCLI|RABBITMQ|ERL_EPMD)_/,
 ];
 
-/** Returns `env` without those variables. A program of the user's own may rely on the vendor variables, and keeps them. */
+/**
+ * Returns `env` without the `PROXY` variables, and for a built-in system also without the `VENDOR` variables. A user's
+ * own program may rely on the latter.
+ */
 export function withoutRedirections(
   env: Readonly<Record<string, string>>,
   { isShipped }: { readonly isShipped: boolean },

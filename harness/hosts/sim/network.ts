@@ -161,7 +161,7 @@ export class Network {
       link.cut = undefined;
       const held = link.held.splice(0);
       link.heldBytes = 0;
-      // Retransmitted in order, before anything that is sent from now on.
+      // Resend the held messages in order, before any new message.
       for (const parcel of held) this.#dispatch(link, parcel, false);
     }
   }
@@ -243,11 +243,14 @@ export class Network {
     return latency;
   }
 
-  /** Decides an event with two independent causes. Draws no random number if both have probability 0. */
+  /**
+   * Decides at random whether a message is lost, duplicated or reordered, given the background probability (`always`)
+   * and that of a fault (`shaped`). Draws no random number if both are 0.
+   */
   #happens(link: LinkState, what: string, always: number, shaped: number | undefined): boolean {
     const chance = shaped === undefined ? always : 1 - (1 - always) * (1 - shaped);
     if (chance <= 0 || link.draw(what) >= chance) return false;
-    // Background misbehaviour alone does not count as the effect of a fault.
+    // Count the message as affected by a fault only while a fault shapes the link.
     if (shaped !== undefined) link.mangled++;
     return true;
   }

@@ -1,7 +1,7 @@
 /** Parses JSON without rounding numbers, which `JSON.parse` does above 2^53. `jsonText` writes the results back. */
 import type { Json } from '../../../history/op.ts';
 
-/** Text without a match contains only small integers. */
+/** Matches numbers that `JSON.parse` may round or respell. Text without a match contains only small integers. */
 const MAY_NEED_CARE = /\d{16}|\d[.eE]|-0/;
 const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/g;
 /** Numbers with a larger exponent stay in scientific notation. */

@@ -164,7 +164,7 @@ class StdioHost implements Host {
         return true;
       });
     }
-    // Every starting node listens to the signal.
+    // Every starting node adds a listener to the abort signal, so lift the limit on listeners.
     if (options.signal !== undefined) setMaxListeners(0, options.signal);
     process.on('exit', this.#onExit);
   }

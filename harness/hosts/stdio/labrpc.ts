@@ -1,6 +1,7 @@
 /**
  * What `protocol: labrpc` adds to Maelstrom's protocol, so that the RPC of MIT's labs behaves as in the course: the
- * clerks share one extra process, a caller learns that its call was lost, and servers report their role.
+ * clerks (the labs' clients) share one extra process, a caller learns that its call was lost, and servers report their
+ * role.
  */
 import type { Link } from '../../../nemesis/host.ts';
 import type { Json, NodeId, ProgramStatus } from '../../../systems/contract.ts';

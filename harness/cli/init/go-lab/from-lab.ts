@@ -15,7 +15,7 @@ import { projectFiles } from './project-files.ts';
 
 const manifestSchema = z.object({
   plan: z.string(),
-  // An update deletes these files, so they must be Go files inside the project.
+  // Running `init --from` again deletes the listed files, so accept only Go files inside the project.
   files: z.array(z.string().regex(/^(?!.*\.\.)(go\.mod|go\.sum|.*\.go)$/)),
 });
 type Manifest = z.infer<typeof manifestSchema>;
@@ -67,8 +67,9 @@ export async function initFromLab(path: string, from: string): Promise<ExitCode>
 }
 
 /**
- * Lab code may use declarations from the test helpers that are left out. The compiler names those, and they are added.
- * Returns the errors that remain, or undefined if there are none or Go is not installed.
+ * Builds the project. If the lab code uses declarations from the omitted test helpers, the compiler reports their
+ * names, and the declarations are added. Returns the remaining errors, or undefined if there are none or Go is not
+ * installed.
  */
 async function writeUntilItBuilds(folder: string, layout: Layout, plan: string): Promise<string | undefined> {
   const needed = new Set<string>();

@@ -8,10 +8,12 @@ export class LabError extends Error {
   override readonly name = 'LabError';
 }
 
-/** Lists the files that `init --from` wrote, and so marks a directory as its project. */
+/** The file that lists what `init --from` wrote. A directory with this file is a generated project, not a lab. */
 export const MANIFEST = '.faultline-lab.json';
 
-/** The packages that can be tested, most complete first. Names that end in 1 exist since 2025. */
+/**
+ * The lab packages that can be tested, most advanced lab first. MIT 6.5840 has used the names ending in 1 since 2025.
+ */
 const SERVICES = ['kvraft1', 'kvraft', 'raft1', 'raft', 'kvsrv1', 'kvsrv'] as const;
 export type Service = (typeof SERVICES)[number];
 
@@ -56,7 +58,10 @@ export function goFiles(folder: string): readonly GoFile[] {
     .map((name) => ({ name, source: readFileSync(join(folder, name), 'utf8') }));
 }
 
-/** The course's helpers take a `testing.T`, apart from its test servers and their proxies since 2025. */
+/**
+ * Returns whether a file is part of the course's test code. Most test helpers mention `testing.T`. The test servers and
+ * RPC proxies of the labs since 2025 do not, and are recognized by their type names and calls.
+ */
 export function isTestHelper({ source }: GoFile): boolean {
   return /\btesting\.T\b|^type (rfsrv|rsmSrv) struct|\btester\.DaemonClnt\b|\btc\.Call\(/m.test(
     withoutComments(source),
@@ -83,7 +88,7 @@ function labRoot(path: string): string {
   return resolve(first);
 }
 
-/** `folder` selects a service if it is that service's directory. */
+/** Returns the service whose directory contains `folder`, or for the labs' root, the first implemented service. */
 function serviceOf(root: string, folder: string): Service {
   const [asked = ''] = relative(root, folder).split(sep);
   const candidates = asked === '' || asked === '..' ? SERVICES : SERVICES.filter((name) => name === asked);
@@ -97,7 +102,10 @@ function serviceOf(root: string, folder: string): Service {
   throw new LabError(`found no solution in ${root}: no RPCs are sent in ${candidates.join(', ')}`);
 }
 
-/** The course's skeletons send no RPC, except for Raft's RequestVote. */
+/**
+ * Returns whether the student has implemented the service: its code sends more RPCs than the course's starter code,
+ * which sends none except for Raft's RequestVote.
+ */
 function isImplemented(root: string, service: Service): boolean {
   const files = goFiles(join(root, service)).filter((file) => !isTestHelper(file));
   const code = files.map(({ source }) => withoutComments(source)).join('\n');

@@ -15,7 +15,7 @@ const TESTER = 'tester "tester1"';
 /** The threshold for snapshots in the course's tests, in bytes. */
 const MAX_RAFT_STATE = 1000;
 
-/** Puts the template's key-value service on a Raft. `applyPackage` declares `ApplyMsg`. */
+/** Returns Go code that runs the template's key-value service on the lab's Raft. `applyPackage` declares `ApplyMsg`. */
 const onRaft = (applyPackage: string): Pick<Wiring, 'server' | 'clerk'> => ({
   server: [
     `applyCh := make(chan ${applyPackage}.ApplyMsg)`,

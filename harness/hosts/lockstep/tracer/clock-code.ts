@@ -3,7 +3,9 @@
  * every process. The first page holds data, the second holds the code.
  */
 
-/** Free in ordinary programs and under the sanitizers, and low enough for a 7-byte jump. */
+/**
+ * The address of the shared pages. Unused in ordinary programs and under sanitizers, and low enough for a 7-byte jump.
+ */
 export const SHARED_ADDRESS = 0x70000000;
 export const SHARED_SIZE = 8192;
 export const CODE_OFFSET = 4096;
@@ -13,7 +15,7 @@ export const DATA = {
   now: 0,
   /** Added to `now` by each reading, so that a loop that watches the clock ends. */
   tick: 8,
-  /** The readings that are left before the thread yields its turn. */
+  /** How many more times the thread may read the clock before it must let other threads run. */
   budget: 16,
   /** Sixteen offsets from `now`, by clock id. */
   offsets: 64,

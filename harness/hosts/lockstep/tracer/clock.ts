@@ -16,7 +16,7 @@ const UPTIME_CLOCKS = [MONOTONIC, 4, 6, 7, 9];
 const TICK = 100;
 /** How often a thread may read the clock without a system call before it yields. */
 const BUDGET = { program: 2000, driver: 100_000 } as const;
-/** Later deadlines count as none, which keeps times exact as doubles. */
+/** A deadline beyond this time counts as infinite, which keeps all times exact as doubles. */
 const HORIZON = 100 * 86_400 * SECOND;
 
 /** The part of a group of processes that determines what their clocks show. */
@@ -58,12 +58,12 @@ export class Clock {
     this.now = Math.max(this.now, readLong(this.#page, DATA.now));
   }
 
-  /** Whether the thread that has just stopped has used up its readings. */
+  /** Whether the thread that has just stopped has reached its limit of clock reads (`BUDGET`). */
   get isBudgetSpent(): boolean {
     return readLong(this.#page, DATA.budget) <= 0;
   }
 
-  /** Advances the time as one reading does. */
+  /** Advances virtual time by the duration of one clock read. */
   tick(owner: ClockOwner): void {
     if (!owner.isDriver) this.now += TICK;
   }

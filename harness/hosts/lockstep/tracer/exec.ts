@@ -37,7 +37,7 @@ export function afterExec(thread: Thread, world: World, setUp?: (inject: Inject)
   const auxiliary = auxiliaryVector(process.pid);
   const vdso = auxiliary.get(AT_SYSINFO_EHDR);
   if (vdso === undefined) throw new Unsupported('has no vDSO, through which the virtual clock is provided');
-  // Borrows the place of the first patch.
+  // Put a temporary `syscall` instruction into the vDSO, at an address that the first patch overwrites afterwards.
   const instruction = vdso + patches[0]![0];
   memory.write(instruction, SYSCALL_INSTRUCTION);
   thread.withoutSignals(() => {

@@ -18,7 +18,7 @@ type Instruction = readonly [code: number, ifTrue: number, ifFalse: number, valu
 
 const load = (offset: number): Instruction => [LOAD, 0, 0, offset];
 const result = (action: number): Instruction => [RETURN, 0, 0, action];
-/** `body` must end with a result. */
+/** Returns instructions that run `body` for the system call `name`. `body` must end with a return instruction. */
 const ifCall = (name: string, ...body: Instruction[]): Instruction[] => [
   [JUMP_IF_EQUAL, 0, body.length, syscallNumber(name)],
   ...body,

@@ -15,7 +15,7 @@ import { longs, readLong } from './memory.ts';
 const TMP = '/tmp';
 const SHARED_MEMORY = '/dev/shm';
 const RECURSIVE_BIND = 0x1000 | 0x4000;
-/** Each visible entry of `/tmp` costs a mount. */
+/** The maximum number of entries of the machine's `/tmp` that stay visible. Each needs a bind mount. */
 const MAX_TMP_ENTRIES = 1000;
 const ADDR_NO_RANDOMIZE = 0x40000;
 const PR_SET_CHILD_SUBREAPER = 36;
@@ -36,7 +36,7 @@ export function isolate(cpu: number, visiblePaths: readonly string[]): string {
   mask[cpu >> 3] = 1 << (cpu & 7);
   sys.setaffinity(0, mask.length, mask);
   checked('personality', sys.personality(ADDR_NO_RANDOMIZE));
-  // The sandbox's init process would collect orphans in real time.
+  // Adopt orphaned processes, which the sandbox's init process would otherwise reap at unpredictable times.
   checked('prctl', sys.prctl(PR_SET_CHILD_SUBREAPER, 1));
   checked('unshare', sys.unshare(CLONE_NEWUTS));
   sys.sethostname('localhost', 'localhost'.length);
@@ -89,7 +89,7 @@ function privateTmp(visiblePaths: readonly string[]): void {
     if (entry.isDirectory()) mkdirSync(to);
     else if (entry.isFile()) writeFileSync(to, '');
     else if (entry.isSymbolicLink() && existsSync(from)) symlinkSync(readlinkSync(from), to);
-    // Fails for an entry that another program has just removed, which then stays empty.
+    // The mount fails if another program has just removed the entry. The mount point then stays empty.
     if (entry.isDirectory() || entry.isFile()) sys.mount(from, to, null, RECURSIVE_BIND, null);
   }
 }

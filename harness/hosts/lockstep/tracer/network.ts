@@ -101,7 +101,7 @@ export class Network {
     return first !== 0 && first !== LOOPBACK && first < MULTICAST && host !== this.#harness;
   }
 
-  /** Returns the cut that a handshake over `link` meets, in either direction. */
+  /** Returns the cut mode of `link` or of its reverse link, if either is cut. A TCP handshake needs both. */
   obstacle(link: LinkState): CutMode | undefined {
     return link.cut ?? this.links.get({ from: link.to, to: link.from }).cut;
   }

@@ -10,7 +10,10 @@ import { Unsupported, type World } from './world.ts';
 
 /** The virtual duration of one step, in ns. */
 const STEP = 5000;
-/** After a step, a thread that can continue gives way with one of these odds against. Each seed draws one. */
+/**
+ * Each seed picks one value N. After each step, the scheduler picks a thread anew with probability 1/N, and otherwise
+ * continues with the same thread.
+ */
 const SWITCH_ODDS = [2, 8, 8, 32];
 /** How long to wait for input from the harness when nothing else can happen, in real ms. */
 const IDLE_POLL = 100;

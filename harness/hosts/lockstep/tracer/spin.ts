@@ -10,7 +10,7 @@ import type { Tracee } from './tracee.ts';
 
 /** A wait status that the kernel never reports: the thread is stopped in a loop that changes nothing. */
 export const IN_CYCLE = 0x7fff007f;
-/** In instructions. */
+/** The maximum length of a detected loop, in instructions. */
 const MAX_CYCLE = 800;
 /** How many times the cycle must be seen. */
 const ROUNDS = 3;

@@ -75,8 +75,8 @@ export class Stops {
   }
 
   /**
-   * Counts CPU time and sleep, so that a loaded machine or a slow disk does not end a run. The result returns true each
-   * time that the thread's CPU time has doubled.
+   * Returns a periodic check that measures the thread's CPU time and sleep instead of wall time, so that a loaded
+   * machine or a slow disk does not end a run. The check returns true each time that the thread's CPU time has doubled.
    */
   #watchdog(tid: number): () => boolean {
     const start = activityOf(tid).cpu;

@@ -11,16 +11,16 @@ import { Tracee } from './tracee.ts';
 export const PASS = 'pass';
 /** Makes the thread issue the system call again. */
 export const RESTART = 'restart';
-/** A number is the call's result. */
+/** What a handler returns: the result of the system call, `PASS` or `RESTART`. */
 export type Outcome = number | typeof PASS | typeof RESTART;
 
 /** The conditions that end a wait. The thread stays stopped at its system call meanwhile. */
 export interface Wait {
-  /** Virtual time. */
+  /** The deadline, in virtual time. */
   readonly until?: number;
   /** Each entry is a descriptor and the `poll` events to wait for. */
   readonly descriptors?: readonly (readonly [Descriptor, number])[];
-  /** Ended by `Threads.notify` with the same value. */
+  /** The wait ends when `Threads.notify` is called with this value. */
   readonly channel?: unknown;
   /** The signals that are blocked during the call, if the call sets them. */
   readonly blocked?: bigint | undefined;

@@ -35,7 +35,7 @@ export class Tracee {
   tid: number;
   /** The number of the system call that the thread last stopped at. */
   syscall = -1;
-  /** Whether the thread stands before that call, after it, or elsewhere. */
+  /** Whether the thread is stopped before the call in `syscall`, after that call, or elsewhere. */
   position: 'before' | 'after' | 'elsewhere' = 'elsewhere';
   readonly #stops: Stops;
   readonly #registers = new Int32Array(54);

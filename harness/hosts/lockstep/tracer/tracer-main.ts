@@ -76,7 +76,7 @@ function run(): TracerEnd {
 }
 
 function startDriver(ipc: number): void {
-  // The plan must have arrived, or virtual time would pass while the driver waits for it.
+  // Wait until the harness has sent the plan. Otherwise virtual time would pass while the driver waits for the plan.
   while (!new Descriptor(ipc).isReady(POLLIN, -1));
   world.control = controlOf(world, memoryFolders);
   startRoot(world, {

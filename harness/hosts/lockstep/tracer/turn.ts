@@ -14,13 +14,13 @@ import { Unsupported, type World } from './world.ts';
 
 const EXIT = syscallNumber('exit');
 const EXIT_GROUP = syscallNumber('exit_group');
-/** A thread that only makes quiet calls, such as one that polls for a file, gives way after this many. */
+/** A thread that makes only quiet calls (`handler.ts`), as when polling for a file, is preempted after this many. */
 const MAX_QUIET_CALLS = 10_000;
 /** Time stands still while the driver runs, so a driver that never waits must sleep after this many calls. */
 const MAX_DRIVER_CALLS = 200_000;
-/** A thread also gives way after this many readings of the processor's cycle counter. */
+/** A thread is also preempted after this many reads of the processor's cycle counter. */
 const MAX_COUNTER_READS = 1000;
-/** A spinning thread sleeps for 1 ms this many times before it ends the run. */
+/** A spinning thread is put to sleep for 1 ms up to this many times. If it still spins, the run ends. */
 const MAX_SPINS = 10;
 /** A timed wait lasts this much longer than requested, in ns. The variation gives each seed its own order of timers. */
 const SLACK = { least: 50_000, spread: 200_000 } as const;
@@ -47,7 +47,7 @@ export function describe({ tid, process }: Thread): string {
   return `${process.group.name} (${program}, thread ${tid})`;
 }
 
-/** Returns false if the thread has to wait. */
+/** Handles the thread's pending system call. Returns false if the thread has to wait. */
 function serve(thread: Thread, world: World): boolean {
   let outcome: Outcome | Task | undefined = thread.task;
   if (outcome === undefined) {
@@ -80,7 +80,7 @@ function park(thread: Thread, wait: Wait, { clock, random }: World): void {
   thread.deadline = isExact ? until : until + SLACK.least + random.int(SLACK.spread);
 }
 
-/** Returns false if the step ends before another system call. */
+/** Runs the thread up to its next system call. Returns false if the step ends before the thread reaches one. */
 function runToNextCall(thread: Thread, world: World): boolean {
   const { clock, threads } = world;
   const { process } = thread;

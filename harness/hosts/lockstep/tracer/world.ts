@@ -13,7 +13,9 @@ import type { Process } from './thread.ts';
 import { Threads } from './threads.ts';
 import { Timers } from './timers.ts';
 
-/** A program did something that the tracer cannot repeat. The message continues "NAME ...". */
+/**
+ * A program did something that the tracer cannot make deterministic. The message is printed after the program's name.
+ */
 export class Unsupported extends Error {}
 
 export interface WorldOptions {
@@ -65,7 +67,8 @@ export class World {
     if (process === this.root) this.rootStatus = status;
     this.futexes.wakeChanged(process);
     for (const descriptor of process.descriptors.known.values()) this.network.beforeClose(descriptor);
-    // The parent gets SIGCHLD, and children may have asked for a signal. An orphan's new parent is unknown.
+    // The parent gets SIGCHLD, and children may have asked for a signal at their parent's death. If the process was an
+    // orphan, its new parent is unknown, so every process is checked for a signal.
     const isOrphan = !this.threads.processes.has(process.parentPid);
     for (const other of this.threads.processes.values())
       if (other.pid === process.parentPid || other.parentPid === process.pid || isOrphan) signalSent(other);

@@ -1,4 +1,4 @@
-/** What a probe must see of faults that restart nodes or affect their disks. */
+/** Test cases for faults that restart nodes or affect their disks, with what the probe nodes must observe. */
 import { expect } from 'vitest';
 import { LOSSES, TROUBLES } from '../../../../nemesis/entry.ts';
 import type { Losses } from '../../../../nemesis/host.ts';
@@ -10,7 +10,9 @@ import type { Seen } from './seen.ts';
 const SLOW = 200;
 const ARM: Entry = { fault: 'do', target: 'n1', run: 'arm' };
 
-/** Each pattern is for `PAGES EARLY-NAMES LATE-NAMES`, as `program.py` shows them. */
+/**
+ * What may remain on disk after each kind of power loss, as patterns for `PAGES EARLY-NAMES LATE-NAMES` (`program.py`).
+ */
 const SCENES: Record<Losses | 'nothing', { readonly always: RegExp; readonly once?: RegExp }> = {
   nothing: { always: /^n+ \++ \++$/ },
   unsynced: { always: /^o+ \++ \++$/ },
@@ -62,7 +64,7 @@ function restart(name: string, entry: Entry): Row {
   };
 }
 
-/** A module's crash may keep a prefix of the unsynced writes. */
+/** The test case for a crash of a JavaScript system, after which a prefix of the unsynced writes may remain. */
 function moduleCrash(name: string, entry: Entry): Row {
   return {
     ...restart(name, entry),
@@ -113,7 +115,7 @@ const TROUBLE_ROWS: Record<(typeof TROUBLES)[number], Row> = {
     name: 'disk, full',
     entry: { fault: 'disk', target: 'n1', trouble: 'full' },
     during({ host, during }) {
-      // A module's appends cannot fail, so the error comes with the sync.
+      // In a JavaScript system an append cannot fail, so the sync reports the error.
       expect(results(during('n1', host.runs === 'programs' ? 'write' : 'sync'))).toEqual(['ENOSPC']);
       expect(during('n1', 'read')).not.toEqual([]);
     },

@@ -1,4 +1,4 @@
-/** What a probe must see of faults of the network. */
+/** Test cases for network faults, with what the probe nodes must observe. */
 import { expect } from 'vitest';
 import { DIRECTIONS, type Direction } from '../../../../nemesis/entry.ts';
 import type { CutMode } from '../../../../nemesis/host.ts';
@@ -36,7 +36,8 @@ function partition(mode: CutMode, direction: Direction): Row {
     after(seen) {
       if (seen.host.runs === 'programs' || mode === 'reset') return;
       for (const { from, to } of links.filter(({ isCut }) => isCut)) {
-        // A node sends on every beat. A stall delivers the messages of the first beats late; a discard never does.
+        // Each node sends a message on every heartbeat. Mode `stall` delivers the first messages of the cut after
+        // healing; mode `discard` never delivers them.
         const [first, , third] = seen.during(from, 'beat').map(({ began }) => began);
         const early = arrivals(seen, 'since', from, to).filter(
           ({ began }) => began >= first! && began < third!,

@@ -1,4 +1,4 @@
-/** What a probe must see of faults of a node's processes and clock, and of the clients. */
+/** Test cases for faults of a node's processes, its clock and the clients, with what the probe nodes must observe. */
 import { expect } from 'vitest';
 import { values, type Row } from './row.ts';
 import type { Seen } from './seen.ts';
@@ -34,7 +34,7 @@ export const nodeRows: readonly Row[] = [
   },
   { name: 'quiet', entry: { fault: 'quiet' }, during: hearsNoClient },
   { name: 'stall', entry: { fault: 'stall', target: 'clients' }, during: hearsNoClient },
-  // A module's own observations have the wrong time under these faults, so n2 reports on the clock of n1.
+  // Clock faults also skew the timestamps of a JavaScript node's own reports, so n2 reports on the clock of n1.
   {
     name: 'clock, bump',
     entry: { fault: 'clock', target: 'n1', mode: 'bump', offset: `${OFFSET / 1000}s` },

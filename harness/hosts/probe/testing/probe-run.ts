@@ -1,4 +1,4 @@
-/** Runs a plan on the probe for a host's kind of system, and reads what the probe's nodes report. */
+/** Runs a plan on a probe, a test system whose nodes report what they observe, and reads those reports. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -27,7 +27,7 @@ export interface Observation {
   readonly text?: string;
   /** The sizes of the node's files at its start. */
   readonly sizes?: { readonly synced: number; readonly unsynced?: number };
-  /** What is left of the pages and names of the last action `arm`; see `program.py`. */
+  /** Which of the pages and file names that the action `arm` last wrote still exist; see `program.py`. */
   readonly scene?: { readonly pages: string; readonly early: string; readonly late: string };
 }
 
@@ -81,7 +81,7 @@ export class ProbeRun {
     if (abandoned !== undefined) throw new Error(abandoned.summary);
   }
 
-  /** Calls Maelstrom's `write` a `put`. */
+  /** Returns the history so far, with Maelstrom's `write` operations renamed to `put`. */
   history(): readonly Op[] {
     return this.#read(join(this.#runFolder, 'history.jsonl'), (op: Op) => [
       op.f === 'write' ? { ...op, f: 'put' } : op,

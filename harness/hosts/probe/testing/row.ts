@@ -21,7 +21,9 @@ export interface Row {
   readonly once?: Check;
 }
 
-/** A check that nothing happened proves little until every node has run for this many beats. */
+/**
+ * The heartbeats that every node must report during a fault. With fewer, a check that nothing happened proves little.
+ */
 const MIN_BEATS = 8;
 
 export function checkDuring({ stops, during }: Pick<Row, 'stops' | 'during'>, seen: Seen): void {

@@ -53,11 +53,11 @@ async function attempt(row: Row, rounds: number, round: (index: number) => Promi
   }
 }
 
-/** The probes read the same clock. */
+/** The machine's monotonic time in ms. The probe nodes read the same clock. */
 const now = (): number => Number(process.hrtime.bigint()) / 1e6;
 
 async function inRealTime(probe: ProbeRun, rows: readonly Row[]): Promise<TableRun> {
-  // The plan lists the entries so that the host prepares for them. Their time never comes.
+  // List the faults in the plan so that the host prepares for them, but schedule them after the test has ended.
   const entries = [...new Set(rows.flatMap(({ prepare, entry }) => (prepare ? [prepare, entry] : [entry])))];
   const nemesis = entries.map((entry) => ({ ...entry, after: '20m', every: '10m', for: '1s' }));
   const plan = await probe.plan({ nemesis, time: '60m' });
@@ -126,7 +126,9 @@ async function inRealTime(probe: ProbeRun, rows: readonly Row[]): Promise<TableR
   }
 }
 
-/** The control must show a healthy system for as long as the shortest fault lasts. */
+/**
+ * Checks the control period, which has no fault: the system must be healthy for as long as the shortest fault lasts.
+ */
 function checkControl(seen: Seen): void {
   checkDuring({ during: () => expect(seen.completions.some(({ type }) => type === 'ok')).toBe(true) }, seen);
   expect(arrivals(seen, 'during', 'n1', 'n2')).not.toEqual([]);
@@ -194,7 +196,10 @@ async function inVirtualTime(probe: ProbeRun, rows: readonly Row[]): Promise<Tab
   return { errors, control };
 }
 
-/** Bounds the probe's time at the history's zero: a probe sees each put between its invocation and completion. */
+/**
+ * Returns bounds for the time on the probe's clock at which the history's clock was zero. The bounds follow from the
+ * probe receiving each put between the put's invocation and its completion.
+ */
 function originOf(
   history: readonly Op[],
   observations: readonly Observation[],

@@ -331,7 +331,9 @@ export class Files {
     this.#unname(inode, folder, name, stat);
   }
 
-  /** Runs `remove`, which takes the name `place` away, and returns what can restore that name. */
+  /**
+   * Calls `remove`, which unlinks or replaces the directory entry `place`. Returns the data needed to undo the removal.
+   */
   #removing(place: Name | undefined, remove: () => void): Removal | undefined {
     const removal = place && this.#names?.beforeRemoval(place);
     try {

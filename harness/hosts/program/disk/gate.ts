@@ -17,7 +17,7 @@ type Continuation = (isCancelled: boolean) => void;
 
 export class Gate {
   readonly #watches = new Map<number, Watch>();
-  /** The watches whose moment has come. Requests wait while there is one. */
+  /** The ids of the watches whose moment was reached. All requests wait while this set is not empty. */
   readonly #holders = new Set<number>();
   #queue: Continuation[] = [];
   readonly #time: DiskTime;
@@ -60,7 +60,7 @@ export class Gate {
     if (this.#holders.delete(id) && !this.isHolding) this.open(false);
   }
 
-  /** Ends all holds. If the program was killed, the operation that was held before its start is cancelled. */
+  /** Lets all held requests continue. If the program was killed, an operation that has not started yet is cancelled. */
   open(isKilled: boolean): void {
     this.#cancelLimit?.();
     this.#holders.clear();

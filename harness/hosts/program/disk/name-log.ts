@@ -20,7 +20,9 @@ import {
 import type { Random } from '../../../../nemesis/random.ts';
 import type { Inode, Inodes } from './inodes.ts';
 
-/** Older changes count as durable. Each removed file in the log holds a descriptor. */
+/**
+ * The maximum length of the log, because each removed file in it holds a descriptor. Older changes count as durable.
+ */
 const MAX_CHANGES = 500;
 
 export interface Name {
@@ -120,7 +122,8 @@ export class NameLog {
       if (scope === 'file') return;
       const synced = new Set([scope]);
       const durable = new Set<Change>();
-      // A durable change also needs the earlier changes of the folders that it moves a name from or removes.
+      // Making a change durable also makes durable the earlier changes in every folder that the change touches or
+      // removes.
       for (const change of this.#changes.toReversed()) {
         if (change.number >= limit) continue;
         if (scope !== 'all' && !change.folders.some((folder) => synced.has(folder))) continue;

@@ -12,7 +12,10 @@ import type { World } from '../world.ts';
 import { quiet, step, type Family } from './handler.ts';
 import { placeOf } from './paths.ts';
 
-/** A sync takes up to this long, so that a reply can overtake it. */
+/**
+ * The maximum duration of a sync. Syncs take time so that a reply that is sent too early can arrive before the sync
+ * ends.
+ */
 const MAX_SYNC = 2 * MILLISECOND;
 const SEEK_CUR = 1;
 const MS_SYNC = 4;
@@ -43,7 +46,7 @@ export const durabilityCalls: Family = {
       file?.disk.close(file);
     }
   }),
-  // The filter reports only shared mappings.
+  // The seccomp filter stops `mmap` only for shared mappings.
   mmap: quiet((thread, { disks }) => {
     const descriptor =
       (thread.int(2) & PROT_WRITE) === 0 || thread.isDriver ? undefined : thread.descriptor(4);

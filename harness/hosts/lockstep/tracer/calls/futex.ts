@@ -53,7 +53,8 @@ function futex(thread: Thread, world: World): Outcome | Task {
         return -errno.EAGAIN;
       return futexes.wake(at(0), value) + futexes.requeue(at(0), at(4), thread.int(3));
     case OPERATION.wakeOp:
-      // The kernel changes the second word. Waking its waiters without the comparison is at worst spurious.
+      // Let the kernel update the second futex word, then wake the waiters of both words. Skipping the operation's
+      // comparison causes at worst a spurious wakeup.
       thread.execute();
       return futexes.wake(at(0), value) + futexes.wake(at(4), thread.int(3));
     default:
@@ -70,7 +71,8 @@ function* wait(thread: Thread, { futexes }: World, futex: Futex, bits: number, u
   try {
     const wakeup = yield { until };
     if (wakeup !== 'signal') return wakeup === 'ready' ? 0 : -errno.ETIMEDOUT;
-    // The kernel knows whether to restart after the handler, but would read a timeout in real time.
+    // A signal ended the wait. Without a timeout, let the kernel run the call and decide whether to restart it after
+    // the handler. With a timeout, return EINTR, because the kernel would measure the timeout in real time.
     return thread.arg(3) === 0 ? PASS : -errno.EINTR;
   } finally {
     futexes.remove(waiter);

@@ -1,4 +1,4 @@
-/** The form of a system call's handler, and the waits that several families share. */
+/** The type of a system call handler, and helpers for waiting that several handlers share. */
 import { MILLISECOND } from '../clock.ts';
 import type { Descriptor } from '../descriptors.ts';
 import { PASS, RESTART, type Outcome, type Task, type Thread, type Wait, type Wakeup } from '../thread.ts';
@@ -44,7 +44,7 @@ export function* passWhenReady(
   return (yield* untilReady({ descriptors: [[descriptor, events]], until })) === 'timeout' ? onTimeout : PASS;
 }
 
-/** Repeats a call that `Thread.execute` has tried in a non-blocking form. Defaults to waiting for 1 ms. */
+/** Waits, by default for 1 ms, and then restarts a call whose non-blocking attempt through `Thread.execute` failed. */
 export function* retry({ clock }: World, wait: Wait = { until: clock.after(MILLISECOND) }): Task {
   return (yield wait) === 'signal' ? -ERESTARTSYS : RESTART;
 }

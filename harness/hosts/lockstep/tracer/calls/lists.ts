@@ -1,7 +1,7 @@
 /** The system calls that need no handler. A call that is in no list and has no handler ends the run. */
 import { errno } from '../libc.ts';
 
-/** These cannot wait for another thread, and their results do not depend on time or chance. */
+/** Calls that run unchanged: they cannot wait for another thread, and their results do not depend on time or chance. */
 export const PASSED = `
 munmap mprotect mremap madvise brk mincore mlock mlock2 munlock mlockall munlockall membarrier pkey_alloc pkey_free
 pkey_mprotect memfd_create map_shadow_stack mseal
@@ -26,7 +26,7 @@ shmget shmat shmdt shmctl semget semctl
 
 mount umount2 unshare setns sethostname open_tree move_mount fsopen fsconfig fsmount fspick mount_setattr`;
 
-/** These fail as they do on an older or more restrictive kernel, so programs have a fallback. */
+/** Calls that are made to fail as on an older or more restrictive kernel. Programs have a fallback for that. */
 export const REFUSED: readonly (readonly [error: number, names: string])[] = [
   [
     errno.ENOSYS,

@@ -25,7 +25,7 @@ export const lockCalls: Family = {
     const result = thread.execute({ 1: thread.int(1) | LOCK_NB });
     return result === -errno.EAGAIN ? retry(world) : result;
   }),
-  // The filter reports only the commands that wait for a lock.
+  // The seccomp filter stops `fcntl` only for the commands that wait for a lock.
   fcntl: step((thread, world) => {
     const result = thread.execute({ 1: WAITING_LOCKS.get(thread.int(1))! });
     return result === -errno.EAGAIN || result === -errno.EACCES ? retry(world) : result;

@@ -1,4 +1,4 @@
-/** Questions about the machine. Every run sees one idle processor and the same amount of memory. */
+/** System calls that query the machine. Every run sees one idle processor and the same amount of memory. */
 import { UPTIME } from '../clock.ts';
 import { errno } from '../libc.ts';
 import { longs, SECOND, timespec } from '../memory.ts';
@@ -17,7 +17,7 @@ export const machineCalls: Family = {
     write(thread, 2, longs(1));
     return 8;
   }),
-  // The tracer decides what runs, and where.
+  // Changes of priority and processor are ignored, because the tracer schedules all threads.
   'sched_setaffinity sched_setscheduler sched_setparam sched_setattr setpriority ioprio_set': quiet(() => 0),
   getpriority: quiet(() => NORMAL_PRIORITY),
   sched_rr_get_interval: quiet((thread) => write(thread, 1, timespec(0))),

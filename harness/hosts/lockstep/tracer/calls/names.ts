@@ -1,4 +1,7 @@
-/** Creating, renaming and removing names. On a node's disk these are moments, and a power loss may undo them. */
+/**
+ * System calls that create, rename and remove directory entries. On a node's disk, a fault can start at each of these
+ * calls, and a power loss may undo them.
+ */
 import { errno } from '../libc.ts';
 import { PASS } from '../thread.ts';
 import { step, type Family, type Handler } from './handler.ts';
@@ -28,7 +31,7 @@ const removing = (argument: PathArgument): Handler =>
 const renaming = (source: PathArgument, target: PathArgument, flagsAt?: number): Handler =>
   step((thread, world) => {
     const [from, to] = [placeOf(thread, world, source), placeOf(thread, world, target)];
-    // A disk is a mount of its own, so the kernel refuses a rename that crosses its edge.
+    // A node's disk is a separate mount, so the kernel refuses a rename into or out of the disk.
     if (from?.disk.stat(from.file) === undefined || from.disk !== to?.disk) return PASS;
     if (flagsAt !== undefined && (thread.int(flagsAt) & RENAME_EXCHANGE) !== 0) return -errno.EINVAL;
     const { disk, file } = from;

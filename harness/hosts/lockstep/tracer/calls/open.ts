@@ -58,7 +58,7 @@ function change({ disks }: World, path: string, flags: number, execute: () => nu
   if (disk.stat(file) !== undefined)
     return (flags & O_TRUNC) === 0 || (flags & O_EXCL) !== 0 ? undefined : resize(place, 0, execute);
   if ((flags & O_CREAT) === 0) return undefined;
-  // Another thread may create the file while this one is held.
+  // Another thread may create the file while this thread is held at a moment.
   const create = (): number => (disk.stat(file) === undefined ? disk.create(file, execute) : execute());
   return disk.operate({ operation: 'create', file }, create);
 }

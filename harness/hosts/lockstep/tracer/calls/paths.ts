@@ -20,7 +20,10 @@ export function pathOf(thread: Thread, { path, folder }: PathArgument): string {
   return `${start ?? `/proc/${thread.tid}/cwd`}/${given}`;
 }
 
-/** The driver's own changes bypass the disks. */
+/**
+ * Returns the node's disk that a path argument lies on, and the path within that disk. Returns undefined for a thread
+ * of the driver, whose file operations are not subject to disk faults.
+ */
 export function placeOf(thread: Thread, { disks }: World, argument: PathArgument): Place | undefined {
   return thread.isDriver ? undefined : disks.at(pathOf(thread, argument));
 }

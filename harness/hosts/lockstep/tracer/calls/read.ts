@@ -15,7 +15,9 @@ const MSG_ERRQUEUE = 0x2000;
 const MSG_WAITFORONE = 0x10000;
 const POLLRDHUP = 0x2000;
 const FIONREAD = 0x541b;
-/** The kernel also returns fewer bytes than a larger request asks for. */
+/**
+ * The maximum number of random bytes per call. The kernel, too, returns fewer bytes than a very large request asks for.
+ */
 const MAX_RANDOM = 1 << 24;
 
 const reading = (handle: Handle): Handler => ({
@@ -66,7 +68,7 @@ function receive(thread: Thread, world: World, flags: number, length: number): O
     : passWhenReady(descriptor, POLLIN, until, -errno.EAGAIN);
 }
 
-/** Polls, because a descriptor is ready from its first byte on. */
+/** Implements MSG_WAITALL by polling, because a socket is reported as readable as soon as one byte has arrived. */
 function* receiveAll(
   thread: Thread,
   { clock }: World,

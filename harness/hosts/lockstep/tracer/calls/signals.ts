@@ -17,7 +17,7 @@ const EVERY_PROCESS = -1;
 export const signalCalls: Family = {
   kill: step((thread, world) => {
     const [pid, signal] = [thread.int(0), thread.int(1)];
-    // The kernel would also reach the tracer.
+    // Refuse `kill(-1)`, which would also signal the tracer.
     if (pid === EVERY_PROCESS) return -errno.EPERM;
     const all = [...world.threads.processes.values()];
     const group = pid === 0 ? sys.getpgid(thread.process.pid) : -pid;
@@ -44,7 +44,7 @@ export const signalCalls: Family = {
   }),
   rt_sigtimedwait: step(function* (thread, { clock }) {
     const until = thread.arg(2) === 0 ? Infinity : clock.after(thread.memory.duration(thread.arg(2)));
-    // The kernel itself raises some signals, such as SIGPIPE.
+    // Check for a pending signal even if no process sent one, because the kernel raises some itself, such as SIGPIPE.
     thread.mayHaveSignal = true;
     const wakeup = yield { until, awaited: signalMaskAt(thread, thread.arg(0)) ?? 0n };
     return wakeup === 'signal' ? PASS : -errno.EAGAIN;

@@ -10,7 +10,7 @@ import { PASS, type Outcome, type Task, type Thread } from '../thread.ts';
 import type { World } from '../world.ts';
 import { quiet, step, type Family } from './handler.ts';
 
-/** A full queue would drop a handshake, which the kernel repeats in real time. */
+/** A large listen backlog, because a full queue drops handshakes, which the kernel would retry in real time. */
 const BACKLOG = 4096;
 const CONNECT_TIMEOUT = 127 * SECOND;
 const CONNECT_RETRY = 10 * MILLISECOND;
@@ -35,13 +35,13 @@ export const socketCalls: Family = {
   shutdown: step((thread, { network }) => {
     const [socket, how] = [thread.descriptor(0), thread.int(1)];
     if (socket === undefined || how === SHUT_RD || !network.holdShutdown(socket, how)) return PASS;
-    // The peer learns of it later, but a local reader must wake up now.
+    // The shutdown of the sending side is delayed. Shut down the receiving side now, so that a local reader wakes up.
     return how === 1 ? 0 : thread.execute({ 1: SHUT_RD });
   }),
   getsockopt: quiet((thread) => {
     if (thread.int(1) !== IPPROTO_TCP || thread.int(2) !== TCP_INFO) return PASS;
     const result = thread.execute();
-    // Everything after the connection's state is measured in real time.
+    // Zero all of `tcp_info` except the connection state in its first byte, because the rest depends on real time.
     const length = result < 0 ? 0 : thread.memory.struct(thread.arg(4), 4).readInt32LE();
     if (length > 1) thread.memory.write(thread.arg(3) + 1, Buffer.alloc(length - 1));
     return result;

@@ -50,7 +50,7 @@ function* sleep(thread: Thread, { clock }: World, until: number, remainder: numb
   return -errno.EINTR;
 }
 
-/** Returns the ns until a deadline. An endless wait has as many left as a double can count. */
+/** Returns the ns until a deadline, or `Number.MAX_SAFE_INTEGER` if the deadline is infinite. */
 export function remainingOf(until: number, now: number): number {
   return Math.min(Math.max(0, until - now), Number.MAX_SAFE_INTEGER);
 }

@@ -151,7 +151,7 @@ function* writeStream(
     done += Math.max(0, written);
     if (done === bytes.length) return done;
     if (written > 0) continue;
-    // The kernel raises SIGPIPE when it runs the call itself.
+    // On EPIPE, let the kernel run the call, so that the thread also gets SIGPIPE.
     if (written !== -errno.EAGAIN) return done > 0 ? done : written === -errno.EPIPE ? PASS : written;
     if (!isBlocking(stream, message)) return done > 0 ? done : written;
     until ??= world.clock.after(timeoutOf(stream, 'sendTimeout'));
