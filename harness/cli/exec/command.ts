@@ -44,15 +44,16 @@ export function execCommand(): Command {
 The command and its child processes run one thread at a time. The seed determines that order and all random
 bytes, and idle time is skipped. A seed fails if the command exits with an error, is killed, deadlocks or
 exceeds --timeout. The command has its own loopback network and /tmp, no other network, and no input.
-Requires Linux on x86-64. Races between two system calls are not found.
+Requires Linux on x86-64. Threads switch only at system calls, so data races on memory are not found.
 
 Examples:
   faultline exec --seeds 200 -- ./server.test -test.run Election
   faultline exec --seed 17 -- ./server.test -test.run Election    # repeat one seed
   faultline exec --seeds 50 --jobs 4 -- python3 -m unittest
 
-Exit codes: 0 all seeds passed, 1 a seed failed, 2 the command used an unsupported system call or spun,
-130 interrupted, 254 invalid arguments or not supported on this machine, 255 internal error.`,
+Exit codes: 0 all seeds passed, 1 a seed failed, 2 the command used an unsupported system call or a thread
+ran longer than --limit without a system call, 130 interrupted, 254 invalid arguments or not supported on
+this machine, 255 internal error.`,
     )
     .action(async (argv: string[], options: ExecOptions) => {
       const { exec } = await import('./exec.ts');

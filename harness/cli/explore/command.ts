@@ -47,19 +47,19 @@ export function exploreCommand(): Command {
     .addOption(
       new Option(
         '--moments',
-        'list the kinds of file operation in one run of a program, then cut the power at each',
+        'run an external program once to list its kinds of file operation, then rerun it with a power loss before or after each kind',
       ).conflicts(['steer', 'shard', 'resume', 'reach']),
     )
     .addOption(
       new Option(
         '--loses <what>',
-        'with --moments, what each power loss undoes; defaults to unsynced; nothing kills the process',
+        'with --moments, which data a power loss discards (see below); defaults to unsynced',
       ).choices(['nothing', ...LOSSES]),
     )
     .option('--no-shrink', 'do not shrink failures to a minimal case')
     .option(
       '--reach',
-      'afterwards, spend a few seconds searching for variations that reach the marks no seed reached',
+      'afterwards, spend a few seconds searching for variations that reach the named code paths (marks) that no seed reached',
     )
     .option(
       '--trend <file>',
@@ -90,9 +90,18 @@ Each seed picks a cluster size, clients, rate, keys, operation mix, system optio
 faults within the limits of the plan's "explore" section. Once there is coverage data, half of the seeds
 are mutations of earlier seeds that reached rare marks (named code paths; see "faultline list marks").
 
-A program is explored the same way, at 10 to 50 operations per second. The name of a built-in program selects
-its plan in plans/explore/. If the faults include power-loss, two seeds in three repeat an earlier seed up to
-a new sequence of file operations and cut the power there.
+An external program, such as etcd, is explored in the same way, at 10 to 50 operations per second. The name
+of a built-in program selects its plan in plans/explore/. If the faults include power-loss, two thirds of the
+seeds rerun an earlier seed and cut the power during a sequence of file operations (creates, syncs, renames
+and removals) that no seed has interrupted yet.
+
+Values of --loses:
+  nothing    no data is lost; the process is only killed
+  unsynced   everything written to a file since its last sync
+  torn       like unsynced, but a random number of the first unsynced pages survive
+  pages      a random subset of the unsynced pages
+  names      like torn, plus the last file creations, removals and renames since any sync
+  folders    like names, but only a sync of the file's folder makes such a change durable
 
 Examples:
   faultline explore etcd --bin DIR --for 10m

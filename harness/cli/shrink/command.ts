@@ -13,7 +13,7 @@ export function shrinkCommand(): Command {
     .addOption(binOption())
     .option('--confirm <count>', "number of real-time runs of a program's shrunk plan", toCount, 10)
     .option('--seed <number>', "override the plan's seed")
-    .option('--yes', 'connect to a running system (system.at) and run its commands without asking')
+    .option('--yes', "do not ask before connecting to a running system (system.at) and running the plan's fault commands")
     .option('--out <dir>', 'directory for run folders', 'results')
     .addOption(verboseOption('each shrinking step, latency tables and all checks'))
     .option('--json', 'print the report as JSON')
@@ -23,10 +23,14 @@ export function shrinkCommand(): Command {
 Removes nodes, clients, faults, keys and operations as long as the same violation occurs. The result is
 saved as a new run in <out>/<plan>-shrunk/. Its plan.yaml lists every operation and fault with its time,
 and shrink.json lists the reductions. Ctrl-C keeps the smallest case found so far.
-Maelstrom nodes are shrunk in lockstep mode, at about one attempt per second. A program loses its faults
-first; the result is then run in real time, and the report says how often it fails there.
-A run of the SQL client that violates its isolation level is reduced to a script, reproducer.sql in the
-run's folder. If no fixed order of statements shows the anomaly, or with --host, the plan is shrunk.
+Maelstrom nodes are shrunk in lockstep mode, at about one attempt per second.
+
+For an external program, unnecessary faults are removed first. The shrunk plan is then run in real time
+(see --confirm), and the report says how many of those runs failed.
+
+If an SQL database violated its isolation level, the run is reduced to an SQL script, reproducer.sql in
+the run's folder. If no script reproduces the anomaly, or if --host or --seed is given, the result is a
+shrunk plan, as for any other run.
 
 Exit codes: 0 a minimal case was saved, 2 the plan does not fail, 254 invalid arguments or plan.
 

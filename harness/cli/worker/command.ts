@@ -26,7 +26,7 @@ export function workerCommand(): Command {
     .option('--allow-modules <dir>', 'allow plans to load custom systems from this copy of your project')
     .option(
       '--allow-programs <dir>',
-      'allow plans to run any command, with this copy of your project; use only with a Redis server that you trust',
+      'allow plans to run any command on this machine; <dir> is the local copy of the project that the plans refer to; use only with a Redis server that you trust',
     )
     .option(
       '--idle <duration>',
