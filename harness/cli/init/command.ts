@@ -12,7 +12,10 @@ interface InitOptions {
 export function initCommand(): Command {
   return new Command('init')
     .description('create a starter project: a replicated key-value store, its client and test plans')
-    .argument('[name]', `directory to create; must not exist. Required, except with --for go-lab, where it defaults to ${LAB_NAME}`)
+    .argument(
+      '[name]',
+      `directory to create; must not exist. Required, except with --for go-lab, where it defaults to ${LAB_NAME}`,
+    )
     .option('--program', 'create a Python server instead, as a template for testing an existing program')
     .addOption(
       new Option(

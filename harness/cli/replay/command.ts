@@ -24,7 +24,10 @@ export function replayCommand(): Command {
       'for Maelstrom nodes: run in lockstep, which is reproducible, even if the recording was made in real time',
     )
     .addOption(binOption())
-    .option('--yes', "do not ask before connecting to a running system (system.at) and running the plan's fault commands")
+    .option(
+      '--yes',
+      "do not ask before connecting to a running system (system.at) and running the plan's fault commands",
+    )
     .option('--out <dir>', 'directory for run folders', 'results')
     .addOption(verboseOption(RUN_DETAILS))
     .option('--json', 'print the result as JSON; progress goes to stderr')

@@ -13,7 +13,10 @@ export function shrinkCommand(): Command {
     .addOption(binOption())
     .option('--confirm <count>', "number of real-time runs of a program's shrunk plan", toCount, 10)
     .option('--seed <number>', "override the plan's seed")
-    .option('--yes', "do not ask before connecting to a running system (system.at) and running the plan's fault commands")
+    .option(
+      '--yes',
+      "do not ask before connecting to a running system (system.at) and running the plan's fault commands",
+    )
     .option('--out <dir>', 'directory for run folders', 'results')
     .addOption(verboseOption('each shrinking step, latency tables and all checks'))
     .option('--json', 'print the report as JSON')

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:net';
 
-/** How many runs may share a processor. When all processors have this many, a further run picks one at random. */
+/** How many runs may share a processor. When all processors have this many, the process id selects one. */
 const MAX_ROUNDS = 8;
 
 export interface Claim {

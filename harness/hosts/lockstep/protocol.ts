@@ -104,9 +104,7 @@ export interface TracerControl {
   failWaitingSyncs(node: string): void;
   flip(node: string, where: number): Flipped | null;
   watch(node: string, id: number, moment: Moment): void;
-  /**
-   * Stops watching for a moment and lets the operation held there continue. With null, lets all of the node's continue.
-   */
+  /** Ends the watch `id` and releases the operation it holds. With null, releases all of the node's holds. */
   release(node: string, id: number | null): void;
   /** Returns the watches that have ended since the last call. */
   takeMoments(): readonly (readonly [id: number, operation: FileOperation | null])[];

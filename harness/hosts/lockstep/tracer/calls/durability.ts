@@ -12,10 +12,7 @@ import type { World } from '../world.ts';
 import { quiet, step, type Family } from './handler.ts';
 import { placeOf } from './paths.ts';
 
-/**
- * The maximum duration of a sync. Syncs take time so that a reply that is sent too early can arrive before the sync
- * ends.
- */
+/** The maximum duration of a sync. Syncs take time so that a premature reply can arrive before the sync ends. */
 const MAX_SYNC = 2 * MILLISECOND;
 const SEEK_CUR = 1;
 const MS_SYNC = 4;
