@@ -1,4 +1,6 @@
-/** A map keyed by function name, used for every op. A history has few functions, for which a list beats a Map. */
+/**
+ * A map keyed by function name, looked up for every op. A history has few functions, so a list is faster than a Map.
+ */
 const LISTED = 8;
 
 export class ByFunction<T> {

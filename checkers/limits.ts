@@ -13,7 +13,7 @@ export interface Limits {
   readonly memory?: number | undefined;
 }
 
-/** Gives a checker that watches the deadline itself the time to report what it has found. */
+/** Extra time after the deadline, in which a checker that enforces the deadline itself can report its findings. */
 const GRACE_MS = 700;
 
 export class LimitWatch {
@@ -57,7 +57,7 @@ function bytesInUse(): number {
   return heap + external;
 }
 
-/** A search gets this long even if reading used all the time, which is enough for most small histories. */
+/** The minimum time for a search, even if reading used up the time limit. Enough for most small histories. */
 const LAST_CHANCE_MS = 100;
 
 /** Returns what is left of `timeout` before `deadline`, in milliseconds. */

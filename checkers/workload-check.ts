@@ -17,7 +17,7 @@ export interface CheckedOperation {
   readonly process: ProcessId;
   readonly f: string;
   readonly key: string | undefined;
-  /** The argument. */
+  /** The argument of the operation. */
   readonly value: Json | undefined;
   /** `info` if the operation may or may not have taken effect, which includes one that never completed. */
   readonly type: 'ok' | 'fail' | 'info';
@@ -35,7 +35,7 @@ export interface HistoryCheckResult {
   readonly summary: string;
   /** The operations that show a violation. The explanation lists them with the faults around them. */
   readonly operations?: readonly Pick<CheckedOperation, 'invoked'>[];
-  /** Saved in the verdict. */
+  /** Arbitrary data that is saved in the verdict. */
   readonly details?: Json;
 }
 

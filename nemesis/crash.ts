@@ -45,7 +45,7 @@ export const crash: Fault<CrashEntry, z.infer<typeof effect>> = {
     const lost: Record<NodeId, DataLoss> = {};
     const kill: End = (node) => {
       const crashed = options.host.crash(node);
-      // A side branch, because an extra await would reorder the steps of a simulation.
+      // Record the loss without awaiting it, because an extra await would reorder the steps of a simulation.
       crashed.then((loss) => loss && (lost[node] = loss)).catch(() => undefined);
       return crashed;
     };
@@ -62,7 +62,7 @@ export async function keepDown(
 ): Promise<Active> {
   const release = await holds.keep(nodes, 'down', end);
   const killed = statesOf(host, nodes);
-  // A node that halted because of another fault is as down as a killed one.
+  // A node that halted because of another fault counts as killed.
   const halted = nodes.filter((node) => killed[node] === 'halted' && holds.mayHalt(node));
   let back: Back | undefined;
   return {

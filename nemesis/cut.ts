@@ -10,7 +10,7 @@ import { CLIENTS, type Endpoint, type Link } from './host.ts';
 interface Sides {
   readonly near: readonly Endpoint[];
   readonly far: readonly Endpoint[];
-  /** As seen from `near`. */
+  /** The direction of the cut, relative to the side `near`. */
   readonly direction: Direction;
 }
 

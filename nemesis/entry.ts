@@ -18,7 +18,7 @@ export type Timing =
       readonly for: Span;
       readonly after: number | undefined;
     }
-  /** During the whole run. */
+  /** The fault is active during the whole run. */
   | { readonly kind: 'always' }
   /** Starts `after` ms after a node reaches `mark` (`env.reached`). Afterwards the mark is ignored for `every`. */
   | {

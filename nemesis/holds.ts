@@ -160,7 +160,8 @@ export class Holds {
       this.#nodes.delete(hold);
       return this.#settle(nodes);
     };
-    // A node that is held during its recovery cannot become ready, so its end must not wait for the restart.
+    // A node that is held at a moment during its restart cannot become ready, so end the node without waiting for the
+    // restart.
     const stuck = nodes.filter(
       (node) => wanted === 'down' && this.atMoment.has(node) && this.#restarting.has(node),
     );

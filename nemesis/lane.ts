@@ -39,7 +39,10 @@ interface LaneContext extends MomentSources {
 interface Reached {
   readonly moment: Moment;
   readonly held: HeldNode;
-  /** When the wait began. Undefined if the node ran on before the fault, so that a replay must use the clock. */
+  /**
+   * When the wait for the moment began. Undefined if the node continued before the fault started; a replay must then
+   * start the fault by time.
+   */
   readonly since: number | undefined;
 }
 
@@ -165,7 +168,7 @@ export class Lane {
         trigger = held?.node;
       }
       if (trigger === undefined) break;
-      // Another node's mark or moment does not use up a fault that is limited to the trigger.
+      // If the node that reached the mark or moment is not in `among`, release that node and keep waiting.
       if (entry.among !== undefined && isForTrigger && !candidates.includes(trigger)) {
         await reached?.held.release();
         continue;

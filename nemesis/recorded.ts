@@ -11,7 +11,7 @@ const recordedFaultSchema = z
     lane: z.union([z.int().nonnegative(), z.literal(HAND)]),
     at: z.number().nonnegative(),
     until: z.number().nonnegative(),
-    /** If present, the fault waits for this moment from `at` on, and then lasts `until - at`. */
+    /** If present, the fault waits for this moment, starting at the time `at`, and then lasts for `until - at` ms. */
     on: momentSchema.optional(),
     effect: effectSchema,
   })

@@ -26,7 +26,7 @@ export const targets: Readonly<Record<NamedTarget, string>> = {
 const SEARCH_TIMEOUT = 2000;
 const SLOW_SEARCH_TIMEOUT = 6000;
 const SEARCH_INTERVAL = 100;
-/** How long one round waits for a status. A host may answer a later round with the same request. */
+/** The timeout of one status request, in ms. A host may reuse a pending request for the next round. */
 const STATUS_TIMEOUT = 300;
 /** Resolution of random fractions. */
 const GRID = 2 ** 30;

@@ -47,7 +47,8 @@ export const upgrade: Fault<UpgradeEntry, z.infer<typeof effect>> = {
     const { shutdown, upgrade: replace } = host;
     if (shutdown === undefined || replace === undefined) throw new Error('this host cannot upgrade nodes');
     const killed: NodeId[] = [];
-    // The release applies to the next start, so a restart that another lane has begun is shut down again below.
+    // The new release takes effect at a node's next start. If another lane is already restarting the node, the code
+    // below shuts the node down again.
     const versions: Record<NodeId, Json> = Object.fromEntries(
       nodes.map((node) => [node, replace.call(host, node, to)]),
     );

@@ -250,7 +250,7 @@ export interface SentStatement {
   readonly error?: string;
   /** The position of the transaction's step to which the statement belongs. */
   readonly step?: number;
-  /** Whether the step continued depended on whether this statement changed a row. */
+  /** True if the number of rows that this statement changed decided whether the step's next statement was sent. */
   readonly changes?: true;
   /** The transaction continued after this statement's error. */
   readonly recovers?: true;

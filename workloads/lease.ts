@@ -8,9 +8,12 @@ import { integer, keyName } from './objects.ts';
 import type { Generator, Random, Workload, WorkloadOptions } from './types.ts';
 import { Weights } from './weights.ts';
 
-/** A client without a lock always acquires. For a holder, drawing `acquire` abandons the lease. */
+/**
+ * Default weights. A client without a lock always acquires. If `acquire` is chosen for a client that holds a lock, the
+ * client abandons its lease.
+ */
 const FUNCTIONS = { acquire: 1, renew: 12, release: 3 };
-/** In ms. The shortest lease that common servers grant with their default settings. */
+/** The time to live in ms: the shortest lease that common servers grant with their default settings. */
 const TTL = 2000;
 
 export const lease: Workload = {

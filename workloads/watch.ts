@@ -12,7 +12,7 @@ import { Weights } from './weights.ts';
 /** Watchers open and close streams as needed. The weights of `open` and `close` add further reconnections. */
 const FUNCTIONS = { put: 40, delete: 16, batch: 8, trim: 2, poll: 40, open: 1, close: 1 };
 const WATCHERS = 8;
-/** Only this many watchers reconnect without need, so that the other streams stay open across faults. */
+/** The number of watchers that also reconnect voluntarily. The other watchers keep their streams open across faults. */
 const RESTLESS = 2;
 /** How far behind the newest position a trim or a rewound stream may be. */
 const DEPTH = 20;
@@ -30,7 +30,7 @@ export const watch: Workload = {
   toClient: (invocation) => invocation,
   fromClient({ f }, completion) {
     if (completion.type !== 'ok' || !['put', 'delete', 'batch'].includes(f)) return completion;
-    // Without a value, the history would repeat the argument as the result.
+    // Always set a value. Otherwise the history would record the argument as the result.
     return extended(completion, { value: positionOf(completion.value) ?? completion.value ?? null });
   },
 };
@@ -108,7 +108,7 @@ class WatchGenerator implements Generator {
     }
   }
 
-  /** Drains the open streams, and reads everything that was not trimmed on a new one. */
+  /** Returns the final reads, which drain the open streams and read all untrimmed changes on a new stream. */
   final(): readonly Invocation[] {
     const open = this.#watchers.flatMap(({ state, stream }) => (state === 'open' ? stream : []));
     return [
@@ -129,7 +129,7 @@ class WatchGenerator implements Generator {
     watcher.isBusy = true;
     if (watcher.state === 'open' && !reconnects) return { f: 'poll', key: watcher.stream };
     if (watcher.state !== 'closed') return { f: 'close', key: watcher.stream };
-    // Servers deliver old changes by another path than new ones.
+    // Sometimes rewind, because servers use different code paths for past changes and for new changes.
     if (this.#random.int(3) === 0) watcher.next = Math.max(0, watcher.next - this.#random.int(DEPTH));
     watcher.stream = `s${++this.#streams}`;
     return { f: 'open', key: watcher.stream, value: { from: watcher.next } };

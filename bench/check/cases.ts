@@ -81,7 +81,7 @@ function collection(model: 'queue' | 'set', traffic: Store): File {
   return { model, traffic: { seed: 1, keys: 1, values: 'unique', ...traffic, weights } };
 }
 
-/** `register, 5 values, 10 clients, 5 % unknown, 100k ops` */
+/** Returns a case name such as `register, 5 values, 10 clients, 5 % unknown, 100k ops`. */
 function nameOf({ model, traffic, stale }: File): string {
   const { keys, values, clients, unknown, operations, weights } = traffic;
   return [

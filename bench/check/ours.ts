@@ -112,7 +112,7 @@ function pushing(model: Model, file: string): Loaded | undefined {
 }
 
 function round(phase: Round['phase'], subject: Subject): Round {
-  // Only before the cold round: a full collection discards compiled code, so no round would be warm.
+  // Collect garbage only before the cold round: a full collection discards compiled code, so no round would be warm.
   if (phase === 'cold') collectGarbage();
   forgetPeak();
   const { rss, heapTotal, heapUsed } = process.memoryUsage();

@@ -28,7 +28,7 @@ export function forgetPeak(): void {
   try {
     writeFileSync('/proc/self/clear_refs', '5');
   } catch {
-    // The lifetime peak remains.
+    // The reset failed, so the peak of the process's whole lifetime stays in effect.
   }
 }
 

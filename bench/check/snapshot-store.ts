@@ -57,7 +57,7 @@ export function snapshotHistory({ transactions, clients, keys, steps }: Workload
   return entries;
 }
 
-/** Two further readers that see two further writes in opposite orders. */
+/** Returns a long fork anomaly to add to a history: two readers that see two writes in opposite orders. */
 export function longFork({ clients }: Workload): readonly Entry[] {
   const read = (x: Json, y: Json): Json => [
     ['r', 'x', x],

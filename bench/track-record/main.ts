@@ -35,7 +35,7 @@ async function search(row: Row, version: string, more: readonly string[] = []): 
   const args = [
     ...row.command.split(' '),
     ...more,
-    // Aimed plans may expect their violation, which would invert the exit code of a control.
+    // A plan for a known bug may expect `invalid`, which would invert the exit code of the control run.
     ...(row.command.startsWith('run') ? ['--set', 'expect=valid'] : []),
     ...(await install(row, version)),
     '--out',

@@ -10,7 +10,7 @@ export interface Row {
   readonly command: string;
   /** Matches the output if the bug was found. */
   readonly symptom: RegExp;
-  /** A fixed release or, if there is none, further arguments that select a safe configuration. */
+  /** The control run, which must not show the bug: a fixed release or, if there is none, a safe configuration. */
   readonly control?: {
     readonly release: string;
     readonly arguments?: readonly string[];

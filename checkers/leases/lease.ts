@@ -84,7 +84,7 @@ export class Leases implements Checker {
     };
   }
 
-  /** `op` is the invocation itself or its completion. */
+  /** Processes one op of a lease operation. `op` is either `invocation` itself or its completion. */
   #take(invocation: Op, op: Op): void {
     const { f, key = '', value } = invocation;
     const [holder, ttl] = [memberOf(value, 'holder'), memberOf(value, 'ttl')];
@@ -115,7 +115,7 @@ export class Leases implements Checker {
 /** Tokens must be distinct, and an `acquire` that was invoked after another had ended must have the higher one. */
 function tokenBreaches(all: readonly Lease[]): readonly Breach[] {
   const breaches: Breach[] = [];
-  /** The lease with the same or a higher token that was acknowledged first. */
+  /** Among the leases with the same or a higher token, the lease that was acknowledged first. */
   let first: Lease | undefined;
   let previous: Lease | undefined;
   for (const lease of all.filter(({ token }) => token !== undefined).sort((a, b) => b.token! - a.token!)) {

@@ -114,7 +114,7 @@ export function keyDetails(
   model: Model,
 ): KeyDetails {
   if (partition.verdict === 'valid' && partition.witness === undefined) {
-    // The usual case of up to a million keys, for which a spread is too slow.
+    // Fast path for the usual case. There can be a million keys, and an object spread would be too slow.
     const { label, algorithm, elapsed, verdict } = partition;
     return { key: label, operations: partition.operations, algorithm, elapsed, verdict };
   }
@@ -145,7 +145,8 @@ function counterexampleDetails(
       result: output?.ok ?? output?.value ?? null,
       outcome,
       needed,
-      // A result that arrived after the violation is not part of the proof, but readers look for it.
+      // Show the result even if it arrived after the violation. The result is not part of the proof, but users look for
+      // it.
       description: withoutTags(
         outcome === 'unknown' && output !== undefined
           ? (model.describeOperation?.(input, output) ?? description)

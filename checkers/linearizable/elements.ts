@@ -22,7 +22,7 @@ export async function checkByElement<S, I, O>(
   const keys = recording.partitions.map((key) => {
     const first = labels;
     for (const { operations } of model.partition!(key.operations)) {
-      // Numbers, because a key and an element joined into one label can equal another key.
+      // Use numbers as labels, because a label made of a key and an element could equal another key.
       const label = String(labels++);
       for (const operation of operations) elements.add(operation, label);
     }

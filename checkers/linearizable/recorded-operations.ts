@@ -51,7 +51,7 @@ const FUNCTION = 0;
 const KEY = 1;
 const NODE = 2;
 const OUTPUT = 3;
-/** In place of the number of a key's partition. */
+/** The partition number that is stored for an operation without a key. */
 const NO_KEY = -1;
 
 /** Outputs without a value, by code. */

@@ -27,7 +27,7 @@ export function withDurableAfter<Options extends SetOptions>(
     const times = new Map<number, number>();
     const checker = create({
       ...options,
-      // The add may have reached the node until the kill was complete, and the kill may have come when it was requested.
+      // An add may reach the node until the kill completes, and the kill may take effect as soon as it is requested.
       mayBeLost: ({ added, known, missed }) =>
         log.faults.some(
           ({ name, outcome, index, from, started }) =>

@@ -20,7 +20,7 @@ export interface FoundReads {
   readonly isSettled: boolean;
   /** False if only some processes read after the last update, so that agreement proves nothing. */
   readonly isComplete: boolean;
-  /** To append to a summary; says how unmarked reads were chosen. */
+  /** A suffix for the summary that explains how the final reads were chosen if the history does not mark them. */
   readonly note: string;
 }
 

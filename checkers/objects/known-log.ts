@@ -9,7 +9,10 @@ export interface LogMessage {
   /** The completion of its `send`, or the invocation while the `send` is pending. */
   send?: Op;
   isPolled: boolean;
-  /** The index of the first poll that asked for its offset and returned a later one instead. */
+  /**
+   * The index of the first poll that skipped this message: the poll should have returned its offset but returned a
+   * higher one.
+   */
   skippedBy?: number;
 }
 

@@ -95,7 +95,7 @@ export class Availability implements Checker {
     return { checker: 'availability', verdict: 'valid', summary: summaryOf(details) + note, details };
   }
 
-  /** Whether the set of faults that are on may have changed. */
+  /** Records a nemesis op. Returns whether the set of active faults may have changed. */
   #fault(op: Op): boolean {
     const fault = this.#log.push(op);
     if (!fault) return false;

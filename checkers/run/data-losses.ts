@@ -1,4 +1,6 @@
-/** What the crashes and power losses of a run undid, as hosts of programs record it in the faults' evidence. */
+/**
+ * Reads what the crashes and power losses of a run undid. Hosts that run programs record this in each fault's evidence.
+ */
 import { isObject, memberOf } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
 import type { Fault } from './faults.ts';

@@ -28,7 +28,7 @@ export interface FailedFunction {
 /** Groups errors that differ only in numbers, such as ports or request ids. */
 export class ErrorCounts {
   readonly #groups = new Map<string, { readonly error: string; count: number }>();
-  /** Errors mostly repeat, and grouping them is the expensive part. */
+  /** Caches the group of the last error, because errors usually repeat and grouping is expensive. */
   #last: { readonly text: string; readonly group: { count: number } | undefined } | undefined;
   total = 0;
 
@@ -44,7 +44,7 @@ export class ErrorCounts {
 
   #groupOf(text: string): { count: number } | undefined {
     const error = text.length > MAX_ERROR_LENGTH ? `${text.slice(0, MAX_ERROR_LENGTH)}…` : text;
-    // Three digits are kept, because they are usually an HTTP status.
+    // Mask all numbers except those with three digits, which are usually HTTP status codes.
     const key = error.replaceAll(/\d+/g, (digits) => (digits.length === 3 ? digits : '#'));
     if (!this.#groups.has(key) && this.#groups.size < MAX_ERRORS) this.#groups.set(key, { error, count: 0 });
     return this.#groups.get(key);
@@ -70,7 +70,10 @@ class Tally {
 
 export class FunctionOutcomes {
   readonly #functions = new Map<string, Tally>();
-  /** By kind of step: read-only transactions may commit while every transaction that writes fails. */
+  /**
+   * Outcome counts by kind of transaction step. Read-only transactions may commit while every writing transaction
+   * fails.
+   */
   readonly #steps = new Map<string, Tally>();
   /** The steps of each open transaction, because a failure need not repeat them. */
   readonly #open = new Map<Op['process'], Json | undefined>();

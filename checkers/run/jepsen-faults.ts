@@ -35,7 +35,7 @@ const HARMLESS = /^(?:check|log|sleep|status|wait)\b/;
 export class JepsenNemesis {
   /** Actions that may be faults, but whose beginning and end are not known. */
   readonly unrecognized = new Set<string>();
-  /** How often each fault is on. Only `membership` exceeds 1: it counts the nodes that have left. */
+  /** The number of active instances of each fault. Only `membership` exceeds 1: it counts the nodes that have left. */
   readonly #on = new Map<string, number>();
   #hasKills = false;
   /** The action in progress. `isRecorded` is false if it neither starts nor stops a fault. */
@@ -49,7 +49,7 @@ export class JepsenNemesis {
       this.#doing = undefined;
       const hasFailed = op.error !== undefined || op.type === 'fail';
       if (!hasFailed) this.#count(step);
-      // A fault whose stop failed is still on.
+      // A fault whose stop failed is still active.
       if (!isRecorded || (hasFailed && step[1] === 'stop')) return undefined;
       return inOurTerms(op, step, hasFailed ? 'info' : 'ok');
     }

@@ -22,7 +22,7 @@ export type NodeEnd = {
 };
 
 export type NodesDetails = {
-  /** `because` names the fault that excuses the end. */
+  /** The nodes that ended by themselves. `because` names the fault that allowed the node to end, or is null. */
   readonly ended: readonly (NodeEnd & { readonly because: string | null })[];
   /** What crashes and power losses undid. Absent if the host does not record it. */
   readonly losses?: readonly TimedLoss[];

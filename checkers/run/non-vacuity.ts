@@ -20,7 +20,7 @@ import { neverOnText, otherMomentsText, withoutEffectText } from './too-little.t
 import { machineIn, neverSucceededText, trafficText, type Machine } from './traffic-text.ts';
 import { WorkloadPauses } from './workload-pauses.ts';
 
-/** From this many invocations on, a compare-and-set that always mismatches is not taken for chance. */
+/** A compare-and-set that always mismatches is reported only if it was invoked at least this often. */
 const FEW_MISMATCHES = 10;
 const NOT_BEGUN = 'the run ended first; lower `after` or raise `time`';
 
@@ -32,12 +32,14 @@ export interface Requirements {
   readonly lanes?: 'each' | 'some';
   /** Marks that a node must have reached. */
   readonly marks?: readonly string[];
-  /** Absent for another tool's history, which is taken as it is. */
+  /** The plan's workload settings. Absent for a history from another tool. */
   readonly workload?: PlannedWorkload;
 }
 
 export interface PlannedWorkload {
-  /** The plan lists its operations, so it may intend a mismatch, or a failure under a fault. */
+  /**
+   * True if the plan lists its operations explicitly. The plan may then intend a mismatch, or a failure during a fault.
+   */
   readonly isScripted: boolean;
   /** The most operations that the plan's rate and time allow. */
   readonly operations: number;

@@ -9,7 +9,7 @@ import { wasOn, type Fault } from './faults.ts';
 export type FailedRestart = {
   /** The fault that brought the node down. */
   readonly fault: string;
-  /** When that fault was requested, and when the restart was, in ns. */
+  /** The times at which the fault and the restart were requested, in ns. */
   readonly faultTime: number;
   readonly restartTime: number;
 };

@@ -20,7 +20,7 @@ export function neverOnText({ idle, name, problem }: Fault): string {
   return problem;
 }
 
-/** Lists the moments that came, for a fault that was skipped because its own moment did not. */
+/** Lists the moments that did occur, for a fault that was skipped because no node reached its moment. */
 export function otherMomentsText({ lane, problem = '' }: Fault): string[] {
   const others = NEVER_CAME.exec(problem)?.[2];
   return others === undefined ? [] : [`while ${lane} waited, ${others}`];

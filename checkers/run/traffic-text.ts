@@ -58,7 +58,7 @@ export function trafficText(traffic: Traffic, machine: Machine | undefined): str
   if (isStopped) return `${counts}, but the run was stopped early`;
   if (seconds < 0.1) return counts;
   const rate = ok / seconds;
-  // Both suggestions leave a margin, because runs vary.
+  // The suggested operation count and duration both include a margin, because throughput varies between runs.
   const fewer = Math.max(1, Math.floor(ok * 0.8));
   const longer = Math.ceil((needed / rate) * 1.25);
   const reached = `${rate.toFixed(rate < 10 ? 1 : 0)}/s were reached in ${seconds.toFixed(1)} s`;

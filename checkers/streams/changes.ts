@@ -46,7 +46,7 @@ export class Changes {
     this.#onBreach = onBreach;
   }
 
-  /** Takes the invocation of a `put`, `delete` or `batch`. */
+  /** Records the invocation of a `put`, `delete` or `batch`. */
   invoked(invocation: Op): void {
     const write: Write = { op: invocation.index, changes: changesOf(invocation), outcome: 'unknown' };
     for (const change of write.changes) {
@@ -81,7 +81,10 @@ export class Changes {
     if (position > (this.highest?.position ?? -Infinity)) this.highest = known;
   }
 
-  /** Takes an event of the poll from op `poll` to op `end`. Call after all writes. */
+  /**
+   * Records a change event that a poll returned. `poll` and `end` are the op indices of the poll's invocation and
+   * completion. Call only after all writes have been recorded.
+   */
   received(event: ChangeEvent, poll: number, end: number): void {
     const { position, key, value } = event;
     const got = `op ${poll} received ${changeText(event)} at position ${position}`;

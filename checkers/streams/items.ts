@@ -38,7 +38,7 @@ function itemOf(item: Json): StreamItem | undefined {
   return events.every((event) => event !== undefined) ? events : undefined;
 }
 
-/** Returns the position that follows `item` in a stream whose next position was `next`. */
+/** Returns the position that a stream expects after `item`. `next` is the position that was expected before `item`. */
 export function positionAfter(item: StreamItem, next: number): number {
   if ('ended' in item) return next;
   if ('progress' in item) return Math.max(next, item.progress + 1);

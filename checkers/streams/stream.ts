@@ -3,7 +3,7 @@ import type { Breach } from '../breaches.ts';
 import { changeText, type Known } from './changes.ts';
 import { positionAfter, type ChangeEvent, type StreamItem } from './items.ts';
 
-/** What a stream is checked against. */
+/** The facts about the store against which a stream is checked. */
 export interface Store {
   /** In ascending order of position. */
   readonly known: readonly Known[];
@@ -18,9 +18,9 @@ export class Stream {
   isOpen = true;
   readonly #name: string;
   readonly #store: Store;
-  /** The operation that determined `next`, and how. */
+  /** The op that last set `next`, with a description for error messages. */
   #since: { readonly op: number; readonly what: string };
-  /** True after a poll that may have taken items without returning them. */
+  /** True after a failed poll, which may have consumed items without returning them. */
   #mayHaveMissed = false;
 
   constructor(name: string, from: number, open: number, store: Store) {
@@ -34,7 +34,9 @@ export class Stream {
     this.#mayHaveMissed = true;
   }
 
-  /** Takes an item of the poll from op `poll` to op `end`. */
+  /**
+   * Checks one item that a poll returned. `poll` and `end` are the op indices of the poll's invocation and completion.
+   */
   take(item: StreamItem, poll: number, end: number): void {
     if ('ended' in item) return this.#end(item.oldest, poll, end);
     if ('progress' in item) return this.#advance(item, item.progress + 1, `progress ${item.progress}`, poll);
@@ -46,7 +48,7 @@ export class Stream {
     for (const events of groups) this.#deliver(events, poll);
   }
 
-  /** Takes consecutive events of one batch that have the same position. */
+  /** Checks consecutive events of one batch that have the same position. */
   #deliver(events: readonly ChangeEvent[], poll: number): void {
     const { position } = events[0]!;
     const got = `position ${position}`;
@@ -64,7 +66,7 @@ export class Stream {
     }
   }
 
-  /** Moves past `item`, which claims that no change is left below `limit`. */
+  /** Advances the stream past `item`, and reports a known change below the position `limit` that was not delivered. */
   #advance(item: StreamItem, limit: number, got: string, poll: number): void {
     const missed = this.#mayHaveMissed ? undefined : this.#firstKnownFrom(this.next);
     if (missed !== undefined && missed.position < limit) {

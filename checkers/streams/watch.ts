@@ -18,7 +18,10 @@ import { Stream, type Store } from './stream.ts';
 const WRITES = ['put', 'delete', 'batch'];
 export const WATCH_FUNCTIONS = [...WRITES, 'trim', 'open', 'poll', 'close'];
 
-/** An operation on a stream, from op `op` to op `end`. A poll without `items` did not succeed. */
+/**
+ * An operation on a stream. `op` and `end` are the op indices of its invocation and completion. A poll without `items`
+ * did not succeed.
+ */
 type Step = { readonly stream: string; readonly op: number; readonly end: number } & (
   | { readonly f: 'open'; readonly from: number }
   | { readonly f: 'poll'; readonly items: readonly StreamItem[] | undefined }
@@ -105,7 +108,7 @@ export class Watch implements Checker {
     return count;
   }
 
-  /** `final` has the streams that the final reads polled. */
+  /** Checks every stream. Returns the number of streams and, in `final`, the streams that the final reads polled. */
   #followStreams(): { readonly streams: number; readonly final: ReadonlyMap<string, Stream> } {
     const trims = [...this.#trims];
     const store: Store = {

@@ -66,7 +66,7 @@ export function anomaliesOf(
     ...cycles,
   ];
   const shown = new Set(first.map(titleOf));
-  // A fractured read is also a cycle: the same transactions are not shown again under a second name.
+  // A fractured read is also a cycle. Do not report the same transactions twice under different anomaly names.
   const isRepeated = (anomaly: Anomaly): boolean =>
     anomaly.circle !== undefined && first.some((other) => membersOf(other) === membersOf(anomaly));
   const others = candidates.filter(

@@ -8,7 +8,10 @@ import type { Misread } from './misread.ts';
 import type { Access, Cast } from './proofs/cast.ts';
 import { OK } from './recording.ts';
 
-/** A read by `reader`, after `reader` had seen the element `seen` of `other`, which also wrote `element` to the key. */
+/**
+ * A read that `reader` made after seeing the element `seen` of the transaction `other`. `other` also wrote `element` to
+ * the key that was read.
+ */
 interface LaterRead extends Omit<Misread, 'name'> {
   readonly returned: readonly number[];
 }
@@ -33,7 +36,8 @@ export function atomicViewViolation(cast: Cast): Proof | undefined {
     return { kind: 'misread', misread: { ...stale[0]!, name: 'non-monotonic view' }, more };
   }
   if (!isOfRegisters) return undefined;
-  // The value that a later read returned must have been written after the write that the reader has to see.
+  // If a reader has seen a transaction, any other value that the reader then gets for one of that transaction's keys
+  // must be newer than that transaction's write.
   const sourceOf = ({ returned }: LaterRead): number => writers.at(returned[0]!);
   for (const read of later) graph.add(read.other, sourceOf(read), WRITE_WRITE);
   const [members] = components(graph, { kinds: WRITE_READ | WRITE_WRITE }).cyclic;
@@ -50,7 +54,10 @@ export function atomicViewViolation(cast: Cast): Proof | undefined {
   };
 }
 
-/** Also adds the write-read edges to `graph`. For lists, returns only the reads that lack the element. */
+/**
+ * Returns the reads that a transaction made after seeing another writer of the same key. For lists, returns only the
+ * reads that lack that writer's element. Also adds the write-read edges to `graph`.
+ */
 function laterReads(cast: Cast, graph: Graph): readonly LaterRead[] {
   const { writers, outcomes, length, isOfRegisters } = cast.recording;
   const found: LaterRead[] = [];

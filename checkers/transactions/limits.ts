@@ -38,7 +38,7 @@ export const EXCEEDED: { readonly [resource in Resource]: string } = {
   memory: 'the memory limit was reached; allow more with faultline check --memory',
 };
 
-/** The work for trying which append each repeated element of a list stands for. */
+/** The work budget for trying the assignments of appends to the repeated elements of a list. */
 const ASSIGNMENT_WORK = 2000 * WORK_PER_MS;
 
 /** Throws `OutOfBudget` if a limit is reached before any level is decided. */

@@ -110,7 +110,8 @@ export class PredicateHistory {
       [...(this.#groups.get(group) ?? [])].filter(matches).map((row) => [row, [] as number[]]),
     );
     for (const row of rowsIn(value)) lists.set(row, [...(lists.get(row) ?? []), row]);
-    // Absent rows come first: the rows of one select are read together, so none is read after another was seen.
+    // List absent rows first. A select reads all rows at once, so an absent row must not appear to be read after a
+    // present row.
     return [...lists]
       .sort(([, a], [, b]) => a.length - b.length)
       .map(([row, list]) => ['r', JSON.stringify(matches(row) ? [group, row] : [group, row, true]), list]);

@@ -51,17 +51,19 @@ export class Recording {
   readonly elementKeys = new Integers();
   readonly writers = new Integers();
   readonly values: Json[] = [];
-  /** For each value that was written more than once: all its writes, by the first. Reads refer to the first write. */
+  /**
+   * For each value that was written more than once: maps the first write to all writes. Reads refer to the first write.
+   */
   readonly repeats = new Map<number, number[]>();
   /** Reads of a list that does not start with its initial value. */
   readonly truncatedReads: { readonly reader: number; readonly key: number }[] = [];
-  /** The first write of the same value, by each later write. */
+  /** Maps each repeated write of a value to the first write of that value. */
   readonly #originals = new Map<number, number>();
   readonly #initial: Json;
   /** By transaction: the first step of its invocation. */
   readonly #asked = new Integers();
   readonly #keysByName = new Map<string, number>();
-  /** By key: the key as its first step has it. */
+  /** By key number: the key's JSON value, as written in the first step that used the key. */
   readonly #writtenKeys: Json[] = [];
   #holds: 'lists' | 'registers' | undefined;
 

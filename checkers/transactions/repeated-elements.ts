@@ -58,7 +58,7 @@ export function judgeRepeatedElements(original: Recording, budget: Budget, assig
     ambiguous.length === 0 ? judged.undecided : LEVELS.filter((level) => !broken.has(level)),
   );
   if (broken.has('read-uncommitted') && repeated.some(({ failed }) => failed.length > 0)) {
-    // At this level a read may show the failed append instead.
+    // At read uncommitted, an occurrence of a value may also come from a failed append.
     const explicable = repeated.filter(
       (value) => value.occurrences <= value.possible.length + value.failed.length,
     );

@@ -1,4 +1,4 @@
-/** Decides the requested level from the judged ones, including the levels that are only decided on request. */
+/** Decides whether the requested isolation level holds, including the levels that are checked only on request. */
 import { anomaliesOf, type LevelAnomaly } from './anomalies.ts';
 import { atomicViewViolation } from './atomic-view.ts';
 import { anomalyOf } from './explain.ts';
@@ -21,7 +21,7 @@ function meaningOf(level: RequestedLevel, hasPredicates: boolean): Level | 'mono
   return hasPredicates ? 'monotonic-atomic-view' : 'serializable';
 }
 
-/** Returns the level that the judge must decide first. */
+/** Returns the isolation level that must be checked first in order to decide the requested `level`. */
 export function levelToJudge(level: RequestedLevel, hasPredicates: boolean): Level {
   const meaning = meaningOf(level, hasPredicates);
   return meaning === 'monotonic-atomic-view' ? 'read-committed' : meaning;

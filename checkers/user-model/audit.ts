@@ -136,7 +136,7 @@ function probe(model: UserModel, samples: readonly Sample[]): Findings {
       if (accepted.some((text) => text !== snapshot(other)))
         findings.substitute ??= `${brief(other)} for the made-up ${describeOperation(input, forged)}`;
     }
-    // A model without results, such as a mutex, rejects a repeated operation.
+    // Apply the operation twice: a model without results, such as a mutex, can only reject a repeated operation.
     const again = attempt(next, input, output);
     if (typeof again === 'symbol' || again instanceof Promise)
       findings.substitute ??= `${brief(again)} for ${describeOperation(input, output)}`;

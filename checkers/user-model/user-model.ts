@@ -63,7 +63,8 @@ export function userModel(given: Model<unknown, never, never> | Model): Model {
     init: guarded('init'),
     step(state, input, output) {
       const next = step(state, input, output);
-      // A history records "no result" and "a result equal to the argument" alike, so either reading may explain it.
+      // A history records a missing result and a result equal to the argument in the same way, so try both
+      // interpretations.
       const isAmbiguous = output !== undefined && isEmpty(output) && input.value !== undefined;
       return next === ILLEGAL && isAmbiguous ? step(state, input, { value: input.value }) : next;
     },

@@ -74,7 +74,7 @@ export function callOf(record: Members, { key, aliases }: ParserOptions): Call |
     key: keyName === undefined ? undefined : (request.members.key(keyName) ?? record.key(keyName)),
     argument: kind === 'read' && (input === undefined || isZeroValue(given)) ? undefined : given,
     result: response === undefined ? result : response.take(RESULTS),
-    // A Go struct returns 0 from every function that does not set the field.
+    // Treat an update's result of 0 as missing, because Go writes 0 for a struct field that was never set.
     value: kind === 'update' ? returned || undefined : response === undefined ? flatValue : returned,
     others: [...outer.rest(), ...(response?.rest('response') ?? [])].filter(
       ({ name, plain }) => name !== keyName && !isBookkeeping(plain),

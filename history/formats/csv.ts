@@ -78,7 +78,7 @@ function recordOf(cells: readonly string[], { names, separator }: Header): { rea
 
 function valueOf(cell: string): Json {
   const [, first, digits = '', exponent] = SCIENTIFIC.exec(cell) ?? [];
-  // `1.5E+01` still has all its digits.
+  // Reject scientific notation only if digits were lost. For example, `1.5E+01` is exact.
   if (first !== undefined && first !== '0' && Number(exponent) > digits.length)
     throw new FieldError(
       `expected a number with all its digits, but found ${cell}: a spreadsheet shortened it; format the column as an integer or as text before saving`,

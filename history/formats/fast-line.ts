@@ -93,7 +93,7 @@ export class FastLine {
     do {
       at = afterSpace(buffer, at + 1);
       const name = view.getInt32(at, true);
-      // Each branch requires that its member is new, and returns unless its value is supported.
+      // Each branch rejects a duplicate member, and returns undefined if the member's value is not supported.
       if (name === INDEX && index < 0 && view.getInt32(at + 4, true) === INDEX_END) {
         if ((index = this.#natural(afterSpace(buffer, at + 8))) < 0) return undefined;
       } else if (name === TIME && time < 0 && view.getInt32(at + 3, true) === TIME_END) {

@@ -9,7 +9,7 @@ export class KeyNames {
   /** Whether some string key has a name other than itself. */
   hasRenamedText = false;
   readonly #ofScalars = new Map<Json, string>();
-  /** By JSON text. */
+  /** The names of keys that are objects or arrays, by their JSON text. */
   readonly #ofObjects = new Map<Json, string>();
   readonly #taken = new Set<string>();
 

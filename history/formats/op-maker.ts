@@ -65,7 +65,7 @@ export class OpMaker {
   }
 }
 
-/** Whether a null value stands for the result that is still to come, and is not an argument. */
+/** Returns whether a null value in such an op is a placeholder for the result rather than an argument. */
 export function isPlaceholder(type: OpType, f: string): boolean {
   return type === 'invoke' && (f === 'read' || f === 'get');
 }

@@ -36,7 +36,9 @@ const ACKNOWLEDGED = /^(?:is)?(?:ack|acked|acknowledged|done|completed|finished)
 const ERROR_FIELD = /^(?:is|has)?(?:err|error|exception|failure)(?:msg|message|text|code|no|type)?$/;
 const STATUS_FIELD =
   /^(?:outcome|verdict|rc|(?:op|txn|tx)?state|(?:http|op|txn|tx)?status(?:code)?|(?:result|return|exit|http|resp|response)?code)$/;
-/** Fields that count or identify something, and may hold only 0 and 1 in a short history. */
+/**
+ * Matches the names of counters and IDs. Such a field is not a boolean, even if a short history has only 0 and 1 in it.
+ */
 const COUNT_FIELD =
   /(?:(?<!val)id|no|num|number|count|seq|ver|version|rev|revision|term|epoch|round|step|attempts?|retry|retries|tries|shard|partition|replica|server|host|leader|session|conn|connection|region|zone|size|len|length|bytes|latency|duration|elapsed|[mnu]s)$/;
 const HTTP_STATUS = /^(?:20[0-4]|30[1-8]|40[0-9]|41[0-2]|42[239]|499|50[0-7])$/;
@@ -76,7 +78,7 @@ export function statusWord(value: Json): Status | undefined {
   return WORDS.find(([, words]) => words.test(letters))?.[0];
 }
 
-/** Whether an error leaves open that the operation took effect. */
+/** Returns whether an operation that failed with this error may still have taken effect. */
 export function isIndefinite(error: string): boolean {
   return INDEFINITE.test(error);
 }

@@ -45,7 +45,7 @@ interface Usage {
   isHttp: boolean;
 }
 
-/** A flag that is false on at least this many writes and true on none is not set by writes. */
+/** A success flag that is false on at least this many writes, and true on none, is assumed to be unused for writes. */
 const UNSET_AFTER = 3;
 const NO_ERROR = /^(?:|none|null|<?nil>?|-)$/i;
 

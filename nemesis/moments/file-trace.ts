@@ -8,7 +8,7 @@ const MAX_LENGTH = 50_000;
 /** Most kinds that are recorded, for programs that generate random file names. */
 const MAX_KINDS = 1000;
 
-/** The operations that differ only in the numbers in their file names. */
+/** A group of file operations that differ only in the numbers in their file names. */
 export interface OperationKind extends FileOperation {
   readonly count: number;
 }
@@ -57,7 +57,10 @@ export class FileTracer {
   }
 }
 
-/** Merges the kinds of all nodes. Each count is the highest on any one node, so it is the last `nth` that occurred. */
+/**
+ * Merges the operation kinds of all nodes. Each count is the maximum over the nodes, which is the highest `nth` that a
+ * moment can match.
+ */
 export function kindsOf(traces: FileTraces): readonly OperationKind[] {
   const merged = new Map<string, OperationKind>();
   for (const kind of Object.values(traces).flatMap(({ kinds }) => kinds)) {

@@ -1,10 +1,10 @@
-/** Waits for a moment on behalf of a lane, and explains a moment that never came. */
+/** Waits for a moment on behalf of a lane, and explains why a fault was skipped if no node reached the moment. */
 import type { NemesisHost } from '../host.ts';
 import { kindsOf } from './file-trace.ts';
 import { isFileMoment, momentText, operationText, type HeldNode, type Moment } from './moment.ts';
 import type { Replies } from './replies.ts';
 
-/** Most kinds of operation that are listed for a moment that never came. */
+/** The maximum number of operation kinds listed in the message about a moment that no node reached. */
 const MAX_LISTED = 30;
 
 export interface MomentSources {
@@ -21,7 +21,7 @@ export async function waitFor(
   return isFileMoment(moment) ? host.holdAt?.(moment, signal) : replies?.next(moment, signal);
 }
 
-/** Returns the reason for skipping a fault whose moment never came, with the moments that did. */
+/** Returns the message for a fault whose moment no node reached. The message lists the moments that did occur. */
 export async function neverCame(moment: Moment, { host, replies }: MomentSources): Promise<string> {
   const isCounted = (node: string): boolean => (moment.node ?? node) === node;
   const traces = (await host.fileTraces?.().catch(() => undefined)) ?? {};

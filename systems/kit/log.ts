@@ -209,7 +209,7 @@ export class Log<Entry extends LogEntry> {
     if (lastIndex >= this.lastIndex) return;
     this.#entries.length = Math.max(0, lastIndex - this.#startPosition.index);
     this.#durableIndex = Math.min(this.#durableIndex, lastIndex);
-    // Beyond this index, the sync in progress covers only the entries that were just deleted.
+    // Entries after `lastIndex` were just deleted, so the sync in progress must not count them as durable.
     if (this.#flush !== undefined) this.#flush.upTo = Math.min(this.#flush.upTo, lastIndex);
   }
 

@@ -23,7 +23,7 @@ let used = 0;
 
 /** Encodes a record. Returns undefined if it is too long or has a value that needs escaping or conversion. */
 export function plainJsonRecord(json: Json): Uint8Array | undefined {
-  // Closing brackets are written unchecked. There are no more of them than opening ones, so twice the limit suffices.
+  // Reserve twice the size limit, because closing brackets are written without a bounds check.
   if (used + 2 * LONGEST > PIECE) {
     memory = new ArrayBuffer(PIECE);
     piece = new Uint8Array(memory);

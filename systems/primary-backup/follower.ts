@@ -56,7 +56,7 @@ export class Follower {
   onState(from: NodeId, chunk: StateChunk): void {
     const { epoch, transfer, at, size, offset, data } = chunk;
     if (epoch === this.#store.epoch && at <= this.#store.log.lastIndex) {
-      // This replica synced with this primary earlier and already has the log up to that state.
+      // This replica already has the log up to the offered state, from an earlier sync with the same primary.
       this.#env.reached('already-there');
       this.#env.send(from, { type: 'state-ack', epoch, transfer, received: size, installed: true });
       return;

@@ -127,7 +127,7 @@ export class Election {
   }
 
   #stick(): void {
-    // The slice in progress does not count.
+    // Add one slice, because the slice in progress is partly over.
     this.#slicesLeft = this.#stickToLeader ? SLICES + 1 : SLICES;
     if (this.#stickToLeader) return;
     this.#stickToLeader = true;

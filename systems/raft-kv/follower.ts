@@ -33,7 +33,7 @@ export class Follower {
     const covered = prevIndex < log.start.index;
     const agrees = covered || (known > 0 ? log.start.term : append.prevTerm) === log.termAt(prevIndex);
     const { bugs } = this.#member;
-    // Seeded bug: without this, the next append would detect the conflicting entry that was "verified".
+    // Seeded bug: skip the consistency check for "verified" entries, or the next append would detect the conflict.
     const kept = bugs.has('keep-conflicting-suffix') && prevIndex <= this.#verified;
     if (!agrees && !kept && !bugs.has('no-prev-check')) {
       this.#refuse(leader, append.prevIndex);
@@ -124,7 +124,10 @@ export class Follower {
     else this.#acknowledgeLater(leader, ack);
   }
 
-  /** A separate method, so that the common case (nothing to wait for) does not allocate a closure. */
+  /**
+   * Sends the acknowledgement once the term and vote are durable. This is a separate method so that the common case, in
+   * which they already are, does not allocate a closure.
+   */
   #acknowledgeLater(leader: NodeId, ack: Ack): void {
     const member = this.#member;
     member.hard.whenSaved(() => {

@@ -1,7 +1,7 @@
 /**
- * A cluster under a test's hand: the simulated host, on which nothing goes wrong and everything takes 1 ms
- * unless told, made of a system and of what differs from its defaults. Messages between nodes can be
- * watched, held, and let go one at a time. Deterministic in its seed and in what is done to it.
+ * A simulated cluster that a test controls. By default there are no faults and every step takes 1 ms. A test can
+ * observe the messages between nodes, hold them and deliver them one at a time. The same seed and the same calls always
+ * produce the same run.
  */
 import { drawsOf } from '../../harness/hosts/sim/draws.ts';
 import { SimHost, type SimOptions } from '../../harness/hosts/sim/index.ts';
@@ -19,17 +19,17 @@ export interface ClusterOptions extends Pick<SimOptions, 'onLog' | 'onMark' | 'h
   readonly settings?: Partial<SimSettings>;
 }
 
-/** A message between two nodes, at the far end of its link. */
+/** A message between two nodes that has reached the receiving end of its link. */
 export interface Arriving {
   readonly link: LinkState;
   readonly parcel: Parcel;
 }
 
 export class Cluster extends SimHost {
-  /** Messages between nodes wait in `held` until they are let in. */
+  /** If true, messages between nodes wait in `held` until the test delivers them. */
   holding = false;
   readonly held: Arriving[] = [];
-  /** Told of each message between nodes as it arrives, or as a cut link loses it. */
+  /** Called for each message between nodes when the message arrives or a cut link drops it. */
   onArriving: ((arriving: Arriving) => void) | undefined;
   readonly #system: System;
   readonly #config: SystemConfig;
@@ -48,7 +48,7 @@ export class Cluster extends SimHost {
       settings: { ...QUIET, latency: { min: 1, max: 1 }, fsync: { min: 1, max: 1 }, ...settings },
       seeds: { network: seeds(), disks: seeds(), nodes: seeds() },
       onEvent: ({ node, state, reason }) => {
-        // A node that throws is a fault of its code, whatever the test is about.
+        // An exception in a node is always a bug, so fail the test.
         if (state === 'exited') throw new Error(`${node} threw ${reason}`);
         this.#halted.set(node, reason);
       },
@@ -69,12 +69,12 @@ export class Cluster extends SimHost {
     this.network.admit(arriving.link, arriving.parcel);
   }
 
-  /** Why the node ended itself, if it did. */
+  /** Returns the reason why the node halted, or undefined if it has not halted. */
   halted(id: NodeId): string | undefined {
     return this.state(id) === 'halted' ? this.#halted.get(id) : undefined;
   }
 
-  /** Loses whatever these send to those, and those to these. */
+  /** Drops all messages between the two groups of nodes, in both directions. */
   part(these: readonly NodeId[], those: readonly NodeId[]): void {
     for (const from of these) {
       for (const to of those) {
@@ -92,7 +92,7 @@ export class Cluster extends SimHost {
     this.network.heal(this.network.links);
   }
 
-  /** One request to one node; `done` gets the reply, or `undefined` when there will be none. */
+  /** Sends one request to a node. Calls `done` with the reply, or with undefined if no reply arrives. */
   request(id: NodeId, body: Message, timeout: number, done: (reply: Message | undefined) => void): void {
     this.clientEnv(this.#seed()).request(id, body, timeout, (answer) =>
       done(answer.kind === 'reply' ? answer.body : undefined),
@@ -104,7 +104,7 @@ export class Cluster extends SimHost {
   }
 }
 
-/** Seeds from a seed, one after another. */
+/** Returns a function that generates a sequence of seeds derived from `seed`. */
 function seedsFrom(seed: number): () => number {
   const draw = drawsOf(seed, 'cluster', undefined);
   return () => Math.floor(draw('seed') * 2 ** 32);

@@ -1,6 +1,6 @@
 /**
- * What tests by random runs have in common, which are tagged `drawn`. `SEEDS=5000` makes more runs, and `SEED=17` shows one, with all
- * that happened in it.
+ * Helpers for fuzz tests, which are tagged `drawn`. Set `SEEDS=5000` for more runs, or `SEED=17` to run one seed and
+ * show its full log.
  */
 import { expect } from 'vitest';
 import { draws } from '../../testing/same-draws.ts';
@@ -13,7 +13,7 @@ export function seeds(usually: number): readonly number[] {
   return Array.from({ length: Number(process.env['SEEDS'] ?? draws(usually)) }, (_, seed) => seed);
 }
 
-/** Nothing was found in the run of a correct system. */
+/** Asserts that a fuzz run found no problem. */
 export function expectNothing(seed: number, { violations, broken, live, halted, log }: FuzzResult): void {
   const shown = only === undefined ? log.slice(-30) : log;
   const account = `SEED=${seed} shows all of it:\n${shown.join('\n')}`;

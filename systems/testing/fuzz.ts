@@ -1,9 +1,7 @@
 /**
- * One random run in simulation: clients, and everything that can go wrong at once, from one seed. Here is
- * what such runs of systems with clients of keys have in common; what goes wrong, and which promises are
- * watched besides, each system says.
- *
- * What was found is returned, not thrown, since with a seeded bug something must be found.
+ * The shared part of the fuzzers for key-value systems: one simulated run with random clients and faults, derived from
+ * a seed. Each system adds its own faults and invariants. Findings are returned rather than thrown, because tests of
+ * seeded bugs expect findings.
  */
 import { drawsOf } from '../../harness/hosts/sim/draws.ts';
 import { CLIENTS, type Link } from '../../nemesis/host.ts';
@@ -12,11 +10,11 @@ import type { Cluster, ClusterOptions } from './cluster.ts';
 import { isLinearizable, type Observed } from './linearizable.ts';
 
 export interface FuzzResult {
-  /** Of what nodes promise each other. */
+  /** Descriptions of the violated invariants. */
   readonly violations: readonly string[];
   /** Keys whose history is not linearizable. */
   readonly broken: readonly string[];
-  /** After everything was healed, writes and reads succeeded in time. */
+  /** True if reads and writes succeeded in time after all faults were healed. */
   readonly live: boolean;
   readonly halted: readonly string[];
   readonly marks: { readonly [mark: string]: number };
@@ -25,39 +23,39 @@ export interface FuzzResult {
   readonly completed: number;
 }
 
-/** What is watched over a whole cluster from outside. */
+/** Checks invariants by inspecting all nodes of a cluster. */
 export interface Watched {
   readonly violations: readonly string[];
-  /** After every event. */
+  /** Called after every event. */
   check(): void;
-  /** Once, at the end. */
+  /** Called once, at the end of the run. */
   compare?(): void;
 }
 
-/** What a run is made of, beside its cluster. */
+/** The workload and fault settings of a fuzz run. */
 export interface Rules {
   readonly seed: string;
   readonly clients: number;
-  /** Operations, each with a weight. */
+  /** The relative weight of each operation. */
   readonly mix: { readonly [f: string]: number };
-  /** What may go wrong, each with a weight. */
+  /** The relative weight of each fault. */
   readonly troubles: object;
-  /** Before the first trouble, ms; between one and the next from a tenth of `pace` to all of it. */
+  /** The delay before the first fault, in ms. The delay between faults is random, from `pace / 10` to `pace` ms. */
   readonly firstTrouble: number;
   readonly pace: number;
-  /** Between an answer and the client's next operation at most, ms. */
+  /** The maximum delay between a completion and the client's next operation, in ms. */
   readonly thinking: number;
-  /** Between a crash and the restart, 20 ms and at most so much more. */
+  /** A crashed node restarts after 20 ms plus a random delay of up to this many ms. */
   readonly down: number;
-  /** From the end of all trouble until it must serve, ms. */
+  /** The time that the system gets to recover after all faults are healed, in ms. */
   readonly recovery: number;
 }
 
-/** Of the time under trouble, ms. */
+/** The duration of the phase with faults, in ms. */
 const DURATION = 3000;
 const KEYS = ['x', 'y'];
 
-/** Draws from one stream, in the order in which they are asked for. */
+/** Random choices from one seeded stream. */
 export class Draws {
   readonly next: () => number;
 
@@ -82,12 +80,12 @@ export abstract class Fuzz {
   protected readonly draws: Draws;
   protected readonly cluster: Cluster;
   protected readonly rules: Rules;
-  /** No more trouble, and no more operations but the last ones. */
+  /** True once the phase with faults is over. Only the final operations run after that. */
   protected stopped = false;
   readonly #watched: Watched;
   readonly #history: (Observed & { completion: Completion | undefined; completed: number })[] = [];
   readonly #log: string[] = [];
-  /** The one order of all invocations and completions. */
+  /** A counter that orders all invocations and completions. */
   #moment = 0;
   #values = 0;
 
@@ -132,11 +130,11 @@ export abstract class Fuzz {
     };
   }
 
-  /** Makes what is wrong from now on; false for what every system has, which is then done here. */
+  /** Injects the named system-specific fault. Returns false for a common fault, which this class then injects. */
   protected abstract trouble(name: string, active: NodeId): boolean;
-  /** The role of the node that matters most. */
+  /** The role of the node that serves clients, such as `leader`. Faults prefer that node. */
   protected abstract readonly activeRole: string;
-  /** Reads and writes under one active node after the other; whether all succeeded that must. */
+  /** Runs the final reads and writes across several failovers. Returns whether all required operations succeeded. */
   protected abstract finalRounds(): boolean;
 
   protected onStarted(): void {}
@@ -145,7 +143,7 @@ export abstract class Fuzz {
   #work(client: Client): void {
     if (this.stopped) return;
     this.#invoke(client, this.#invocation(), 150 + this.draws.next() * 600, (completion) => {
-      // After an `info` the client is closed, and its worker goes on with a new one.
+      // A client is closed after an `info` outcome, so continue with a new client.
       const next = completion.type === 'info' ? this.cluster.client() : client;
       this.later(this.draws.next() * this.rules.thinking, () => this.#work(next));
     });
@@ -183,7 +181,7 @@ export abstract class Fuzz {
         return { f, key, value: fresh };
       case 'cas':
         return { f, key, value: [this.#guess(key), fresh] };
-      // On a key of its own: what it writes no client knows before.
+      // `draw` uses a separate key, because clients cannot know in advance which value it writes.
       case 'draw':
         return { f, key: 'drawn' };
       default:
@@ -191,7 +189,7 @@ export abstract class Fuzz {
     }
   }
 
-  /** Of a cas, what it takes the value for. */
+  /** Returns an expected value for a cas: the value of one of the key's last two puts. */
   #guess(key: string): string {
     const written = this.#history.filter(
       ({ invocation }) => invocation.f === 'put' && invocation.key === key,
@@ -220,7 +218,7 @@ export abstract class Fuzz {
         this.#cutSome(0.3, ({ from, to }) => from !== CLIENTS && to !== CLIENTS);
         break;
       case 'cutClients':
-        // Often only the answers are lost, which is what makes clients repeat what was done.
+        // Drop only responses, so that clients retry operations that have already taken effect.
         this.#cutSome(0.6, ({ to }) => to === CLIENTS);
         break;
       case 'crashOne':
@@ -243,7 +241,7 @@ export abstract class Fuzz {
     }
   }
 
-  /** Of several, the one of the latest term or epoch; one at random where there is none. */
+  /** Returns the node with this role and the highest term or epoch, or a random node if no node has the role. */
   protected inRole(role: string): NodeId {
     const term = (id: NodeId): number => {
       const status = this.cluster.at(id).node?.status();
@@ -260,7 +258,10 @@ export abstract class Fuzz {
     this.cluster.part(some, others);
   }
 
-  /** Lost for good, or held by every link until it is healed: then what arrives is long out of date. */
+  /**
+   * Cuts a random fraction `share` of the links that match `among`. Messages on those links are either dropped, or held
+   * and delivered late when the link is healed.
+   */
   #cutSome(share: number, among: (link: Link) => boolean): void {
     const mode = this.draws.one(['discard', 'stall'] as const);
     const { network } = this.cluster;
@@ -306,7 +307,7 @@ export abstract class Fuzz {
     this.note('all is healed');
   }
 
-  /** A read and a write of each key; whether all succeeded. */
+  /** Reads and writes each key. Returns whether all operations succeeded. */
   protected finalRound(): boolean {
     let open = KEYS.length;
     let good = true;

@@ -1,15 +1,14 @@
 /**
- * A small check of linearizability for tests of systems: short histories of one key of a key-value
- * store. Wing & Gong's search with Lowe's memory of (operations taken, value) already tried. The
- * harness's checker proper is porcupine-ts; this one shares nothing with it, and so can disagree.
+ * A small linearizability checker for tests of systems, for short histories of one key. Uses the search of Wing & Gong
+ * with Lowe's memoization. It shares no code with porcupine-ts, the harness's checker, so its verdicts are independent.
  */
 import type { Completion, Invocation } from '../contract.ts';
 
-/** One operation as a client saw it. Times are places in the one order of all events. */
+/** One operation as a client saw it. `invoked` and `completed` are positions in the order of all events. */
 export interface Observed {
   readonly invocation: Invocation;
   readonly invoked: number;
-  /** Undefined: it never ended, which says as little as `info`. */
+  /** Undefined if the operation never completed, which is equivalent to `info`. */
   readonly completion: Completion | undefined;
   readonly completed: number;
 }
@@ -17,20 +16,20 @@ export interface Observed {
 interface Step {
   readonly observed: Observed;
   readonly from: number;
-  /** Infinity when it may take effect at any later time, or never. */
+  /** The completion time, or Infinity if the operation may take effect at any time after its invocation, or never. */
   readonly to: number;
 }
 
-/** States looked at before the search gives up. */
+/** The maximum number of states that the search visits before giving up. */
 const MAX_STATES = 300_000;
 
 /**
- * False when the operations on one key, from no value, can't be put in a legal order that respects
- * time. True when they can; also, rarely, when finding out would take too long.
+ * Returns whether the operations on one initially missing key are linearizable. Also returns true if the search gives
+ * up after `MAX_STATES` states, which is rare.
  */
 export function isLinearizable(operations: readonly Observed[]): boolean {
   const all = operations.flatMap(stepOf);
-  // Ended ones first: of those with an unknown outcome only what is needed is tried.
+  // Sort completed operations first, so that operations of unknown outcome are tried only if needed.
   const steps = withoutUnseen(all).sort((a, b) => a.to - b.to);
   const taken = new Uint8Array(steps.length);
   const tried = new Set<string>();
@@ -40,7 +39,7 @@ export function isLinearizable(operations: readonly Observed[]): boolean {
     const memory = `${String.fromCharCode(...taken)}:${String(value)}`;
     if (tried.has(memory)) return false;
     tried.add(memory);
-    // Nothing may go before an operation that ended before it began.
+    // The next operation must have been invoked before the earliest remaining completion.
     const horizon = steps[taken.indexOf(0)]!.to;
     for (let at = 0; at < steps.length; at++) {
       const { observed, from, to } = steps[at]!;
@@ -57,12 +56,12 @@ export function isLinearizable(operations: readonly Observed[]): boolean {
 }
 
 /**
- * Without those writes in doubt whose text, which no other write has, was never read: if any order is
- * legal it stays so without them, unless a cas found that the value was another.
+ * Removes the writes of unknown outcome whose unique value was never read. That preserves linearizability unless a cas
+ * failed, in which case nothing is removed.
  */
 function withoutUnseen(steps: readonly Step[]): Step[] {
   if (steps.some(({ observed }) => observed.completion?.type === 'fail')) return [...steps];
-  // A cas that may have happened says that its expected value may have been there.
+  // Collect the values that were read, and the expected value of each cas that may have succeeded.
   const seen: string[] = [];
   for (const { observed } of steps) {
     const { f, value } = observed.invocation;
@@ -85,7 +84,7 @@ function stepOf(observed: Observed): Step[] {
   return [{ observed, from: invoked, to: completed }];
 }
 
-/** The value after the operation; undefined when it can't have happened on `value` as observed. */
+/** Returns the key's value after the operation, or undefined if the operation's result is impossible for `value`. */
 function after({ invocation, completion }: Observed, value: string | null): string | null | undefined {
   const known = completion?.type === 'ok' || completion?.type === 'fail' ? completion : undefined;
   switch (invocation.f) {

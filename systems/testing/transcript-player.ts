@@ -1,15 +1,15 @@
 /**
- * Plays command lines on a simulated cluster and tells what happened, a line each: messages as they arrive, log
- * lines, marks, and what clients are told. Every system has these commands, and some of its own:
+ * Runs transcript commands on a simulated cluster. Prints one line for each arriving message, log entry, mark and
+ * client response. Every system supports these commands and adds its own:
  *
- *     start 3 [option=value …]    a cluster of n1, n2, n3
- *     wait 100                    so many ms pass
- *     cut n1 [n2]                 n1 from n2, or from every node; `heal` undoes all
- *     crash n1 [keep|torn N]      losing what is not synced; or nothing; or all but N bytes of it
+ *     start 3 [option=value …]    starts a cluster of n1, n2 and n3
+ *     wait 100                    advances time by 100 ms
+ *     cut n1 [n2]                 cuts n1 off from n2, or from every node; `heal` restores all links
+ *     crash n1 [keep|torn N]      crashes n1, which loses all unsynced data, none (`keep`), or all but N bytes
  *     restart n1
- *     corrupt n1 log 40           one byte of a file goes bad
- *     status                      what every node says of itself
- *     quiet, loud                 whether messages are shown
+ *     corrupt n1 log 40           corrupts one byte of a file
+ *     status                      prints the status of every node
+ *     quiet, loud                 hides or shows messages
  */
 import type { Message, NodeId, System } from '../contract.ts';
 import { Cluster, type ClusterOptions } from './cluster.ts';
@@ -37,10 +37,10 @@ export abstract class TranscriptPlayer implements Player {
     return this.#cluster;
   }
 
-  /** What a message between nodes says; undefined where that is nothing new. */
+  /** Formats a message between nodes. Returns undefined to omit the message from the transcript. */
   protected abstract describeMessage(message: Message): string | undefined;
   protected abstract statusOf(node: NodeId): string;
-  /** Any command that is not known here: a client's. */
+  /** Handles any command that this class does not know, as a client request. */
   protected abstract request(f: string, words: readonly string[]): void;
 
   protected execute(command: string, words: readonly string[]): void {
@@ -76,7 +76,7 @@ export abstract class TranscriptPlayer implements Player {
     this.#lines.push(line);
   }
 
-  /** Less what was said before in the course of this command. */
+  /** Prints a line unless the current command has already printed the same line. */
   protected printOnce(line: string): void {
     if (!this.#lines.includes(line)) this.print(line);
   }
@@ -119,7 +119,7 @@ function settingOf(setting: string): readonly [string, number | boolean | string
   return [name, Number.isNaN(Number(value)) ? value : Number(value)];
 }
 
-/** `{"a":1}` as ` a=1`; other values as JSON. */
+/** Formats an object such as `{"a":1}` as ` a=1`, and any other value as JSON. */
 export function describe(json: Message): string {
   if (typeof json !== 'object' || json === null || Array.isArray(json)) return ` ${JSON.stringify(json)}`;
   return Object.entries(json)

@@ -1,19 +1,19 @@
 /**
- * Tests protocols by transcripts that a person can read: each file of a folder is compared exactly. After a
- * change that is meant to change them, run with UPDATE_TRANSCRIPTS=1 and review the difference.
+ * Tests protocols with readable transcripts. Each file in a folder is replayed and must match its recorded output
+ * exactly. After an intended change, run the tests with UPDATE_TRANSCRIPTS=1 and review the diff.
  *
- * A transcript is made of blocks: command lines, `----`, and what they did. `#` begins a comment.
+ * A transcript consists of blocks: command lines, `----`, and the expected output. `#` begins a comment.
  */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 
-/** Runs command lines, one after the other, on one cluster. */
+/** Runs the commands of one transcript on one cluster. */
 export interface Player {
-  /** What the command did, a line each. Throws for one that it does not know. */
+  /** Runs a command and returns its output lines. Throws if the command is unknown. */
   run(command: string): readonly string[];
 }
 
-/** A test for each transcript in `folder`, each played by a player of its own. */
+/** Defines one test for each transcript in `folder`. Each test gets a new player. */
 export function testTranscripts(folder: URL, player: () => Player): void {
   test.each(readdirSync(folder))('%s', (name) => {
     const file = new URL(name, folder);
@@ -24,7 +24,7 @@ export function testTranscripts(folder: URL, player: () => Player): void {
   });
 }
 
-/** The same text with the outputs as they are now. */
+/** Replays a transcript and returns its text with the actual outputs. */
 function played(text: string, player: Player): string {
   return text
     .trimEnd()

@@ -137,7 +137,7 @@ export class Segments {
   #advance(key: Key, open: readonly Op[], now: number): void {
     const { size, timeLeft, nullReads: _, ...options } = this.#options;
     const share = Math.floor(size / this.#keys.size);
-    // An operation has two indices.
+    // The factor 2 converts operations to op indices: each operation has an invocation and a completion.
     const expected = open.filter(({ index }) => now - index < 2 * PATIENCE * size);
     const { result, blocked, consumed } = key.tail.advance(
       this.#model,

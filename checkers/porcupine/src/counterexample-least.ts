@@ -112,7 +112,8 @@ class LeastSearch<S, I, O> {
       const { rejects, changes } = rejectsAmong(this.#model, operations, kept);
       const explainedBy = (some: readonly Operation<I, O>[]): readonly Operation<I, O>[] | undefined =>
         explainedWith(this.#model, this.#relevant(kept, rejects, some, budget), kept, budget);
-      // An explanation by some operations is one by all, and is much cheaper to find.
+      // Try the most recent changes first. If those explain the kept operations, so does the full set, which is much
+      // slower to search.
       const quick =
         changes.length > RECENT_CHANGES ? explainedBy(changes.slice(0, RECENT_CHANGES)) : undefined;
       return quick ?? explainedBy(changes);

@@ -10,7 +10,7 @@ import { StateTable } from './states.ts';
 export interface Rejects<I, O> {
   /** The kept operations that are a failed cas. */
   readonly rejects: readonly Operation<I, O>[];
-  /** The state changes that may be the last before one of them, latest call first. */
+  /** The state-changing operations that may directly precede one of the `rejects`, latest call first. */
   readonly changes: readonly Operation<I, O>[];
 }
 
@@ -39,7 +39,7 @@ export function rejectsAmong<S, I, O>(
   return { rejects, changes: [...new Set(changes)].sort((a, b) => b.call - a.call) };
 }
 
-/** Drops each cas whose expected state cannot occur after `fixed`, such as an old one of unknown outcome. */
+/** Removes from `changes` each cas whose expected state cannot occur after the operation `fixed`. */
 function possibleAfter<S, I, O>(
   model: Model<S, I, O>,
   fixed: Operation<I, O>,

@@ -158,7 +158,8 @@ class Search<S, I, O> {
    */
   #take(from: Configuration<I, O>, last: number, next: Map<string, Configuration<I, O>>): void {
     const seen = new Map<string, Configuration<I, O>>([[keyOf(from), from]]);
-    // Overwriting the result of an optional operation at once achieves nothing that omitting that operation would not.
+    // The configurations reached by an optional operation. Overwriting that operation's result immediately is
+    // equivalent to omitting the operation, so the search skips that case.
     const afterOptional = new Set<Configuration<I, O>>();
     // Map iteration also visits the entries that are added during the loop.
     for (const configuration of seen.values()) {

@@ -52,7 +52,10 @@ export class Recording<S = unknown, I = unknown, O = unknown> {
   readonly #numbers = new Map<string, number>();
   readonly #labels: string[] = [];
   readonly #rows: (Rows<S, I, O> | undefined)[] = [];
-  /** While a partition is replayed: the position of its latest operation, and by position that of the one before. */
+  /**
+   * Linked lists of the operations of each replayed partition. `#latest` holds the position of each partition's newest
+   * operation, and `#previous` maps each position to the preceding one.
+   */
   readonly #latest: number[] = [];
   #previous: Int32Array = new Int32Array(FIRST_SLAB);
   #partitionOf: Int32Array = new Int32Array(FIRST_SLAB);
@@ -150,7 +153,7 @@ export class Recording<S = unknown, I = unknown, O = unknown> {
     return partition;
   }
 
-  /** Creates the rows of a partition, with those of the operations that were replayed. */
+  /** Creates the rows of a partition, and writes a row for each operation that was already replayed. */
   #startRows(partition: number): Rows<S, I, O> {
     this.#written--;
     const rows = new Rows(this.model, { makeChunk: this.#makeChunk, hash: this.#hash });

@@ -1,7 +1,7 @@
 /** A depth-first search for a linearization of a few operations, for `replay.ts`. */
 import { ILLEGAL, type Model, type Operation } from './model.ts';
 
-/** The steps of the model that searches may still try. */
+/** The remaining budget of model steps for reordering searches. */
 export interface Credit {
   left: number;
 }

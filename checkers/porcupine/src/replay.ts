@@ -9,7 +9,10 @@
 import { ILLEGAL, type Illegal, type Model, type Operation, type Operations } from './model.ts';
 import { reorder, type Credit } from './reorder.ts';
 
-/** The most operations that are reordered, and that wait. `WINDOW` is a power of two. */
+/**
+ * `WINDOW` is the maximum number of operations that are reordered, and must be a power of two. `MOST_WAITING` is the
+ * maximum number of operations that wait for a place in the linearization.
+ */
 const WINDOW = 8;
 const MOST_WAITING = 6;
 /** Reordering may call the model this often per operation, plus an initial allowance. */
@@ -24,9 +27,9 @@ class Tail<S> {
   readonly before = new Array<S>(WINDOW);
   next = 0;
   depth = 0;
-  /** The latest call of all operations that have arrived. */
+  /** The latest call time among the operations added so far. */
   lastCall = -Infinity;
-  /** The positions of operations that have no place yet. */
+  /** The positions of operations that have no place in the linearization yet. */
   waiting: readonly number[] | undefined = undefined;
 
   constructor(state: S) {
@@ -37,7 +40,7 @@ class Tail<S> {
 export class Replay<S, I, O> {
   readonly #model: Model<S, I, O>;
   readonly #operations: Operations<I, O>;
-  /** By partition. Undefined after a failure. */
+  /** The tail of each partition's linearization. Undefined once the replay of the partition has failed. */
   readonly #tails: (Tail<S> | undefined)[] = [];
   readonly #credit: Credit = { left: FIRST_CREDIT };
 
@@ -59,7 +62,7 @@ export class Replay<S, I, O> {
       const tail = this.#tails[partition];
       if (tail === undefined || this.#add(tail, operation, position)) return tail !== undefined;
     } catch {
-      // The search calls the model again, and reports the error.
+      // Ignore the model's error here: the full search calls the model again and reports the error.
     }
     this.#tails[partition] = undefined;
     return false;
@@ -67,7 +70,7 @@ export class Replay<S, I, O> {
 
   #add(tail: Tail<S>, operation: Operation<I, O>, position: number): boolean {
     this.#credit.left += CREDIT_PER_OPERATION;
-    // So real time allows an operation to follow all that arrived before it.
+    // Give up unless real-time order allows the operation to follow all operations that were added before it.
     if (operation.return < tail.lastCall) return false;
     if (operation.call > tail.lastCall) tail.lastCall = operation.call;
     if (tail.waiting === undefined && this.#append(tail, operation, position, -Infinity)) return true;
@@ -76,7 +79,10 @@ export class Replay<S, I, O> {
     return waiting.length <= MOST_WAITING && this.#place(tail, waiting);
   }
 
-  /** Tries to place the waiting operations among ever more of the last ones. Returns false to give up. */
+  /**
+   * Tries to insert the waiting operations by reordering a growing suffix of the linearization. Returns false to give
+   * up.
+   */
   #place(tail: Tail<S>, waiting: readonly number[]): boolean {
     const positions = [...waiting];
     const operations = positions.map((position) => this.#operations.at(position)!);
@@ -86,7 +92,7 @@ export class Replay<S, I, O> {
         positions.unshift(tail.positions[slot]!);
         operations.unshift(this.#operations.at(positions[0]!)!);
       }
-      // Each attempt covers the shorter ones, so only a few lengths are worth trying.
+      // Reordering a suffix also covers all shorter suffixes, so only a few lengths are worth trying.
       if (back > 2 && back < tail.depth) continue;
       const state = back === 0 ? tail.state : tail.before[slot]!;
       const order = reorder(this.#model, state, operations, this.#credit);
@@ -118,7 +124,10 @@ export class Replay<S, I, O> {
     return operations.every((operation, at) => (placed & (1 << at)) !== 0 || operation.return === Infinity);
   }
 
-  /** `lastCall` is the latest call among the operations that arrived later but precede this one. */
+  /**
+   * Appends an operation if the model and real-time order allow it. `lastCall` is the latest call time among the
+   * operations that were added after `operation` but precede it in the linearization.
+   */
   #append(tail: Tail<S>, operation: Operation<I, O>, position: number, lastCall: number): boolean {
     const after: S | Illegal = this.#model.step(tail.state, operation.input, operation.output);
     if (after === ILLEGAL || operation.return < lastCall) return false;

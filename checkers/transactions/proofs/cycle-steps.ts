@@ -66,7 +66,7 @@ function asOne({ writers }: Recording, lines: readonly Line[], one: Step, next: 
   if (one.key < 0 || one.key !== next.key) return undefined;
   const { elements, unread } = lines[one.key]!;
   if (next.kind === WRITE_READ && one.kind === WRITE_WRITE) {
-    // A read that has the later element has the earlier one too.
+    // A read that contains an element also contains all elements that were appended before it.
     const element = elements.findLast((element) => writers.at(element) === one.from)!;
     return { ...next, from: one.from, element };
   }
@@ -75,7 +75,7 @@ function asOne({ writers }: Recording, lines: readonly Line[], one: Step, next: 
   const end = elements.findLastIndex((element) => writers.at(element) === next.to);
   // In a write cycle the appends of the middle transaction may surround those of the other two.
   if (one.kind === WRITE_WRITE && end <= start && !unread.includes(next.to)) return undefined;
-  // A read that lacks an element lacks all later ones too.
+  // A read that lacks an element also lacks all elements that were appended after it.
   const element = elements.find((element) => writers.at(element) === next.to) ?? -1;
   return { ...one, to: next.to, element };
 }

@@ -38,7 +38,7 @@ export function predicateAccount(cast: Cast, proof: Proof): Account {
   };
 }
 
-/** `T1 selected k3 without row 2` */
+/** Describes whether a select returned a row, such as `T1 selected k3 without row 2`. */
 function selected(cast: Cast, reader: number, key: number, how: 'with' | 'without'): string {
   const [group, row] = rowNamed(cast.key(key));
   return `${cast.label(reader)} selected ${group} ${how} row ${row}`;

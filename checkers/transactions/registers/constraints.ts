@@ -40,12 +40,12 @@ export class Constraints {
   positions: Int32Array | undefined;
   /** The number of edges that the history gives directly. All later edges are deduced. */
   readonly given: number;
-  /** By deduced edge. */
+  /** The deduction rule of each deduced edge. */
   readonly #rules = new Integers();
   /** Pairs of chains whose order is in the graph. */
   readonly #ordered: Set<number>;
 
-  /** With `original`, creates a copy of it. */
+  /** If `original` is given, the new graph is a copy of `original`. */
   constructor(history: RegisterHistory, isolation: Isolation, order: Order, original?: Constraints) {
     const { recording, versions } = history;
     this.history = history;
@@ -149,7 +149,10 @@ export class Constraints {
     this.orderRestOfChain(one, other);
   }
 
-  /** Given that the head `one` precedes the version `other`, so do the rest of its chain and the readers of its tail. */
+  /**
+   * Given that the chain head `one` precedes the version `other`, orders the rest of that chain and the readers of its
+   * last version before `other` too.
+   */
   orderRestOfChain(one: number, other: number): void {
     const { next, tail } = this.history.chains;
     for (let version = next[one]!; version >= 0; version = next[version]!)

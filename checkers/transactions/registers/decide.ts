@@ -141,7 +141,7 @@ function split(
   const proofs: Proof[] = [];
   for (const pair of [[other, one] as const, [one, other] as const]) {
     budget.spend(10 * constraints.size);
-    // The graphs of finished cases stay alive in their proofs.
+    // Count the graphs of finished cases too, because their proofs keep those graphs in memory.
     const held = constraints.bytes * (1 + proofs.reduce((sum, proof) => sum + caseCount(proof), 0));
     const decision = decideCase(constraints.assuming(pair), budget.part(Infinity, held));
     if (decision === 'holds') return decision;
@@ -189,7 +189,7 @@ function cycleIn(constraints: Constraints, budget: Budget): Proof {
   return { kind: 'forced', constraints, edges };
 }
 
-/** The cycle from a writer to a reader that sees it, and back because the reader returned the initial value. */
+/** Builds the proof for a reader that depends on a writer but read the initial value of a key that the writer wrote. */
 function missedWriteProof(constraints: Constraints, { version }: MissedWrite, budget: Budget): Proof {
   const { graph, versions } = constraints;
   const { key, writer } = versions.all[version]!;
@@ -198,7 +198,7 @@ function missedWriteProof(constraints: Constraints, { version }: MissedWrite, bu
   const limit = graph.edges;
   const reader = graph.to(pathTo(constraints, writer, targets, limit, budget)!.at(-1)!);
   constraints.orderInitialRead(reader, version);
-  // New edges change all places. Each new edge is the last in its row.
+  // Adding edges changes all adjacency positions. Each new edge is the last edge of its source node.
   const rows = graph.rows();
   const path = pathTo(constraints, writer, [reader], limit, budget)!;
   const edges = [...path, rows[reader + 1]! - 1, rows[constraints.behind(key) + 1]! - 1];

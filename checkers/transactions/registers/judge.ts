@@ -76,7 +76,7 @@ const GROWTH = 4;
  */
 const BRIEF = 300 * WORK_PER_MS;
 const BRIEF_PER_STEP = { holding: 60, otherwise: 1500 };
-/** With less work than this, an attempt builds its graph and then gives up. */
+/** The minimum work per step for an attempt. With less work, an attempt would only build its graph and then give up. */
 const LEAST_PER_STEP = 100;
 
 export function judgeRegisters(recording: Recording, effort: Effort): Judged {
@@ -121,7 +121,7 @@ class RegisterJudge {
     const easier = (EASIER[requested] ?? []).filter(
       (level) => this.#history.isTimed || FORMS[level][1] !== 'time',
     );
-    // A weak level that is broken settles the question without a search.
+    // If a weaker level is violated, the requested level is violated too, and no search is needed.
     const weaker = (['session-causal', 'causal'] as const).filter(
       (level) => level !== requested && implies(requested, level),
     );

@@ -115,7 +115,7 @@ class Scheduler {
     const rows = graph.rows();
     const degrees = this.#degrees;
     const nodes = new Int32Array(graph.nodes);
-    // At these levels any topological order will do.
+    // Read committed and read atomic accept any topological order, so those levels need no locks.
     const hasLocks = isolation !== 'committed' && isolation !== 'atomic';
     let count = 0;
     for (let node = graph.nodes - 1; node >= 0; node--) if (degrees[node] === 0) this.#ready(node);

@@ -66,7 +66,7 @@ class Indexer {
   readonly #ofKey: number[][];
   /** By element; -1 if its transaction overwrote it or is not live. */
   readonly #versionOf: Int32Array;
-  /** By repeated value. */
+  /** For each value that was written more than once: the versions that have the value. */
   readonly #candidates = new Map<number, readonly number[]>();
   readonly #misreads: Misread[] = [];
   readonly #ambiguous: AmbiguousRead[] = [];

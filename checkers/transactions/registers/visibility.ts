@@ -156,7 +156,7 @@ function fromViolations(
 ): Deduced {
   const { all, ofKey } = constraints.versions;
   const positionOf = (version: number): number => positions[constraints.commitOf(version)]!;
-  // By query.
+  // For each reachability query: the version that was read, and the write that its reader may have seen.
   const [observed, seen] = [new Integers(), new Integers()];
   for (const [key, unsorted] of ofKey.entries()) {
     budget.spend(20 * unsorted.length);

@@ -65,7 +65,7 @@ function asLists(op: Op, order: ReadonlyMap<string, readonly number[]>): readonl
       return ['append', key, value];
     }
     if (op.type !== 'ok') return ['r', key, null];
-    // Reading its own write shows a transaction nothing about other writers of a register, unlike with a list.
+    // On a register, unlike on a list, reading the transaction's own write reveals nothing about other writers.
     if (own.get(key) === value) return ['r', `nothing of ${key}`, []];
     const list = order.get(key) ?? [];
     return ['r', key, list.slice(0, list.indexOf(Number(value)) + 1)];

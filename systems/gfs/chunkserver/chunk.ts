@@ -45,8 +45,8 @@ export class Chunk {
   /** The latest version for which this replica received the primary's `begin` message. */
   begun: Version = 0;
   /**
-   * The version for which this replica may become primary: it was raised to it since the last restart and has not given
-   * up its lease.
+   * The version for which this replica may become primary. Set if the replica was raised to that version since its last
+   * restart and has not given up the lease.
    */
   eligible: Version | undefined;
   commit = 0;

@@ -283,7 +283,7 @@ export class Leases {
 
   #abandon(handle: Handle): void {
     const state = this.#state(handle);
-    // No file references the copy, and none will.
+    // If the raise was for a copy, abandon the copy, because no file will ever reference it.
     if (state.raising?.wanted.copy !== undefined) this.#ledger.record(['abandon', handle]);
     state.raising = undefined;
     state.notBefore = this.#env.now() + this.#settings.resend;

@@ -15,7 +15,10 @@ const ADMIN_TIMEOUT = 10_000;
 
 export const INVALID_TOKEN = 'etcdserver: invalid auth token';
 
-/** The token for each member, shared by all clients because authenticating is slow. Every run has its own process. */
+/**
+ * The authentication token for each member. All clients share the tokens, because authenticating is slow. Module state
+ * is safe here, because every run has its own process.
+ */
 export const tokens = new Map<NodeId, string>();
 
 export function httpRequest(
@@ -34,7 +37,7 @@ export function httpRequest(
 /** Returns the body of a successful response, or throws the server's error. */
 function resultOf({ status, body }: HttpResponse): Json {
   const json = decodeElement(body);
-  // A streaming call wraps each message.
+  // A streaming call wraps each message in a `result` field.
   const result = fieldOf(json, 'result') ?? json;
   if (status === 200 && fieldOf(result, 'header') !== null) return result;
   const error = fieldOf(json, 'error');
@@ -132,7 +135,7 @@ export async function sendAsRoot(env: ProgramEnv, node: NodeId, request: Request
 
 export async function administer(env: ProgramEnv, node: NodeId, request: Request): Promise<Json> {
   const response = await sendAsRoot(env, node, request);
-  // Some maintenance calls answer without a header.
+  // Some maintenance calls respond with `{}`, without the usual `header` field.
   return response.status === 200 && response.body.trim() === '{}' ? {} : resultOf(response);
 }
 

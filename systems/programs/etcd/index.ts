@@ -30,7 +30,8 @@ export const system: ProgramSystem = {
   ],
   objects: STORE_OBJECTS,
   bugs: {},
-  // The workload `watch` compacts the history of the whole cluster.
+  // These operations are unsafe on a running cluster, because the workload `watch` compacts the whole cluster's
+  // history.
   attach: { options: ['reads'], unsafe: ['batch', 'trim', 'open', 'poll', 'close'] },
   options: {
     reads: {

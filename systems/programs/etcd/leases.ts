@@ -5,7 +5,7 @@ import { DECLINED, type Outcome } from '../kit/outcome.ts';
 import type { Gateway } from './gateway.ts';
 import { encoded, fieldOf, found, get, isUnchanged, revisionOf, succeeded, transaction } from './requests.ts';
 
-/** The lease ID of each holder. Every run has its own process. */
+/** The lease ID of each lock holder. Module state is safe here, because every run has its own process. */
 const leases = new Map<Json, Json>();
 
 const HELD: Outcome = { kind: 'declined', error: DECLINED.acquire };
@@ -18,7 +18,7 @@ export async function performOnLease(
 ): Promise<Outcome> {
   const [name, holder] = [`lease/${key}`, fieldOf(value, 'holder')];
   if (f === 'acquire') {
-    // Saves a lease for each attempt on a lock that is held.
+    // Read the lock first, to avoid granting a lease for a lock that is already held.
     if (found(await gateway.post(get(name, false), attempt, false)).length > 0) return HELD;
     const grant = { path: '/v3/lease/grant', body: { TTL: Math.ceil(Number(fieldOf(value, 'ttl')) / 1000) } };
     const lease = fieldOf(await gateway.post(grant, attempt, false), 'ID');

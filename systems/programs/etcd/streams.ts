@@ -19,7 +19,7 @@ import {
 } from './requests.ts';
 
 const PREFIX = 'watch/';
-/** The first key after those with the prefix. */
+/** The end of the watched key range: the first key that sorts after all keys with the watch prefix. */
 const PREFIX_END = 'watch0';
 
 /** The open streams by name. They belong to no client, because a client is replaced after a timeout. */

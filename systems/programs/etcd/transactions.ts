@@ -12,12 +12,18 @@ export interface Planned {
   resultOf(response: Json): Json;
 }
 
-/** Each element of a list is a key of its own, so an append needs no read. */
+/**
+ * Converts transaction steps to one etcd request. Each list element is stored as its own key, so an append needs no
+ * read.
+ */
 export function planTransaction(value: Json, areLists: boolean, serializable: boolean, prefix = ''): Planned {
   const steps = value as readonly MicroOp[];
   const isLocal = serializable && steps.every(([f]) => isReadStep(f));
   const requests: Step[] = [];
-  /** etcd refuses two puts of one key, so only the last is sent. These are the values of the omitted ones. */
+  /**
+   * By key: the latest value of a put that is not sent. etcd rejects two puts of one key in a transaction, so only the
+   * last put is sent.
+   */
   const omitted = new Map<Json, Json>();
   const results = steps.map(([f, key, argument], index): ((responses: readonly Json[]) => Json) => {
     const name = `${prefix}txn/${String(key)}`;

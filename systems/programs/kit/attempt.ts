@@ -1,4 +1,4 @@
-/** One operation in progress: its node, its deadline, and whether a request that can take effect has left. */
+/** One operation in progress: its node, its deadline, and whether a request that can take effect has been sent. */
 import type { ClientEnv, NodeId, Trace } from '../../contract.ts';
 
 export class Attempt {

@@ -1,4 +1,7 @@
-/** Sends HTTP requests exactly once, and reports when a request leaves. HTTP libraries retry and hide both. */
+/**
+ * An HTTP client that sends each request at most once and reports when the request is sent. HTTP libraries retry
+ * silently and do not report the time of sending.
+ */
 import { Agent, request, type OutgoingHttpHeaders } from 'node:http';
 import { createRequire } from 'node:module';
 import type { Address, Credentials } from '../../program.ts';
@@ -6,7 +9,7 @@ import { within } from '../wire/within.ts';
 import type { Attempt } from './attempt.ts';
 import { shortLine } from './outcome.ts';
 
-/** A longer response is an error, and its connection is closed. */
+/** The maximum response size. A longer response is an error, and its connection is closed. */
 const MAX_RESPONSE_MB = 16;
 
 export interface HttpRequest {

@@ -13,7 +13,7 @@ import { DUPLICATE_KEY, outcomeOf } from './outcomes.ts';
 export const COLLECTIONS = ['documents', 'members'];
 
 export interface MongoOptions {
-  /** The options `readConcern` and `writeConcern`, without those that are left to the server. */
+  /** The driver options `readConcern` and `writeConcern`. An option is omitted to use the server's default. */
   readonly concerns: Document;
   readonly retries: boolean;
   /** Milliseconds after which the driver gives up on a request; 0 for never. */
@@ -91,7 +91,7 @@ export class MongoAdapter implements Adapter {
     const _id = operation.key;
     const read = async (): Promise<unknown> =>
       (await documents.find({ _id }, { readConcern, limit: 1 }).toArray())[0]?.['value'] ?? undefined;
-    // A write that changes nothing is acknowledged even by a primary that has been replaced, so each write counts itself.
+    // Each write also increments `writes`, because even a deposed primary acknowledges a write that changes nothing.
     const write = async (update: Document, filter: Document = {}, upsert = true): Promise<Outcome> => {
       const counted = { ...update, $inc: { writes: 1, ...(update['$inc'] as Document | undefined) } };
       const result = await documents.updateOne({ _id, ...filter }, counted, { writeConcern, upsert });
@@ -132,7 +132,10 @@ export class MongoAdapter implements Adapter {
   }
 }
 
-/** Not `mismatch`, which checkers take as a read: an update that matches nothing may have seen stale data. */
+/**
+ * The outcome of an update that matched no document. The error is not `mismatch`, because checkers treat `mismatch` as
+ * a read, and the update may have seen stale data.
+ */
 const NO_MATCH: Outcome = { kind: 'declined', error: 'no match' };
 
 /** Performs a step of a transaction, and returns the step's value. */

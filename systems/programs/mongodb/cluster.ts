@@ -8,7 +8,7 @@ import { command, DATABASE, PORT, type Document, type MongoError } from './drive
 
 /** How long each command is repeated while the servers start and elect primaries, ms. */
 const FORMING_TIMEOUT = 120_000;
-/** Errors that mean an earlier attempt succeeded. */
+/** Errors that mean that an earlier attempt of the same command succeeded. */
 const DONE_BEFORE = ['AlreadyInitialized', 'NamespaceExists'];
 
 /** By default, an election starts only after ten seconds. */
@@ -16,7 +16,7 @@ const ELECTIONS = { electionTimeoutMillis: 1000, heartbeatIntervalMillis: 300, c
 
 export const CONFIG_SET = 'config';
 
-/** Returns the members of each replica set. The nodes of the kind `shard` are dealt to the shards in turn. */
+/** Returns the members of each replica set. Nodes of the kind `shard` are assigned to the shards round-robin. */
 export function replicaSets(
   nodes: readonly NodeId[],
   { config, shard = [] }: NodesByKind = {},
@@ -60,7 +60,7 @@ export async function formCluster(env: ProgramEnv, options: OptionValues): Promi
   await repeat(env, routers, { enableSharding: DATABASE });
   for (const name of COLLECTIONS) {
     await repeat(env, routers, { shardCollection: `${DATABASE}.${name}`, key: { _id: 'hashed' } });
-    // Loads the routing table, which the first transactions would otherwise fail for.
+    // Make each router load the routing table now. Otherwise the first transactions would fail.
     for (const router of routers) await repeat(env, [router], { distinct: name, key: '_id' }, DATABASE);
   }
 }

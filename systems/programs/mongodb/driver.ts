@@ -48,7 +48,7 @@ export function driver(): Driver {
   return fromProject('mongodb@6', 'MongoDB', (require) => require('mongodb')) as Driver;
 }
 
-/** A client whose first connection failed stays closed, so every attempt makes a new one. */
+/** Connects to a node with a new `MongoClient`. A client cannot be reused if its first connection attempt failed. */
 export async function connect(env: ProgramEnv, node: NodeId, options: Document): Promise<MongoClient> {
   const { host, port, localAddress } = env.reach(node, PORT);
   const client = new (driver().MongoClient)(`mongodb://${host}:${port}`, {

@@ -153,7 +153,7 @@ function mongod(node: ProgramNode, ...role: readonly string[]): Command {
       '--wiredTigerCacheSizeGB=0.25',
       // By default, each node allocates 300 MB of journal files.
       '--wiredTigerEngineConfigString=log=(prealloc=false,file_max=10MB)',
-      // The transaction of a client that is gone blocks its documents for this long.
+      // Limit how long the transaction of a disconnected client can lock documents.
       '--setParameter=transactionLifetimeLimitSeconds=10',
       ...(isAtLeast(version, '7') ? [] : ['--enableFreeMonitoring=off']),
     ],

@@ -5,11 +5,14 @@ import type { MongoError } from './driver.ts';
 const NOT_WRITABLE_PRIMARY = 10_107;
 /** The node is not the primary, or is stepping or shutting down. */
 const WRONG_NODE = [NOT_WRITABLE_PRIMARY, 13_435, 13_436, 11_600, 11_602, 189, 91];
-/** WriteConflict and NoSuchTransaction. */
+/** The error codes WriteConflict and NoSuchTransaction. */
 const ABORTED = [112, 251];
 export const DUPLICATE_KEY = 11_000;
 
-/** What had been sent when the error occurred. A `retried write` may have had an earlier attempt with an unknown outcome. */
+/**
+ * The kind of request that had been sent when an error occurred. A `retried write` may have had an earlier attempt with
+ * an unknown outcome.
+ */
 export type Stage = 'no effect' | 'commit' | 'write' | 'retried write';
 
 export function outcomeOf(error: MongoError, stage: Stage): Outcome {

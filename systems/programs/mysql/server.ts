@@ -16,7 +16,7 @@ grant all on *.* to root@'%';
 create database if not exists ${mysql.login.database};
 `;
 
-/** MariaDB's versions are 10 to 19, which MySQL does not use. */
+/** Detects MariaDB by its major version, 10 to 19. MySQL does not use those version numbers. */
 export function isMariaDb(version: string | undefined): boolean {
   return /^1\d\./.test(version ?? '');
 }
@@ -93,7 +93,7 @@ function replicationOf({ id, nodes, options, version }: ProgramNode): readonly s
   if (options['replication'] !== 'sync') return common;
   const side = id === nodes[0] ? source : replica;
   const waiting = [
-    // After the timeout, the primary would silently continue asynchronously.
+    // Use the maximum timeout, because the primary silently falls back to asynchronous replication after a timeout.
     `--rpl-semi-sync-${source}-timeout=4294967295`,
     `--rpl-semi-sync-${source}-wait-point=AFTER_SYNC`,
   ];

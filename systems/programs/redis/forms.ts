@@ -1,4 +1,4 @@
-/** The ways to send one command. They mean the same, but take different paths through the server and into its log. */
+/** Equivalent ways to send one Redis command. Each way exercises a different code path in the server and its log. */
 import { ErrorReply, type RespValue } from '../wire/resp.ts';
 
 export type Words = readonly (string | number)[];
@@ -55,7 +55,10 @@ const SYNONYMS: { readonly [command: string]: (key: string | number, rest: Words
 };
 
 const CALL = 'return redis.call(ARGV[1], KEYS[1], unpack(ARGV, 2))';
-/** Runs for tens of milliseconds. Beyond `lua-time-limit`, the server handles other clients' events inside the script. */
+/**
+ * A Lua loop that runs for tens of milliseconds. After `lua-time-limit`, the server handles other clients' events while
+ * the script is still running.
+ */
 const SPIN = 'for i = 1, 3000000 do end ';
 /** One in this many commands of the form `slow-script` is slow, so that the server still makes progress. */
 const SLOW_SHARE = 16;
@@ -75,7 +78,7 @@ export function transaction(commands: readonly Words[]): Batch {
     replyIn(replies) {
       const executed = replies.at(-1) ?? null;
       const error = replies.find((reply) => reply instanceof ErrorReply);
-      // Without MULTI, the commands ran one by one.
+      // If MULTI failed, the server ran the commands individually instead of atomically.
       if (replies[0] instanceof ErrorReply) return new ErrorReply(`ERR MULTI failed: ${replies[0].message}`);
       // A command that was rejected while it was queued discards the whole transaction.
       if (executed instanceof ErrorReply) return executed.message.startsWith('EXECABORT') ? error! : executed;

@@ -88,7 +88,7 @@ export const REPLICATION_ACTIONS: { readonly [name: string]: Action } = {
   ]),
 };
 
-/** Mark → description and pattern. */
+/** The marks that are detected in the server's log, each with its description and its pattern. */
 const LOGGED = {
   rewriting: [
     'a server starts to rewrite its append-only file',

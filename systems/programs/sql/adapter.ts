@@ -18,7 +18,7 @@ import { Abandoned, Transaction } from './transaction.ts';
 /** How long a client waits after it could not connect, ms. */
 const RECONNECT_PAUSE = 200;
 
-/** A node, the primary, or the first standby starting from the client's home node. */
+/** The server to connect to: a given node, the primary, or the first standby starting from the client's home node. */
 type Target = `node ${NodeId}` | 'primary' | 'standby';
 
 interface Session extends Server {

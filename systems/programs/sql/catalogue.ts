@@ -6,15 +6,18 @@ import type { StoreStatements } from './operations.ts';
 
 export const ISOLATION_LEVELS = ['read uncommitted', 'read committed', 'repeatable read', 'serializable'];
 
-/** The statements of a write are sent in order until a plain or `savepoint` statement changes a row. */
+/**
+ * One SQL statement of a form. The statements of a write are sent in order until a plain or `savepoint` statement
+ * changes a row.
+ */
 export type Statement =
   | string
   /** Runs in a savepoint. After a duplicate key, the client rolls back to the savepoint and continues. */
   | { readonly savepoint: string }
-  /** Does not end a write, even if the statement returns or changes a row. */
+  /** A statement after which the write always continues, even if the statement returns or changes a row. */
   | { readonly always: string };
 
-/** One way to perform a step. */
+/** A form: one of several equivalent ways to perform a transaction step in SQL. */
 export interface Form {
   readonly name: string;
   readonly send: readonly Statement[];
@@ -22,13 +25,16 @@ export interface Form {
   readonly schema?: readonly string[];
   /** Sent on each new connection, once for each table. */
   readonly session?: readonly string[];
-  /** The weakest isolation level at which the vendor documents that the form does what its step says. */
+  /** The weakest isolation level at which the form is correct, according to the vendor's documentation. */
   readonly from?: string;
   /** A read that a standby rejects, such as one that locks rows. */
   readonly needsPrimary?: boolean;
   /** Restricts a `begin` or `commit` form to transactions that only read, or to those with a single step. */
   readonly only?: 'reads' | 'single';
-  /** For `commit`: replaces the `begin` form. If both are empty, the transaction's one statement commits itself. */
+  /**
+   * For a `commit` form: the statements that replace the `begin` form. If `begin` and `send` are both empty, the
+   * transaction's single statement runs in autocommit mode.
+   */
   readonly begin?: readonly string[];
   /** For `commit`: the form ends the transaction without committing. */
   readonly aborts?: boolean;
@@ -50,7 +56,7 @@ export interface Catalogue {
   /** Creates the tables of `store`. */
   readonly schema: readonly string[];
   readonly session: readonly string[];
-  /** Sent before maintenance, which must not wait for locks indefinitely. */
+  /** Session settings that are sent before maintenance, so that maintenance does not wait for locks indefinitely. */
   readonly maintenanceSession: readonly string[];
   readonly forms: Forms;
   /** Operations outside transactions. */
@@ -61,7 +67,7 @@ export interface Catalogue {
     /** Creates an empty schema for a script, and makes a session use it. */
     readonly reset: readonly string[];
     readonly enter: string;
-    /** How often `Connection.isWaiting` may be asked, ms. */
+    /** The minimum interval between two `Connection.isWaiting` queries, in ms. */
     readonly pollInterval: number;
   };
 }

@@ -93,7 +93,10 @@ export class Database {
     return forEachTable([...session, ...setting, ...new Set(forForms)], tables, { isolation });
   }
 
-  /** Returns `{key}` and `{table}`. The key `k12` is 12, and keys with other names get negative numbers. */
+  /**
+   * Returns the values of the placeholders `{key}` and `{table}`. The key `k12` becomes 12, and keys with other names
+   * get negative numbers.
+   */
   locate(key: Json): Values {
     const name = typeof key === 'string' ? key : JSON.stringify(key);
     let number = /^k[1-9]\d{0,7}$/.test(name) ? Number(name.slice(1)) : this.#keyNumbers.get(name);

@@ -1,4 +1,4 @@
-/** What differs between the protocols that the SQL client speaks. */
+/** The interface that each SQL protocol (PostgreSQL, MySQL) implements for the shared SQL client. */
 import type { Address } from '../../program.ts';
 import type { Outcome } from '../kit/outcome.ts';
 import type { Catalogue } from './catalogue.ts';
@@ -12,9 +12,9 @@ export interface Connection {
   /** Closes the socket at once, which makes the server roll back. Pending queries reject. */
   close(): void;
   onClose(listener: () => void): void;
-  /** Cancels this connection's current statement when sent on another connection. */
+  /** An SQL statement that cancels this connection's current statement. Send it on another connection. */
   readonly cancel: string;
-  /** Returns a row, when sent on another connection, if this connection waits for a lock. */
+  /** An SQL query that returns a row if this connection is waiting for a lock. Send the query on another connection. */
   readonly isWaiting: string;
 }
 
@@ -23,7 +23,7 @@ export interface Login {
   readonly user: string;
   readonly password?: string | undefined;
   readonly database: string;
-  /** The schema for all tables, which may not exist yet. In MySQL, it replaces `database`. */
+  /** The schema for all tables. The schema may not exist yet. In MySQL, `schema` replaces `database`. */
   readonly schema?: string | undefined;
 }
 
@@ -32,7 +32,7 @@ export type NoEffect = Extract<Outcome, { readonly kind: 'declined' | 'refused' 
 export interface Dialect {
   readonly name: 'postgres' | 'mysql';
   readonly login: Login;
-  /** The levels that behave differently, weakest first, and the vendor's default. */
+  /** The isolation levels that behave differently on this server, weakest first, and the vendor's default level. */
   readonly levels: readonly string[];
   readonly defaultLevel: string;
   readonly catalogue: Catalogue;
@@ -43,7 +43,7 @@ export interface Dialect {
   isStandby(connection: Connection): Promise<boolean>;
   /** Returns the error's code if the server sent the error, and undefined for a broken connection. */
   codeOf(error: unknown): string | undefined;
-  /** The allow-list: returns an outcome only if the error guarantees that nothing was committed. */
+  /** Returns an outcome only if the error is known to guarantee that nothing was committed. */
   noEffect(error: unknown, wasCommitSent: boolean): NoEffect | undefined;
   isDuplicate(error: unknown): boolean;
   /** The codes of errors that mean a conflict with another transaction, so that a later try may succeed. */

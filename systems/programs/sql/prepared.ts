@@ -6,7 +6,7 @@ import { filled, textOf, type Catalogue } from './catalogue.ts';
 import type { Connection, Dialect } from './dialect.ts';
 
 export class PreparedTransactions {
-  /** Marks the transactions of this run. Their names are shared by all users of a server. */
+  /** The prefix of this run's prepared transaction names. All users of a server share one namespace for such names. */
   prefix = 'faultline_';
   readonly #dialect: Dialect;
   readonly #catalogue: () => Catalogue;

@@ -15,7 +15,9 @@ import type { StoreStatements } from './operations.ts';
 
 type WrittenForm = Statement | readonly Statement[];
 
-/** Statements from a plan. A step has a list of forms; `begin` and `commit` have the statements of one form. */
+/**
+ * Statements that a plan defines. Each step has a list of forms; `begin` and `commit` have the statements of one form.
+ */
 export type PlanStatements = {
   readonly [step in StepName]?: readonly WrittenForm[] | undefined;
 } & {
@@ -25,7 +27,9 @@ export type PlanStatements = {
   readonly commit?: readonly string[] | undefined;
 };
 
-/** What a plan changes in a catalogue: its statements replace a part, and those under `more` add to it. */
+/**
+ * A plan's changes to a catalogue. Top-level statements replace the built-in forms; statements under `more` are added.
+ */
 export interface Changes extends PlanStatements {
   readonly more?: PlanStatements | undefined;
   readonly store?: Partial<StoreStatements> | undefined;
@@ -104,7 +108,7 @@ function chosen({ forms }: Catalogue, group: Group, settings: Settings): readonl
   );
   const basic = forms[group][0]!;
   const kept = subset === 0 ? candidates : sample(candidates, `${subset} ${group}`);
-  // Some transactions fit none of the special forms of these groups.
+  // Keep the basic form if no form is left, or if every remaining `begin` or `commit` form is a special case.
   const needsBasic = kept.length === 0 || (['begin', 'commit'].includes(group) && kept.every(isSpecial));
   return needsBasic ? [basic, ...kept] : kept;
 }

@@ -147,7 +147,7 @@ export function serverSettings(options: OptionValues): readonly string[] {
   return String(options['settings']).match(/\S+/g) ?? [];
 }
 
-/** Returns the reason why each of `sqlOptions` would have no effect, or false. */
+/** Returns, for each option in `sqlOptions`, the reason why the option would have no effect, or false. */
 export function ineffectiveSqlOptions(
   { catalogue }: Dialect,
   { options, operations }: Pick<RunShape, 'options' | 'operations'>,

@@ -30,7 +30,10 @@ type Step = readonly [f: string, key: Json, value: Json];
 export class Abandoned extends Error {}
 
 export class Transaction {
-  /** True once a commit of several statements has begun. An error then proves nothing, and `rollback` is not enough. */
+  /**
+   * True once a commit that takes several statements has begun. After that, an error leaves the outcome unknown, and
+   * `rollback` may not end the transaction.
+   */
   isPastPrepare = false;
   /** False if the transaction has its own `begin`, as XA transactions do, so that `rollback` does not end it. */
   canRollBack = true;
@@ -141,7 +144,7 @@ export function resultOfRead(f: string, column: readonly unknown[], isOfLists: b
   const elements = cells.flatMap((cell) => cell.split(',')).map(decodeElement);
   if (f === 'select') return elements.toSorted((a, b) => Number(a) - Number(b));
   if (elements.length === 0) return null;
-  // Two rows for one register are a value that nobody wrote, which the checker reports.
+  // If a register has two rows, return a value that no client wrote, so that the checker reports it.
   return isOfLists ? elements : elements.length === 1 ? elements[0]! : cells.join(',');
 }
 

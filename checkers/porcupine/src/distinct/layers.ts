@@ -16,7 +16,7 @@ export interface Read {
   readonly elements: readonly ElementKey[];
 }
 
-/** Insertions have even layers from 2 on, reads odd ones. */
+/** An operation with its layer number. Insertions have even numbers starting at 2, and reads have odd numbers. */
 interface Layered {
   readonly step: Step;
   readonly layer: number;

@@ -246,7 +246,8 @@ export class KeyChecker<S, I, O> {
     }
     if (settled.size === 0) return;
     this.#base = this.#base.map((configuration) => without(configuration, settled)!);
-    // A front configuration that did not spend them is covered by one that did. The front may be partial, so drop it.
+    // Drop the front configurations that did not spend the settled operations. Each is covered by a configuration that
+    // did, and the front need not be complete.
     this.#front = this.#front.flatMap((configuration) => without(configuration, settled) ?? []);
     for (const open of this.#recent.open) if (open) open.before = [];
     for (const [one, count] of settled) {

@@ -149,8 +149,8 @@ export class Outlook<S, I> {
   }
 
   /**
-   * Is this write better done? Only if it returned before `limit`: an operation that is not known yet may
-   * observe one that runs later.
+   * Returns whether a configuration in which this write is done covers one in which the write is pending. The write
+   * must have returned before `limit`, because future operations may observe a write that takes effect after `limit`.
    */
   isBetterDone(
     { action, status, end }: OnlineOperation<S, I>,

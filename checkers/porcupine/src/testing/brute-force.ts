@@ -1,6 +1,4 @@
-/**
- * Linearizability by its definition, for tests: tries every order of a small history.
- */
+/** A brute-force linearizability check for tests: tries every order of a small history. */
 import { ILLEGAL, type Model, type Operation } from '../model.ts';
 
 export function isLinearizable<S, I, O>(
@@ -11,7 +9,7 @@ export function isLinearizable<S, I, O>(
 }
 
 function canContinue<S, I, O>(model: Model<S, I, O>, state: S, left: readonly Operation<I, O>[]): boolean {
-  // What is of unknown outcome may never take effect.
+  // Operations of unknown outcome need not take effect.
   if (left.every((operation) => operation.return === Infinity)) return true;
   return left.some((operation) => {
     const others = left.filter((other) => other !== operation);

@@ -1,8 +1,7 @@
 /**
- * Collections of numbers by their definition, for tests: a list, and which element is removed next.
- *
- * In the list of a bag, `null` stands for a removal whose answer is unknown: it removed one of the elements
- * before it. So none of these can come out if then too few would be left for such removals.
+ * A reference model of queues, stacks, bags and sets of numbers, for tests. The state is a list of elements. In a bag's
+ * list, `null` stands for a removal with an unknown result, which removed one of the elements listed before the `null`.
+ * Removing an element is illegal if too few elements would remain for those unknown removals.
  */
 import { ILLEGAL, type Collection, type Model } from '../model.ts';
 
@@ -14,7 +13,7 @@ export interface CollectionInput {
 }
 
 export interface CollectionOutput {
-  /** What a removal removed; null if the collection was empty. */
+  /** The removed element, or null if the collection was empty. */
   readonly value?: number | null;
   readonly values?: readonly number[];
   readonly found?: boolean;

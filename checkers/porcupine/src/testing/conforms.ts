@@ -1,14 +1,13 @@
 /**
- * What a model declares about a collection, against what its `step` does, for tests: both go through the
- * same operations, and have to allow the same ones.
+ * Tests that a model's `collection` declaration agrees with its `step` function: both must allow the same operations.
  */
 import { ILLEGAL, type CollectionEvent, type ElementKey, type Model } from '../model.ts';
 import { collection, type CollectionInput, type CollectionOutput } from './collection.ts';
 
 /**
- * Goes through the operations one after the other, leaving out what isn't legal. The first on which `step`
- * and the definition of the collection differ, or -1. Operations that insert what was inserted before are
- * left out, and those that the model declares nothing about.
+ * Applies the operations in order to the model and to the reference collection. Returns the index of the first
+ * operation that only one of the two allows, or -1. Skips illegal operations, repeated insertions of an element, and
+ * operations without a collection event.
  */
 export function disagreement<S, I, O>(
   model: Model<S, I, O>,

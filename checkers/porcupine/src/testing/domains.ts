@@ -1,6 +1,6 @@
 /**
- * For every model, small worlds of steps in which much goes wrong: inputs, each as likely as it is often
- * in its list, and all answers that some object could give to one.
+ * Small sets of inputs and possible outputs for each model, from which random test histories are generated. An input
+ * that is listed several times is chosen more often.
  */
 import type { ModelOptions } from '../models/models.ts';
 import type { Value } from '../models/value.ts';

@@ -1,7 +1,7 @@
-/** A history drawn as `timeline` reads it, for people who look at a failure. */
+/** Draws a history in the text format that `timeline` parses, for the messages of failed tests. */
 import type { Model, Operation } from '../model.ts';
 
-/** Calls and returns of the history are small integers. */
+/** Returns the drawing. The call and return times in `history` must be small integers. */
 export function drawing<S, I, O>(model: Model<S, I, O>, history: readonly Operation<I, O>[]): string {
   const texts = history.map(({ input, output }) => model.describeOperation?.(input, output) ?? '');
   const width = Math.max(0, ...texts.map((text) => text.length)) + 2;

@@ -1,4 +1,4 @@
-/** What an effect says of a step, to hold it against the step itself. */
+/** Computes the result that a declared `Effect` predicts, so that tests can compare it with the model's `step`. */
 import { ILLEGAL, type Effect, type Illegal, type Model } from '../model.ts';
 
 export function resultOf<S>(

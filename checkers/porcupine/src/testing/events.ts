@@ -2,8 +2,8 @@ import type { Operation } from '../model.ts';
 import type { OnlineEvent } from '../online/online.ts';
 
 /**
- * Calls and returns in order of time, as an online check takes them. What is of unknown outcome is given
- * up `patience` after its call.
+ * Converts a history to events in time order for the online checker. An operation of unknown outcome gets an `unknown`
+ * event `patience` time units after its call.
  */
 export function eventsOf<I, O>(history: readonly Operation<I, O>[], patience = 100): OnlineEvent<I, O>[] {
   const moments = history.flatMap(({ id, process, input, output, call, return: end }) => {

@@ -1,7 +1,7 @@
 /**
- * Random small histories of every model: what a correct object answered, with some answers changed in
- * most of them, so that a third is invalid, or so. Intervals overlap a lot, ends coincide; a sixth of
- * outcomes is unknown, and some answers are unknown of operations that did return.
+ * Generates small random histories for every model. Each history starts with the results of a correct object, and most
+ * then have some results changed, so that about a third are invalid. Intervals overlap heavily and often share
+ * endpoints. A sixth of the operations have an unknown outcome, and some completed operations have an unknown result.
  */
 import { ILLEGAL, type Model, type Operation } from '../model.ts';
 import { models } from '../models/models.ts';
@@ -10,7 +10,7 @@ import type { Random } from './random.ts';
 
 export type SmallHistory = readonly Operation<StepInput, StepAnswer>[];
 
-/** The model that `randomHistory` has in mind, by its name. */
+/** Returns the named model, with the options that `randomHistory` assumes. */
 export function modelOf(name: string): Model {
   return models[name]!.make(domains[name]!.options);
 }
@@ -18,7 +18,7 @@ export function modelOf(name: string): Model {
 interface Draft {
   readonly call: number;
   readonly return: number;
-  /** When it takes effect; Infinity for never. */
+  /** The time at which the operation takes effect, or Infinity if it never does. */
   readonly at: number;
   readonly input: StepInput;
   readonly isTold: boolean;
@@ -51,7 +51,10 @@ function draft(domain: Domain, random: Random): Draft {
   };
 }
 
-/** By draft; a random answer where no answer is legal, as for the release of a lock that is free. */
+/**
+ * Returns the result that a correct object gives for each draft operation. If no result is legal, as for the release of
+ * a free lock, the result is random.
+ */
 function answersOfCorrect(
   model: Model,
   drafts: readonly Draft[],

@@ -1,10 +1,13 @@
-/** What a counterexample promises, by the definition, for tests: whichever other operations took effect. */
+/**
+ * Verifies by brute force, for tests, that a counterexample is minimal and is invalid regardless of which other
+ * operations took effect.
+ */
 import type { Model, Operation } from '../model.ts';
 import { weaker } from '../prefix.ts';
 import type { CheckedPartition } from '../result.ts';
 import { isLinearizable } from './brute-force.ts';
 
-/** Undefined where it holds. */
+/** Returns why the counterexample is wrong or not minimal, or undefined if it is correct. */
 export function whyNotLeast<S, I, O>(
   model: Model<S, I, O>,
   history: readonly Operation<I, O>[],
@@ -22,7 +25,7 @@ export function whyNotLeast<S, I, O>(
   if (!ids.has(blocked.id)) return 'it lacks the operation that nothing explains';
   if (!contradict(model, needed, others)) return 'some of the others make it valid';
   for (const one of needed) {
-    // Another that returned at the same time may be as wrong.
+    // Skip the blocked operation: another operation that returned at the same time may be a violation too.
     if (one === blocked) continue;
     const rest = needed.filter((operation) => operation !== one);
     if (contradict(model, rest, [...others, one])) return `operation ${one.id} could be left out`;
@@ -30,7 +33,7 @@ export function whyNotLeast<S, I, O>(
   return undefined;
 }
 
-/** With any of the others, and with none. */
+/** Returns whether `needed` is non-linearizable together with every subset of `others`, including the empty subset. */
 function contradict<S, I, O>(
   model: Model<S, I, O>,
   needed: readonly Operation<I, O>[],

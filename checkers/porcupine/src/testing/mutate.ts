@@ -1,12 +1,12 @@
 /**
- * Histories of a correct store, made doubtful: one change each, of which it is not said whether it breaks
- * the history. What is asked of algorithms is that they all say the same.
+ * Applies one random mutation to a valid history. The result may be valid or invalid; tests require only that all
+ * algorithms give the same verdict.
  */
 import type { Random } from './random.ts';
 import type { KvOperation } from './simulate.ts';
 
 const MUTATIONS = {
-  /** A read gets the answer of some read, or a cas the opposite of its own. */
+  /** Replaces a read's result with that of a random read, or inverts the result of a cas. */
   answer(history: readonly KvOperation[], random: Random): KvOperation[] {
     const seen = history.flatMap(({ output }) => (output?.value === undefined ? [] : [output.value]));
     return changeOne(history, random, isObserver, (operation) =>
@@ -15,7 +15,7 @@ const MUTATIONS = {
         : { ...operation, output: { value: seen[random.int(seen.length)] ?? null } },
     );
   },
-  /** Two reads change places with their answers. */
+  /** Swaps the results of two reads. */
   swap(history: readonly KvOperation[], random: Random): KvOperation[] {
     const reads = history.filter(({ input, output }) => input.f === 'get' && output);
     if (reads.length < 2) return [...history];
@@ -26,7 +26,7 @@ const MUTATIONS = {
       return operation === other ? { ...other, output: one.output } : operation;
     });
   },
-  /** An operation of known outcome ends almost as soon as it was called. */
+  /** Shortens a completed operation to a tenth of its duration. */
   hurry(history: readonly KvOperation[], random: Random): KvOperation[] {
     return changeOne(
       history,
@@ -35,7 +35,7 @@ const MUTATIONS = {
       (operation) => ({ ...operation, return: operation.call + (operation.return - operation.call) * 0.1 }),
     );
   },
-  /** A write that may have been observed never happened. */
+  /** Removes a write, which other operations may have observed. */
   lose(history: readonly KvOperation[], random: Random): KvOperation[] {
     const writes = history.filter(({ input }) => input.f === 'put' || input.f === 'append');
     const lost = writes[random.int(writes.length)];

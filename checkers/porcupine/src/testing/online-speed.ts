@@ -1,6 +1,6 @@
 /**
- * How fast the online check goes along, and how much it holds; asserts nothing.
- * `node dist/testing/online-speed.js [EVENTS] [SEED]` after a build.
+ * Prints the speed and memory use of the online checker, without assertions. After a build, run `node
+ * dist/testing/online-speed.js [EVENTS] [SEED]`.
  */
 import { fileURLToPath } from 'node:url';
 import { kv, type KvInput, type KvOutput } from '../models/kv.ts';
@@ -32,7 +32,7 @@ const CASES: Readonly<Record<string, Omit<Simulation, 'seed' | 'operations'>>> =
   },
 };
 
-/** One line on the check of these events. */
+/** Checks the events and returns the measurements as one line. */
 function measure(name: string, events: readonly OnlineEvent<KvInput, KvOutput>[]): string {
   const checker = online(kv());
   let most = 0;

@@ -1,6 +1,6 @@
 /**
- * Small random histories, most of them of no object at all: intervals that overlap a lot, ties included,
- * a third of outcomes unknown, few values, so that they are valid about as often as not.
+ * Generates small histories with random results, of which about half are valid. Intervals overlap heavily and may share
+ * endpoints, a third of the outcomes are unknown, and there are few distinct values.
  */
 import type { Operation } from '../model.ts';
 import type { KvInput, KvOutput } from '../models/kv.ts';
@@ -52,7 +52,7 @@ export function kvStep(random: Random): Step<KvInput, KvOutput> {
   }
 }
 
-/** Most often that it succeeded or failed, sometimes that the outcome is unknown. */
+/** Returns a random cas result: usually success or failure, and occasionally undefined (unknown). */
 function casAnswer(random: Random): { readonly ok: boolean } | undefined {
   return random.int(12) === 0 ? undefined : { ok: random.int(2) === 0 };
 }

@@ -1,4 +1,4 @@
-/** A seeded stream for generated histories (mulberry32). */
+/** A seeded random number generator (mulberry32) for generated histories. */
 export class Random {
   #state: number;
 
@@ -23,7 +23,7 @@ export class Random {
     return items[this.int(items.length)]!;
   }
 
-  /** A key of the record, in proportion to its weight. */
+  /** Returns a random key of `weights`, with a probability proportional to the key's weight. */
   weighted<K extends string>(weights: Readonly<Record<K, number>>): K {
     const keys = Object.keys(weights) as K[];
     let left = this.real() * keys.reduce((sum, key) => sum + weights[key], 0);

@@ -1,7 +1,7 @@
 /**
- * Histories of a correct collection, as clients of a faulty network see them: each operation takes effect
- * at one moment; of those whose outcome the client never learns, half take effect, some of them long after
- * the client gave up. Elements are distinct. Deterministic in its options.
+ * Generates histories of a correct collection with distinct elements. Each operation takes effect atomically. Half of
+ * the operations of unknown outcome take effect, some long after the client timed out. The same options always produce
+ * the same history.
  */
 import type { Operation } from '../model.ts';
 import type { CollectionInput, CollectionOutput, Kind } from './collection.ts';
@@ -40,7 +40,7 @@ interface Draft extends CollectionOperation {
   readonly effect: number;
 }
 
-/** Unknown outcomes end their process. */
+/** Chooses the times of all operations. After an unknown outcome, the client continues as a new process. */
 function schedule({ operations, clients, weights, unknown }: CollectionSimulation, random: Random): Draft[] {
   const free = Array.from({ length: clients }, (_, process) => ({ process, at: random.real() * 10 }));
   let processes = clients;
@@ -73,7 +73,7 @@ class Inside {
   readonly #kind: Kind;
   readonly #random: Random;
   readonly #elements: number[] = [];
-  /** Of a queue: how many are out already. */
+  /** For a queue: the number of elements already removed. */
   #out = 0;
 
   constructor(kind: Kind, random: Random) {

@@ -1,7 +1,6 @@
 /**
- * Histories of a correct key-value store, as clients of a faulty network see them: each operation takes
- * effect at one moment; of those whose outcome the client never learns, half take effect, some of them
- * long after the client gave up. Deterministic in its options.
+ * Generates histories of a correct key-value store. Each operation takes effect atomically. Half of the operations of
+ * unknown outcome take effect, some long after the client timed out. The same options always produce the same history.
  */
 import { ILLEGAL, type Operation } from '../model.ts';
 import { kv, valueOf, type KvInput, type KvOutput, type KvState } from '../models/kv.ts';
@@ -14,11 +13,11 @@ export interface Simulation {
   readonly clients: number;
   readonly keys: number;
   readonly weights: Readonly<Record<'get' | 'put' | 'append' | 'cas' | 'delete', number>>;
-  /** How many different values there are; unique ones by default. */
+  /** The number of distinct values. By default every written value is unique. */
   readonly values?: number;
   /** The share of operations of unknown outcome. */
   readonly unknown: number;
-  /** They come in bursts: all of a fifth of the time, and none of the rest. */
+  /** If true, all unknown outcomes occur in bursts that cover a fifth of the time. */
   readonly bursts?: boolean;
 }
 
@@ -35,7 +34,7 @@ interface Draft {
   output?: KvOutput | undefined;
 }
 
-/** Units of time between bursts, and how long one lasts. */
+/** The interval between the starts of two bursts, and the duration of a burst, in units of virtual time. */
 const PERIOD = 5000;
 const BURST = 1000;
 const GIVE_UP = 100;
@@ -78,7 +77,10 @@ export function simulate(options: Simulation): KvOperation[] {
   });
 }
 
-/** When each operation is called, takes effect and returns; unknown outcomes end their process. */
+/**
+ * Chooses when each operation is called, takes effect and returns. After an unknown outcome, the client continues as a
+ * new process.
+ */
 function schedule({ operations, clients, keys, unknown, bursts }: Simulation, random: Random): Draft[] {
   const free = Array.from({ length: clients }, (_, process) => ({ process, at: random.real() * 10 }));
   free.sort((a, b) => a.at - b.at);
@@ -107,7 +109,7 @@ function schedule({ operations, clients, keys, unknown, bursts }: Simulation, ra
   });
 }
 
-/** Restores a heap by time of which only the first item may be out of place. */
+/** Restores the order of a min-heap, keyed by `at`, in which only the root may be out of place. */
 function sink(heap: { at: number }[]): void {
   const moved = heap[0]!;
   let hole = 0;
@@ -139,9 +141,9 @@ function answer(input: KvInput, value: Value): KvOutput {
 }
 
 /**
- * Changes one read, in the given part of the history, to a value that was certainly overwritten before
- * it; undefined where there is none. Sound for unique values without appends and deletes: the value was
- * read before a write began that had ended when the changed read began.
+ * Changes one read, after the fraction `part` of the history, to return a stale value. Returns undefined if no read
+ * qualifies. The stale value was read before the call of a write that returned before the changed read began. The
+ * result is therefore invalid, provided that values are unique and there are no appends or deletes.
  */
 export function withStaleRead(history: readonly KvOperation[], part: number): KvOperation[] | undefined {
   const after = history[Math.floor(history.length * part)]!.call;

@@ -1,6 +1,6 @@
 /**
- * Random histories of a handful of operations on one key: those of a correct object, of which some had an
- * answer changed. Drawn to be close to both verdicts.
+ * Generates random histories of a few operations on one key. Each history comes from a correct object, and some have a
+ * result changed, so that both verdicts are common.
  */
 import { ILLEGAL, type Model, type Operation } from '../model.ts';
 import { valueOf, type KvState } from '../models/kv.ts';
@@ -76,7 +76,7 @@ export function smallHistory<S, I, O>(random: Random, mix: Mix, model: Model<S, 
   return [...answered].sort((a, b) => (isByCall ? a.call - b.call : compare(a.return, b.return)));
 }
 
-/** With another answer, sometimes. */
+/** Returns the operation, with a probability of one half that its result is changed. */
 function changed<I, O>(random: Random, operation: Operation<I, O>, some: () => Value): Operation<I, O> {
   if (operation.output === undefined || random.real() < 0.5) return operation;
   const { value, ok } = operation.output as { value?: Value; ok?: boolean };
@@ -84,7 +84,7 @@ function changed<I, O>(random: Random, operation: Operation<I, O>, some: () => V
   return value === undefined ? operation : { ...operation, output: { value: some() } as O };
 }
 
-/** Infinities are equal. */
+/** Comparator that, unlike subtraction, treats Infinity as equal to itself. */
 function compare(a: number, b: number): number {
   return a === b ? 0 : a - b;
 }

@@ -1,7 +1,6 @@
 /**
- * Every model and every algorithm on random small histories against the definition, for as long as one
- * likes: `node dist/testing/soak.js [SECONDS] [SEED]` after a build. Exits 1 with the smallest failing
- * history.
+ * Soak test: compares every algorithm with brute force on small random histories of every model. After a build, run
+ * `node dist/testing/soak.js [SECONDS] [SEED]`. On a mismatch, prints a minimized history and exits with 1.
  */
 import { fileURLToPath } from 'node:url';
 import { checkOperations } from '../check.ts';
@@ -16,16 +15,16 @@ import { modelOf, randomHistory, type SmallHistory } from './histories.ts';
 import { Random } from './random.ts';
 
 export interface Comparison {
-  /** By definition. */
+  /** The verdict of the brute-force check. */
   readonly expected: Verdict;
   readonly found: Verdict;
-  /** Which algorithm found it; the first that was wrong, if one was. */
+  /** The algorithm that gave the verdict `found`: the first algorithm that was wrong, if any. */
   readonly by: string;
 }
 
 type Decide = (model: Model, history: SmallHistory) => Verdict | 'inapplicable';
 
-/** The one that a user gets. */
+/** Only `auto`, the default algorithm selection. */
 const CHOSEN: Readonly<Record<string, Decide>> = {
   auto: (model, history) => checkOperations(model, history).verdict,
 };
@@ -66,7 +65,7 @@ function disagree(name: string, history: SmallHistory): boolean {
   return expected !== found;
 }
 
-/** Leaves out operations as long as the two still disagree. */
+/** Removes operations from the history for as long as an algorithm still disagrees with brute force. */
 function smallest(name: string, history: SmallHistory): SmallHistory {
   const less = history.map((_, i) => history.toSpliced(i, 1)).find((shorter) => disagree(name, shorter));
   return less === undefined ? history : smallest(name, less);

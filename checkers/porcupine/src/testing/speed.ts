@@ -1,10 +1,10 @@
 /**
- * How long checks take, to look at; asserts nothing. After a build:
+ * Prints how long checks take, without assertions. After a build, run:
  *
  *     node dist/testing/speed.js [--runs N] [--seed N] [WORDS]
  *
- * `WORDS` choose the cases whose name has all of them. With one run in a fresh process figures are cold;
- * with more, each run has its line. `--expose-gc` makes the memory figure the check's own.
+ * `WORDS` selects the cases whose names contain all the words. Each run prints one line; the first run in a process
+ * is cold. With `--expose-gc`, the memory figure covers only the check.
  */
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
@@ -47,7 +47,7 @@ function cases(
   return Object.fromEntries(all);
 }
 
-/** One line on a history and on its check. */
+/** Checks the history and returns the measurements as one line. */
 export function measure(name: string, history: readonly KvOperation[]): string {
   const unknown = history.filter((operation) => operation.return === Infinity).length;
   (globalThis as { gc?: () => void }).gc?.();

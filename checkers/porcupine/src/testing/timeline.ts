@@ -1,5 +1,5 @@
 /**
- * Small histories as a person would draw them, one operation a line:
+ * Parses small test histories that are drawn as text, with one operation per line:
  *
  *     write 1               |--|
  *     cas 1 2 → mismatch      |---|
@@ -8,7 +8,7 @@
  *
  * An interval runs from its first `|` to its last; without a second one the outcome is unknown. Ids are
  * line numbers from 0. Values are numbers, `nil`, JSON texts, lists and records, or other strings, all
- * without blanks. `mismatch`, `empty` and `refused` are the answer `{ ok: false }`.
+ * without blanks. `mismatch`, `empty` and `refused` stand for the result `{ ok: false }`.
  */
 import type { Operation } from '../model.ts';
 import type { Value } from '../models/value.ts';
@@ -45,7 +45,7 @@ export function timeline<I = DrawnInput, O = DrawnOutput>(drawing: string): Oper
 
 const REFUSALS: ReadonlySet<string> = new Set(['mismatch', 'empty', 'refused']);
 
-/** Lines without the indentation that all but the first have in common. */
+/** Returns the non-empty lines, and removes the common indentation from all lines after the first. */
 function aligned(drawing: string): string[] {
   const [first, ...others] = drawing.split('\n').filter((line) => line.trim() !== '');
   const indentation = Math.min(...others.map((line) => line.search(/\S/)));

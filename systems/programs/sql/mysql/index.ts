@@ -69,7 +69,7 @@ async function connect(
   const { tls } = address;
   let socket: Socket | undefined;
   const connection = await mysql2().createConnection({
-    // The driver tells TLS no IP address. Node.js then checks the certificate against the socket's `_host`.
+    // The driver does not pass an IP address to TLS. Node.js then checks the certificate against the socket's `_host`.
     stream: () =>
       (socket = Object.assign(connectTo({ ...address, noDelay: true }), tls && { _host: address.host })),
     user,

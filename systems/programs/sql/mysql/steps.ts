@@ -55,7 +55,8 @@ export function writes(next: string): readonly Form[] {
     }),
     form('lock-then-update', [{ always: `${BY_ID} for update` }, update, upsert]),
     form('upgrade-lock', [{ always: `${BY_ID} lock in share mode` }, update, upsert]),
-    // At read uncommitted, others may read the value that is undone, or the row between its deletion and insertion.
+    // At read uncommitted, other transactions may read the rolled-back value, or miss the row between its deletion and
+    // its insertion.
     form(
       'undone-write',
       [

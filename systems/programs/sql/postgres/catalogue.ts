@@ -31,7 +31,7 @@ const TABLES = [
     suffix: ' partition by range (id)',
     then: [partition('low', 'for values from (0) to (50)'), partition('rest', 'default')],
   }),
-  // A row that cannot shrink below the threshold makes the server move even short values out of line.
+  // Pad each row beyond the TOAST threshold, so that the server stores even short values out of line.
   tables('toasted-values', {
     columns: `, pad text default repeat('x', 2100)`,
     then: ['alter table lists{table} alter pad set storage plain, alter val set storage external'],
