@@ -23,8 +23,7 @@ export interface Known {
   readonly changes: readonly Change[];
   /** The acknowledged write, or else the first poll that returned the change. */
   readonly op: number;
-  /** Undefined for a deletion that only watchers have reported. */
-  readonly write: Write | undefined;
+  readonly write: Write;
 }
 
 const idOf = ({ key, value }: Change): string => JSON.stringify([key, value]);
@@ -77,13 +76,13 @@ export class Changes {
       const what = `op ${other.op} and op ${write.op} both got position ${position}`;
       this.#onBreach({ kind: 'position reused', what, ops: [other.op, write.op] });
     }
-    const known = this.#learn(position, write.changes, write.op, write);
+    const known = this.#learn(position, write.op, write);
     if (position > (this.highest?.position ?? -Infinity)) this.highest = known;
   }
 
   /**
    * Records a change event that a poll returned. `poll` and `end` are the op indices of the poll's invocation and
-   * completion. Call only after all writes have been recorded.
+   * completion. Call only after all writes have been recorded, and in the order of `end`.
    */
   received(event: ChangeEvent, poll: number, end: number): void {
     const { position, key, value } = event;
@@ -105,15 +104,16 @@ export class Changes {
     if (write.outcome === 'fail') return breach('phantom event', `although op ${write.op} failed`, write.op);
     if (write.op > end) return breach('phantom event', `before op ${write.op} was invoked`, write.op);
     if (known !== undefined) return;
-    if (value === null) return void this.#learn(position, [event], poll, undefined);
-    if (write.position === undefined) return void this.#learn(position, write.changes, poll, write);
+    // A deletion takes effect at most once, so it cannot account for another position.
+    if (value === null) this.#unsettledDeletes.get(key)!.delete(write);
+    if (write.position === undefined) return void this.#learn(position, poll, write);
     const { op } = this.known.get(write.position)!;
     breach('conflicting event', `which op ${op} has at position ${write.position}`, op);
   }
 
-  #learn(position: number, changes: readonly Change[], op: number, write: Write | undefined): Known {
-    if (write !== undefined) write.position = position;
-    const known = { position, changes, op, write };
+  #learn(position: number, op: number, write: Write): Known {
+    write.position = position;
+    const known = { position, changes: write.changes, op, write };
     if (!this.known.has(position)) this.known.set(position, known);
     return known;
   }

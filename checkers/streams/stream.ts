@@ -56,13 +56,15 @@ export class Stream {
     this.#advance(events, position, got, poll);
     const keys = new Set(events.map(({ key }) => key));
     const known = this.#firstKnownFrom(position);
-    const absent = known?.position === position ? known.changes.find(({ key }) => !keys.has(key)) : undefined;
+    // Events that share no key with the known change are a conflict, which `Changes` reports.
+    const isSameWrite = known?.position === position && known.changes.some(({ key }) => keys.has(key));
+    const absent = isSameWrite ? known.changes.find(({ key }) => !keys.has(key)) : undefined;
     const subject = `stream ${this.#name} received ${got} in op ${poll}`;
     if (keys.size < events.length)
       this.#store.onBreach({ kind: 'duplicate event', what: `${subject} with a key twice`, ops: [poll] });
     else if (absent !== undefined) {
-      const what = `${subject} without ${changeText(absent)}, which op ${known!.write!.op} wrote in the same batch`;
-      this.#store.onBreach({ kind: 'partial batch', what, ops: [known!.write!.op, poll] });
+      const what = `${subject} without ${changeText(absent)}, which op ${known!.write.op} wrote in the same batch`;
+      this.#store.onBreach({ kind: 'partial batch', what, ops: [known!.write.op, poll] });
     }
   }
 

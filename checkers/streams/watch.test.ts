@@ -42,6 +42,15 @@ test.each([
   [poll(A, event(3, 'x', 'z')), 'phantom event'],
   [poll(A, event(3, 'x', null)), 'phantom event'],
   [`2 delete @x; 2 info; ${poll(A, B, event(6, 'x', null))}`, 'valid'],
+  [`2 delete @x; 2 info; ${poll(A, B, event(6, 'x', null), event(7, 'x', null))}`, 'phantom event'],
+  [
+    `2 delete @x; 2 info; 3 delete @x; 3 info; 0 put @x "c"; 0 ok 7; ${poll(A, B, event(6, 'x', null), event(7, 'x', 'c'), event(8, 'x', null))}`,
+    'valid',
+  ],
+  [
+    `2 delete @x; 2 info; 3 put @y "c"; 3 info; ${poll(A, B, event(6, 'x', null))}; 1 open @s {"from":6}; 1 ok; ${poll(event(6, 'y', 'c'))}`,
+    'conflicting event',
+  ],
   [`0 put @x "c"; 0 fail; ${poll(A, B, event(6, 'x', 'c'))}`, 'phantom event'],
   [`${poll(A, B, event(6, 'x', 'c'))}; 0 put @x "c"; 0 ok 6`, 'phantom event'],
   [`${BATCH}; ${poll(A, B, [event(6, 'x', 'c'), event(6, 'y', 'd')])}`, 'valid'],
@@ -53,6 +62,11 @@ test.each([
   ['0 put @x "c"; 2 put @x "d"; 0 ok 7; 2 ok 7', 'position reused'],
 ])('after two puts, %s: %s', (rest, expected) => {
   expect(judged(historyOf(`${START}; ${rest}`.split('; '))).slice(0, expected.length)).toBe(expected);
+});
+
+test('a conflicting event is not also a partial batch', () => {
+  const history = `${START}; ${poll(event(2, 'y', 'b'))}`;
+  expect(judged(historyOf(history.split('; ')))).toMatch(/^conflicting event: .* has x="a"$/);
 });
 
 /** Runs the workload against a store whose operations overlap, fail and time out. `damage` changes what polls return. */
