@@ -20,7 +20,12 @@ interface Lifetime {
 export function overlapping({ act: last }: Sight, versions: Versions): Finding | undefined {
   // The value after an append is not just its argument, so this analysis does not apply.
   if (versions.changes.some(({ act }) => act.f === 'append')) return undefined;
-  const lives = lifetimes(last, versions);
+  // Prefers the operations in the counterexample, so that sentences and table agree.
+  const listed = lifetimes(last, versions, ({ isInProof }) => isInProof === true);
+  return overlapIn(listed, last) ?? overlapIn(lifetimes(last, versions, () => true), last);
+}
+
+function overlapIn(lives: readonly Lifetime[], last: Act): Finding | undefined {
   // Values known to be present throughout an interval, starting with the one whose interval ends at `last`.
   const whole = lives
     .filter(({ firstOver, lastBegun }) => firstOver.end < lastBegun.op)
@@ -54,12 +59,12 @@ function finding(all: Lifetime, other: Lifetime): Finding {
   };
 }
 
-/** Returns the lifetime of each value that exactly one operation wrote. */
-function lifetimes(last: Act, versions: Versions): readonly Lifetime[] {
+/** Returns the lifetime of each value that exactly one operation wrote, as far as the operations that `mayCite` accepts show it. */
+function lifetimes(last: Act, versions: Versions, mayCite: (act: Act) => boolean): readonly Lifetime[] {
   const { changes, sights, initial } = versions;
   const by = new Map<string, { value: Json; acts: Act[] }>();
   const add = (value: Json, act: Act): void => {
-    if (act.op > last.end) return;
+    if (act.op > last.end || !mayCite(act)) return;
     const held = by.get(textOf(value)) ?? { value, acts: [] };
     by.set(textOf(value), held);
     held.acts.push(act);
