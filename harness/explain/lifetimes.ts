@@ -22,7 +22,13 @@ export function overlapping({ act: last }: Sight, versions: Versions): Finding |
   if (versions.changes.some(({ act }) => act.f === 'append')) return undefined;
   // Prefers the operations in the counterexample, so that sentences and table agree.
   const listed = lifetimes(last, versions, ({ isInProof }) => isInProof === true);
-  return overlapIn(listed, last) ?? overlapIn(lifetimes(last, versions, () => true), last);
+  return (
+    overlapIn(listed, last) ??
+    overlapIn(
+      lifetimes(last, versions, () => true),
+      last,
+    )
+  );
 }
 
 function overlapIn(lives: readonly Lifetime[], last: Act): Finding | undefined {

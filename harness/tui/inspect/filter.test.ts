@@ -14,6 +14,7 @@ const window = (number: number, name: string, from: number, until: number): Wind
   until,
   observed: true,
   wasOn: true,
+  requested: from,
   problem: undefined,
 });
 const windows = [window(1, 'partition', 10e9, 12e9), window(2, 'pause', 20e9, Infinity)];

@@ -10,6 +10,8 @@ export interface Window {
   readonly name: string;
   /** A short description of the targets. May be empty. */
   readonly about: string;
+  /** When the start was invoked, in ns. The fault may take effect at any time between `requested` and `from`. */
+  readonly requested: number;
   /** Times in ns. `until` is Infinity if the fault never ended. */
   readonly from: number;
   readonly until: number;
@@ -40,6 +42,7 @@ function windowsOf(faults: readonly Fault[]): readonly Window[] {
     lane: fault.lane,
     name: fault.name,
     about: fault.about ?? aboutOf(fault),
+    requested: fault.from,
     from: startOf(fault),
     until: fault.until ?? (wasOn(fault) || fault.outcome === 'starting' ? Infinity : startOf(fault)),
     observed: fault.observed,
@@ -51,6 +54,11 @@ function windowsOf(faults: readonly Fault[]): readonly Window[] {
 /** Returns the faults that were active at `time`, in ns. */
 export function windowsAt(windows: readonly Window[], time: number): readonly Window[] {
   return windows.filter(({ wasOn, from, until }) => wasOn && from <= time && time <= until);
+}
+
+/** Returns the faults whose start was in progress at `time`, in ns. */
+export function startingAt(windows: readonly Window[], time: number): readonly Window[] {
+  return windows.filter(({ wasOn, requested, from }) => wasOn && requested <= time && time < from);
 }
 
 /** Groups the windows by nemesis entry, keeping their order. */

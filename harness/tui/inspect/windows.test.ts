@@ -1,0 +1,11 @@
+import { expect, test } from 'vitest';
+import { Faults, startingAt, windowsAt } from './windows.ts';
+
+test('a fault is starting from the invocation of its start to the completion', () => {
+  const faults = new Faults();
+  faults.push({ index: 0, time: 10, process: 'nemesis-0', type: 'invoke', f: 'pause.start' });
+  faults.push({ index: 1, time: 20, process: 'nemesis-0', type: 'ok', f: 'pause.start' });
+  const times = [9, 10, 19, 20];
+  expect(times.map((time) => startingAt(faults.windows(), time).length)).toEqual([0, 1, 1, 0]);
+  expect(times.map((time) => windowsAt(faults.windows(), time).length)).toEqual([0, 0, 0, 1]);
+});
