@@ -8,7 +8,7 @@ import { signals, sys } from './libc.ts';
 import { longs } from './memory.ts';
 import type { Process, Thread, Wait } from './thread.ts';
 
-export const signalBit = (signal: number): bigint => 1n << BigInt(signal - 1);
+const signalBit = (signal: number): bigint => 1n << BigInt(signal - 1);
 
 const IGNORED_BY_DEFAULT = [signals.SIGCHLD, signals.SIGCONT, signals.SIGURG, signals.SIGWINCH]
   .map(signalBit)
