@@ -194,7 +194,7 @@ test('plan', async () => {
 `,
     );
     const vitest = join(root, 'node_modules', 'vitest', 'vitest.mjs');
-    const run = await execa(process.execPath, [vitest, 'run', '--reporter=json', '--root', folder], {
+    const run = await execa(process.execPath, [vitest, 'run', '--reporter=json', '--testTimeout=0', '--root', folder], {
       cwd: folder,
       reject: false,
     });

@@ -89,7 +89,7 @@ describe('an error in a stage of a run', () => {
   });
 
   test.each([
-    ['links', 'fabric'],
+    ['links', 'proxy-worker'],
     ['online check', 'watch'],
   ])('in the thread of the %s', { tags: ['deep'] }, async (_, module) => {
     const preload = `
@@ -99,7 +99,7 @@ describe('an error in a stage of a run', () => {
         constructor(file, options) {
           super(file, options);
           if (!String(file).includes('${module}')) return;
-          this.once('${module === 'fabric' ? 'message' : 'online'}', () => setTimeout(() => this.emit('error', new Error('thrown there')), 500));
+          this.once('${module === 'proxy-worker' ? 'message' : 'online'}', () => setTimeout(() => this.emit('error', new Error('thrown there')), 500));
         }
       };
       syncBuiltinESMExports();`;
