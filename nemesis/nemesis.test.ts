@@ -65,7 +65,7 @@ test('a delay is on during the whole run, and over at its end', async () => {
   await scene.run([{ fault: 'delay', links: 'clients', delay: 5, jitter: 5, timing: { kind: 'always' } }]);
   expect(scene.of('ok', 'delay.start')[0]).toMatchObject({
     at: 1,
-    value: { about: 'client links +5–10 ms' },
+    value: { about: 'links of clients +5–10 ms' },
   });
   expect(scene.of('invoke', 'delay.stop')[0]!.at).toBe(3000);
   expect(scene.of('ok', 'delay.stop')[0]).toMatchObject({

@@ -39,10 +39,11 @@ export function readLayout(path: string): Layout {
   const root = labRoot(path);
   const moduleRoot = ancestors(root).find((parent) => existsSync(join(parent, 'go.mod')));
   const prefix = moduleRoot === undefined ? DEFAULT_MODULE : importPath(moduleRoot, root);
-  const hasTesterClient = goFiles(join(root, 'tester1')).some(({ source }) =>
-    /^type TesterClnt\b/m.test(source),
+  const service = serviceOf(root, folder);
+  const hasTesterClient = goFiles(join(root, service)).some(({ source }) =>
+    /^func StartKVServer\([^)]*\bTesterClnt\b/m.test(source),
   );
-  return { root, moduleRoot, prefix, service: serviceOf(root, folder), hasTesterClient };
+  return { root, moduleRoot, prefix, service, hasTesterClient };
 }
 
 export interface GoFile {
