@@ -55,6 +55,7 @@ export function needsValues(model: string, f: string): boolean {
   return takes !== '' && !isOptional(takes) && !COUNTED.includes(takes);
 }
 
+/** Matches signatures such as `count, or 1`. */
 const isOptional = (takes: string): boolean => takes.includes(', or ');
 
 export function ownWorkload(own: OwnWorkload): Workload {

@@ -194,10 +194,14 @@ test('plan', async () => {
 `,
     );
     const vitest = join(root, 'node_modules', 'vitest', 'vitest.mjs');
-    const run = await execa(process.execPath, [vitest, 'run', '--reporter=json', '--testTimeout=0', '--root', folder], {
-      cwd: folder,
-      reject: false,
-    });
+    const run = await execa(
+      process.execPath,
+      [vitest, 'run', '--reporter=json', '--testTimeout=0', '--root', folder],
+      {
+        cwd: folder,
+        reject: false,
+      },
+    );
     const report = JSON.parse(run.stdout) as {
       testResults: { assertionResults: { title: string; status: string; failureMessages: string[] }[] }[];
     };

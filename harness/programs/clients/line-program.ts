@@ -15,6 +15,7 @@ import { isIdleAndUnconnected } from './idle-process.ts';
 
 /** The most that a program may print between two answers, in MB. This also limits the length of an answer. */
 const MAX_OUTPUT_MB = 16;
+const PIPE_SIZE = 65_536;
 /** How many characters of other output are kept to explain a failure. */
 const TAIL_LENGTH = 8000;
 /** An attempt to answer in another format, such as a bare `ok`, a Python dictionary or JSON without the `id`. */
@@ -73,7 +74,8 @@ export class LineProgram {
       return `answered ${request} with ${shortLine(this.#malformedAnswer)}`;
     if (isBlockedOnStdin(this.#child.pid))
       return this.explain(`read ${request} and waits for more input without having answered`);
-    if (!isIdleAndUnconnected(this.#child.pid)) return undefined;
+    // A program that fills the pipe sleeps most of the time, but is not idle.
+    if (this.#sinceAnswer >= PIPE_SIZE || !isIdleAndUnconnected(this.#child.pid)) return undefined;
     return this.explain(`has not answered ${request}, and is idle with no connection to any node`);
   }
 

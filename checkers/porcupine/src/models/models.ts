@@ -192,7 +192,7 @@ const ENTRIES: readonly ModelEntry[] = [
   {
     name: 'semaphore',
     summary: 'a semaphore with a fixed number of permits',
-    functions: { acquire: 'count, 1 by default', release: 'count, 1 by default' },
+    functions: { acquire: 'count, or 1', release: 'count, or 1' },
     refusal: 'too few permits were free (acquire) or taken (release)',
     make: ({ initial = 1, permits } = {}) => semaphore(permits ?? permitsOf(initial)),
   },
