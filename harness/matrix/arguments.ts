@@ -118,5 +118,5 @@ function parsed(argv: readonly string[]) {
 
 function whole(flag: string, text: string, least = 1): number {
   if (/^\d{1,10}$/.test(text) && Number(text) >= least) return Number(text);
-  throw new BadArguments(`--${flag}: expected a whole number from ${least} on, found ${text}`);
+  throw new BadArguments(`--${flag}: expected an integer from ${least} on, found ${text}`);
 }

@@ -1,9 +1,6 @@
 import { ILLEGAL, type Model } from '../index.ts';
 
-/**
- * An example of a custom model: `warmer` and `colder` change a temperature by one degree, and `look` returns the
- * temperature.
- */
+/** A thermostat: `warmer` and `colder` by one degree, and `look`, which answers the temperature. */
 export const thermostat: Model<number, 'warmer' | 'colder' | 'look', number> = {
   name: 'thermostat',
   init: () => 20,
