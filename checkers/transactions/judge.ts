@@ -34,9 +34,12 @@ import type { Recording } from './recording.ts';
 import type { Constraints } from './registers/constraints.ts';
 import type { Versions } from './registers/versions.ts';
 
-/** `mayBreakWeaker` is set if a weaker level than the one that the proof rules out is undecided. */
+/**
+ * Evidence that a history violates an isolation level. `mayBreakWeaker` is set if the check of some weaker level was
+ * inconclusive, so the history may violate that level too.
+ */
 export type Proof = { readonly mayBreakWeaker?: boolean } &
-  /** `more` counts further misreads of the same kind. */
+  /** A *misread* is an anomalous read that is evident without a cycle. `more` counts further ones of the same kind. */
   (
     | { readonly kind: 'misread'; readonly misread: Misread; readonly more?: number }
     /** `edges` are the consecutive edges of the cycle. `more` counts further cyclic components. */
@@ -55,7 +58,10 @@ export type Proof = { readonly mayBreakWeaker?: boolean } &
         readonly versions: Versions;
         readonly one: number;
         readonly other: number;
-        /** The proof for `other` first, then the proof for `one` first. */
+        /**
+         * Two proofs: the first assumes that version `other` precedes version `one`, and the second assumes the
+         * reverse.
+         */
         readonly proofs: readonly Proof[];
       }
     /** A search tried every order of writes, or every source of a repeated value, for these keys and transactions. */
@@ -73,7 +79,10 @@ export interface Judged {
   readonly undecided: ReadonlySet<Level>;
   /** All anomalies that need no cycle, including those that a proof in `broken` makes redundant. */
   readonly misreads?: readonly Misread[];
-  /** For lists, unless the history is strictly serializable. */
+  /**
+   * The dependency graph of a list-append history. Absent for register histories, and if replaying the history showed
+   * it to be strictly serializable, because no graph is then built.
+   */
   readonly dependencies?: Dependencies;
   /** The resource that ran out, if that is why the requested level is undecided. */
   readonly exhausted?: Resource | undefined;
@@ -123,7 +132,9 @@ export function judgeLists(recording: Recording): Judged {
   return judge(recording, dependenciesOf(recording), level ?? 'strong-snapshot-isolation');
 }
 
-/** `likely` is checked first, because if it holds the weaker levels need no check. */
+/**
+ * `likely` is the level that the history probably satisfies. It is checked first, because it implies the weaker levels.
+ */
 function judge(recording: Recording, dependencies: Dependencies, likely: Level): Judged {
   const { misreads, lines } = dependencies;
   let sessions: Dependencies | undefined;

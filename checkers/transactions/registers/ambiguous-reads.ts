@@ -1,6 +1,7 @@
 /**
- * Decides the levels below snapshot isolation if reads returned values that were written more than once. A level that is
- * broken without those reads is broken with them; a level that holds for some choice of their sources holds.
+ * Decides the levels weaker than snapshot isolation for a history with *ambiguous reads*: reads of a value that was
+ * written more than once, so that the write they saw (their *source*) is unknown. A level that is violated without
+ * those reads is also violated with them. A level holds if it holds for some choice of sources.
  */
 import type { Budget } from '../../budget.ts';
 import { combinations } from '../combinations.ts';

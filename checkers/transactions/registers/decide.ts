@@ -87,7 +87,10 @@ function verifyWitness(constraints: Constraints, { nodes }: Ordering): 'holds' {
   throw new Error('the order found for a level failed verification');
 }
 
-/** Prunes until nothing more follows. Returns the last order, or a proof if a cycle appears. */
+/**
+ * Deduces write orders (`pruning.ts`) until no new edge follows. Returns the last topological order, or a proof of a
+ * violation if a cycle appears.
+ */
 function pruneFully(constraints: Constraints, first: Ordering | undefined, budget: Budget): Ordering | Proof {
   // With real times, most anomalies show among the violated pairs alone, which are far fewer.
   let neighbours = constraints.history.isTimed ? 0 : NEIGHBOURS;
@@ -131,7 +134,7 @@ function isOpen(constraints: Constraints, [one, other]: Pair): boolean {
   return one !== other && !constraints.precedes(one, other) && !constraints.precedes(other, one);
 }
 
-/** Decides both orders of two chains, the reversed order first. */
+/** Splits into two cases, one for each order of two version chains (`chains.ts`). Tries `other` before `one` first. */
 function split(
   constraints: Constraints,
   [one, other]: Pair,

@@ -51,7 +51,7 @@ const EASIER: { readonly [level in Decidable]?: readonly Decidable[] } = {
   'session-serializable': ['strict-serializable'],
 };
 
-/** The order for the other levels: those that are cheap and settle many others come first. */
+/** The order in which to check the levels that were not requested. Cheap levels that decide many others come first. */
 const OTHERS: readonly Decidable[] = [
   'strict-serializable',
   'strong-snapshot-isolation',
@@ -66,13 +66,16 @@ const OTHERS: readonly Decidable[] = [
   'parallel-snapshot-isolation',
 ];
 
-/** The first attempt at a level gets this much work, plus some per step of the history. Each later round gets more. */
+/**
+ * The work budget of the first attempt at a level is `ATTEMPT`, plus `ATTEMPT_PER_STEP` for each read or write in the
+ * history. Each later round multiplies the budget by `GROWTH`.
+ */
 const ATTEMPT = 100 * WORK_PER_MS;
 const ATTEMPT_PER_STEP = 600;
 const GROWTH = 4;
 /**
- * The work for all other levels together, unless their effort is unlimited. They get more if the requested level does not
- * hold, because the weakest broken level then names the anomaly.
+ * The combined work budget of the levels that were not requested, unless `otherLevels` is `unlimited`. The budget is
+ * larger if the requested level does not hold, because the anomaly is then named after the weakest violated level.
  */
 const BRIEF = 300 * WORK_PER_MS;
 const BRIEF_PER_STEP = { holding: 60, otherwise: 1500 };

@@ -1,6 +1,9 @@
 /**
- * Verifies a proof edge by edge. A given edge is compared with the recording. A deduced edge needs a path of older edges
- * that matches its rule, and that path is verified in turn.
+ * Verifies, edge by edge, a proof that a register history violates an isolation level. An edge that comes directly from
+ * the history is compared with the recorded transactions. An edge that was deduced needs a path of earlier-added edges
+ * that matches its deduction rule, and that path is verified in turn.
+ *
+ * An edge is identified by its *place*, which is its index in the graph's adjacency arrays (`../graph.ts`).
  */
 import type { Budget } from '../../budget.ts';
 import { GATE, READ_WRITE, SESSION, sourceOf, TIME, WRITE_READ, WRITE_WRITE } from '../graph.ts';
@@ -33,7 +36,7 @@ function ensure(condition: boolean): void {
 class Verifier {
   readonly #constraints: Constraints;
   readonly #budget: Budget;
-  /** The places of all edges that the proof uses. */
+  /** The edges that the proof uses, as indexes into the adjacency arrays. */
   readonly #used = new Set<number>();
 
   constructor(constraints: Constraints, budget: Budget) {
@@ -47,7 +50,11 @@ class Verifier {
     for (const place of this.#used) ensure(this.#isJustified(place));
   }
 
-  /** Checks that the edges are consecutive. Real time is checked here, since one step of it spans several edges. */
+  /**
+   * Checks that each edge starts where the previous one ends. Also checks real-time order, which cannot be checked edge
+   * by edge: the constraint that one transaction ended before another began is a path of several edges through
+   * auxiliary nodes.
+   */
   #follow(path: readonly number[]): void {
     const constraints = this.#constraints;
     const { graph, history } = constraints;

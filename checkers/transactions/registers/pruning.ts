@@ -27,7 +27,7 @@ export function orderInitialChains(constraints: Constraints, budget: Budget): vo
   }
 }
 
-/** The heads of a key's chains in the order of their commits. */
+/** The first version (head) of each of a key's version chains, in the order in which their writers commit. */
 export function sortedChains(
   constraints: Constraints,
   positions: Int32Array,

@@ -46,8 +46,8 @@ export function reasonOf(
 }
 
 /**
- * Returns the places of a short path to one of `targets` that uses only edges older than the edge `limit`. Prefers a path
- * without deduced edges, because each of those needs a proof of its own.
+ * Returns a short path to one of `targets`, as indexes into the adjacency arrays, using only edges added before the
+ * edge `limit`. Prefers a path without deduced edges, because each of those needs a proof of its own.
  */
 export function pathTo(
   constraints: Constraints,

@@ -36,12 +36,12 @@ export function exploreCommand(): Command {
     .option('--no-steer', 'generate each variation from its seed alone, without learning from earlier seeds')
     .option(
       '--variant <dimension=choice>',
-      'take only this choice from "explore.variants"; can be repeated',
+      'use this choice in every seed instead of a random one; the plan field "explore.variants" defines the dimensions and their choices; can be repeated',
       toVariant,
     )
     .option(
       '--known <file>',
-      'YAML file with the signatures of known findings, which do not fail the exploration',
+      'YAML file of known findings, which do not fail the exploration; each is identified by its signature, the check and the kind of violation, such as "set: lost write"',
     )
     .option('--update-known', 'append the signatures of new findings to the --known file')
     .addOption(
@@ -90,17 +90,19 @@ Each seed picks a cluster size, clients, rate, keys, operation mix, system optio
 faults within the limits of the plan's "explore" section. Once there is coverage data, half of the seeds
 are mutations of earlier seeds that reached rare marks (named code paths; see "faultline list marks").
 
-An external program, such as etcd, is explored in the same way, at 10 to 50 operations per second. The name
-of a built-in program selects its plan in plans/explore/. If the faults include power-loss, two thirds of the
-seeds rerun an earlier seed and cut the power during a sequence of file operations (creates, syncs, renames
-and removals) that no seed has interrupted yet.
+An external program, such as etcd, is explored in the same way, at 10 to 50 operations per second. For a
+program that Faultline already knows how to run, give its name as the plan: "faultline explore etcd" uses
+the etcd plan in plans/explore/. If the faults include power-loss, two thirds of the seeds rerun an earlier
+seed and cut the power during a sequence of file operations (creates, syncs, renames and removals) that no
+seed has interrupted yet.
 
 Values of --loses:
   nothing    no data is lost; the process is only killed
   unsynced   everything written to a file since its last sync
   torn       like unsynced, but a random number of the first unsynced pages survive
   pages      a random subset of the unsynced pages
-  names      like torn, plus the last file creations, removals and renames since any sync
+  names      like torn, and a random number of the latest file creations, removals and renames are undone;
+             a sync of any file or folder makes all earlier such changes durable
   folders    like names, but only a sync of the file's folder makes such a change durable
 
 Examples:
@@ -115,9 +117,13 @@ Examples:
   faultline explore plans/explore/raft-kv.yaml --seeds 5000 --reach --trend coverage.jsonl
   faultline explore plans/raft-kv.yaml --no-steer --seeds 1 --seed 4711     # rerun one seed
 
-Exit codes: 0 no violation (or one was found with "expect: invalid"), 1 a violation (or an expected one
-was not found), 2 all seeds were unknown or one timed out, 130 interrupted, 254 invalid arguments or plan,
-255 internal error.`,
+Exit codes:
+  0    no violation was found, except --known ones; if the plan has "expect: invalid", the expected violation was found
+  1    a violation was found; if the plan has "expect: invalid", none was found
+  2    inconclusive: the verdict of every seed was unknown, or a seed exceeded its time limit (--limit)
+  130  interrupted
+  254  invalid arguments or plan
+  255  internal error`,
     )
     .action(async (asked: string | undefined, options: ExploreCliOptions & { shrink: boolean }) => {
       const [{ exploreFile }, { shrinkFound }] = await Promise.all([

@@ -51,7 +51,7 @@ export function maelstromCommand(): Command {
     .option('--nemesis <faults>', `faults to inject: ${NEMESES.join(', ')}`, nemeses)
     .option(
       '--nemesis-interval <seconds>',
-      'duration of each fault and of the gap between faults; defaults to 10, or a quarter of a short time limit',
+      'duration of each fault and of the gap between faults; defaults to 10, or to a quarter of --time-limit if that is under 40 seconds',
       amount,
     )
     .addOption(

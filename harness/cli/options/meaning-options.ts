@@ -63,7 +63,7 @@ export function withMeaning(command: Command, names: MeaningNames, keys = '--key
     .addOption(
       new Option(
         '--nil-reads <meaning>',
-        'whether a read of nil saw the initial value (initial, the default) or has an unknown result, as in Knossos (unknown)',
+        'how to interpret a read that returned nil: "initial" means that it saw the initial value; "unknown" means that its result is unknown, as in Knossos; defaults to "initial"',
       ).choices(['initial', 'unknown']),
     )
     .option(

@@ -36,7 +36,8 @@ export function replayCommand(): Command {
       `
 A simulated run repeats exactly, and the new history is compared with the recorded one byte for byte.
 On real processes the operations and faults are the same but OS scheduling differs, so a violation may take
-several attempts to reproduce. The plan's durations apply unchanged in both virtual and real time.
+several attempts to reproduce. Durations in the plan are not scaled: a fault that lasts 5s of virtual time
+in a simulation lasts 5s of real time on real processes.
 
 A lockstep run of programs or Maelstrom nodes also repeats exactly, and its schedule and all bytes written
 are compared too. A replay that diverges reports the first step that differs.

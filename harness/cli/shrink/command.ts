@@ -11,7 +11,12 @@ export function shrinkCommand(): Command {
     .option('--budget <duration>', 'time limit; defaults to 60s, or 5m for a program')
     .option('--host <name>', 'where to shrink; defaults to a deterministic host if the failure occurs there')
     .addOption(binOption())
-    .option('--confirm <count>', "number of real-time runs of a program's shrunk plan", toCount, 10)
+    .option(
+      '--confirm <count>',
+      'for an external program, how many times to run the shrunk plan in real time to see how often it fails',
+      toCount,
+      10,
+    )
     .option('--seed <number>', "override the plan's seed")
     .option(
       '--yes',
@@ -26,7 +31,8 @@ export function shrinkCommand(): Command {
 Removes nodes, clients, faults, keys and operations as long as the same violation occurs. The result is
 saved as a new run in <out>/<plan>-shrunk/. Its plan.yaml lists every operation and fault with its time,
 and shrink.json lists the reductions. Ctrl-C keeps the smallest case found so far.
-Maelstrom nodes are shrunk in lockstep mode, at about one attempt per second.
+A run of Maelstrom nodes is shrunk in lockstep mode, which runs the nodes deterministically in virtual time.
+Trying one smaller plan takes about a second.
 
 For an external program, unnecessary faults are removed first. The shrunk plan is then run in real time
 (see --confirm), and the report says how many of those runs failed.

@@ -28,11 +28,10 @@ export function workerCommand(): Command {
       '--allow-programs <dir>',
       'allow plans to run any command on this machine; <dir> is the local copy of the project that the plans refer to; use only with a Redis server that you trust',
     )
-    .option(
-      '--idle <duration>',
-      'exit after being idle for this long, such as 10m; by default the worker keeps waiting',
-      toDuration,
-      Infinity,
+    .addOption(
+      new Option('--idle <duration>', 'exit after being idle for this long, such as 10m')
+        .argParser(toDuration)
+        .default(Infinity, 'wait indefinitely'),
     )
     .addHelpText(
       'after',

@@ -12,7 +12,8 @@ import { stageTests } from './stage.ts';
 
 /**
  * A shell script that gives each run its own tree of symbolic links to the built tests, in the sandbox's private
- * `/tmp`. The tree is named `src`, because the course's test framework finds its programs by that name.
+ * `/tmp`. The tree is named `src`, because the test framework of the MIT 6.5840 labs locates the programs that it
+ * starts through a folder of that name.
  */
 const SCRIPT =
   'mkdir /tmp/faultline-go-test && cp -rs "$1" /tmp/faultline-go-test/src && cd "/tmp/faultline-go-test/src/$2" && shift 2 && exec "$@"';

@@ -1,4 +1,7 @@
-/** Waits for a moment on the disks of all nodes. */
+/**
+ * Watches the nodes' disks until one node reaches a *moment*: a point in its execution that triggers a fault, such as
+ * just before it syncs a given file.
+ */
 import type { HeldNode, Moment } from '../../../nemesis/moments/moment.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { NodeDisk } from './backend.ts';

@@ -128,9 +128,10 @@ export const mergedClients: Pass = {
 };
 
 /**
- * Removes unused clients and keys, and renumbers from client 0 and key k1. Unused ones can still matter, since every
- * key gets a final read and each client starts on its own node. The fallbacks therefore remove only keys, only clients,
- * or only some of them.
+ * Removes the clients and keys that no operation uses, and renumbers the rest from client 0 and key k1. The failure can
+ * depend on unused ones, since every key gets a final read and each client starts on its own node. In case removing all
+ * of them makes the failure disappear, the pass also tries plans that remove only keys, only clients, or only some of
+ * either.
  */
 export const noGaps: Pass = {
   name: 'unused clients and keys',

@@ -1,6 +1,7 @@
 /**
- * Builds a linearization from ordered versions. Each version's producer comes first, followed by the operations that
- * observed the version and the read-only operations placed in its slot, in an order consistent with real time.
+ * Builds a linearization from ordered versions (states of the object; see `versions.ts`). The operation that produced a
+ * version comes first. The operations that observed the version, and the no-ops and failed cas operations assigned to
+ * it (`slots.ts`), follow in an order consistent with real time.
  */
 import { NONE } from '../kinds.ts';
 import type { Scratch } from '../scratch.ts';

@@ -36,7 +36,9 @@ export function explainedBefore(
   let order: Int32Array = new Int32Array();
   /** The violation of the shortest prefix known to be invalid, which ends at `high`. */
   let wrong = violation;
-  /** True if `wrong` is new, so its suspects can guide the next probe. */
+  /**
+   * True if `wrong` is new, so that the operations that show it (its *suspects*) can suggest the next prefix to check.
+   */
   let isNew = true;
   let isDecided = false;
   /** Returns whether the prefix up to a completion is valid, or undefined if the prefix cannot be decided. */
@@ -59,7 +61,7 @@ export function explainedBefore(
     const last = isNew ? lastReturn(history, wrong) : undefined;
     return last === undefined ? high : upTo(returns, last) - 1;
   };
-  // Step back faster and faster: if the first few probes are undecided, the next ones usually are too.
+  // Move back by growing distances: if the first few prefixes checked are undecided, the next ones usually are too.
   for (let step = 1; low < 0 && high >= step;) {
     const probe = suspected();
     if (probe < high) isExplained(probe);

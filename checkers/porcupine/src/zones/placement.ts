@@ -1,12 +1,18 @@
 /**
- * Builds a linearization from the block order, and places the operations that do not constrain that order (no-ops and
- * failed cas, called *lookers*). A failed cas needs an instant between its call and return at which the object is not
- * in the expected state.
+ * Builds a linearization from the order of blocks (`order.ts`), and inserts the operations that do not constrain that
+ * order: no-ops and failed compare-and-set (cas) operations, together called *lookers*. A failed cas needs an instant
+ * between its call and return at which the object is not in the state that the cas expected.
  *
- * One sweep over time starts every version as late as possible, so that a failed cas called earlier still finds the
- * previous version. A failed cas that has no place by its return *forces* another version: the next version of the
- * block, an unobserved write of unknown outcome, or a block that was due later. The choice may be wrong. A failed
- * placement is therefore `undecided`, unless `failed-cas.ts` proves that no choice works.
+ * A *version* is a state of the object together with its *producer*, the write, cas or append that created the state
+ * (`versions.ts`). A *block* is the initial version or a written version, followed by the chain of versions that cas
+ * and append operations derived from it (`blocks.ts`). A version or block is *due* at the latest time at which it can
+ * begin. A version is *unobserved* if no operation is known to have seen it.
+ *
+ * One sweep over time begins every version when it is due, so that a failed cas called earlier still finds the previous
+ * version. If a failed cas returns and the object has been in the expected state throughout, the sweep *forces* a
+ * change of state. It begins the next version of the block, an unobserved write of unknown outcome, or a block that was
+ * due later. That choice may be wrong, so a failure to place a cas gives `undecided`, unless `failed-cas.ts` proves
+ * that no choice works.
  */
 import type { Budget } from '../budget.ts';
 import { sortByTime } from '../by-time.ts';
@@ -47,17 +53,19 @@ class Sweep<S, I, O> {
   readonly #known: Known<S, I, O>;
   readonly #budget: Budget;
   #version = INITIAL;
-  /** The current block, or `NONE` after an unobserved version. */
+  /** The block that contains the current version, or `NONE` if that version is unobserved and so is in no block. */
   #block = 0;
-  /** The current string, if the current version comes from an unobserved append. */
+  /** The string that the object holds, if an unobserved append produced it. Such a version has no state number. */
   #text: string | undefined;
   #byText: Map<string, number> | undefined;
   #state: number;
-  /** The latest start time of each version, except the first version of a block. */
+  /**
+   * By version: the latest time at which it can begin. For the first version of a block, `order.due` is used instead.
+   */
   readonly #dueOf: Float64Array;
   /** Whether each block has begun. */
   readonly #begun: Uint8Array;
-  /** Index in the block order. All earlier blocks have begun. */
+  /** An index into `order.blocks`. All blocks before this index have begun. */
   #position = 0;
   /** Failed cas operations that were called and have so far found only the state that they reject. */
   #open: number[] = [];
@@ -120,7 +128,10 @@ class Sweep<S, I, O> {
     for (const attempts of this.#unseenAttempts.values()) attempts.sort(latestFirst);
   }
 
-  /** Enters the versions that are due before `time`. Returns false if a due block cannot begin yet. */
+  /**
+   * Advances the sweep to `time`, beginning each version that is due by then. Returns false if a block is due before
+   * the current block can end.
+   */
   #until(time: number, inclusive: boolean): boolean {
     const { blocks, order } = this.#known;
     for (;;) {
@@ -178,8 +189,9 @@ class Sweep<S, I, O> {
   }
 
   /**
-   * Begins a block early. Among the blocks whose first producer was called, prefers the first block that can be over by
-   * `now`, then a block that is over before another is due. Returns whether a block was begun.
+   * Begins a block before it is due, and returns whether one was found. A block qualifies if the write that starts it
+   * was called by `now`. Prefers the first such block that can end by `now`, then one that can end before the next
+   * block in the order is due.
    */
   #beginEarly(now: number): boolean {
     const { history, versions, blocks, order } = this.#known;
@@ -256,7 +268,8 @@ class Sweep<S, I, O> {
   }
 
   /**
-   * Returns the current string. An unobserved append's result was never read, but a failed cas may have expected it.
+   * Returns the string that the object holds in the current version. No read returned the result of an unobserved
+   * append, but a failed cas may have expected that string, so it is rebuilt from the appends.
    */
   #textNow(): string {
     const { model, history, versions } = this.#known;

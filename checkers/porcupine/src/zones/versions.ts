@@ -12,7 +12,10 @@ import { UNMADE, SEVERAL, Texts, type Made } from './texts.ts';
 /** The version before any operation. */
 export const INITIAL = 0;
 
-/** Maximum average producers per state. Up to this, some states may have only one producer and reveal a violation. */
+/**
+ * The limit on the average number of operations that can produce a state. Within the limit, some states may still have
+ * only one such operation, and those states can reveal a violation.
+ */
 const MOST_MAKERS = 4;
 const REPEATED = 'a few values are written repeatedly';
 

@@ -1,4 +1,8 @@
-/** Prepares a program before its first instruction: the virtual clock, its first random bytes, and its group. */
+/**
+ * Prepares a traced program after `exec`, before its first instruction. Installs the virtual clock, replaces the 16
+ * random bytes that the kernel passes at startup (`AT_RANDOM`) with seeded ones, and assigns the process to the group
+ * of processes of its node, or to that of the clients.
+ */
 import { constants, readFileSync } from 'node:fs';
 import { CLIENTS } from '../../../../nemesis/host.ts';
 import { vdsoSymbols } from '../../program/vdso-image.ts';
@@ -37,7 +41,8 @@ export function afterExec(thread: Thread, world: World, setUp?: (inject: Inject)
   const auxiliary = auxiliaryVector(process.pid);
   const vdso = auxiliary.get(AT_SYSINFO_EHDR);
   if (vdso === undefined) throw new Unsupported('has no vDSO, through which the virtual clock is provided');
-  // Put a temporary `syscall` instruction into the vDSO, at an address that the first patch overwrites afterwards.
+  // Injecting system calls needs a `syscall` instruction in the program. Write one over the first vDSO function in
+  // `patches`. The jump to the virtual clock that is written there below removes the instruction again.
   const instruction = vdso + patches[0]![0];
   memory.write(instruction, SYSCALL_INSTRUCTION);
   thread.withoutSignals(() => {

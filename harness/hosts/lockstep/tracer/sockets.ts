@@ -12,7 +12,10 @@ const OPTION = { type: 3, error: 4, receiveTimeout: 20, sendTimeout: 21, domain:
 export const MSG_DONTWAIT = 0x40;
 const MSG_NOSIGNAL = 0x4000;
 const SIOCOUTQ = 0x5411;
-/** The kernel may deliver a larger write in the background. */
+/**
+ * The size in bytes above which the kernel may still be delivering a write to an Internet socket after the system call
+ * has returned. The tracer waits for the delivery of such a write (`awaitDelivery`).
+ */
 const LARGE_WRITE = 16 * 1024;
 const MAX_YIELDS = 8;
 const V4_MAPPED = Buffer.from('00000000000000000000ffff', 'hex');
