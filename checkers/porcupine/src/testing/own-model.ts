@@ -1,6 +1,6 @@
 import { ILLEGAL, type Model } from '../index.ts';
 
-/** A thermostat: `warmer` and `colder` by one degree, and `look`, which answers the temperature. */
+/** A thermostat: `warmer` and `colder` by one degree, and `look`, which returns the temperature. */
 export const thermostat: Model<number, 'warmer' | 'colder' | 'look', number> = {
   name: 'thermostat',
   init: () => 20,
