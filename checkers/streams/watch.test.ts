@@ -119,6 +119,14 @@ test.for<[string, (batches: Json[]) => Json[], RegExp]>([
   ['repeats a change', (batches) => [...batches, ...batches.slice(0, 1)], /^event out of order/],
   ['splits batches', (batches) => batches.flat(), /^(partial batch|event out of order)/],
 ])('the workload against a store that %s', { tags: ['drawn'] }, ([, damage, expected]) => {
-  for (let seed = 1; seed <= draws(300); seed++)
-    expect(judged(simulate(seed, damage)), `seed ${seed}`).toMatch(expected);
+  let checked = 0;
+  for (let seed = 1; seed <= draws(300); seed++) {
+    let polls = 0;
+    const ops = simulate(seed, (batches) => (polls++, damage(batches)));
+    // In a few runs, compaction ends the streams before they deliver enough for the damage to show.
+    if (polls < 3) continue;
+    checked++;
+    expect(judged(ops), `seed ${seed}`).toMatch(expected);
+  }
+  expect(checked).toBeGreaterThan(0.8 * draws(300));
 });
