@@ -116,8 +116,8 @@ describe('who takes part', () => {
   });
 
   test('a program runs only with --allow-programs, in the worker’s copy of the project', () => {
-    const asked: CampaignNotice = { ...campaign, host: 'netns', project: '/work/app' };
-    const system = { ...plan.system, program: '/work/app/server', bin: '/work/apple' };
+    const asked: CampaignNotice = { ...campaign, host: 'netns', project: '/srv/app' };
+    const system = { ...plan.system, program: '/srv/app/server', bin: '/srv/apple' };
     const program: Plan = { ...plan, host: 'netns', system };
     expect(whyUnfit(asked, able)).toMatch(/--allow-programs DIR/);
     expect(() => fittedPlan({ ...plan, host: 'netns' }, asked, able)).toThrow(/invalid plan/);
@@ -125,7 +125,7 @@ describe('who takes part', () => {
     expect(whyUnfit(asked, allowing)).toBeUndefined();
     expect(fittedPlan(program, asked, allowing).system).toMatchObject({
       program: '/copy/server',
-      bin: '/work/apple',
+      bin: '/srv/apple',
     });
   });
 
