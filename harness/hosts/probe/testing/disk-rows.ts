@@ -42,10 +42,12 @@ function startOf({ host, before, since }: Seen, node: string, isGraceful = false
   expect(since(node, 'sigterm')).toHaveLength(isGraceful ? 1 : 0);
   if (host.runs !== 'maelstrom') {
     const previous = before(node, 'start').at(-1)!;
-    const syncs = before(node, 'sync').filter(
-      ({ began, result }) => result === 'ok' && began >= previous.ended,
-    );
-    expectAtLeast([starts[0]!.sizes!.synced], previous.sizes!.synced + syncs.length);
+    const [writes, syncs] = ['write', 'sync'].map((kind) =>
+      before(node, kind).filter(({ began }) => began >= previous.ended),
+    ) as [Observation[], Observation[]];
+    // Each sync follows a write of one byte. On a full disk the write fails, although the sync succeeds.
+    const durable = syncs.filter(({ result }, index) => result === 'ok' && (writes[index]?.result ?? 'ok') === 'ok');
+    expectAtLeast([starts[0]!.sizes!.synced], previous.sizes!.synced + durable.length);
   }
   return starts[0]!;
 }
