@@ -14,8 +14,9 @@ export const TUNING: Tuning = {
     'ipv4/tcp_no_metrics_save': '1',
     'ipv4/tcp_congestion_control': 'reno',
     'ipv4/icmp_ratemask': '0',
-    // A link-local address becomes usable only after a real-time check for duplicates.
-    'ipv6/conf/default/addr_gen_mode': '1',
+    // The kernel adds a device's IPv6 addresses and routes in real time. Only the loopback device keeps IPv6.
+    'ipv6/conf/default/disable_ipv6': '1',
+    'ipv6/conf/eth0/disable_ipv6': '1',
   },
   routeOptions: 'quickack 1 initcwnd 4000 initrwnd 4000',
 };

@@ -9,6 +9,9 @@ import type { NodeId } from '../../../systems/contract.ts';
 import { runCommand } from '../sandbox/run-command.ts';
 import { addressOf, BLACKHOLE_ADDRESS, CLIENTS_ADDRESS, GATEWAY, WATCH_ADDRESS } from './addresses.ts';
 
+/** If both ends of a veth pair have the same interface index, the kernel reports the link as up only after up to 1 s. */
+const FIRST_DEVICE_INDEX = 1000;
+
 /** How a host configures TCP in every namespace. */
 export interface Tuning {
   /** Values by their path below `/proc/sys/net`. A setting that the kernel lacks is skipped. */
@@ -41,6 +44,7 @@ export async function wire(nodes: readonly NodeId[], folder: string, tuning: Tun
     file: namespaceFile(folder, node),
     address: addressOf(node, nodes),
     device: `to-${index + 1}`,
+    deviceIndex: FIRST_DEVICE_INDEX + index,
     near: hardwareAddress(0, index + 1),
     far: hardwareAddress(1, index + 1),
   }));
@@ -50,8 +54,8 @@ export async function wire(nodes: readonly NodeId[], folder: string, tuning: Tun
   const router = [
     `addr add ${CLIENTS_ADDRESS}/32 dev lo`,
     `addr add ${WATCH_ADDRESS}/32 dev lo`,
-    ...cables.flatMap(({ file, address, device, near, far }) => [
-      `link add ${device} address ${near} type veth peer name eth0 address ${far} netns ${file}`,
+    ...cables.flatMap(({ file, address, device, deviceIndex, near, far }) => [
+      `link add ${device} index ${deviceIndex} address ${near} type veth peer name eth0 address ${far} netns ${file}`,
       `link set ${device} up`,
       `addr add ${GATEWAY}/32 dev ${device}`,
       `neighbor add ${address} lladdr ${far} dev ${device}`,
