@@ -2,7 +2,7 @@
  * The tracer's copies of a process's file descriptors. A copy refers to the same open file, so the tracer can poll it
  * and write to it. A copy must be closed whenever the original is, or the file would stay open.
  */
-import { constants, fstatSync, readlinkSync } from 'node:fs';
+import { constants, fstatSync, readlinkSync, statSync } from 'node:fs';
 import { POLLIN, sys } from './libc.ts';
 
 const F_GETFL = 3;
@@ -25,6 +25,7 @@ export interface Substitute {
   dispose(): void;
 }
 
+const PROC_DEVICE = statSync('/proc').dev;
 const pollSet = new Int32Array(2);
 
 export class Descriptor {
@@ -33,6 +34,7 @@ export class Descriptor {
   readonly kind: Kind;
   /** Identifies the file, pipe or socket. */
   readonly inode: string;
+  readonly isInProc: boolean;
   substitute: Substitute | undefined;
   /** Releases what other parts of the tracer keep for this descriptor. */
   onClose: (() => void) | undefined;
@@ -44,6 +46,7 @@ export class Descriptor {
     this.kind =
       type === constants.S_IFCHR && RANDOM_DEVICES.includes(rdev) ? 'random' : (KINDS[type] ?? 'other');
     this.inode = `${dev}:${ino}`;
+    this.isInProc = dev === PROC_DEVICE;
   }
 
   /** The flags given to `open`, as they are now. */

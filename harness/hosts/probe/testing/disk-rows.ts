@@ -46,7 +46,9 @@ function startOf({ host, before, since }: Seen, node: string, isGraceful = false
       before(node, kind).filter(({ began }) => began >= previous.ended),
     ) as [Observation[], Observation[]];
     // Each sync follows a write of one byte. On a full disk the write fails, although the sync succeeds.
-    const durable = syncs.filter(({ result }, index) => result === 'ok' && (writes[index]?.result ?? 'ok') === 'ok');
+    const durable = syncs.filter(
+      ({ result }, index) => result === 'ok' && (writes[index]?.result ?? 'ok') === 'ok',
+    );
     expectAtLeast([starts[0]!.sizes!.synced], previous.sizes!.synced + durable.length);
   }
   return starts[0]!;

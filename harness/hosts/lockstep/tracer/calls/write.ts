@@ -100,6 +100,10 @@ function write(thread: Thread, world: World, message: Message): Outcome | Task {
       : PASS;
   const bytes = message.bytes();
   if (!thread.isDriver || type?.isInternet === true) world.log.wrote(bytes);
+  // While a lock that the whole machine shares is held, the kernel restarts a write to a network setting. The thread
+  // would then take an extra step, so the tracer writes for it.
+  if (kind === 'file' && descriptor.isInProc && descriptor.path.startsWith('/proc/sys/net/'))
+    return sys.write(descriptor.fd, bytes, bytes.length);
   if (kind === 'file') return writeFile(thread, world, descriptor, bytes.length, message);
   if (type?.isInternet === true && !isStream)
     return sendDatagram(thread, world, descriptor, bytes, message.to);
