@@ -1,4 +1,7 @@
-/** The result of a checker that tests a list of rules, each of which a few operations can break. */
+/**
+ * Result type of the checkers that test a history against a list of rules. Each violation names the few operations that
+ * prove it.
+ */
 import { listed, type Listed } from './listed.ts';
 import type { CheckResult } from './types.ts';
 

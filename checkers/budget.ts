@@ -20,10 +20,10 @@ export class OutOfBudget extends Error {
 }
 
 export interface BudgetLimits {
-  /** A value of `performance.now()`. */
+  /** The deadline, as a `performance.now()` value. */
   readonly deadline?: number;
   readonly work?: number;
-  /** Bytes. */
+  /** The memory limit in bytes. */
   readonly memory?: number;
 }
 
@@ -49,7 +49,10 @@ export class Budget {
     return this.#left;
   }
 
-  /** Returns a budget of at most `work` that also draws on this one, with `reserved` bytes less memory. */
+  /**
+   * Returns a sub-budget of at most `work` units, with `reserved` fewer bytes of memory. Its work is also charged to
+   * this budget.
+   */
   part(work: number, reserved = 0): Budget {
     return new Budget({ work: Math.min(work, this.#left), memory: this.#memory - reserved }, this);
   }
@@ -65,7 +68,7 @@ export class Budget {
     this.#sinceClockRead = 0;
   }
 
-  /** Call before allocating, with the total that the caller will then hold. Throws `OutOfBudget`. */
+  /** Throws `OutOfBudget` if `bytes` exceeds the memory limit. Call before allocating, with the caller's new total. */
   hold(bytes: number): void {
     if (bytes > this.#memory) throw new OutOfBudget('memory');
   }

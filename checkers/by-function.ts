@@ -14,7 +14,7 @@ export class ByFunction<T> {
     this.#make = make;
   }
 
-  /** Returns the value of `f`, and makes it on first use. */
+  /** Returns the value for the function name `f`, creating the value on first use. */
   of(f: string): T {
     const names = this.#names;
     for (let at = 0; at < names.length; at++) if (names[at] === f) return this.#values[at]!;

@@ -48,13 +48,13 @@ export interface MakeOptions
   readonly model: Model | undefined;
   /** The `check` function of the user's workload module. */
   readonly check?: HistoryCheck | undefined;
-  /** Undefined if the system is unknown. */
+  /** The invariants of the system under test, or undefined if the system is unknown. */
   readonly invariants?: SystemInvariants | undefined;
   /** The isolation level of transactions. Defaults to strict serializable. */
   readonly level?: RequestedLevel;
   /** The search timeout in ms. */
   readonly timeout: number;
-  /** See `TransactionOptions`. */
+  /** Callback of the `transactions` check; see `TransactionOptions.onDecided`. */
   readonly onDecided?: ((result: CheckResult) => void) | undefined;
   /** Makes `linearizable` work in segments, in bounded memory. */
   readonly long?: LongOptions | undefined;

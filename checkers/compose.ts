@@ -7,7 +7,10 @@ import type { Checker, CheckResult } from './types.ts';
 
 /** Limits are checked once per this many ops. */
 const OPS_PER_LOOK = 256;
-/** These checkers watch the deadline themselves, and share state or threads that an interruption would corrupt. */
+/**
+ * Checkers that must not be interrupted: they enforce the deadline themselves, and an interruption would corrupt their
+ * shared state or threads.
+ */
 const UNINTERRUPTED = ['linearizable', 'sequential', 'draws'];
 
 export class CheckerSet {
@@ -56,12 +59,12 @@ export class CheckerSet {
     };
   }
 
-  /** Records a result that stands until the checker `name` finishes. */
+  /** Records a provisional result, which is reported until the checker `name` finishes. */
   anticipate(name: string, result: CheckResult): void {
     this.#results.set(name, withPlainSummary(result));
   }
 
-  /** Calls `onResult` after each checker. The first checkers search longest, so they finish last. */
+  /** Finishes the checkers in reverse order, because the first ones search longest. Calls `onResult` after each. */
   async finish(onResult?: (result: CheckResult) => void): Promise<readonly CheckResult[]> {
     for (const [name, checker] of this.#checkers.toReversed()) {
       const result = await this.#resultOf(name, checker);

@@ -7,7 +7,7 @@ import { runInNewContext } from 'node:vm';
 import { OutOfBudget } from './budget.ts';
 
 export interface Limits {
-  /** A value of `performance.now()`. */
+  /** The deadline, as a `performance.now()` value. */
   readonly deadline?: number | undefined;
   /** Bytes that the checkers may add to the process. */
   readonly memory?: number | undefined;

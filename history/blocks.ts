@@ -51,7 +51,7 @@ class Blocks implements Content {
   /** Ignores an incomplete last block, which a killed writer may leave. */
   constructor(fd: number, fileSize: number) {
     this.#fd = fd;
-    // One read covers a block's last field, its uncompressed size, and the next header.
+    // Reads the last four bytes of a block (its uncompressed size) and the next block's header in one call.
     const edge = Buffer.alloc(4 + HEADER_BYTES);
     let [offset, position] = [0, 0];
     readSync(fd, edge, 4, HEADER_BYTES, 0);

@@ -48,7 +48,7 @@ export function historyIn(folder: string): string | undefined {
 
 function inFolder(folder: string, expected: string): string {
   const found = historyIn(folder);
-  // Reading a named pipe or a device that the user did not name could block forever.
+  // Refuse a named pipe or a device that was found in a folder, because reading it could block forever.
   if (found !== undefined && found !== folder && !statSync(found).isFile() && !statSync(found).isDirectory())
     throw new NoHistoryError(`${found} is not a regular file`);
   if (found !== undefined) return found;

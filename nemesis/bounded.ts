@@ -12,7 +12,7 @@ const OVER = 'over';
 
 export function bounded(host: NemesisHost, clock: Clock): NemesisHost {
   const within = async <T>(what: string, change: Promise<T>): Promise<T> => {
-    // A change that settles immediately, as in a simulation, needs no timer.
+    // Skip the timer if the change settles immediately, as it does in a simulation.
     let isSettled = false;
     const settle = (): void => void (isSettled = true);
     change.then(settle, settle);

@@ -12,7 +12,7 @@ export function combineShapes(shapes: readonly Shape[]): Shape {
   };
   for (const name of ['loss', 'duplicate', 'reorder'] as const) {
     const chances = shapes.map((shape) => shape[name] ?? 0).filter((chance) => chance > 0);
-    // Keep a single probability as is, to avoid rounding errors.
+    // Keep a single probability unchanged, because the general formula would add rounding errors.
     if (chances.length === 1) combined[name] = chances[0]!;
     else if (chances.length > 1)
       combined[name] = 1 - chances.reduce((spared, chance) => spared * (1 - chance), 1);

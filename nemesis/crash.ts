@@ -45,7 +45,7 @@ export const crash: Fault<CrashEntry, z.infer<typeof effect>> = {
     const lost: Record<NodeId, DataLoss> = {};
     const kill: End = (node) => {
       const crashed = options.host.crash(node);
-      // Record the loss without awaiting it, because an extra await would reorder the steps of a simulation.
+      // Record the data loss in a callback. An extra `await` would change the order of events in a simulation.
       crashed.then((loss) => loss && (lost[node] = loss)).catch(() => undefined);
       return crashed;
     };
@@ -53,7 +53,10 @@ export const crash: Fault<CrashEntry, z.infer<typeof effect>> = {
   },
 };
 
-/** Brings `nodes` down with `end` until the fault stops. `lost` becomes part of the evidence once `end` has filled it. */
+/**
+ * Stops `nodes` by calling `end`, and keeps them down until the fault is healed. `end` fills `lost` with the data that
+ * each node lost, which is recorded as the fault's evidence.
+ */
 export async function keepDown(
   nodes: readonly NodeId[],
   end: End,

@@ -84,8 +84,8 @@ export const disk: Fault<SlowDiskEntry | FailingDiskEntry, z.infer<typeof effect
         return undefined;
       }
     };
-    // Read the counters both before and after the fault starts. A node can be hit and halt before the second read, but
-    // its requests before the fault must not count as missed.
+    // Read the disk counters both before and after the fault starts. A node can be affected and halt before the second
+    // read, but its requests from before the fault must not count as unaffected.
     const before = await read();
     const release = await holds.trouble(nodes, trouble);
     const begun = await read();
@@ -127,7 +127,9 @@ async function countersOf(host: NemesisHost, nodes: readonly NodeId[]): Promise<
   );
 }
 
-/** Returns the slowed and failed syncs since `before`, and the syncs since `begun` (at least as many as were hit). */
+/**
+ * Returns the number of slowed and failed syncs since the counters `before`, and the number of all syncs since `begun`.
+ */
 function grown(before: DiskCounters, begun: DiskCounters, after: DiskCounters): DiskCounters {
   const slowed = after.slowed - before.slowed;
   const failed = after.failed - before.failed;

@@ -28,7 +28,10 @@ export type Timing =
       readonly for: Span;
       readonly after?: number;
     }
-  /** Like `mark`, for a moment. Without `after`, the node is held at the moment until the fault is active. */
+  /**
+   * Starts when a node reaches a *moment*, such as a particular file operation. Without `after`, the node waits there
+   * until the fault is active.
+   */
   | {
       readonly kind: 'moment';
       readonly moment: Moment;

@@ -1,7 +1,7 @@
 /**
- * The interface of all faults. A fault has two steps: `aim` turns a plan entry and random choices into an effect that
- * names every node and link, and `start` applies the effect to a host. A recorded schedule is a list of effects, so a
- * replay needs only the second step.
+ * The interface of all faults. A fault has two steps: `aim` turns a plan entry and random choices into an *effect*, an
+ * exact description of the change that names every node and link, and `start` applies the effect to a host. A recorded
+ * schedule is a list of effects, so a replay needs only the second step.
  */
 import { z } from 'zod';
 import type { Json, NodeId } from '../systems/contract.ts';
@@ -34,7 +34,7 @@ export const effectFields = {
     .readonly(),
 };
 
-/** Result of aiming an entry: the effect, or the reason the fault is skipped. */
+/** The result of `aim`: the effect to apply, or the reason why the fault is skipped. */
 export type Aimed<E extends AnyEffect> = { readonly effect: E } | { readonly skipped: string };
 
 export interface AimOptions extends TargetOptions {
@@ -87,7 +87,10 @@ export interface Fault<Entry extends AnyEntry, Effect extends AnyEffect> {
   readonly defaults: ParametersOf<Entry> & { readonly every: number; readonly for: number };
   /** Host methods that the fault requires. */
   readonly needs: readonly (keyof NemesisHost)[];
-  /** The node must run for the fault to start, so a node that is held at a moment is released first. */
+  /**
+   * Set if the fault can start only on a running node. A node that waits at the fault's trigger (a moment) is then
+   * released first.
+   */
   readonly needsRunningNode?: true;
   /** The fault can hit a single process of a node. */
   readonly canHitProcess?: true;

@@ -4,7 +4,7 @@ import type { NemesisEntry } from './faults.ts';
  * so they are recorded, observed and undone like planned faults but remain distinguishable from those.
  */
 
-/** The lane's name, in schedules; its process in the history is `nemesis-hand`. */
+/** The name of the manual lane in schedules. Its process in the history is `nemesis-hand`. */
 export const HAND = 'hand';
 
 export interface ManualFaults {

@@ -1,17 +1,18 @@
 /**
- * Tracks every change that faults make to the system, so that faults of several lanes compose:
+ * Tracks every change that faults make to the system, so that the faults of several lanes (plan entries) can overlap. A
+ * lane *holds* a node, link, clock or disk until its fault ends:
  *
  *     lane 0   pause n1   ├──────────────┤
  *     lane 1   crash n1          ├───────────────┤
  *     n1       up         paused │ down          │ up       never resumed or restarted in between
  *
- *  - a link is cut while any lane cuts it, in the mode of the lane that has cut it longest;
- *  - shapes, skews and disk faults of several lanes are combined by `composition.ts`;
- *  - a node is down while any lane holds it down, else paused while any lane holds it paused, else up.
+ *  - a link is cut while any lane cuts it, in the mode of the lane that has cut it longest; - shapes, skews and disk
+ * faults of several lanes are combined by `composition.ts`; - a node is down while any lane holds it down, else paused
+ * while any lane holds it paused, else up.
  *
- * A node that ended by itself is a finding about the system and is not restarted. Halting is legitimate in two
- * cases: a node that halts while its disk fails is restarted when the disk recovers, and a node that halts on
- * corrupt data has lost its disk and stays down.
+ * A node that exited on its own is a finding about the system and is not restarted. Halting is legitimate in two cases:
+ * a node that halts while its disk fails is restarted when the disk recovers, and a node that halts on corrupt data has
+ * lost its disk and stays down.
  *
  * Each change is tracked until it is undone, so `releaseAll` leaves nothing behind.
  */
@@ -28,7 +29,7 @@ export { errorText };
 /** The state that all holds on a node together require. */
 export type Wanted = 'up' | 'paused' | 'down';
 
-/** Brings a node down. */
+/** A function that stops a node, such as a crash or a graceful shutdown. */
 export type End = (node: NodeId) => Promise<unknown>;
 
 interface NodeHold {
@@ -59,7 +60,7 @@ export class Holds {
   readonly #damaged = new Set<NodeId>();
   /** Nodes whose restart is waiting for them to become ready. */
   readonly #restarting = new Set<NodeId>();
-  /** Nodes that are held at a moment. */
+  /** Nodes that are suspended at a fault's trigger point (a moment). */
   readonly atMoment = new Set<NodeId>();
   /** The latest operation on each node, used to serialize operations. */
   readonly #last = new Map<NodeId, Promise<unknown>>();
@@ -160,8 +161,8 @@ export class Holds {
       this.#nodes.delete(hold);
       return this.#settle(nodes);
     };
-    // A node that is held at a moment during its restart cannot become ready, so end the node without waiting for the
-    // restart.
+    // A node that is suspended at a moment during its restart can never become ready, so stop the node without waiting
+    // for the restart.
     const stuck = nodes.filter(
       (node) => wanted === 'down' && this.atMoment.has(node) && this.#restarting.has(node),
     );
@@ -186,7 +187,7 @@ export class Holds {
     return wanted;
   }
 
-  /** Runs `look` while no lane can change a clock. */
+  /** Runs the callback `look`, and delays all clock changes until it has finished. */
   whileClocksStay<T>(look: () => Promise<T>): Promise<T> {
     return this.#skews.whileStill(look);
   }

@@ -72,7 +72,7 @@ export type Losses = 'unsynced' | 'torn' | 'names' | 'pages' | 'folders';
 
 /** What a crash or a power loss undid on one node. */
 export type DataLoss = {
-  /** `nothing`: only the processes were killed. */
+  /** Which data could be lost. `nothing` means that only the processes were killed. */
   readonly loses: Losses | 'nothing';
   readonly bytes: number;
   /** The files that lost the most bytes, relative to the data folder. */
@@ -112,7 +112,7 @@ export interface NemesisHost {
   readonly groups?: ReadonlyMap<string, readonly string[]> | undefined;
   /** Breaks these links in the way given, in one step; other links stay as they are. */
   cut(links: readonly Link[], mode: CutMode): Promise<void>;
-  /** Set if `cut` rejects unless the cut was seen to work. Such a host has no `counters`. */
+  /** Set if `cut` itself verifies that the links are down, and rejects otherwise. Such a host has no `counters`. */
   readonly confirmsCuts?: true | undefined;
   /** Undoes `cut` for these links; one that is not cut stays as it is. */
   heal(links: readonly Link[]): Promise<void>;
@@ -141,9 +141,10 @@ export interface NemesisHost {
   /** Resolves with the next node to reach `mark`, or with undefined if `signal` aborts first. */
   reached(mark: string, signal: AbortSignal): Promise<NodeId | undefined>;
   /**
-   * Resolves with the first node to reach a moment of a file operation, or with undefined if `signal` aborts first. The
-   * node is held there until it is released. If the node is killed while held before an operation, the operation does
-   * not happen. Every other change must also work on a held node, except `shutdown` and `act`.
+   * Resolves with the first node that reaches a *moment* (the point just before or after a given file operation), or
+   * with undefined if `signal` aborts first. The node is suspended there until it is released. If the node is killed
+   * while suspended before an operation, the operation does not happen. All other host methods except `shutdown` and
+   * `act` must also work on a suspended node.
    */
   holdAt?(moment: Moment, signal: AbortSignal): Promise<HeldNode | undefined>;
   /** Returns the file operations of each node since all nodes became ready. Empty if the run does not trace them. */

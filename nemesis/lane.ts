@@ -1,4 +1,6 @@
-/** Runs the faults of one plan entry, one at a time, and records each step. `nemesis.ts` describes the records. */
+/**
+ * A *lane* runs the faults of one plan entry, one at a time, and records each step. `nemesis.ts` describes the records.
+ */
 import type { Json, NodeId } from '../systems/contract.ts';
 import type { Clients } from './clients.ts';
 import { limitedTo, nodeOf } from './among.ts';
@@ -35,7 +37,7 @@ interface LaneContext extends MomentSources {
   readonly onFault: (fault: RecordedFault) => void;
 }
 
-/** A moment that a node has reached. */
+/** A node that has reached the fault's trigger point (a moment, such as a particular file operation). */
 interface Reached {
   readonly moment: Moment;
   readonly held: HeldNode;
@@ -47,7 +49,7 @@ interface Reached {
 }
 
 interface Injection {
-  /** In ms. */
+  /** The duration of the fault in ms. */
   readonly duration: number;
   readonly seed: number;
   /** The number of earlier faults of the lane. */
@@ -103,7 +105,7 @@ export class Lane {
     }
   }
 
-  /** Aims and runs one fault. */
+  /** Chooses the targets of one fault, injects it, and heals it. */
   async inject(entry: NemesisEntry, injection: Injection): Promise<void> {
     const { host, holds, clients, clock, leaderRole = 'leader' } = this.#context;
     const { duration, seed, count, trigger, reached, healed } = injection;

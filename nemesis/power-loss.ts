@@ -27,7 +27,7 @@ const effect = z
     about,
     nodes,
     loses: z.enum(LOSSES),
-    /** Chooses the pages and names that survive. */
+    /** The random seed that chooses which unsynced pages and file names survive. */
     seed: z.int(),
   })
   .readonly();

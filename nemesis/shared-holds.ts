@@ -63,7 +63,7 @@ export class SharedHolds<Thing, Value> {
     return release;
   }
 
-  /** Runs `look` while no resource is being changed. */
+  /** Runs the callback `look`, and delays all changes to resources until it has finished. */
   whileStill<T>(look: () => Promise<T>): Promise<T> {
     const turn = this.#last.then(look);
     this.#last = turn.catch(() => undefined);

@@ -20,7 +20,7 @@ const effect = z
   .strictObject({
     fault: z.literal('stall'),
     about: effectFields.about,
-    /** Numbered from 0. */
+    /** The numbers of the clients to freeze, starting at 0. */
     clients: z.array(z.int().nonnegative()).min(1).readonly(),
   })
   .readonly();

@@ -22,7 +22,10 @@ export const targets: Readonly<Record<NamedTarget, string>> = {
   trigger: 'the node that reached the triggering mark or moment',
 };
 
-/** How long to look for a role, in ms; longer while a running node has not reported any status. */
+/**
+ * How long to search for a node with a given role, in ms. The longer timeout applies while a running node has not
+ * reported any status.
+ */
 const SEARCH_TIMEOUT = 2000;
 const SLOW_SEARCH_TIMEOUT = 6000;
 const SEARCH_INTERVAL = 100;
@@ -129,7 +132,8 @@ async function lookFor(
   const start = clock.now();
   const answered = new Set<NodeId>();
   for (;;) {
-    // Measured from the start of the round, so that a slow answer cannot arrive unseen between two rounds.
+    // Measure the polling interval from the start of the round, so that a slow response cannot arrive unnoticed between
+    // two rounds.
     const next = clock.now() + SEARCH_INTERVAL;
     const asked = host.nodes.filter((node) => host.state(node) === 'up');
     const statuses = await Promise.all(asked.map((node) => host.status(node, STATUS_TIMEOUT)));

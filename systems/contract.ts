@@ -262,7 +262,10 @@ export interface SentStatement {
 export interface Client {
   /** Must call `done` exactly once, within about `timeout` ms. */
   invoke(invocation: Invocation, timeout: number, done: (completion: Completion) => void): void;
-  /** For a client that gives each request of an operation its own `timeout`: the age of the pending request, ms. */
+  /**
+   * Returns the age of the pending request in ms. Needed only if the client applies `timeout` to each request of an
+   * operation separately.
+   */
   waited?(): number;
   close(): void;
 }
@@ -273,7 +276,7 @@ export type OptionSpec = {
   /** If true, `shrink` keeps the plan's value. It always keeps options of kind `text`. */
   readonly fixed?: boolean;
 } & (
-  | { readonly kind: 'duration'; readonly default: number; readonly min: number; readonly max: number } // ms
+  | { readonly kind: 'duration'; readonly default: number; readonly min: number; readonly max: number } // in ms
   | { readonly kind: 'count'; readonly default: number; readonly min: number; readonly max: number }
   | { readonly kind: 'flag'; readonly default: boolean }
   | { readonly kind: 'choice'; readonly default: string; readonly values: readonly string[] }

@@ -49,7 +49,7 @@ export type RegionDetails = {
   readonly writes: number;
   readonly acknowledged: number;
   readonly reads: number;
-  /** The number of reads that were required to reflect some write. The other reads prove little. */
+  /** The number of reads that began long enough after an acknowledged write to be required to see it or a later one. */
   readonly bounded: number;
   readonly bad: Listed<BadRead>;
 };
@@ -63,18 +63,21 @@ interface Write {
   /** The index of the completion, or Infinity while the write may still take effect. */
   ended: number;
   failed: boolean;
-  /** Reads that saw this write before its outcome was known. They become violations if the write fails. */
+  /** Reads that saw this write before its outcome was known. These reads become violations if the write fails. */
   readonly seen: BadRead[];
 }
 
-/** The first read to complete among those that saw a given write with the same set of settled writes. */
+/**
+ * A read, kept for comparison with later reads: the first to complete of those that saw a given write after the same
+ * writes had settled.
+ */
 interface Sight {
   readonly seen: Omit<BadRead, 'why'>;
   /** The index of the read's completion. */
   readonly ended: number;
 }
 
-/** `latest` is the last-invoked write among those acknowledged by `time`. */
+/** An acknowledgement. `latest` is the last-invoked write among those acknowledged by `time`. */
 interface Acknowledged {
   readonly time: number;
   readonly latest: Write;
@@ -82,7 +85,7 @@ interface Acknowledged {
 
 class RegionJudge implements ObjectJudge<RegionDetails> {
   readonly #writes = new Map<number | string, Write>();
-  /** In the order of their acknowledgements. */
+  /** The acknowledgements, in time order. */
   readonly #acknowledged: Acknowledged[] = [];
   /** Keyed by the number of settled (long acknowledged) writes, then by the observed write. */
   readonly #sights = new Map<number, Map<Write, Sight>>();

@@ -69,7 +69,7 @@ interface Acknowledged {
 
 class RecordJudge implements ObjectJudge<RecordDetails> {
   readonly #appends = new Map<number | string, Append>();
-  /** In the order of their acknowledgements. */
+  /** The acknowledged appends, in order of acknowledgement. */
   readonly #acknowledged: Acknowledged[] = [];
   readonly #byOffset = new Map<number, Append>();
   readonly #bad: BadRecord[] = [];

@@ -4,5 +4,5 @@
  * asked the master since the write was acknowledged, and the master returns no replica that missed the write.
  */
 
-/** Nanoseconds. No system under test caches locations for longer. */
+/** The bound in ns. No system under test caches chunk locations for longer. */
 export const STALENESS = 2e9;

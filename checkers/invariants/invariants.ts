@@ -33,7 +33,7 @@ export type InvariantsDetails = {
     readonly bug?: string;
     /** The first violation. */
     readonly broken: {
-      /** ns since the run began, and the index of the op. */
+      /** The time of the violation in ns since the run began, followed by the index of the violating op. */
       readonly time: number;
       readonly index: number;
       readonly nodes: readonly string[];
@@ -49,7 +49,7 @@ export class Invariants implements Checker {
   readonly #pairing = new Pairing();
   #malformed: string | undefined;
 
-  /** `of` is undefined if the system is unknown. */
+  /** `of` holds the system's name and invariants, and is undefined if the system is unknown. */
   constructor(of: SystemInvariants | undefined) {
     this.#of = of;
     this.#breaches = new Breaches(of?.invariants ?? []);

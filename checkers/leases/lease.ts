@@ -24,7 +24,7 @@ interface Lease {
   readonly token: number | undefined;
   readonly acquire: Op;
   readonly granted: Op;
-  /** The part of the time to live that is certain, in ns. */
+  /** The part of the lease's time to live, in ns, that is guaranteed despite clock drift. */
   readonly ttl: number;
   /** The invocation of the last acknowledged `acquire` or `renew`. */
   renewed: Op;

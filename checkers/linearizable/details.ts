@@ -19,7 +19,7 @@ export type LinearizableDetails = {
   readonly operations: number;
   /** Invalid keys come first, earliest violation first, followed by keys without a verdict. */
   readonly keys: readonly KeyDetails[];
-  /** Milliseconds. */
+  /** The duration of the check in ms. */
   readonly elapsed: number;
   /** Set if the history was checked in segments, because it was too long to hold in memory. */
   readonly segmented?: true;
@@ -34,7 +34,9 @@ export type KeyDetails = {
   readonly elapsed: number;
   /** Invocation indices in linearization order. Present on request, for a valid key. */
   readonly witness?: readonly number[];
-  /** The same order for the longest linearizable prefix of a key that is not valid. */
+  /**
+   * Invocation indices of the longest linearizable prefix, in linearization order. Only for a key that is not valid.
+   */
   readonly longest?: readonly number[];
   readonly reason?: UnknownReason;
   readonly counterexample?: CounterexampleDetails;
@@ -70,7 +72,7 @@ export type OperationDetails = {
   /** False if the counterexample is also invalid without this operation. Absent in verdicts of older versions. */
   readonly needed?: boolean;
   readonly description: string;
-  /** Nanoseconds. */
+  /** The invocation time in ns. */
   readonly invoked: number;
   readonly completed: number | null;
   readonly node: string | null;
@@ -80,7 +82,7 @@ export function withoutVerdict(summary: string): CheckResult {
   return { checker: 'linearizable', verdict: 'unknown', summary, details: null };
 }
 
-/** `found.keys` must not be empty. */
+/** Builds the check's result from the results of the keys. `found.keys` must not be empty. */
 export function resultOf(model: Model, found: Omit<LinearizableDetails, 'model' | 'initial'>): CheckResult {
   const details: LinearizableDetails = {
     model: model.name,

@@ -26,7 +26,9 @@ export class Linearizable implements Checker {
   readonly #pairing: OperationPairing;
   #malformed: MalformedHistoryError | undefined;
 
-  /** `model` specifies one key, in terms of the inputs and outputs of `operations.ts`. */
+  /**
+   * `model` is the sequential specification of a single key, with the inputs and outputs that `operations.ts` defines.
+   */
   constructor(model: Model, options: LinearizableOptions = {}) {
     this.#model = model;
     this.#options = options;

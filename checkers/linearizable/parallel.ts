@@ -26,7 +26,7 @@ const FIRST_TRY_MS_PER_OPERATION = 0.01;
 const FIRST_TRY_MS_PER_KEY = 0.2;
 const DEFAULT_MEMORY = 2 ** 30;
 const OPERATIONS_MEMORY = 512 * 2 ** 20;
-/** A search uses up to this many times the memory that it counts, including garbage. */
+/** The ratio of a search's real memory use, including garbage, to the amount that the search counts. */
 const MEMORY_FACTOR = 2.5;
 /** Under a limit for the whole process, each thread needs at least this much search memory to be worth its own heap. */
 const THREAD_MEMORY = 512 * 2 ** 20;

@@ -21,7 +21,7 @@ export interface Output {
   readonly ok?: boolean;
 }
 
-/** The request in an invocation. */
+/** The fields of an invocation that describe the client's request. */
 export interface Asked {
   readonly f: string;
   readonly key?: string | undefined;
@@ -30,9 +30,11 @@ export interface Asked {
 }
 
 export interface Moment {
-  /** Nanoseconds. */
+  /** The invocation time in ns. */
   readonly invoked: number;
-  /** For an unknown outcome, the time at which the client gave up, or null if it never did. */
+  /**
+   * The completion time in ns. For an unknown outcome, the time at which the client gave up, or null if it never did.
+   */
   readonly completed: number | null;
   readonly node: string | null;
 }
@@ -54,7 +56,7 @@ const OUTPUT = 3;
 /** The partition number that is stored for an operation without a key. */
 const NO_KEY = -1;
 
-/** Outputs without a value, by code. */
+/** The outputs that have no value. An operation stores an index into this list. */
 const OUTPUTS: readonly (Output | undefined)[] = [undefined, {}, { ok: true }, { ok: false }];
 /** The code of an output whose value is stored in the `results` column. */
 const VALUE = OUTPUTS.length;
@@ -124,7 +126,7 @@ export class RecordedOperations {
   readonly #nodes = new Names();
   #length = 0;
 
-  /** `model` specifies one key. */
+  /** `model` is the sequential specification of a single key. */
   constructor(reader: InputReader, model: Model<unknown, Input, Output>) {
     this.#reader = reader;
     this.recording = new Recording(model, { operations: this, replay: true });
@@ -187,7 +189,7 @@ export class RecordedOperations {
     return this.#reader.inputOf({ f: this.#functionNames[of]!, key, value, process });
   }
 
-  /** `id` is the index of an invocation. */
+  /** Returns the operation whose invocation has the index `id`. Takes linear time. */
   find(id: number): Operation<Input, Output> & Moment {
     for (let i = 0; i < this.#length; i++) {
       const { floats, ints } = this.#chunks[Math.floor(i / CHUNK)]!;

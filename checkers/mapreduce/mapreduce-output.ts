@@ -32,7 +32,7 @@ export function mapreduceOutput(): Objects {
   });
 }
 
-/** A response about the job. */
+/** One response to a `run` or `output` of the job. */
 interface Said {
   readonly by: 'run' | 'output';
   /** Null if there is no such job. */

@@ -10,7 +10,7 @@ export interface Part {
   readonly text: string | undefined;
 }
 
-/** Lines read, pairs emitted, keys reduced, lines of output. */
+/** The counters of a result: input lines read, pairs emitted, keys reduced and output lines. */
 const COUNTERS = ['lines', 'pairs', 'keys', 'out'] as const;
 type Counters = Readonly<Record<(typeof COUNTERS)[number], number>>;
 

@@ -47,7 +47,7 @@ class BankJudge implements ObjectJudge<BankDetails> {
   }
 
   invoked(): void {
-    // Invocations carry no information about the total.
+    // Only completions are checked.
   }
 
   completed(invocation: Op, completion: Op): void {

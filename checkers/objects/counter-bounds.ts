@@ -62,7 +62,7 @@ interface Add {
 interface Read {
   readonly kind: 'read';
   readonly invoked: number;
-  /** Undefined unless the read succeeded. */
+  /** The read's completion index and result, or undefined unless the read succeeded. */
   answer: { readonly completed: number; readonly value: number } | undefined;
 }
 
@@ -75,7 +75,7 @@ interface Event {
 class CounterJudge implements ObjectJudge<CounterDetails> {
   readonly #initial: number;
   readonly #open = new Map<ProcessId, Add | Read>();
-  /** In history order. Bounds are computed at the end, because an add's failure is known only later. */
+  /** The events, in history order. Bounds are computed at the end, because an add's failure is known only later. */
   readonly #events: Event[] = [];
 
   constructor({ initial = 0 }: CounterOptions) {
@@ -147,7 +147,7 @@ class Bounds {
     this.upper = initial;
   }
 
-  /** An add becomes possible at `begins` and definite at `ends`. */
+  /** Updates the bounds for an add. When the add `begins` it may count towards the sum, and when it `ends` it must. */
   add(end: Event['end'], delta: number): void {
     if ((end === 'begins') === delta > 0) this.upper += delta;
     else this.lower += delta;

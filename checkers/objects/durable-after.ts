@@ -12,7 +12,7 @@ const STOPS = ['crash', 'power-loss'];
 const HINDRANCES = ['pause', 'disk'];
 
 export interface DurableAfterOptions {
-  /** In ms. By default no element may be lost. */
+  /** The time in ms after which an element must be durable. By default no element may be lost. */
   readonly durableAfter?: number | undefined;
 }
 
@@ -27,7 +27,8 @@ export function withDurableAfter<Options extends SetOptions>(
     const times = new Map<number, number>();
     const checker = create({
       ...options,
-      // An add may reach the node until the kill completes, and the kill may take effect as soon as it is requested.
+      // Use the fault's whole start interval: the kill may take effect as soon as it is requested, and an add may reach
+      // the node until the kill completes.
       mayBeLost: ({ added, known, missed }) =>
         log.faults.some(
           ({ name, outcome, index, from, started }) =>

@@ -27,7 +27,7 @@ class EchoJudge implements ObjectJudge<EchoDetails> {
   #answered = 0;
 
   invoked(): void {
-    // Requests are checked on completion.
+    // Only completions are checked.
   }
 
   completed(invocation: Op, completion: Op): void {

@@ -14,7 +14,7 @@ export interface FinalRead {
 }
 
 export interface FoundReads {
-  /** In the order of the history. A later read replaces an earlier one of the same reader. */
+  /** The final read of each reader, in history order. */
   readonly reads: readonly FinalRead[];
   /** False if the replicas may not have had time to converge, so that a missing update proves nothing. */
   readonly isSettled: boolean;

@@ -32,9 +32,9 @@ export type LogsDetails = {
 
 /** A client's position in one log. */
 interface Position {
-  /** The offset that its next poll asks for. */
+  /** The offset at which the client's next poll starts. */
   readonly from: bigint;
-  /** The last offset it received since its `assign`. */
+  /** The last offset that the client received since its `assign`. */
   readonly last?: bigint;
 }
 

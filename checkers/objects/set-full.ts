@@ -44,7 +44,7 @@ export type ElementDetails = {
   readonly known: Moment | null;
   readonly lastPresent: Moment | null;
   readonly lastAbsent: Moment | null;
-  /** Milliseconds, or null if the element is neither stale nor lost. */
+  /** The element's latency in ms, or null if the element is neither stale nor lost. */
   readonly latency: number | null;
 };
 
@@ -59,7 +59,7 @@ export type SetFullDetails = {
   readonly neverRead: number;
   /** The number of acknowledged elements that were never read. */
   readonly unproven: number;
-  /** Sorted by latency, highest first. */
+  /** The stale elements, highest latency first. */
   readonly stale: Listed<ElementDetails>;
   readonly lost: Listed<ElementDetails>;
   readonly recovered: Listed<ElementDetails>;

@@ -1,18 +1,18 @@
 /** Classifies a set element by when reads did and did not contain it. See `set-full.ts` for the terms. */
 
-/** An op of the history; time in nanoseconds. */
+/** The index and time (ns) of an op in the history. */
 export type Moment = { readonly index: number; readonly time: number };
 
 export interface Timeline {
   known: Moment | undefined;
   /** The completion index of the first read that contains the element. */
   firstSeen: number | undefined;
-  /** Invocations of reads. */
+  /** The invocations of the last read with the element and of the last read without it. */
   lastPresent: Moment | undefined;
   lastAbsent: Moment | undefined;
 }
 
-/** `latency` in milliseconds. */
+/** The classification of an element. `latency` is in ms. */
 export type Outcome =
   | { readonly kind: 'stable' | 'stale' | 'lost'; readonly latency: number }
   | { readonly kind: 'never-read' };

@@ -17,7 +17,7 @@ export const TICKS_FUNCTIONS = ['tick'] as const;
 export type TicksDetails = {
   readonly attempted: number;
   readonly acknowledged: number;
-  /** In completion order. */
+  /** The violations, in completion order. */
   readonly backwards: Listed<Backwards>;
 };
 

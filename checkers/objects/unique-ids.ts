@@ -15,11 +15,11 @@ export const UNIQUE_IDS_FUNCTIONS = ['generate'] as const;
 export type UniqueIdsDetails = {
   readonly attempted: number;
   readonly acknowledged: number;
-  /** Sorted by frequency, highest first. */
+  /** The ids that were generated more than once, most frequent first. */
   readonly duplicated: Listed<{
     readonly id: Json;
     readonly times: number;
-    /** The first few recipients. */
+    /** The first few operations that returned the id. */
     readonly to: readonly Receipt[];
   }>;
   /** The lowest and highest id, if all ids are numbers or all are strings (compared by code unit). */

@@ -35,7 +35,7 @@ export type WindowDetails = Served & {
   readonly targets: Json;
   /** Whether the fault took effect, or null if that was not recorded. */
   readonly observed: boolean | null;
-  /** Nanoseconds; `until` is null when the fault was on at the end. */
+  /** The start and end of the fault in ns. `until` is null if the fault was still active at the end of the run. */
   readonly from: number;
   readonly until: number | null;
   /** When the start completed, which is the start time that views show. Absent in verdicts of older releases. */
@@ -65,7 +65,7 @@ export class Availability implements Checker {
   /** Indices of open invocations. */
   readonly #open = new ByProcess<number>();
   readonly #firstOk = new Map<Fault, number>();
-  /** Faults that no successful operation has followed yet. */
+  /** Faults since whose start no operation has succeeded. */
   readonly #waiting = new Set<Fault>();
 
   push(op: Op): void {

@@ -7,10 +7,10 @@ import type { Fault } from './faults.ts';
 
 export type NodeLoss = {
   readonly node: string;
-  /** The power loss's `loses`, or `nothing` for a killed process. */
+  /** The `loses` setting of the power loss, or `nothing` if the process was only killed. */
   readonly loses: string;
   readonly bytes: number;
-  /** The files that lost the most, and how many others lost data. */
+  /** The files that lost the most bytes, and the number of other files that lost data. */
   readonly files: readonly { readonly file: string; readonly bytes: number }[];
   readonly moreFiles: number;
   /** The last name changes that were undone, such as `rename a to b`, and how many others were. */
@@ -56,7 +56,7 @@ export function hasUndone({ files, names }: NodeLoss): boolean {
   return files.length > 0 || names.length > 0;
 }
 
-/** For example `640 bytes of log, rename a to b`, or `nothing`. */
+/** Describes what a crash undid, such as `640 bytes of log, rename a to b`, or `nothing`. */
 export function describeUndone(loss: NodeLoss): string {
   const { files, names } = loss;
   const moreFiles = loss.moreFiles + Math.max(0, files.length - SHOWN);

@@ -2,8 +2,8 @@
 import type { CheckResult } from '../types.ts';
 
 /**
- * A run that stops at a violation cuts off pending operations and later faults. Its goals cannot be measured, and advice on
- * making the run longer would be wrong.
+ * Adjusts the check results of a run that stopped at a violation. Stopping cuts off pending operations and later
+ * faults, so the run's goals cannot be measured, and advice to make the run longer would be wrong.
  */
 export function afterEarlyEnd(results: readonly CheckResult[]): readonly CheckResult[] {
   const others = results.filter(({ checker }) => checker !== 'goals');

@@ -20,7 +20,10 @@ export interface ProofSpan {
   readonly answeredBy?: string | undefined;
   /** The nodes that answered the proof's operations. Empty if the history names none. */
   readonly nodes: readonly string[];
-  /** If true, prefers the faults right after `from` and includes faults on other nodes, such as replicas. */
+  /**
+   * Set if the violation is a lost write. The sentences then prefer the faults right after `from`, and include faults
+   * on nodes that did not respond, such as replicas.
+   */
   readonly isLoss?: boolean;
 }
 
@@ -102,7 +105,8 @@ function overlaps(fault: Started, { from, completed, answeredBy }: ProofSpan): b
   const stopping = fault.stopping?.index ?? Infinity;
   if (fault.started.index > completed) return false;
   if (stopping < from && !PERMANENT.includes(fault.name)) return false;
-  // A node that was stopped or paused until the answer arrived must have answered before the fault.
+  // Ignore a stop or pause of the responding node that lasted until the response arrived: the node must have responded
+  // before the fault.
   const silences = STOPS.includes(fault.name) || fault.name === 'pause';
   const hitsAnswer = answeredBy !== undefined && targetsOf(fault).includes(answeredBy);
   return !(silences && hitsAnswer && stopping > completed);
@@ -134,7 +138,9 @@ function describe(fault: Started, all: readonly Started[], span: ProofSpan): str
   return `${who} ${state} ${period(fault)}${detail}.`;
 }
 
-/** Omits the restart if it failed, or if another fault kept one of the nodes down. */
+/**
+ * Describes the restart after a crash. Omits the restart if it failed, or if another fault kept one of the nodes down.
+ */
 function restart(fault: Started, all: readonly Started[], isOne: boolean): string {
   const { stopping } = fault;
   if (stopping === undefined || (fault.outcome === 'stopped' && !fault.undone)) return '';
@@ -160,7 +166,7 @@ function period({ started, stopping }: Started): string {
   return from === until ? `for an instant at ${from}` : `from ${from} to ${until}`;
 }
 
-/** A history without times has every op at time 0; there the op index is the only position. */
+/** Formats the time of an op, or its index if the history has no timestamps. */
 function when({ index, time }: Moment): string {
   return time === 0 ? `op ${index}` : seconds(time);
 }

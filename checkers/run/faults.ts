@@ -16,7 +16,7 @@ export interface Moment {
 
 export interface Fault {
   readonly lane: string;
-  /** `partition`, `pause`, … */
+  /** The fault's name, such as `partition` or `pause`. */
   readonly name: string;
   /** The value of the start's invocation. */
   readonly parameters: Json;
@@ -150,7 +150,10 @@ export function isOurs({ process }: Op): boolean {
   return process === 'host' || process === 'runner' || (typeof process === 'string' && LANE.test(process));
 }
 
-/** Histories of other tools do not record whether a fault took effect, nor which faults were planned. */
+/**
+ * Returns whether a fault comes from another tool's history. Such histories do not record whether a fault took effect,
+ * nor which faults were planned.
+ */
 export function isForeign({ lane }: Fault): boolean {
   return FOREIGN.test(lane);
 }

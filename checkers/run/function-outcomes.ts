@@ -78,7 +78,7 @@ export class FunctionOutcomes {
   /** The steps of each open transaction, because a failure need not repeat them. */
   readonly #open = new Map<Op['process'], Json | undefined>();
 
-  /** Takes client operations only. */
+  /** Counts a client op. Must not be called with other ops. */
   push(op: Op): void {
     tallyOf(this.#functions, op.f).add(op);
     if (!TRANSACTIONS.has(op.f)) return;

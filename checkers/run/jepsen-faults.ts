@@ -8,7 +8,7 @@ const PROCESS = 'nemesis';
 
 type Step = readonly [fault: string, step: 'start' | 'stop'];
 
-/** Older tests have one nemesis and call what it does `start` and `stop`. */
+/** The name for a fault in older Jepsen tests, whose single nemesis records only `start` and `stop`. */
 const UNNAMED = 'nemesis';
 
 const STEPS: { readonly [f: string]: Step } = {
@@ -28,7 +28,7 @@ const STEPS: { readonly [f: string]: Step } = {
   stop: [UNNAMED, 'stop'],
 };
 
-/** Actions that only observe. */
+/** Nemesis actions that only inspect the system and inject no fault. */
 const HARMLESS = /^(?:check|log|sleep|status|wait)\b/;
 
 /** Takes the ops of a history in order. */
@@ -41,7 +41,10 @@ export class JepsenNemesis {
   /** The action in progress. `isRecorded` is false if it neither starts nor stops a fault. */
   #doing: { readonly f: string; readonly step: Step; readonly isRecorded: boolean } | undefined;
 
-  /** Returns the op as our nemesis would record it, in one lane per kind of fault, or undefined for any other op. */
+  /**
+   * Converts an op of Jepsen's nemesis to Faultline's format, with one nemesis process per kind of fault. Returns
+   * undefined for any other op.
+   */
   read(op: Op): Op | undefined {
     if (op.process !== PROCESS) return undefined;
     if (this.#doing?.f === op.f && op.type !== 'invoke') {
@@ -97,7 +100,7 @@ function targetsOf(fault: string, value: Json): readonly string[] {
   if (fault !== 'partition') return named.map(([node]) => node);
   const unheard = named.map(([node, others]) => [node, membersOf(others)] as const);
   const all = new Set(unheard.flatMap(([node, others]) => [node, ...others]));
-  // The smaller side counts as isolated.
+  // Report the smaller side of the partition as the isolated nodes.
   return unheard.filter(([, others]) => others.length > (all.size - 1) / 2).map(([node]) => node);
 }
 

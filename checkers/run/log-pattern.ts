@@ -28,7 +28,7 @@ export type LogPatternDetails = {
 export type LogMatch = {
   readonly node: string;
   readonly file: string;
-  /** 1-based. */
+  /** The line number, starting at 1. */
   readonly line: number;
   /** The line, with control characters escaped and truncated if long. */
   readonly text: string;

@@ -6,7 +6,7 @@ export class NodeUse {
   readonly #served = new Set<string>();
   readonly #errors = new Map<string, ErrorCounts>();
 
-  /** Takes client operations only. */
+  /** Records a client op. Must not be called with other ops. */
   push({ type, node, error }: Op): void {
     if (node === undefined || type === 'invoke' || this.#served.has(node)) return;
     if (type === 'ok') {

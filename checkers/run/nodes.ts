@@ -1,10 +1,10 @@
 /**
- * Checks that no node ended by itself.
+ * Checks that no node exited unexpectedly.
  *
  * - A node that cannot restart on its own data is a violation (`restarts.ts`).
  * - A node may halt while its disk fails, if the fault restarts it afterwards, and at any time after its data was
  *   corrupted. The fault lists such nodes in `mayHalt`.
- * - Any other end breaks no promise of consistency, but the run had fewer nodes than planned, so it is `unknown`.
+ * - Any other exit is not a consistency violation, but the run had fewer nodes than planned, so it is `unknown`.
  */
 import { isClientOp, type Op } from '../../history/op.ts';
 import type { Checker, CheckResult } from '../types.ts';
@@ -22,7 +22,7 @@ export type NodeEnd = {
 };
 
 export type NodesDetails = {
-  /** The nodes that ended by themselves. `because` names the fault that allowed the node to end, or is null. */
+  /** The nodes that exited on their own. `because` names the fault that justifies the exit, or is null. */
   readonly ended: readonly (NodeEnd & { readonly because: string | null })[];
   /** What crashes and power losses undid. Absent if the host does not record it. */
   readonly losses?: readonly TimedLoss[];
@@ -35,7 +35,7 @@ export class Nodes implements Checker {
   readonly #faults = new FaultLog();
   readonly #restarts = new Restarts();
   readonly #ended: NodeEnd[] = [];
-  /** Histories of other tools do not record the ends of nodes. */
+  /** Whether Faultline recorded the history. Histories of other tools do not record node exits. */
   #isOurs = false;
   #isAttached = false;
 

@@ -149,7 +149,10 @@ export class NonVacuity implements Checker {
     return { checker: 'non-vacuity', verdict, summary, ...(warnings.length > 0 && { warnings }), details };
   }
 
-  /** Generated faults overlap at random, and an action may then fail because its node or the cluster is unavailable. */
+  /**
+   * Returns whether a failed `do` action overlapped another fault. Randomly generated faults overlap, and an action
+   * may then fail because its node or the cluster is unavailable.
+   */
   #wasDisturbed(fault: Fault): boolean {
     if (this.#require.lanes !== 'some' || fault.name !== 'do' || fault.observed !== false) return false;
     const overlaps = ({ from, until = Infinity }: Fault): boolean =>
@@ -157,7 +160,10 @@ export class NonVacuity implements Checker {
     return this.#log.faults.some((other) => other.name !== 'do' && wasOn(other) && overlaps(other));
   }
 
-  /** A few mismatches happen by chance. A listed operation may be meant to mismatch, or to fail after a fault. */
+  /**
+   * Returns whether a function that never succeeded should cause only a warning. A few cas mismatches can happen by
+   * chance, and an operation that the plan lists may be meant to mismatch, or to fail after a fault.
+   */
   #isHarmless({ error, invoked, firstFailure }: FailedFunction, faults: readonly Fault[]): boolean {
     if (error?.error === MISMATCH && invoked < FEW_MISMATCHES) return true;
     if (this.#require.workload?.isScripted !== true || error === undefined) return false;
@@ -181,7 +187,7 @@ export class NonVacuity implements Checker {
     const { okOps, workload } = this.#require;
     const needed = Math.max(1, okOps);
     const ok = this.#okOps - this.#okFinalReads;
-    // If a violation or a signal stopped the run, a function may not have had its chance yet.
+    // If a violation or a signal stopped the run early, a function may simply not have had time to succeed.
     const isStopped = workload !== undefined && !this.#isFinal;
     const functions = untested
       .filter(({ error }) => !isStopped || error !== undefined)

@@ -1,6 +1,6 @@
 /**
- * Decides whether a node that ended by itself failed to restart on its own data. That is a violation only if nothing
- * else can explain it: the disk was healthy, no bit was flipped, and no other fault hid the node's peers.
+ * Decides whether a node that exited on its own failed to restart on its own data. That is a violation only if nothing
+ * else can explain it: the disk was healthy, no bit was flipped, and no other fault made the node's peers unreachable.
  */
 import { memberOf } from '../../history/json.ts';
 import { isClientOp, type Op } from '../../history/op.ts';
@@ -29,7 +29,7 @@ export class Restarts {
   readonly #latest = new Map<string, Restart>();
   readonly #lastHalt = new Map<string, number>();
 
-  /** `fault` is the fault that `op` belongs to, if any. */
+  /** Processes the next op of the history. `fault` is the fault that `op` belongs to, if any. */
   push(op: Op, fault: Fault | undefined): void {
     if (isClientOp(op)) {
       if (op.type === 'ok' && op.node !== undefined && this.#latest.size > 0) this.#latest.delete(op.node);
@@ -41,7 +41,7 @@ export class Restarts {
     }
   }
 
-  /** Takes a `node.halted` or `node.exited` entry and all faults so far. */
+  /** Returns the failed restart that a `node.halted` or `node.exited` entry shows, if any, given all faults so far. */
   failedRestart(end: Op, faults: readonly Fault[]): FailedRestart | undefined {
     const node = end.node ?? '';
     const restart = this.#latest.get(node);

@@ -12,11 +12,14 @@ import { WorkloadPauses } from './workload-pauses.ts';
 
 export type StatsDetails = {
   readonly total: FunctionStats;
-  /** By function. */
+  /** The statistics of each function. */
   readonly functions: { readonly [f: string]: FunctionStats };
   /** From the first invocation to the last completion, without the time in which the workload was paused. */
   readonly seconds: number;
-  /** The part before the final reads, which can be slow. Absent if there were no final reads. */
+  /**
+   * The statistics of the workload alone, without the final reads, which can be slow. Absent if there were no final
+   * reads.
+   */
   readonly load?: { readonly operations: number; readonly seconds: number };
 };
 

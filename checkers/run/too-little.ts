@@ -1,4 +1,4 @@
-/** Messages that explain why a fault does not count, and which setting to change. */
+/** Messages of the `non-vacuity` check that explain why a fault did not test anything, and which setting to change. */
 import type { Json } from '../../history/op.ts';
 import type { Fault } from './faults.ts';
 
@@ -20,7 +20,10 @@ export function neverOnText({ idle, name, problem }: Fault): string {
   return problem;
 }
 
-/** Lists the moments that did occur, for a fault that was skipped because no node reached its moment. */
+/**
+ * For a fault that was skipped because its trigger (a file operation or reply) never occurred, lists the triggers that
+ * did occur.
+ */
 export function otherMomentsText({ lane, problem = '' }: Fault): string[] {
   const others = NEVER_CAME.exec(problem)?.[2];
   return others === undefined ? [] : [`while ${lane} waited, ${others}`];

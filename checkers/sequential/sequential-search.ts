@@ -23,7 +23,7 @@ export interface ObjectOperation extends Operation {
 }
 
 export interface SearchLimits {
-  /** A value of `performance.now()`. */
+  /** The deadline, as a `performance.now()` value. */
   readonly deadline: number;
   /** The maximum number of cached configurations. */
   readonly configurations: number;

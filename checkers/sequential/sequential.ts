@@ -38,7 +38,7 @@ export interface SequentialOptions {
   readonly timeout?: number;
   /** A value of `performance.now()` that shortens `timeout`. */
   readonly deadline?: number | undefined;
-  /** Bytes; lowers `configurations`. */
+  /** The memory limit in bytes, which may lower `configurations`. */
   readonly memory?: number | undefined;
   /** The maximum number of cached configurations, about 100 bytes each. Defaults to 500,000. */
   readonly configurations?: number;
@@ -54,7 +54,7 @@ export type SequentialDetails = {
   /** What decided the verdict: linearizability, a search of one key, or a search of all keys. */
   readonly by: 'linearizability' | { readonly key: string } | 'search';
   readonly configurations: number;
-  /** Milliseconds. */
+  /** The duration of the check in ms. */
   readonly elapsed: number;
   /** Invocation indices: the valid order or the longest partial one. Null if there was no search. */
   readonly order: readonly number[] | null;
@@ -89,7 +89,9 @@ export class Sequential implements Checker {
   readonly #pairing: OperationPairing;
   #malformed: MalformedHistoryError | undefined;
 
-  /** `model` specifies one key, in terms of the inputs and outputs of `operations.ts`. */
+  /**
+   * `model` is the sequential specification of a single key, with the inputs and outputs that `operations.ts` defines.
+   */
   constructor(model: Model, options: SequentialOptions = {}) {
     this.#model = model;
     this.#limits = {
@@ -149,7 +151,7 @@ class Judgement {
   }
 
   result(): CheckResult {
-    // Allow a third of the time, since most linearizability violations are found quickly.
+    // Give the linearizability shortcut a third of the time, since most violations are found quickly.
     const timeout = this.#limits.timeout / 3;
     const { memory = Infinity } = this.#limits;
     const linear = checkRecording(this.#recording, {

@@ -5,7 +5,7 @@ import { positionAfter, type ChangeEvent, type StreamItem } from './items.ts';
 
 /** The facts about the store against which a stream is checked. */
 export interface Store {
-  /** In ascending order of position. */
+  /** The known changes, in ascending order of position. */
   readonly known: readonly Known[];
   /** Returns whether a trim up to `position` was invoked before op `index` and did not fail. */
   wasTrimmed(position: number, index: number): boolean;
@@ -56,7 +56,7 @@ export class Stream {
     this.#advance(events, position, got, poll);
     const keys = new Set(events.map(({ key }) => key));
     const known = this.#firstKnownFrom(position);
-    // Events that share no key with the known change are a conflict, which `Changes` reports.
+    // Skip events that share no key with the known change at their position: `Changes` reports those as a conflict.
     const isSameWrite = known?.position === position && known.changes.some(({ key }) => keys.has(key));
     const absent = isSameWrite ? known.changes.find(({ key }) => !keys.has(key)) : undefined;
     const subject = `stream ${this.#name} received ${got} in op ${poll}`;

@@ -95,7 +95,7 @@ export class Watch implements Checker {
     }
   }
 
-  /** Returns the number of events. */
+  /** Records the events that the polls returned as known changes, and returns their number. */
   #learnEvents(): number {
     let count = 0;
     for (const step of this.#steps) {

@@ -8,7 +8,7 @@ export type KnownOperation = Operation<Input, Output>;
 
 export type Step<S> = (state: S, input: Input, output: Output | undefined) => S | typeof ILLEGAL;
 
-/** Must `a` come before `b`? */
+/** Returns whether `a` must come before `b`. */
 export type Precedes = (a: KnownOperation, b: KnownOperation) => boolean;
 
 export const inRealTime: Precedes = (a, b) => a.return < b.call;

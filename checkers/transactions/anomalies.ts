@@ -11,7 +11,10 @@ import type { Checked } from './limits.ts';
 /** An anomaly with the weakest level that it violates. */
 export type LevelAnomaly = Anomaly & { readonly level: RequestedLevel };
 
-/** If the reads of a key disagree on its contents, anomalies that are derived from its order would be artifacts. */
+/**
+ * Anomalies in which the reads of a key disagree on its contents. They suppress the anomalies that are derived from the
+ * key's append order, which would be spurious.
+ */
 const DISORDERS: readonly Misread['name'][] = ['duplicate element', 'incompatible order', 'aborted read'];
 const NEED_ORDER: readonly Misread['name'][] = ['future read', 'intermediate read', 'lost update'];
 
@@ -82,7 +85,10 @@ function membersOf({ transactions }: Anomaly): string {
     .join();
 }
 
-/** Returns the first misread as a proof that counts the rest. A transaction that repeats a wrong read counts once. */
+/**
+ * Returns a proof for the first anomalous read, with a count of the others. A transaction that repeats a wrong read
+ * counts once.
+ */
 function firstOf(misreads: readonly Misread[]): Proof {
   const distinct = new Set(
     misreads.map(({ reader, key, element }) => `${key} ${reader < 0 ? `e${element}` : reader}`),

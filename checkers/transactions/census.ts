@@ -1,6 +1,7 @@
 /**
- * Finds and counts the kinds of cycles in a history on lists. The judge stops at one proof for each level, so a lost update
- * would hide behind a fractured read. Here each anti-dependency gets the shortest cycle through it.
+ * Finds and counts the kinds of dependency cycle in a list-append history. The isolation check stops at one proof for
+ * each level, so a fractured read would hide a lost update. This module instead finds the shortest cycle through each
+ * anti-dependency.
  */
 import type { Dependencies } from './dependencies.ts';
 import { components, READ_WRITE, WRITE_READ, WRITE_WRITE } from './graph.ts';
@@ -34,7 +35,7 @@ export function cycleCensus(
     const steps = merged(recording, dependencies, stepsOf(recording, dependencies, edges));
     const [miss, back] = steps as [Step, Step];
     const isFractured = steps.length === 2 && back.kind === WRITE_READ;
-    // Two different reads of one key are reported as a non-repeatable read.
+    // Skip this cycle: two different reads of one key are already reported as a non-repeatable read.
     if (isFractured && miss.key === back.key) continue;
     const name = isFractured ? 'fractured read' : cycleName(steps).name;
     const { from: reader, to: other, key, element } = miss;

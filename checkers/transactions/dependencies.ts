@@ -13,7 +13,7 @@ export interface Dependencies {
   readonly misreads: readonly Misread[];
   readonly lines: readonly Line[];
   readonly outside: readonly OutsideRead[];
-  /** By element: its position in its key's `Line`, or -1. */
+  /** By element: its position in its key's append order, or -1. */
   readonly places: Int32Array;
   /** By transaction: 1 if it is known to have taken effect. */
   readonly live: Uint8Array;
@@ -57,7 +57,8 @@ function linesOf(recording: Recording, live: Uint8Array, misreads: Misread[]): L
     elements: spine.some(hasFailed) ? spine.filter((element) => !hasFailed(element)) : spine,
     unread: [] as number[],
   }));
-  // A list may differ from the spine only by failed elements, and then be longer than the spine.
+  // A read may differ from the key's longest read (the spine) only by elements of failed transactions, and so be the
+  // longer one.
   for (const elements of recording.odd) {
     const key = elementKeys.at(elements[0]!);
     const kept = elements.filter((element) => !hasFailed(element));

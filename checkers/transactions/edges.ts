@@ -13,7 +13,7 @@ export interface OutsideRead {
 export interface Line {
   /** The key's append order as committed reads show it, without failed appends. */
   readonly elements: readonly number[];
-  /** Live transactions with appends to this key that no read returned. */
+  /** The transactions that took effect and appended an element to this key that no read returned. */
   readonly unread: readonly number[];
 }
 
@@ -70,8 +70,8 @@ export function addMisses(
 /** Creates the gates. The returned function connects a reader and returns whether it is one of the appenders. */
 function gatesTo(appenders: readonly number[], graph: Graph): (reader: number) => boolean {
   const count = appenders.length;
-  const before = graph.nodes; // leads to the appenders 0 … i
-  const after = before + count; // leads to the appenders i …
+  const before = graph.nodes; // gate i has a path to the appenders 0 to i
+  const after = before + count; // gate i has a path to the appenders from i on
   graph.nodes += 2 * count;
   for (const [at, appender] of appenders.entries()) {
     graph.add(before + at, appender, GATE);
@@ -99,7 +99,10 @@ interface Ends {
 }
 const ITSELF: Ends = { from: (one) => one, to: (one) => one };
 
-/** Adds real-time order as a chain of moment nodes, one for each begin that follows a new completion. */
+/**
+ * Adds real-time order to the graph as a chain of auxiliary nodes, one for each transaction start that follows a new
+ * completion.
+ */
 export function addTime(
   { begins, ends, finished, length }: Recording,
   live: Uint8Array,

@@ -21,7 +21,8 @@ export function anomalyOf(evidence: Evidence, proof: Proof): Anomaly {
   const account = accountOf(cast, proof);
   const transactions = cast.table();
   const isLoss = account.title === LOST_APPEND;
-  // Omit `more` for a loss: it counts reads or cycles, but would be mistaken for a count of lost appends.
+  // Omit the count of similar anomalies for a lost append: it counts reads or cycles, but would be mistaken for a count
+  // of lost appends.
   const more = 'more' in proof && !isLoss ? proof.more : 0;
   const faults = faultsAround(evidence, transactions, isLoss);
   return { ...account, sentences: [...account.sentences, ...faults], transactions, ...(more && { more }) };

@@ -39,7 +39,9 @@ import type { Versions } from './registers/versions.ts';
  * inconclusive, so the history may violate that level too.
  */
 export type Proof = { readonly mayBreakWeaker?: boolean } &
-  /** A *misread* is an anomalous read that is evident without a cycle. `more` counts further ones of the same kind. */
+  /**
+   * A *misread* is an anomalous read that is evident without a cycle. `more` counts further misreads of the same kind.
+   */
   (
     | { readonly kind: 'misread'; readonly misread: Misread; readonly more?: number }
     /** `edges` are the consecutive edges of the cycle. `more` counts further cyclic components. */
@@ -118,7 +120,10 @@ const BY_CYCLES: { readonly [level in Level]?: Rule } = {
   'strict-serializable': { kinds: ALL | TIME },
 };
 
-/** Levels violated by a missed append, each with a stronger level that makes the search unnecessary if it holds. */
+/**
+ * The levels that are violated if a transaction misses an append that it depends on. Each is paired with a stronger
+ * level; if that level holds, the search is skipped.
+ */
 const BY_LACKS: readonly (readonly [Level, stronger: Level, kinds: number])[] = [
   ['parallel-snapshot-isolation', 'snapshot-isolation', DEPENDENCIES],
   ['causal', 'parallel-snapshot-isolation', WRITE_READ],
@@ -138,7 +143,10 @@ export function judgeLists(recording: Recording): Judged {
 function judge(recording: Recording, dependencies: Dependencies, likely: Level): Judged {
   const { misreads, lines } = dependencies;
   let sessions: Dependencies | undefined;
-  /** Most levels do not need session edges, so add them on demand. */
+  /**
+   * Returns the dependency graph with the given edge kinds. Adds the session edges on first use, because most levels do
+   * not need them.
+   */
   const forKinds = (kinds: number): Dependencies =>
     (kinds & SESSION) === 0 ? dependencies : (sessions ??= withSessions(recording, dependencies));
   const broken = new Map<Level, Proof>();
@@ -220,7 +228,10 @@ function ranksOf({ ends, length }: Recording): Int32Array {
   return ranks;
 }
 
-/** Whether no append is missed if unread appends follow the current topological order. Tries no other order. */
+/**
+ * Returns whether no transaction misses an append that it depends on, assuming that unread appends are in the current
+ * topological order. Tries no other order.
+ */
 function lacksNothingInOrder(recording: Recording, dependencies: Dependencies, kinds: number): boolean {
   const graph = dependencies.graph.copy();
   const { of } = components(graph, { kinds });

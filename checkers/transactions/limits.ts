@@ -1,4 +1,6 @@
-/** Chooses the check for a recording, and applies the time and memory limits to it. */
+/**
+ * Selects the list or register algorithm for the recorded transactions, and runs it within the time and memory limits.
+ */
 import type { Json } from '../../history/op.ts';
 import { Budget, type Resource, WORK_PER_MS } from '../budget.ts';
 import type { CheckResult } from '../types.ts';
@@ -10,13 +12,18 @@ import { judgeRegisters } from './registers/judge.ts';
 import { judgeRepeatedElements } from './repeated-elements.ts';
 
 export interface TransactionOptions {
-  /** One value for all keys, or an object with a value per key. */
+  /** The initial value: one value for all keys, or an object with a value per key. */
   readonly initial?: Json | undefined;
-  /** Milliseconds. Converted to an amount of work, so that the verdict does not depend on the machine's load. */
+  /**
+   * The time limit in ms. Converted to an amount of work, so that the verdict does not depend on the machine's load.
+   */
   readonly timeout?: number | undefined;
-  /** A value of `performance.now()`. Replaces `timeout`, and lets the other levels use all the time that is left. */
+  /**
+   * The deadline, as a `performance.now()` value. Replaces `timeout`, and lets the levels that were not requested use
+   * all remaining time.
+   */
   readonly deadline?: number | undefined;
-  /** Bytes. */
+  /** The memory limit in bytes. */
   readonly memory?: number | undefined;
   /** Called with a preliminary result as soon as the requested level is decided, if other levels are still open. */
   readonly onDecided?: ((result: CheckResult) => void) | undefined;

@@ -17,6 +17,6 @@ export interface Misread {
   readonly key: number;
   readonly element: number;
   readonly other: number;
-  /** For a non-monotonic view: the element of `other` that the reader had seen before. */
+  /** For a non-monotonic view: the element written by transaction `other` that the reader had seen before. */
   readonly seen?: number | undefined;
 }

@@ -31,7 +31,7 @@ export class OnlineTransactions {
     this.#next = this.#committed * GROWTH;
     const { verdict, details } = this.#checker.finish();
     if (verdict !== 'invalid') return undefined;
-    // The checker documents this shape for its details.
+    // The cast is safe: the `transactions` checker documents this type for its details.
     const { broken, level } = details as unknown as TransactionsDetails;
     const anomaly = broken[0]!;
     return {

@@ -1,7 +1,7 @@
 /**
- * Stores the transactions of a history in columns. An *element* is one write of a value to a key, or a value that was only
- * read. For each list, the longest value read is kept as its *spine*. Almost every other read returns a prefix of the spine
- * and is stored as a length; the rest are stored in full. A read of a register has one element.
+ * Stores the transactions of a history in columns. An *element* is one write of a value to a key, or a value that was
+ * only read. For each list, the longest value read is kept as its *spine*. Nearly all other reads return a prefix of
+ * the spine and are stored as a length; the rest are stored in full. A read of a register has one element.
  */
 import { isList } from '../../history/json.ts';
 import { formatValue } from '../../history/notation.ts';
@@ -41,10 +41,13 @@ export class Recording {
   readonly firsts = new Integers();
   /** Committed transactions, in the order of completion. */
   readonly finished = new Integers();
-  /** By step: the key, and the element written (0 and more) or the read (`-1 - read`). */
+  /** By step: its key, and a code that is the written element's number, or `-1 - n` for read number n. */
   readonly stepKeys = new Integers();
   readonly stepValues = new Integers();
-  /** By read of a list: its length, or `-1 - place` in `odd`. By read of a register: 0 for null, or 1 + its element. */
+  /**
+   * By read. For a list: the length of the prefix that was read, or `-1 - n` if the result is entry n of `odd`. For a
+   * register: 0 for null, or 1 + the element.
+   */
   readonly reads = new Integers();
   readonly odd: (readonly number[])[] = [];
   /** By element: its key, its writer (-1 if none), and its value. */
@@ -109,7 +112,7 @@ export class Recording {
       this.writers.set(element, transaction);
       this.stepValues.push(element);
     }
-    // An explicit terminator, because `miss` stores steps again out of order.
+    // Store an explicit end marker after the steps, because `miss` can append a transaction's steps again out of order.
     this.stepKeys.push(-1);
     this.stepValues.push(0);
     return transaction;
@@ -225,7 +228,10 @@ export class Recording {
     return list.length;
   }
 
-  /** The first step that shows the data type fixes it for the whole history. */
+  /**
+   * Records whether the history is on lists or registers. The first step that shows the data type fixes it for the
+   * whole history.
+   */
   #on(what: 'lists' | 'registers', op: number): void {
     this.#holds ??= what;
     if (this.#holds !== what) {
@@ -235,7 +241,10 @@ export class Recording {
     }
   }
 
-  /** Keys are identified by name, so `1` and `"1"` would otherwise be taken for one key. */
+  /**
+   * Returns the number of a step's key. Checks the key's JSON type, because keys are identified by name and `1` and
+   * `"1"` would be taken for one key.
+   */
   #keyIn(op: number, step: RawStep): number {
     const key = this.key(keyOf(step));
     const first = (this.#writtenKeys[key] ??= step[1]!);

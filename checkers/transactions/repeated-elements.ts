@@ -162,7 +162,7 @@ function rewritten(original: Recording, assignment: Assignment, budget: Budget):
     }
     return assigned;
   };
-  // The copy is recorded with the original's elements as values.
+  // The copy uses the original's element numbers as its values, which makes them unique.
   const stepsOf = (one: number, isCompletion: boolean): Json => {
     const steps: Json[] = [];
     for (let step = firsts.at(one); stepKeys.at(step) >= 0; step++) {

@@ -6,7 +6,10 @@
  */
 import { FAILED, OK, type Recording, UNKNOWN } from './recording.ts';
 
-/** What a step requires before its transaction can run. Later steps on a list continue from the first. */
+/**
+ * The conditions that a step can place on its list before its transaction may run. Only a transaction's first step on
+ * each list has one.
+ */
 const NOTHING = 0;
 const READ = 1;
 const APPEND = 2;
@@ -153,7 +156,7 @@ class Replay {
       const value = stepValues.at(step);
       const isFirst = appended[key] !== one;
       if (value < 0) {
-        // This read would have returned the transaction's own unread append.
+        // Give up: this read would have to return an append of its own transaction, but no read returned that append.
         if (appended[key] === -2 - one) return false;
         const state = this.#empty[key]! + reads.at(-1 - value);
         this.#states[step] = state;

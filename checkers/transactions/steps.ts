@@ -15,7 +15,7 @@ export type RawStep = readonly Json[];
 export function stepsOf(op: number, value: Json | undefined): readonly RawStep[] {
   if (!isList(value))
     throw new UnfitTransactions(`op ${op}: expected a list of steps, such as [["r","x",null]]`);
-  // `functionOf` validates each step.
+  // The cast is unchecked here, because `functionOf` validates each step.
   return value as readonly RawStep[];
 }
 

@@ -164,7 +164,7 @@ export class Transactions implements Checker {
     const { index, process, value } = paired.invocation;
     if (paired.kind === 'invoked') {
       this.#timings.invoked(paired.invocation);
-      // The pairing returns only client ops, whose processes are numbers.
+      // `Number` only narrows the type: client ops always have numeric processes.
       this.#open.set(process, this.#recording.begin(Number(process), index, value));
       return;
     }

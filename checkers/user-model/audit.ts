@@ -56,7 +56,7 @@ class Audit implements Checker {
     try {
       this.#sample(op);
     } catch {
-      this.#isMalformed = true; // The checker reports this itself.
+      this.#isMalformed = true; // The wrapped checker reports a malformed history.
     }
   }
 

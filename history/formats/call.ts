@@ -124,7 +124,7 @@ function isZeroValue(value: Json | undefined): boolean {
   return value === '' || value === 0 || value === null;
 }
 
-/** Hands out each field of a record once. */
+/** The fields of a record that have not been interpreted yet. `take` removes a field. */
 class UnreadFields {
   readonly members: Members;
   readonly #fields: Field[];

@@ -39,7 +39,7 @@ export class CsvParser implements Parser {
   end(): void {
     this.#texts.push(this.#utf8.decode(undefined, 1));
     const text = this.#texts.join('');
-    const header = headerOf(text)!; // format detection found this header
+    const header = headerOf(text)!; // format detection has already checked that there is a header
     const records = new Records(this.#options);
     const { file } = this.#options;
     let at = header.line;

@@ -31,7 +31,7 @@ const LOG_LINE = /\b(?:TRACE|DEBUG|INFO|WARN|ERROR)\b.*\bjepsen\b|\bjepsen\b.*"l
 
 /** `head` is the first chunk of the file. */
 export function detectFormat(head: Buffer, file: string): FormatName {
-  const text = head.toString().trimStart(); // a byte order mark counts as blank
+  const text = head.toString().trimStart(); // `trimStart` also removes a byte order mark
   const start = withoutRemarks(text);
   const line = start.slice(0, start.indexOf('\n') + 1 || undefined).trim();
   if (start === '') return 'jsonl';

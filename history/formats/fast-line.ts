@@ -50,7 +50,10 @@ const [FAIL, FAIL_END] = [word('"fai'), word('ail"')];
 const [INFO, INFO_END] = [word('"inf'), word('nfo"')];
 const [NULL, TRUE, FALSE, FALSE_END] = [word('null'), word('true'), word('fals'), word('alse')];
 
-/** Returns undefined for unsupported input, because exceptions are slow. */
+/**
+ * The fast parser for one line. Returns undefined for unsupported input instead of throwing, because exceptions are
+ * slow.
+ */
 export class FastLine {
   /** The offset after the line of the last op read. */
   end = 0;

@@ -25,7 +25,7 @@ export class KeyNames {
     if (this.#isTaken(name))
       name = typeof key === 'string' || word === undefined ? formatValue(key) : `:${word}`;
     while (this.#isTaken(name)) name += "'";
-    // Most keys are strings that are their own name, for which one entry is enough.
+    // Most keys are strings that are their own name. Those need no entry in the set of taken names.
     if (name !== key) this.#taken.add(name);
     this.hasRenamedText ||= typeof key === 'string' && name !== key;
     names.set(exact, name);

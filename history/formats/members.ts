@@ -146,7 +146,7 @@ function layoutOf(written: readonly string[]): Layout {
   const id = written.join('\0');
   let layout = layouts.get(id);
   if (layout !== undefined) return layout;
-  // Reversed, so that the first of two equal plain names wins.
+  // Reverse the entries, so that the first field wins if two names are equal after normalization.
   const names = new Map(written.map((name) => [plainOf(name), name] as const).reverse());
   const started = TIMES.filter(([start]) => names.has(start));
   layout = { names, times: started.find(([, end]) => names.has(end)) ?? started[0] };

@@ -177,7 +177,7 @@ class ProcessNumbers {
     }
     const number = this.#ofOperation.get(operation)!;
     this.#ofOperation.delete(operation);
-    // A number is never reused after an unknown outcome.
+    // Do not reuse a process number after an unknown outcome, because that operation may still take effect.
     if (type === 'info') return number;
     if (number === own) this.#busy.delete(number);
     else this.#spare.push(number);

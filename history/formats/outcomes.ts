@@ -31,7 +31,10 @@ export interface Outcome {
   readonly error?: string;
 }
 
-/** `unsuccessful` is a false success flag: a failure, unless an error leaves the outcome open. */
+/**
+ * What one field says about an operation's outcome. `unsuccessful` is a false success flag, which means failure unless
+ * an error leaves the outcome open.
+ */
 type Signal = Status | 'present' | 'unsuccessful';
 
 /** Counts of one field's values in the whole history. */

@@ -11,7 +11,7 @@ export function parseValue(text: string): Json | undefined {
   try {
     if (!isWideInteger) return JSON.parse(text) as Json;
   } catch {
-    // Try EDN.
+    // Not JSON; try EDN below.
   }
   try {
     const reader = new EdnReader(text, 0, true);

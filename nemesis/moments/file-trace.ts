@@ -1,4 +1,4 @@
-/** A compact record of the file operations of one node. Pure, so that every host can use it. */
+/** A compact record of the file operations of one node. Does no I/O, so that every host can use it. */
 import type { NodeId } from '../../systems/contract.ts';
 import { maskNumbers } from './file-pattern.ts';
 import { operationText, type FileOperation } from './moment.ts';

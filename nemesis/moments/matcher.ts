@@ -1,4 +1,7 @@
-/** Matches the file operations of one node against a moment. Pure, so that every host can use it. */
+/**
+ * Detects when the file operations of one node reach a *moment*, a fault's trigger point such as "before the third sync
+ * of *.wal". Does no I/O, so that every host can use it.
+ */
 import { filePattern } from './file-pattern.ts';
 import { parseOperation, type FileOperation, type Moment } from './moment.ts';
 

@@ -20,9 +20,9 @@ export interface Moment {
   readonly to?: string | undefined;
   /** The node's immediately preceding operations other than writes, oldest first, such as `sync *.wal`. */
   readonly following?: readonly string[] | undefined;
-  /** Counted on each node from the start of the wait. Defaults to 1. */
+  /** Which occurrence of the operation triggers, counted on each node from the start of the wait. Defaults to 1. */
   readonly nth?: number | undefined;
-  /** Defaults to any node. */
+  /** The node that must reach the moment. Defaults to any node. */
   readonly node?: string | undefined;
 }
 

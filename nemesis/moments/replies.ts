@@ -1,4 +1,7 @@
-/** The moment `after: reply`. The runner reports each acknowledged write, so this moment needs no help from the host. */
+/**
+ * Implements the fault trigger `on: { after: reply }`. The runner reports each acknowledged write, so this trigger
+ * needs no support from the host.
+ */
 import type { NodeId } from '../../systems/contract.ts';
 import type { HeldNode, Moment } from './moment.ts';
 

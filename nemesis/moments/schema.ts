@@ -1,4 +1,7 @@
-/** Validates a stored `Moment`. Separate from the type, so that disks and the tracer start without loading zod. */
+/**
+ * The schema of a stored `Moment`. Kept apart from the type, so that the disk and tracer processes start without
+ * loading zod.
+ */
 import { z } from 'zod';
 import { FILE_OPERATIONS, type Moment } from './moment.ts';
 

@@ -1,4 +1,6 @@
-/** Waits for a moment on behalf of a lane, and explains why a fault was skipped if no node reached the moment. */
+/**
+ * Waits until a node reaches a fault's trigger point (a *moment*), and explains why the fault was skipped if none does.
+ */
 import type { NemesisHost } from '../host.ts';
 import { kindsOf } from './file-trace.ts';
 import { isFileMoment, momentText, operationText, type HeldNode, type Moment } from './moment.ts';
@@ -38,7 +40,10 @@ export async function neverCame(moment: Moment, { host, replies }: MomentSources
   return `the moment "${momentText(moment)}" never came; ${others}`;
 }
 
-/** Wraps `host` so that a held node is released if it cannot report its status, which would hide it from role targets. */
+/**
+ * Wraps `host` so that a node suspended at a moment is released if it cannot report its status. Otherwise a fault that
+ * targets a role would not find the node.
+ */
 export function releasingIfSilent(host: NemesisHost, held: HeldNode): NemesisHost {
   return {
     ...host,

@@ -8,7 +8,7 @@
 import type { Broken, Invariant, NodeSample } from '../contract.ts';
 import { chunksIn } from './facts.ts';
 
-/** An upper bound in ns on the delay of a status response. */
+/** The longest expected delay of a status response, in ns. */
 const LATE = 1e9;
 
 class OnePrimaryAVersion implements Invariant {

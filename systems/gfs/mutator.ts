@@ -42,7 +42,10 @@ interface Order {
   parts: readonly [Part, ...Part[]];
   /** The following parts, which are pushed ahead. */
   readonly behind: readonly Part[];
-  /** Set after a `no-data` refusal. From then on only the first part is pushed, to avoid evicting it. */
+  /**
+   * Set once the primary has refused a request because its pushed data was missing. From then on only the first part is
+   * pushed, so that later parts cannot evict it.
+   */
   isTight: boolean;
   attempt: number;
 }

@@ -46,7 +46,7 @@ export class Push {
   #missing: number;
   #then: (() => void) | undefined;
 
-  /** `patience` is the timeout per piece in ms. */
+  /** `patience` is the request timeout for each piece, in ms. */
   constructor(
     operation: Operation,
     lane: Lane,

@@ -97,7 +97,8 @@ export const options = {
     min: 10,
     max: 60_000,
   },
-  // Bounds the staleness of relaxed reads. The checker allows 2 s, so the maximum must not exceed that.
+  // The cache lifetime bounds how stale a relaxed read can be. The checker allows 2 s, so the maximum must not exceed
+  // that.
   cacheFor: {
     about: 'How long a client caches a chunk’s location.',
     kind: 'duration',

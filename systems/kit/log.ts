@@ -174,7 +174,7 @@ export class Log<Entry extends LogEntry> {
     if (bytes === undefined) return undefined;
     const { records, end, ending } = scanRecords(bytes);
     if (ending === 'corrupt') throw new CorruptFile(FILE, end, 'damaged record');
-    const written = records.filter(({ length }) => length > 0); // empty records are seals
+    const written = records.filter(({ length }) => length > 0); // an empty record only marks the end of a sync
     const all = parseAll(bytes, written);
     for (const [at, record] of written.entries()) {
       const problem = this.#replay(all?.[at] ?? parseJson(decodeText(record.payload)));

@@ -98,7 +98,7 @@ export class SessionClient implements Client {
 
   /** Handles a missing or malformed reply. */
   #unanswered(operation: Operation, registers: boolean, answer: Answer): void {
-    // A registration with an unknown outcome at worst leaves an unused session.
+    // Retrying a session registration is safe: at worst it leaves an unused session.
     if (answer.kind !== 'not-sent' && !registers) operation.doubt = true;
     operation.trouble = answer.kind === 'not-sent' ? 'unreachable' : 'timeout';
     this.#tryNext(operation);
@@ -148,7 +148,7 @@ export class SessionClient implements Client {
         operation.trouble = refused;
         this.#pause(operation);
         return;
-      // The state machine records these results in the session, so the first attempt had the same result.
+      // These results are stored in the session, so an earlier attempt had the same result and the failure is definite.
       case 'value-too-large':
       case 'conflict':
         this.#finish(operation, { type: 'fail', error: refused, node });

@@ -81,7 +81,7 @@ export class LongLinearizable implements Checker {
     if (keys.length === 0) return results;
     const byLabel = new Map(keys.map((key) => [key.label, key]));
     const { decided, operations } = await checkWindows(this.#model, keys, this.#options);
-    // Omit `longest`, which would cover only the window and not the key's whole history.
+    // Omit the longest linearizable prefix, because the recheck saw only part of the key's history.
     for (const { longest: _, ...partition } of decided) {
       const key = byLabel.get(partition.label)!;
       const details = keyDetails({ ...partition, operations: key.operations }, operations, this.#model);

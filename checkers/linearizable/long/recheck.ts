@@ -19,15 +19,15 @@ export type Reread = (push: (op: Op) => void, isDone: () => boolean) => Promise<
 
 export interface RecheckOptions extends Omit<ParallelOptions, 'timeout'> {
   readonly reread: Reread;
-  /** Operations that the windows of all keys hold together, approximately. */
+  /** The approximate number of operations that the windows of all keys may hold in total. */
   readonly size: number;
   readonly timeLeft: () => number;
 }
 
 export interface CheckedWindows {
-  /** The results that hold for the whole history of their key. */
+  /** The results of the keys for which the window was enough to decide the whole history. */
   readonly decided: readonly CheckedPartition[];
-  /** The operations that their counterexamples refer to. */
+  /** The operations that the counterexamples in `decided` refer to. */
   readonly operations: RecordedOperations;
 }
 
@@ -66,7 +66,8 @@ export async function checkWindows(
     if (key === undefined || invocation.index > key.until) return;
     if (op === invocation) return void key.open.add(op);
     key.open.delete(invocation);
-    // A result after the end of the window may depend on later operations, but a failure still counts.
+    // An operation that completes after the window ends gets an unknown outcome, because its result may depend on later
+    // operations. A failed operation is still omitted.
     const outcome = reader.outcomeOf(invocation, op);
     const output = outcome.kind === 'known' && op.index <= key.until ? outcome.output : undefined;
     if (outcome.kind !== 'none') key.window.add({ invocation, completion: op, output });

@@ -39,7 +39,7 @@ interface Key extends KeyProgress {
 const UNCHECKED: ChosenAlgorithm = { name: 'zones', why: 'it is tried first' };
 const MAX_MARGIN = 32;
 const MIN_UNKNOWNS = 16;
-/** An invocation delays the discarding of its key's prefix for at most this many segments. */
+/** The maximum number of segments for which a pending invocation keeps its key's earlier operations in memory. */
 const PATIENCE = 3;
 
 export class Segments {
@@ -48,7 +48,7 @@ export class Segments {
   readonly #reader: OperationReader;
   readonly #pairing = new Pairing();
   readonly #keys = new Map<string, Key>();
-  /** Open invocations that a discarded prefix assumes to have taken effect, by index. */
+  /** Indices of pending invocations that an already discarded linearization prefix assumes to have taken effect. */
   readonly #consumed = new Set<number>();
   #changed: Key[] = [];
   #added = 0;
@@ -147,7 +147,7 @@ export class Segments {
         margin: Math.min(MAX_MARGIN, share >> 3),
         unknowns: Math.max(MIN_UNKNOWNS, share),
       },
-      // One hard key must leave time for the others.
+      // Give each key at most half of the remaining time, so that one hard key cannot use it all.
       { ...options, timeout: timeLeft() / (this.#keys.size > 1 ? 2 : 1) },
     );
     for (const { call } of consumed) this.#consumed.add(call);

@@ -34,11 +34,11 @@ export class Linearized {
   }
 }
 
-/** A linearization given as positions of previously recorded rows. */
+/** A linearization given as row numbers in the operation table (`rows.ts`) instead of as operation ids. */
 export interface Course {
   readonly order: Int32Array;
   readonly columns: Columns;
-  /** Number of the initial state. */
+  /** The number that identifies the initial state in the table. */
   readonly initial: number;
 }
 
@@ -50,11 +50,14 @@ export interface Algorithm {
 }
 
 export interface Progress {
-  /** Number of completions, in time order, that are known to be explained. */
+  /** The length, in completions, of the history prefix that is known to be linearizable. */
   readonly explained: number;
-  /** True if the next completion is known to be unexplainable. Otherwise that completion was not examined. */
+  /**
+   * True if the prefix is known to become non-linearizable with the next completion. Otherwise that completion was not
+   * examined.
+   */
   readonly isMost?: boolean;
-  /** Ids of a few operations that prove the next completion unexplainable, if such a proof is known. */
+  /** Ids of a few operations that prove that the next completion cannot be linearized, if such a proof is known. */
   readonly suspects?: readonly number[];
   /** Ids of a linearization of the explained prefix. */
   readonly longest: readonly number[];

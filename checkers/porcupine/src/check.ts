@@ -107,8 +107,8 @@ function mostIn(partitions: readonly Part<unknown, unknown>[]): number {
 }
 
 /**
- * Returns the rows of some partitions, if there was time to build them. `isAsked` is true if an algorithm needs
- * rows.
+ * Returns the numeric operation tables (`rows.ts`) of some partitions, if there was time to build them. `isAsked` is
+ * true if an algorithm needs the tables.
  */
 type ReadRows<S, I, O> = (
   isAsked: boolean,
@@ -150,7 +150,7 @@ function checkIn<S, I, O>(
     const part = partitions[i]!;
     progress.label = part.label;
     const result = checkPartition(model, part, rowsOfPart(i), options, share, scratch);
-    // Keep an `invalid` verdict, even if a later turn runs out of time before finding it again.
+    // Keep an `invalid` verdict, even if a retry of the partition runs out of time before finding the violation again.
     if (results[i]?.verdict !== 'invalid' || result.verdict === 'invalid') results[i] = result;
     if (isLate(result, options) && share.isOver) return 'late';
     progress.decided++;
@@ -174,8 +174,8 @@ function isLate({ verdict, reason, counterexample }: CheckedPartition, options: 
 }
 
 /**
- * Makes the first pass over all operations: validates them if still necessary and, if `isAsked`, records them as rows.
- * Returns undefined if rows were not requested or time ran out.
+ * Makes the first pass over all operations: validates them if still necessary and, if `isAsked`, writes them to numeric
+ * tables (`rows.ts`). Returns undefined if no tables were requested or time ran out.
  */
 function look<S, I, O>(
   model: Model<S, I, O>,

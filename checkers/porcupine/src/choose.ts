@@ -12,7 +12,10 @@ import type { AlgorithmName, ChosenAlgorithm } from './result.ts';
 export interface Choice extends ChosenAlgorithm {
   readonly name: AlgorithmName;
   readonly make: MakeAlgorithm;
-  /** True if the algorithm benefits from recording the rows of all partitions in one pass. */
+  /**
+   * True if the algorithm uses the numeric operation tables (`rows.ts`), which are then built for all partitions in one
+   * pass.
+   */
   readonly reads?: boolean;
 }
 

@@ -1,6 +1,7 @@
 /**
- * Selects the operations that can help explain the kept operations on a queue, stack or set: the operations on elements
- * that the kept operations mention. Removing any other element leaves the same order legal.
+ * Part of counterexample minimization for queues, stacks and sets. The *kept* operations are the candidate
+ * counterexample. This module selects the other operations that could make the kept ones legal: those on elements that
+ * the kept operations mention. Removing any other element leaves the same order legal.
  *
  * A grow-only set leaves fewer choices. If every kept read contains an element, adding the element cannot hurt. If
  * every kept read lacks the element, adding it cannot help.

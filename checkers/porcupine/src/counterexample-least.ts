@@ -3,8 +3,9 @@
  * selects a few context operations that explain the set once one member is removed, such as the write of a value that
  * was read after being overwritten.
  *
- * Keeping more operations preserves a violation. So an operation that cannot be removed now cannot be removed later,
- * and testing each operation once is enough.
+ * The *blocked* operation is the first that cannot be linearized, and the *kept* operations are the current candidate
+ * set. Keeping more operations preserves a violation. So an operation that cannot be removed now cannot be removed
+ * later, and testing each operation once is enough.
  */
 import { OutOfBudget, type Budget } from './budget.ts';
 import { helpfulTo } from './counterexample-elements.ts';
@@ -112,8 +113,8 @@ class LeastSearch<S, I, O> {
       const { rejects, changes } = rejectsAmong(this.#model, operations, kept);
       const explainedBy = (some: readonly Operation<I, O>[]): readonly Operation<I, O>[] | undefined =>
         explainedWith(this.#model, this.#relevant(kept, rejects, some, budget), kept, budget);
-      // Try the most recent changes first. If those explain the kept operations, so does the full set, which is much
-      // slower to search.
+      // Search with only the most recent state changes first. If those make the kept operations legal, so does the full
+      // set, which is much slower to search.
       const quick =
         changes.length > RECENT_CHANGES ? explainedBy(changes.slice(0, RECENT_CHANGES)) : undefined;
       return quick ?? explainedBy(changes);
@@ -126,8 +127,9 @@ class LeastSearch<S, I, O> {
   }
 
   /**
-   * Drops operations that cannot lead to a state that the kept operations observe, if the model's hints allow. Retains
-   * `changes`, which may explain the kept `rejects`.
+   * Drops operations that cannot lead to a state that the kept operations observe, if the model's hints allow.
+   * `rejects` are the kept cas operations that failed; the state changes that may have caused those failures,
+   * `changes`, are never dropped.
    */
   #relevant(
     kept: ReadonlySet<number>,
@@ -145,9 +147,9 @@ class LeastSearch<S, I, O> {
   }
 
   /**
-   * Returns the context operations: those that explain `needed` with one member removed, plus those that then explain
-   * everything except the blocked operation. So among the displayed operations too, the blocked operation is the
-   * unexplained one.
+   * Returns the operations to show as context: those that make `needed` legal when any one member is removed, plus
+   * those that make everything but the blocked operation legal. The blocked operation is then the only illegal one
+   * among the displayed operations.
    */
   #othersOf(needed: readonly Operation<I, O>[]): readonly Operation<I, O>[] {
     if (needed.length < 2 || needed.length > MOST_OTHERS) return [];

@@ -1,7 +1,8 @@
 /**
- * Selects the operations that can explain a failed cas. Any state but one explains the failure, so the operations
- * cannot be selected by the state that they produce. They are selected by time instead: if a kept operation that fixes
- * the state returns before the cas is called, then nothing that precedes that operation can explain the cas.
+ * Part of counterexample minimization: selects the operations that can explain a failed cas in the candidate
+ * counterexample (the *kept* operations). Any state but one explains the failure, so the operations cannot be selected
+ * by the state that they produce. They are selected by time instead: if a kept operation that fixes the state returns
+ * before the cas is called, then nothing that precedes that operation can explain the cas.
  */
 import type { Model, Operation } from './model.ts';
 import { weaker } from './prefix.ts';

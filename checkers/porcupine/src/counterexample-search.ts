@@ -1,6 +1,6 @@
 /**
- * Decides whether the kept operations of a history contradict each other, regardless of which other operations took
- * effect.
+ * Decides whether a subset of a history's operations (the *kept* operations) contradict each other, regardless of which
+ * other operations took effect.
  *
  * Each other operation either takes effect between its call and return, with its recorded output, or never does. A
  * contradiction is therefore a violation that no omitted operation could repair. If there is no contradiction, the
@@ -158,8 +158,8 @@ class Search<S, I, O> {
    */
   #take(from: Configuration<I, O>, last: number, next: Map<string, Configuration<I, O>>): void {
     const seen = new Map<string, Configuration<I, O>>([[keyOf(from), from]]);
-    // The configurations reached by an optional operation. Overwriting that operation's result immediately is
-    // equivalent to omitting the operation, so the search skips that case.
+    // The configurations whose last step was an operation that is not kept. Overwriting that operation's result
+    // immediately is equivalent to omitting the operation, so the search skips that case.
     const afterOptional = new Set<Configuration<I, O>>();
     // Map iteration also visits the entries that are added during the loop.
     for (const configuration of seen.values()) {

@@ -263,7 +263,7 @@ function configurationsOf<S, I, O>(
   const blocked = compiled.events[search.furthest]! >> 1;
   const operations = operationsOf(compiled);
   const idOf = (operation: number): number => operations[operation]!.id;
-  // With the other operations removed, the search may get stuck at an earlier operation.
+  // With the other operations removed, the search may fail at an earlier operation than the original search did.
   if (idOf(blocked) !== last) return undefined;
   const distinct = new Map<string, FinalConfiguration>();
   for (const way of ways) {

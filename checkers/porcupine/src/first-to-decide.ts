@@ -11,7 +11,7 @@ export class FirstToDecide<S, I, O> implements Algorithm {
   readonly #budget: Budget;
   readonly #read: (() => Read<S, I, O>) | undefined;
   #algorithm: Algorithm | undefined;
-  /** The algorithm that decided or, until one has, the last algorithm tried. */
+  /** The algorithm that decided the partition or, while none has, the last algorithm tried. */
   chosen: Choice;
 
   constructor(

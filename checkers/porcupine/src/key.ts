@@ -25,13 +25,14 @@ export class Keys {
     if (depth === DEEPEST) return this.#atom(value);
     if (Array.isArray(value)) {
       let path = LIST;
-      // Indexed loop instead of `for of`. A hole in the array reads as undefined either way.
+      // An indexed loop is faster than `for of`. A hole in the array reads as undefined in both.
       for (let i = 0; i < value.length; i++) path = this.#extend(path, this.of(value[i], depth + 1));
       return path;
     }
     if (!isPlain(value)) return this.#atom(value);
     let path = RECORD;
-    // Faster than `Object.keys`. Any inherited property is found in every record alike.
+    // `for in` is faster than `Object.keys`. Inherited properties do no harm, because every plain object has the same
+    // ones.
     for (const name in value) {
       path = this.#extend(this.#extend(path, this.#atom(name)), this.of(value[name], depth + 1));
     }

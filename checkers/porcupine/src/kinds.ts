@@ -1,4 +1,8 @@
-/** Operation kinds. Kinds up to and including `PURE` never change the state. Kinds from `WRITE` on may change it. */
+/**
+ * Numeric codes for the kinds of operation; `Effect` in `model.ts` defines them. A *reject* is a failed cas, an
+ * *attempt* is a cas of unknown outcome, and an *update* derives the next state from the current one, as an append
+ * does. Kinds up to and including `PURE` never change the state. Kinds from `WRITE` on may change it.
+ */
 export const NOOP = 0;
 export const READ = 1;
 export const REJECT = 2;
@@ -9,7 +13,7 @@ export const CAS = 5;
 export const ATTEMPT = 6;
 export const UPDATE = 7;
 
-/** An update other than an append, in a context that supports only appends. */
+/** An update that is not an append. The numeric operation tables (`rows.ts`) support only appends. */
 export const OTHER = 8;
 /** The model declares no effect for the operation. */
 export const OPAQUE = 9;

@@ -1,7 +1,7 @@
 /**
- * Reduces a weakened history in which only a few operations keep their outputs. The result contains those operations,
- * plus each operation of unknown outcome that may have led to a state that a remaining operation observes. `compile`
- * leaves the same operations, but has to number everything first.
+ * Speeds up counterexample minimization. Given a history in which only a few operations keep their outputs, selects
+ * those operations, plus each operation of unknown outcome that may have led to a state that a selected operation
+ * observes. `jit/compile.ts` would keep the same operations, but has to number all states first.
  *
  * Dropping the other operations is sound only if no cas fails, because a failed cas may have encountered a state that
  * is never observed.

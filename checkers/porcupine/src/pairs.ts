@@ -9,7 +9,7 @@ const SLOT = 3;
 /** What `get` returns for a pair that has no entry. */
 export const NO_ENTRY = -2;
 
-/** The first number of a pair must not be negative. */
+/** Maps pairs of integers to integers. The first number of a pair must not be negative. */
 export class Pairs {
   #slots = new Int32Array(SLOT << 6).fill(EMPTY);
   #mask = (1 << 6) - 1;
@@ -28,7 +28,7 @@ export class Pairs {
     }
   }
 
-  /** The pair must have no entry. */
+  /** Adds an entry for a pair that has none yet. */
   add(a: number, b: number, to: number): void {
     if (++this.#count * 2 > this.#mask) this.#grow();
     this.#put(a, b, to);

@@ -1,8 +1,8 @@
 /**
  * Records a history incrementally, so that it can be checked as soon as it is complete, and again later. Operations are
  * read, validated and partitioned as they arrive. Most states are numbered then too, unless there are thousands of
- * partitions (see `WRITTEN`). Each operation's row takes 32 bytes. The operation object is retained only if the caller
- * does not store it.
+ * partitions (see `WRITTEN`). Each operation is stored as a numeric *row* of 32 bytes (`rows.ts`). The operation object
+ * is retained only if the caller does not store it.
  */
 import { Validator } from './events.ts';
 import type { Model, Operation, Operations, Partition } from './model.ts';
@@ -44,7 +44,7 @@ export class Recording<S = unknown, I = unknown, O = unknown> {
   readonly model: Model<S, I, O>;
   readonly #operations: Operations<I, O>;
   readonly #own: Operation<I, O>[] | undefined;
-  /** Number of further partitions that may get rows. */
+  /** The number of further partitions whose rows may be written as operations arrive. */
   #written: number;
   readonly #replay: Replay<S, I, O> | undefined;
   readonly #hash: (state: S) => number;

@@ -47,14 +47,17 @@ export interface CheckProgress {
 export interface CheckedHistory {
   readonly verdict: Verdict;
   readonly partitions: readonly CheckedPartition[];
-  /** Milliseconds. */
+  /** The time spent on this partition, in ms. */
   readonly elapsed: number;
   /** The annotations passed in the options. */
   readonly annotations: readonly Annotation[];
 }
 
 export interface ChosenAlgorithm {
-  /** `replay` means that a `Recording` needed no algorithm; see its option of that name. */
+  /**
+   * The algorithm's name. `replay` means that the operations were linearized as they were recorded; see the `replay`
+   * option of `Recording`.
+   */
   readonly name: AlgorithmName | 'replay';
   /** Why the algorithm was chosen, including why earlier algorithms could not decide. */
   readonly why: string;
@@ -67,7 +70,7 @@ export interface CheckedPartition {
   readonly algorithm: ChosenAlgorithm;
   /** Number of operations in the partition. */
   readonly operations: number;
-  /** Milliseconds. */
+  /** The duration of the check in ms. */
   readonly elapsed: number;
   /** Ids in verified linearization order. Set only if the partition is valid and `witness` was requested. */
   readonly witness?: readonly number[];
@@ -90,7 +93,9 @@ export type UnknownReason = {
   /** `inapplicable` means that the requested algorithm cannot decide this history. */
   readonly kind: 'timeout' | 'memory' | 'aborted' | 'inapplicable' | 'internal';
   readonly message: string;
-  /** Completions, in order of time, that are shown to be explained, out of `completions`. */
+  /**
+   * The length, in completions, of the history prefix that was shown to be linearizable. `completions` is the total.
+   */
   readonly explained: number;
   readonly completions: number;
   /** The operations of unknown outcome that cost the search most, at most five, the costliest first. */

@@ -1,6 +1,6 @@
 /**
  * Stores the effect and times of each operation of a partition as one fixed-size row, written when the operation is
- * first read. `zones` needs only these rows. Byte offsets in a row:
+ * first read. The `zones` algorithm needs only these rows. Byte offsets in a row:
  *
  * - 0: call time
  * - 8: return time
@@ -70,7 +70,7 @@ export interface Columns {
   /** The state that a write, a cas or an attempt leads to. */
   readonly to: Int32Array;
   readonly call: Float64Array;
-  /** Infinity: unknown outcome. */
+  /** The return time of each operation, or Infinity if its outcome is unknown. */
   readonly return: Float64Array;
 }
 
@@ -101,7 +101,7 @@ export interface RowsOptions<S = unknown> {
   readonly hash?: (state: S) => number;
 }
 
-/** Shared by all partitions without appends. There may be a million partitions, most with one or two rows. */
+/** An empty map that all partitions without appends share, because there may be a million tiny partitions. */
 const NO_APPENDS: ReadonlyMap<number, string> = new Map();
 const NO_FLOATS = new Float64Array();
 const NO_INTS = new Int32Array();
@@ -138,13 +138,13 @@ export class Rows<S, I, O> {
     this.#equal = model.equal?.bind(model) ?? Object.is;
     this.#hash = hash;
     this.#makeChunk = makeChunk;
-    // About half of all operations produce a new state.
+    // Size the state table for half the row count: about half of all operations produce a new state.
     this.states = new StateTable<S>(model, (count ?? 0) / 2, this.#hash, scratch);
     let initial = NONE;
     try {
       initial = this.states.intern(model.init());
     } catch {
-      // The next call to the model throws the error again.
+      // Ignore the model's error here. The next algorithm calls the model again and reports the error.
       this.unfit = FAILED;
     }
     this.initial = initial;
@@ -221,7 +221,7 @@ export class Rows<S, I, O> {
       if (effect.kind === 'update') return this.#append(effect);
       return this.#holds(effect, input, output) ? this.#row(effect, int) : FLAWED;
     } catch {
-      // Another algorithm may still apply. The next call to the model throws the error again.
+      // Ignore the model's error here. Another algorithm may not need this call, and reports the error if it does.
       return FAILED;
     }
   }

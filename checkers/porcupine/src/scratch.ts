@@ -49,7 +49,8 @@ export class Scratch {
     try {
       return work();
     } finally {
-      // If the arena grew, the earlier allocations are in the old buffer.
+      // If the arena grew during `work`, the earlier allocations are in the old buffer, so the whole new buffer is
+      // free.
       this.#used = buffer === this.#buffer ? used : 0;
     }
   }
@@ -85,7 +86,7 @@ export class Scratch {
   /** Allocates `bytes` and returns the offset. May replace `#buffer`. */
   #take(bytes: number): number {
     if (this.#used + bytes > this.#buffer.byteLength) {
-      // Existing arrays stay in the old buffer.
+      // Nothing is copied: arrays that were already allocated keep referring to the old buffer.
       this.#buffer = new ArrayBuffer(Math.max(2 * this.#buffer.byteLength, bytes));
       this.#used = 0;
       this.#kept = 0;

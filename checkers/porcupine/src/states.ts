@@ -37,7 +37,8 @@ export class StateTable<S> {
   ) {
     let slots = FIRST_SLOTS;
     while (slots < 2 * expected) slots *= 2;
-    // Use a local: a closure assigned directly to a property would retain the scratch memory until the next full GC.
+    // Assign through a local variable: V8 would otherwise keep the scratch memory alive through the closure until the
+    // next full garbage collection.
     const makeSlots = (length: number): Int32Array => scratch?.int32(length) ?? new Int32Array(length);
     this.#makeSlots = makeSlots;
     this.#slots = this.#makeSlots(SLOT * slots);

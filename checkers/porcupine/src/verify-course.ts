@@ -26,7 +26,7 @@ export function verifyCourse(columns: Columns, initial: number, order: Int32Arra
   for (const operation of order) {
     if (isPlaced[operation] !== 0) return { operation, kind: 'occursTwice' };
     isPlaced[operation] = 1;
-    // `lastCall` covers the operations that come earlier in the linearization.
+    // `lastCall` is the latest call time among the earlier operations of the linearization.
     if (end[operation]! < lastCall) return { operation, kind: 'tooLate' };
     if (call[operation]! > lastCall) lastCall = call[operation]!;
     state = after(columns, operation, state);

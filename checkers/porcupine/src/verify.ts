@@ -35,7 +35,7 @@ export function verifyWitness<S, I, O>(
   }
   let firstReturn = Infinity;
   for (let i = order.length - 1; i >= 0; i--) {
-    // `firstReturn` covers the operations that come later in the linearization.
+    // `firstReturn` is the earliest return time among the later operations of the linearization.
     if (firstReturn < calls[i]!) return faults.tooLate(order[i]!);
     firstReturn = Math.min(firstReturn, returns[i]!);
   }

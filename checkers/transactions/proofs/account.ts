@@ -1,4 +1,6 @@
-/** A proof in words, before its table and faults are added. */
+/**
+ * The text of an anomaly's explanation, without the table of transactions and the active faults, which are added later.
+ */
 export interface Account {
   /** The value of `name` in JSON, which stays stable across releases. */
   readonly name: string;

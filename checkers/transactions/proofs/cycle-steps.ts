@@ -54,7 +54,8 @@ export function merged(
   const isAdjacent = steps.some((step, at) => areMisses(step, steps[(at + 1) % steps.length]!));
   for (let at = 0; at + 1 < all.length && all.length > 2;) {
     const step = asOne(recording, lines, all[at]!, all[at + 1]!);
-    // Snapshot isolation allows a cycle with two adjacent anti-dependencies, so merging must not create one.
+    // Do not merge if that would make two anti-dependencies adjacent: snapshot isolation allows such a cycle, so it
+    // would no longer prove a violation.
     if (step === undefined || (!isAdjacent && areMisses(step, all[(at + 2) % all.length]!))) at++;
     else all.splice(at, 2, step);
   }
@@ -73,7 +74,7 @@ function asOne({ writers }: Recording, lines: readonly Line[], one: Step, next: 
   if (next.kind !== WRITE_WRITE || !(one.kind === WRITE_WRITE || isMiss(one))) return undefined;
   const start = elements.findIndex((element) => writers.at(element) === one.from);
   const end = elements.findLastIndex((element) => writers.at(element) === next.to);
-  // In a write cycle the appends of the middle transaction may surround those of the other two.
+  // In a write cycle, the middle transaction's appends may come both before and after those of the other two.
   if (one.kind === WRITE_WRITE && end <= start && !unread.includes(next.to)) return undefined;
   // A read that lacks an element also lacks all elements that were appended after it.
   const element = elements.find((element) => writers.at(element) === next.to) ?? -1;

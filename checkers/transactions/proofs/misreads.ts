@@ -23,7 +23,8 @@ const DESCRIBERS: { readonly [name in Misread['name']]: (cast: Cast, misread: Mi
     const found =
       reader >= 0 ? reader : cast.findRead(key, ({ elements }) => elements.includes(element))!.reader;
     const sentence = `${cast.label(found)} read ${cast.value(element)} from ${cast.key(key)}, and no transaction ${wrote(cast)} that value to ${cast.key(key)}.`;
-    // A lookup in a Go map or a default dictionary yields such a value for a missing key.
+    // A zero or empty value may come from the client: a lookup in a Go map or a default dictionary returns one for a
+    // missing key.
     const isDefault = cast.recording.isOfRegisters && ['0', '-1', '""', '[]'].includes(cast.value(element));
     const hint = isDefault ? ['A key that was never written reads `null`.'] : [];
     return { sentences: [sentence, ...hint, ...typeHint(cast, key, element)] };

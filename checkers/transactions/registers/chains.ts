@@ -1,7 +1,8 @@
 /**
- * Groups the versions of each register into chains. From parallel snapshot isolation up, a transaction that reads a version
- * and writes the same key creates the next version, so only the order of whole chains is open (Cobra's "combining writes").
- * A chain is identified by its first version, the head. Requires a history without lost updates.
+ * Groups the versions (written values) of each register into chains. Under parallel snapshot isolation and stronger
+ * levels, a transaction that reads a version and writes the same key creates the next version, so only the order of
+ * whole chains is open (Cobra's "combining writes"). A chain is identified by its first version, the head. Requires a
+ * history without lost updates.
  */
 import type { Versions } from './versions.ts';
 

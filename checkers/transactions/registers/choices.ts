@@ -1,6 +1,7 @@
 /**
- * Turns the violations in an order into choices for the solver. Choices are created only when violated, so the solver
- * never sees most of the quadratic number of pairs.
+ * Finds the constraints that a candidate order of transactions violates, and turns each into a choice between two
+ * alternatives for the solver. Creating choices only when they are violated avoids most of the quadratic number of
+ * pairs.
  */
 import type { Budget } from '../../budget.ts';
 import { OK } from '../recording.ts';
@@ -14,7 +15,10 @@ export interface RegisterChoice extends Choice {
   readonly key: number;
   /** The transactions that the choice is about. */
   readonly transactions: readonly number[];
-  /** The chains to order; undefined if the choice is about the source of an ambiguous read. */
+  /**
+   * The two chains of versions (`chains.ts`) to order. Undefined if the choice is about which write an ambiguous read
+   * saw.
+   */
   readonly pair?: Pair;
 }
 
@@ -22,7 +26,7 @@ export class Choices implements ChoiceSource<RegisterChoice> {
   readonly #constraints: Constraints;
   readonly #budget: Budget;
   readonly #ambiguous = new Map<number, AmbiguousRead[]>();
-  /** Keys with a node that has moved since the last scan. */
+  /** The keys for which a graph node has moved in the order since the last scan. */
   readonly #changed: Set<number>;
   readonly #keysOfReader = new Map<number, number[]>();
 
@@ -97,7 +101,10 @@ export class Choices implements ChoiceSource<RegisterChoice> {
     }
   }
 
-  /** Either the read precedes the version `wrong`, or a version with the right value lies between the two. */
+  /**
+   * Returns the choice for a read that currently follows the version `wrong`, which has another value. Either the read
+   * precedes that version, or a version with the right value lies between the two.
+   */
   #sourceOf({ reader, key, candidates }: AmbiguousRead, wrong: number): RegisterChoice {
     const constraints = this.#constraints;
     const { writers } = constraints.history;

@@ -99,7 +99,7 @@ export class Constraints {
     return node < this.transactions * this.scale ? node >> (this.scale - 1) : -1;
   }
 
-  /** The node that follows the readers of a version, except its updaters. */
+  /** Returns the auxiliary node that follows all readers of a version, except the readers that overwrite it. */
   behind(version: number): number {
     return this.transactions * this.scale + version;
   }
@@ -135,14 +135,16 @@ export class Constraints {
   }
 
   /**
-   * Records that the chain `one` precedes the chain `other`. `rule` relates the head of `one` to the tail of `other`, or to
-   * its head if assumed. The steps from there to the tail of `one` and the head of `other` get an edge each, for the proof.
+   * Records that the version chain `one` precedes the chain `other`, as deduced by `rule`. The rule orders the first
+   * version of `one` before the last version of `other` (the first, for an assumption). The orderings of the remaining
+   * versions follow from that, and each gets its own edge so that the proof can cite it.
    */
   orderChains(one: number, other: number, rule: Rule): void {
     const { previous, tail } = this.history.chains;
     this.#ordered.add(one * this.versions.all.length + other);
     const last = rule === ASSUMED ? other : tail[other]!;
-    // With one node per transaction, the path that shows the overlap already orders the writers.
+    // If a transaction is a single graph node, the path that justified the `OVERLAP` rule already orders the two
+    // writers.
     if (rule !== OVERLAP || this.scale === 2) this.orderVersions(one, last, rule);
     for (let version = previous[last]!; version >= 0; version = previous[version]!)
       this.orderVersions(one, version, SEEN);

@@ -53,7 +53,8 @@ export function decide(
 function decideStrong(constraints: Constraints, budget: Budget): Decision {
   const first = likelyOrder(constraints, budget);
   if (first === undefined) return cycleIn(constraints, budget);
-  // With real times the first order is usually almost right, and repairing it costs less than a round of pruning.
+  // If the history has real timestamps, the first order is usually almost right. Let the solver try to repair it, which
+  // is cheaper than deducing write orders first.
   if (constraints.history.isTimed) {
     const part = budget.part(FIRST_ATTEMPT * constraints.size, constraints.bytes);
     const attempt = withinBudget(() => solve(constraints.graph, first, new Choices(constraints, part), part));
@@ -92,7 +93,8 @@ function verifyWitness(constraints: Constraints, { nodes }: Ordering): 'holds' {
  * violation if a cycle appears.
  */
 function pruneFully(constraints: Constraints, first: Ordering | undefined, budget: Budget): Ordering | Proof {
-  // With real times, most anomalies show among the violated pairs alone, which are far fewer.
+  // If the history has real timestamps, first examine only the pairs of writes that the current order violates. They
+  // are few, and show most anomalies.
   let neighbours = constraints.history.isTimed ? 0 : NEIGHBOURS;
   for (let ordering = first; ordering !== undefined; ordering = likelyOrder(constraints, budget)) {
     if (prune(constraints, ordering, budget, neighbours) === 0 && neighbours > 0) return ordering;
@@ -114,7 +116,10 @@ function saturate(constraints: Constraints, budget: Budget): Ordering | Proof {
   }
 }
 
-/** Parallel snapshot isolation is not a matter of acyclicity alone, so it is decided by case splits instead of the solver. */
+/**
+ * Decides parallel snapshot isolation by case splits. The solver does not apply, because this level requires more than
+ * an acyclic graph.
+ */
 function decideParallel(constraints: Constraints, budget: Budget): Decision {
   let ordering: Ordering | Proof;
   do {
@@ -201,7 +206,8 @@ function missedWriteProof(constraints: Constraints, { version }: MissedWrite, bu
   const limit = graph.edges;
   const reader = graph.to(pathTo(constraints, writer, targets, limit, budget)!.at(-1)!);
   constraints.orderInitialRead(reader, version);
-  // Adding edges changes all adjacency positions. Each new edge is the last edge of its source node.
+  // Adding edges moved all entries of the adjacency arrays, so look the new edges up again: each is the last edge of
+  // its source node.
   const rows = graph.rows();
   const path = pathTo(constraints, writer, [reader], limit, budget)!;
   const edges = [...path, rows[reader + 1]! - 1, rows[constraints.behind(key) + 1]! - 1];

@@ -11,7 +11,10 @@ export class RegisterHistory {
   readonly readerCounts: Int32Array;
   /** False if a transaction read a value whose writer began later, which suggests that the history has no real times. */
   readonly isTimed: boolean;
-  /** By transaction: the op by which it must have committed, which is its own end or the end of its first reader. */
+  /**
+   * By transaction: the op index by which it must have committed. That is its own completion, or the completion of the
+   * first transaction that read one of its writes.
+   */
   readonly due: Int32Array;
   #chains: Chains | undefined;
 

@@ -1,7 +1,8 @@
 /**
- * Pruning, as in Cobra (OSDI 2020) and PolySI (VLDB 2023): if one order of two chains would close a cycle, the other order
- * is certain. Those checkers examine every pair. This one examines only pairs that are close in the current order or that
- * the order violates, so a round is not quadratic; the solver handles any pair that is left.
+ * Deduces the order of writes by pruning, as in Cobra (OSDI 2020) and PolySI (VLDB 2023): if one order of two version
+ * chains (`chains.ts`) would close a cycle, the other order is certain. Those checkers examine every pair. This one
+ * examines only pairs that are close in the current order or that the order violates, so a round is not quadratic; the
+ * solver handles any pair that is left.
  */
 import type { Budget } from '../../budget.ts';
 import { Integers } from '../integers.ts';
@@ -63,7 +64,10 @@ export function prune(
   const { positions } = ordering;
   const { chains, readerCounts } = constraints.history;
   const paths = new Reachability(constraints, ordering, -1, budget);
-  /** Queues the two queries that can show that `one` precedes `other`: by `OVERLAP`, then by `SEEN`. */
+  /**
+   * Queues the two reachability queries that can show that chain `one` precedes chain `other`: one for the `OVERLAP`
+   * rule and one for the `SEEN` rule (`constraints.ts`).
+   */
   const ask = (one: number, other: number): number => {
     const tail = chains.tail[other]!;
     const query = paths.ask(positions[constraints.beginOf(one)]!, positions[constraints.commitOf(tail)]!);
@@ -102,7 +106,10 @@ export function prune(
 
 const KNOWN = -1;
 
-/** Skips pairs that follow from two others. Later chains come first in `pairs`, so their successors are known by then. */
+/**
+ * Adds edges for the pairs of chains whose order the queries proved, and returns their number. Skips pairs that follow
+ * by transitivity; later chains come first in `pairs`, so their successors are already known.
+ */
 function orderPairs(constraints: Constraints, pairs: Integers, answers: Uint8Array, budget: Budget): number {
   // By chain: bit `d` is set if the chain precedes the one at distance `d`.
   const successors = new Int32Array(constraints.versions.all.length);
@@ -119,7 +126,7 @@ function orderPairs(constraints: Constraints, pairs: Integers, answers: Uint8Arr
     if (distance > 0) successors[one]! |= (successors[other]! | 1) << distance;
     if (query === KNOWN || isImplied) continue;
     const edges = constraints.graph.edges;
-    // With one node per transaction, `OVERLAP` is a plain path between the writers, which is the shorter argument.
+    // If both rules apply and a transaction is a single graph node, prefer `OVERLAP`, which gives the shorter proof.
     const isSeen = answers[query + 1] === 1 && (constraints.scale === 2 || answers[query] === 0);
     constraints.orderChains(one, other, isSeen ? SEEN : OVERLAP);
     budget.spend(20 + 4 * (constraints.graph.edges - edges));

@@ -14,7 +14,7 @@ import { pathTo, reasonOf } from './reasons.ts';
 
 type Naming = (transaction: number) => string;
 
-/** A longer chain of deductions does not convince a reader. */
+/** The maximum number of deductions to print. A reader cannot follow more. */
 const MOST = 14;
 
 export function toldOfRegisters(
@@ -66,10 +66,12 @@ function nameOf(proof: Proof, mayBreakWeaker = proof.mayBreakWeaker): Pick<Accou
   if (proof.kind !== 'forced') return { name: '' };
   const { constraints, edges } = proof;
   const kinds = edges.map((place) => constraints.graph.kind(place));
-  // Without an anti-dependency or a deduced order of writes, a read returned a value from the future: nothing is stale.
+  // A cycle without anti-dependencies or deduced write orders shows a read of a future value, so do not call it a stale
+  // read.
   if (kinds.includes(WRITE_READ) && kinds.every((kind) => (kind & (READ_WRITE | WRITE_WRITE)) === 0))
     return cycleName(kinds.map((kind) => ({ kind, key: -1 })));
-  // The level names the anomaly only if all weaker levels hold. Otherwise the shape of the cycle does.
+  // Name the anomaly after the isolation level only if all weaker levels hold. Otherwise name it after the cycle's edge
+  // kinds.
   const steps = kinds.filter((kind) => kind !== GATE && kind !== OWN).map((kind) => ({ kind, key: -1 }));
   if (mayBreakWeaker && !kinds.includes(READ_WRITE)) return { name: 'dependency cycle' };
   if (mayBreakWeaker && !kinds.includes(TIME)) return cycleName(steps.map((step, key) => ({ ...step, key })));

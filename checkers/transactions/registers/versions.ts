@@ -179,9 +179,10 @@ class Indexer {
       candidates = element === keys[key]!.initial ? [key, ...versions] : versions;
       this.#candidates.set(element, candidates);
     }
-    // A later read may have returned the transaction's own write.
+    // A repeated read of the key may have returned the transaction's own write, so it has no external source.
     if (!isFirst && writes.some((write) => writers.at(write) === reader)) return -1;
-    // At most one candidate is the reader's own, so the first three show whether two others exist.
+    // At most one candidate write is the reader's own, so three candidates are enough to tell whether there are zero,
+    // one or several others.
     const others = candidates.slice(0, 3).filter((version) => this.#all[version]!.writer !== reader);
     if (others.length === 1) return others[0]!;
     if (others.length === 0) {

@@ -44,7 +44,10 @@ function fromSources(constraints: Constraints, budget: Budget): Deduced {
   const readVersion = new Int32Array(ofKey.length);
   const seenBy = new Int32Array(read.length).fill(-1);
   const indexes = new Map<number, ReadonlyMap<number, number>>();
-  /** Iterates over the shorter side, because one transaction may have loaded every key. */
+  /**
+   * Returns the writes of `writer` that may concern the keys in `reads`. Uses an index if the writer has far more
+   * writes, as a transaction that loads every key does.
+   */
   const relevantWrites = (writer: number, reads: readonly number[]): readonly number[] => {
     const writes = written[writer]!;
     if (writes.length <= 8 * reads.length) return writes;
@@ -132,7 +135,7 @@ function fromClocks(
     for (const [key, writes] of byKey) {
       budget.spend(6 * (rows[key + 1]! - rows[key]!));
       for (let at = rows[key]!; at < rows[key + 1]!; at++) {
-        // An updater does not see its own write.
+        // Exclude the reader's own position, because a transaction that also writes the key does not see that write.
         const last = countBelow(writes.positions, Math.min(clock[readAt.at(at)]!, readAt.at(at))) - 1;
         if (last < 0) continue;
         const version = writes.versions[last]!;

@@ -66,7 +66,7 @@ export class Chunk {
     return this.tail.reduce((last, [serial]) => Math.max(last, serial), this.commit);
   }
 
-  /** The length of the committed content. */
+  /** The length of the committed content, in bytes. */
   get length(): number {
     return this.#committedLength;
   }

@@ -41,7 +41,7 @@ export class Holdings {
     if (this.chunks.size > 0) this.env.reached('recovered');
   }
 
-  /** Creates an empty replica, replacing any existing one. */
+  /** Creates an empty replica of a chunk, replacing any existing replica. */
   renew(handle: Handle): Chunk {
     this.remove(handle);
     const chunk = this.#fresh(handle);

@@ -177,7 +177,7 @@ export class Lead {
     switch (message.type) {
       case 'installed':
         if (follower.installed === undefined) return;
-        // Only progress resets the timeout. A learner that restarted reports a lower offset.
+        // Reset the timeout only if the transfer advanced. A new replica that restarted reports a lower offset.
         if (message.offset > follower.installed) follower.owesSince = this.#env.now();
         follower.installed = message.offset;
         this.#install(follower);

@@ -14,7 +14,7 @@ import type { Chunk } from './chunk.ts';
 import type { Holdings } from './holdings.ts';
 import { pushId } from './push-buffer.ts';
 
-/** The content that a learner has received so far. */
+/** The chunk content that a new replica (a learner) has received from the primary so far. */
 interface Installing {
   readonly version: Version;
   readonly commit: number;

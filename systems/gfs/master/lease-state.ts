@@ -24,9 +24,9 @@ export interface Wanted {
 
 export interface Copy {
   readonly of: Handle;
-  /** Called after all replicas have confirmed. Returns whether the copy may come into force. */
+  /** Called after all replicas have confirmed the version. Returns whether the copy may replace the original chunk. */
   readonly settled: () => 'yes' | 'wait' | 'no';
-  /** The change to log when the copy comes into force. */
+  /** The change to log when the copy replaces the original chunk. */
   readonly change: Change;
 }
 

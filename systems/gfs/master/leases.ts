@@ -110,7 +110,8 @@ export class Leases {
     const { raising, lease, notBefore } = state;
     if (raising !== undefined || this.#blocked.has(handle) || this.#env.now() < notBefore) return;
     const isHeld = this.isLeased(handle) && !this.#bugs.has('overlapping-leases');
-    // The raise ends a live primary's lease. If the holder is unknown or dead, wait for the lease to expire.
+    // Raising the version ends the lease of a primary that is alive. If the lease holder is unknown or dead, wait for
+    // the lease to expire.
     if (isHeld && (lease === undefined || !this.#servers.lives(lease.primary))) {
       this.#env.reached('lease-waited-out');
       return;

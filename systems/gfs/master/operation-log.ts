@@ -68,7 +68,7 @@ export class OperationLog {
     const { records, end, ending } = scanRecords(file);
     if (ending === 'corrupt') throw new CorruptFile(LOG, end, 'damaged record');
     for (const { offset, payload } of records) {
-      if (payload.length === 0) continue; // a seal
+      if (payload.length === 0) continue; // an empty record, which marks the end of a sync
       const json = parseJson(decodeText(payload));
       if (!isObject(json) || !isCount(json.index)) throw new CorruptFile(LOG, offset, 'not a log record');
       if (json.index <= this.#lastIndex) continue; // already in the checkpoint

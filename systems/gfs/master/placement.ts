@@ -10,13 +10,19 @@ export function placeNewChunk(servers: Servers, replicas: number): Placement {
   return new Map(servers.choose(replicas, []).map((id) => [id, 'create']));
 }
 
-/** The source chunk's `primary` makes the copy locally, and the other replicas learn it from there. */
+/**
+ * Places the copy of a shared chunk. The source chunk's `primary` makes the copy locally and sends it to the other
+ * replicas.
+ */
 export function placeCopy(servers: Servers, replicas: number, primary: NodeId): Placement {
   const others = servers.choose(replicas - 1, [primary]);
   return new Map([[primary, 'copy'], ...others.map((id) => [id, 'learn'] as const)]);
 }
 
-/** `current` lists the chunkservers that have a complete, up-to-date replica. */
+/**
+ * Chooses the replicas of a chunk's next version. `current` lists the chunkservers that have a complete, up-to-date
+ * replica.
+ */
 export function placeNextVersion(
   servers: Servers,
   replicas: number,

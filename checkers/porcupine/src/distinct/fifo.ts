@@ -50,7 +50,7 @@ export function passage(lifetimes: readonly Lifetime[], budget: Budget): Passage
   return { kind: 'order', order };
 }
 
-/** Admits the remaining elements that may be first at one end of the queue. */
+/** Tracks which of the remaining elements may be enqueued next, or, in a second instance, dequeued next. */
 class Gate {
   readonly #from: Float64Array;
   readonly #by: Float64Array;

@@ -3,7 +3,10 @@ import type { Answer } from '../algorithm.ts';
 import type { Budget } from '../budget.ts';
 import type { ElementKey } from '../model.ts';
 
-/** An operation on the set, the interval in which it must take effect, and the ids that determine the interval. */
+/**
+ * An operation on the set. The operation must take effect between `from` and `by`; `because` lists the ids of the
+ * operations that set those bounds.
+ */
 export interface Step {
   readonly id: number;
   readonly from: number;
@@ -59,7 +62,8 @@ export function inLayers(
         steps.push({ step: inserts.get(element)!, layer });
       }
     }
-    // This read lacks an element that the previous, no larger read contained.
+    // The reads do not form a chain: this read is at least as large as the previous read, but lacks one of its
+    // elements.
     if (missing > 0) return { kind: 'invalid', suspects: [bySize[i - 1]!.step.id, step.id] };
     steps.push({ step, layer: layer + 1 });
     size = elements.length;

@@ -7,7 +7,10 @@ import type { Span, Stay } from './reading.ts';
 
 export interface Lifetime {
   readonly insert: Span;
-  /** If the element may stay forever, this is undefined or a removal that need not take effect. */
+  /**
+   * The removal of the element. If the element may stay in the collection forever, this is undefined or a removal of
+   * unknown outcome.
+   */
   readonly remove: Span | undefined;
   readonly insertFrom: number;
   readonly insertBy: number;

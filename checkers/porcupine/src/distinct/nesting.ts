@@ -48,7 +48,10 @@ class Stretches {
   readonly #early: Tournament;
   /** Admitted elements, ranked by how late they can be popped. */
   readonly #late: Tournament;
-  /** Skip pointers: an unplaced element points to itself, and a placed element points toward the next unplaced one. */
+  /**
+   * A linked list for skipping placed elements: an unplaced element points to itself, and a placed element points
+   * toward the next unplaced one.
+   */
   readonly #next: Int32Array;
   readonly #tasks: Task[] = [];
   readonly #moves: Move[] = [];

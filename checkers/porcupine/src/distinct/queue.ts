@@ -46,8 +46,9 @@ function glimpsed(order: readonly Lifetime[], reading: Reading, isQueue: boolean
 }
 
 /**
- * Builds an `invalid` answer. An element with no known removal counts as present only because earlier elements used up
- * the removals of unknown outcome called by then, so those insertions and removals are suspects too.
+ * Builds an `invalid` answer with the operations that probably show the violation. An element with no known removal is
+ * considered present only because the removals of unknown outcome were assigned to earlier elements, so those
+ * insertions and removals are included too.
  */
 function invalid({ stays, takes }: Reading, lifetimes: readonly Lifetime[], ...seen: Span[]): Answer {
   const suspects = new Set<number>(seen.map(({ id }) => id));

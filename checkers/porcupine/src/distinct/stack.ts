@@ -56,7 +56,10 @@ function guess(reading: Reading, called: readonly Span[], budget: Budget): Answe
   return { kind: 'undecided', why: 'which elements removals of unknown outcome took from the stack' };
 }
 
-/** Tightens the deadline of each suspect element to the last return among the suspect pops and empty observations. */
+/**
+ * Returns the removal deadlines for the next guess. Each element involved in the failed guess (`suspects`) must now be
+ * removed before the last involved pop or empty observation returns.
+ */
 function hastened(left: readonly Deadline[], reading: Reading, suspects: ReadonlySet<number>): Deadline[] {
   let end = -Infinity;
   for (const { remove } of reading.stays)
@@ -82,7 +85,10 @@ function stacked(stays: readonly Stay[], { empties, others }: Reading, budget: B
   return { kind: 'valid', witness: merge(withGlimpses(nesting.moves, glimpses), [...others, ...passing]) };
 }
 
-/** Returns a few elements that span the whole stretch. None of those elements can be at the bottom either. */
+/**
+ * Returns a few elements whose lifetimes together cover the whole interval in which nesting failed. None of those
+ * elements can be at the bottom of the stack either.
+ */
 function chain(stretch: readonly Lifetime[]): Lifetime[] {
   const begins = stretch[0]!.insertBy;
   const first = stretch
@@ -100,7 +106,10 @@ function inAndOut({ insert, remove, removeFrom }: Lifetime): Span[] {
   return [insert, remove!].map((span) => ({ ...span, call: removeFrom }));
 }
 
-/** Merges the glimpses into the moves. At equal times, a glimpse comes after pops and before pushes. */
+/**
+ * Merges the operations that saw the stack empty into the pushes and pops. At equal times, such an operation comes
+ * after pops and before pushes.
+ */
 function withGlimpses(moves: readonly Move[], glimpses: readonly Glimpse[]): Moment[] {
   const waiting = [...glimpses].sort((a, b) => a.at - b.at);
   const moments: Moment[] = [];

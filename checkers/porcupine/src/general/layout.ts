@@ -2,6 +2,8 @@
  * Numeric representation of a partition. Known operations (those that return) are numbered in call order and also
  * listed in return order. Operations of unknown outcome are stored separately, because they never have to take effect.
  *
+ * Operations with equal inputs and outputs share a *class*.
+ *
  * A search that has linearized everything up to some return may next linearize any operation called before the first
  * remaining return. `called` identifies those operations.
  */
@@ -9,7 +11,10 @@ import type { Budget } from '../budget.ts';
 import type { Operation } from '../model.ts';
 import type { Steps } from './steps.ts';
 
-/** Maximum rivals recorded per operation. Omitting a rival causes repeated work, never a wrong verdict. */
+/**
+ * Maximum number of substitutes (`rivals`) recorded per operation. Omitting one causes repeated work, never a wrong
+ * verdict.
+ */
 const MOST_RIVALS = 8;
 
 export interface Layout {
@@ -19,7 +24,10 @@ export interface Layout {
   readonly classOf: Int32Array;
   readonly laneOf: Int32Array;
   readonly lanes: number;
-  /** Rivals of each operation: concurrent operations of the same class that return earlier. */
+  /**
+   * For each operation, its substitutes: concurrent operations of the same class that return earlier. The search tries
+   * only the earliest.
+   */
   readonly rivals: readonly (readonly number[])[];
   /** The known operations in return order and, for each return, the number of known operations called before it. */
   readonly returns: Int32Array;
@@ -87,7 +95,7 @@ class Open {
     this.#known = known;
   }
 
-  /** Opens an operation and records its rivalries with the open operations of its class in `rivals`. */
+  /** Marks an operation as open, and updates `rivals` for the operation and for the open operations of its class. */
   add(operation: number, of: number, rivals: readonly number[][]): void {
     const others = this.#byClass.get(of);
     if (!others) {
@@ -122,7 +130,7 @@ function lostOf<S, I, O>(
     if (operation.return !== Infinity) continue;
     budget.tick();
     while (since < returns.length && known[returns[since]!]!.return < operation.call) since++;
-    // An operation that was called after the last return comes too late to explain an answer.
+    // An operation that was called after the last return cannot affect any result.
     if (since === returns.length) break;
     const of = steps.classOf(operation);
     const group = groups.get(of) ?? { of, members: [] };

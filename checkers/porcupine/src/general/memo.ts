@@ -1,8 +1,9 @@
 /**
- * The set of visited configurations. A configuration at the k-th return is (k, state, done, spent). Every operation
- * that returned earlier is linearized, no operation called later is, and `done` is a bit set by lane of the linearized
- * known operations in between. So `done` needs one bit per concurrently open operation, regardless of the history's
- * length.
+ * The set of visited configurations. A configuration at the k-th return is (k, state, done, spent), where `spent` is
+ * the set of operations of unknown outcome that took effect. Every operation that returned earlier is linearized, no
+ * operation called later is, and `done` is a bit set of the linearized known operations in between, indexed by lane (a
+ * slot that no two concurrent operations share). So `done` needs one bit per concurrently open operation, regardless of
+ * the history's length.
  *
  * A configuration covers an otherwise equal configuration that spent a superset of its operations of unknown outcome.
  * Those operations never have to take effect, so the first configuration can do anything the second can.

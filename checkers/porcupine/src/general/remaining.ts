@@ -7,7 +7,10 @@ import type { Layout } from './layout.ts';
 export class Remaining {
   /** Index in `returns` of the first remaining return, or the number of returns if none remains. */
   k = 0;
-  /** Bit set by lane of the linearized operations that return after the k-th return. */
+  /**
+   * The linearized operations that return after the k-th return, as a bit set indexed by each operation's lane
+   * (`layout.ts`).
+   */
   readonly done: Int32Array;
   /** A circular list whose sentinel node has the index `count`. */
   readonly #next: Int32Array;

@@ -3,7 +3,9 @@
  * ("Testing for linearizability", 2017). Each step linearizes one operation that was called before the first remaining
  * return.
  *
- * Pruning never loses the last linearization. Suppose that a linearization exists and the search failed. Among the
+ * `layout.ts` defines classes and groups of operations. The search has two modes, `early` and `late` (`general.ts`).
+ *
+ * Pruning never removes all linearizations. Suppose that a linearization exists and the search failed. Among the
  * entered configurations that have a path to the end, take those with the shortest path, and among those one that spent
  * the fewest operations of unknown outcome. The first step of its path leads to a configuration with a shorter path,
  * which was therefore not entered. So that step was pruned, but each pruning rule gives a contradiction:
@@ -25,8 +27,9 @@ import { NO_STATE, type Steps } from './steps.ts';
 export type Unknowns = 'early' | 'late';
 
 /**
- * Ranks for trying known operations: those that keep the state, the operation that must return next, those that make
- * that operation legal, then the rest. Any order is correct. This order commits to the least.
+ * Priorities for trying operations of known outcome: first those that keep the state, then the operation that must
+ * return next, then those that make that operation legal, then the rest. Any order is correct; this one rules out the
+ * fewest later choices.
  */
 const SAME = 0;
 const DUE = 1;
@@ -36,7 +39,10 @@ const OTHER = 3;
 /** A return index after every real return. Marks an exhausted group. */
 const NONE_LEFT = 2 ** 31 - 1;
 
-/** Frame layout: the linearized operation, then the previous group, k, state, spent and end of `#pending`. */
+/**
+ * Integers per stack frame: the linearized operation, then the values to restore on backtracking (the group, the return
+ * index `k`, the state, the set of used operations of unknown outcome, and the length of `#pending`).
+ */
 const FRAME = 6;
 
 export class Search<S, I, O> {
@@ -63,7 +69,10 @@ export class Search<S, I, O> {
   readonly #ranks: Int32Array;
   #frames = new Int32Array(FRAME << 8);
   #depth = 0;
-  /** The furthest return reached by a dead-end path, that path, and the number of steps the current path shares. */
+  /**
+   * The deepest dead end so far: the return that it reached, its path, and how many steps the current path shares with
+   * that path.
+   */
   #furthest = -1;
   #longest: number[] = [];
   #shared = 0;
@@ -176,7 +185,7 @@ export class Search<S, I, O> {
     const { k } = this.#remaining;
     for (; this.#group < groups.length; this.#group++) {
       if (this.#since[this.#group]! > k) {
-        // The groups are in order of their first calls.
+        // Groups are sorted by their first call, so if this group has not been called yet, no later group has.
         if (this.#used[this.#group] === 0) return false;
         continue;
       }
@@ -209,7 +218,10 @@ export class Search<S, I, O> {
     this.#pending = larger;
   }
 
-  /** Returns whether the previous step had an unknown outcome and class `of` reaches `result` without that step. */
+  /**
+   * Returns whether the previous step is redundant: its outcome is unknown, and an operation of class `of` reaches the
+   * state `result` without it.
+   */
   #isWasted(of: number, result: number): boolean {
     const top = (this.#depth - 1) * FRAME;
     if (this.unknowns === 'early' || top < 0 || this.#frames[top]! >= 0) return false;

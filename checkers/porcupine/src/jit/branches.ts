@@ -1,6 +1,9 @@
 /**
  * Computes the choices at a *deadline*: the return of an operation that is not yet linearized.
  *
+ * See `kinds.ts` for the kinds of operation (write, cas, attempt, update, reject). A write *hides* an operation by
+ * overwriting its result before anything observes it.
+ *
  * Operations are linearized just in time (Lowe, "Testing for linearizability", 2017): only at a deadline, in a batch
  * that ends with the returning operation. Anything that would follow that operation can wait. Only batches that a
  * shortest linearization may need are tried:
@@ -29,7 +32,10 @@ import { LANE, PASS, TAKE, type Position } from './position.ts';
 
 const NONE = -1;
 
-/** Special ranks of choices. The ranks between `OWN` and `UNASKED` are event positions of returns. */
+/**
+ * Fixed priorities of choices; lower is tried first. A choice that a waiting operation needs ranks between `OWN` and
+ * `UNASKED`, at the event position of that operation's return.
+ */
 const NOW = -2;
 const OWN = -1;
 const UNASKED = 2 ** 30;
@@ -45,15 +51,18 @@ export class Branches {
   readonly #foresight: Foresight;
   readonly #updates: boolean;
   readonly #knownAttempts: boolean;
-  /** Classes of operations of unknown outcome. `#writers` maps a state to the class among them that writes it. */
+  /**
+   * The operation classes (`classes.ts`) of unknown outcome. `#writers` maps a state to the class among them that
+   * writes that state.
+   */
   readonly #unknown: readonly number[];
   readonly #writers: Int32Array;
-  /** Classes of attempts, indexed by target state and by source state. */
+  /** The classes of cas operations of unknown outcome (attempts), indexed by target state and by source state. */
   readonly #attemptsTo: Chains;
   readonly #attemptsFrom: Chains;
-  /** The latest return of an operation that rejects a state that an operation of unknown outcome leads to. */
+  /** The latest return of a failed cas whose expected state an operation of unknown outcome can produce. */
   #unknownRejected = -1;
-  /** The states that make a difference at the current deadline. `#any` is true if any state may. */
+  /** The states that are worth reaching before the current deadline. `#any` is true if every state may be. */
   readonly #targets: Int32Array;
   #targetCount = 0;
   readonly #targeted: Int32Array;
@@ -91,7 +100,7 @@ export class Branches {
         knownAttempts = laneOf[i]! >= 0 && classes.kind[classOf[i]!] === ATTEMPT;
     }
     this.#knownAttempts = knownAttempts;
-    // Iterate backward, because a chain starts with the class added last.
+    // Iterate backward, so that each linked list, which starts with the class added last, is in ascending order.
     for (let of = classes.size - 1; of >= 0; of--) {
       if (classes.kind[of] !== ATTEMPT) continue;
       this.#attemptsTo.add(classes.to[of]!, of);
@@ -109,7 +118,7 @@ export class Branches {
    */
   collect(): void {
     this.count = 0;
-    // Usually the current state can recur, and then leaving it needs no lookahead.
+    // The dead-end check is needed only if the current state cannot be produced again, which is rare.
     const comesAgain = this.#foresight.comesAgain();
     if (!comesAgain && this.#foresight.isDeadEnd()) return;
     this.#gather();
@@ -148,12 +157,13 @@ export class Branches {
       if (seen && result !== state) this.#add(TAKE, OWN);
       this.#add(PASS, LAST);
       if (!seen && result !== NO_STATE && result !== state) this.#add(TAKE, OWN);
-      // A cas is hidden only if it leads from a state to the same state, so its position makes no difference.
+      // A cas can count as already done only if its source and target states are equal, so applying it now is not a
+      // separate choice.
       return kind !== CAS;
     }
     const dead = horizon.lastOf(result) <= event;
     if (result === state || (dead && horizon.lastOf(state) <= event)) {
-      // The write leads to the same or an equivalent state, and lets more operations hide before it.
+      // Apply the write now: it leads to the same or an equivalent state, and can hide more operations.
       this.#add(TAKE, OWN);
       return true;
     }
@@ -164,10 +174,10 @@ export class Branches {
   }
 
   /**
-   * Returns whether the current state is at least as good as a dead state with all open operations hidden. No operation
-   * reads a dead state, so a run from the dead state consists of always-legal operations until a write makes both runs
-   * converge. An operation hidden in that run can be applied visibly in this run, at its return. The exception is that
-   * this run may pass through a state that an operation still rejects.
+   * Returns whether keeping the current state is at least as good as writing a dead state (one that no operation
+   * observes) and hiding all open operations. From a dead state, only operations that are legal in every state can run
+   * until the next write, and those can also run from the current state, each at its return. The exception is that they
+   * may then produce a state that a failed cas rules out.
    */
   #canWait(): boolean {
     const { horizon, classes, classOf } = this.#problem;
@@ -246,7 +256,8 @@ export class Branches {
     const { horizon } = this.#problem;
     const { event } = this.#position;
     const last = horizon.lastOf(state);
-    // Useful if an observer (possibly through updates) is open, or the returning update's result may be seen later.
+    // A state is useful if an open operation observes it, directly or after appends, or if a later operation may
+    // observe the result of the returning update.
     return (last >= event && horizon.firstOf(state) < event) || (deadlineKind === UPDATE && last > event);
   }
 
@@ -286,7 +297,7 @@ export class Branches {
         continue;
       }
       const { first, last } = seen.get(of)!;
-      // Any change by this class leads to a dead state, so all such classes of one kind are equivalent.
+      // This class leads only to states that no operation observes, so trying one such class of each kind is enough.
       const dead = !opaque && last < event;
       if (dead && (!this.#any || (kind === WRITE ? deadWrite : kind === UPDATE ? deadUpdate : deadAttempt)))
         continue;
@@ -318,7 +329,7 @@ export class Branches {
     }
   }
 
-  /** Returns whether the class has an operation of unknown outcome that was called and is not spent. */
+  /** Returns whether the class has an operation of unknown outcome that was called and has not been linearized. */
   #isThere(of: number): boolean {
     return this.#position.called[of]! > this.#position.used[of]!;
   }

@@ -10,7 +10,7 @@ import { ABSENT, type StateTable } from '../states.ts';
 
 /** The result of a step that is not allowed. */
 export const NO_STATE = -1;
-/** The result of a step to a state that has no number and is therefore never observed. */
+/** The result of a step that leads to a state without a number. No operation observes such a state. */
 const NAMELESS = -2;
 
 export class Classes<S, I, O> {
@@ -65,8 +65,8 @@ export class Classes<S, I, O> {
       }
       case 'cas':
       case 'attempt': {
-        // A cas that may never take effect is equivalent to an attempt, which always takes effect but changes nothing
-        // in other states.
+        // Treat a cas of unknown outcome as an attempt: an operation that is always legal, but changes the state only
+        // if the comparison matches.
         const certain = effect.kind === 'cas' && operation.return !== Infinity;
         const from = this.#states.intern(effect.from);
         return this.#add(certain ? CAS : ATTEMPT, from, this.#states.intern(effect.to), operation);
@@ -108,7 +108,7 @@ export class Classes<S, I, O> {
     const known = this.#results.get(key);
     if (known !== undefined) return known;
     this.#budget.tick();
-    const { input, output } = this.sample[of]!; // classes from rows have no sample, but never get here
+    const { input, output } = this.sample[of]!; // only classes with a sample operation need the model's `step`
     const next = this.#model.step(this.#states.get(state), input, output);
     let result: number;
     if (next === ILLEGAL) result = NO_STATE;
@@ -122,7 +122,10 @@ export class Classes<S, I, O> {
     return result;
   }
 
-  /** Returns the class of a recorded row that is not an append. See `kinds.ts`. */
+  /**
+   * Returns the class of an operation that is given by its kind (`kinds.ts`) and state numbers. Appends are not
+   * supported.
+   */
   with(kind: number, from: number, to: number, isKnown: boolean): number {
     return this.#add(kind === CAS && !isKnown ? ATTEMPT : kind, from, to, undefined);
   }

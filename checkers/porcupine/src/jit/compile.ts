@@ -2,7 +2,8 @@
  * Prepares a partition for the search: sorts events by time, replaces inputs and outputs with classes, and drops
  * operations that cannot affect the verdict.
  *
- * Dropping the following operations is sound:
+ * An *attempt* is a cas of unknown outcome, and a *reject* is a failed cas (`kinds.ts`). Dropping the following
+ * operations is sound:
  * - A read-only operation of unknown outcome. Whether it ran is unobservable.
  * - A write, update or attempt of unknown outcome whose result is never observed (see `Horizon`), unless a reject may
  *   need it. Remove the operation from a linearization, so that the previous state persists. No operation observes its
@@ -29,10 +30,12 @@ const NO_CLASS = -1;
 
 /** The numeric form of a partition, which is all that the search uses. Operations are identified by position. */
 export interface Problem {
-  /** operation * 2 for its call, operation * 2 + 1 for its return. */
+  /**
+   * The calls and returns in time order, encoded as `operation * 2` for a call and `operation * 2 + 1` for a return.
+   */
   readonly events: Int32Array;
   readonly classOf: Int32Array;
-  /** For known operations only: a slot that no concurrently open operation shares. */
+  /** The lane of each operation of known outcome: a slot number that no concurrent operation shares. */
   readonly laneOf: Int32Array;
   readonly lanes: number;
   /** The event position of each operation's return. */
@@ -135,7 +138,7 @@ function compiled<S, I, O>(
   const seen = seenClasses(classes, horizon, telling);
   const kept = opaque ? telling : dropUnseen(telling, seen, classes);
   const laid = kept === telling ? all : layOut(kept);
-  // Dropping operations shifts the event positions, so the horizon must be rebuilt.
+  // Dropping operations shifts the event positions, so the lookahead table (`Horizon`) must be rebuilt.
   const final = kept === telling ? horizon : new Horizon(model, states, classes, laid, budget);
   const seenNow = kept === telling ? seen : seenClasses(classes, final, kept);
   if (!opaque) mergeUnseen(kept, seenNow, classes.kind);
@@ -193,7 +196,8 @@ function dropUnseen(columns: Columns, seen: Seen, { kind, from }: Problem['class
   for (let i = 0; i < classOf.length; i++) {
     const of = classOf[i]!;
     if (end[i] === Infinity && seen.get(of)!.last < 0) {
-      // Attempts from the same state are interchangeable, as are any two writes or any two updates.
+      // Group interchangeable operations: any two unobserved writes, any two unobserved updates, or two attempts from
+      // the same state.
       const alike = kind[of] === ATTEMPT ? from[of]! : -kind[of]!;
       const before = kept.get(alike) ?? 0;
       kept.set(alike, before + 1);
@@ -204,7 +208,10 @@ function dropUnseen(columns: Columns, seen: Seen, { kind, from }: Problem['class
   return staying === classOf.length ? columns : chosen(columns, stays.subarray(0, staying));
 }
 
-/** Merges unobserved writes of unknown outcome into one class, as all lead to dead states. Likewise for updates. */
+/**
+ * Merges all unobserved writes of unknown outcome into one class, because no operation can distinguish their results.
+ * Does the same for updates.
+ */
 function mergeUnseen({ classOf, return: end }: Columns, seen: Seen, kind: readonly number[]): void {
   if (!isAnyUnseen(seen)) return;
   const one = new Map<number, number>();

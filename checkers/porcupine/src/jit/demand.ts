@@ -6,8 +6,9 @@
  *
  *     w(1) ok · w(2) |-------| ·········· r → 1       w(2) can only have hidden before w(1)
  *
- * With updates, a read of a state also demands the state's lineage, back to the last state that a non-update leads to.
- * An operation that leads to any state in the lineage may still produce the state.
+ * With updates such as appends, a read of a state also needs the state's *lineage*: the earlier states from which
+ * updates derived it, back to the last write. An operation that leads to any state in the lineage may still produce the
+ * state.
  */
 import type { Classes } from './classes.ts';
 import { ATTEMPT, CAS, READ, WRITE } from '../kinds.ts';
@@ -52,7 +53,7 @@ export class Demand {
       }
       if (kind[of] !== WRITE && kind[of] !== CAS && kind[of] !== ATTEMPT) continue;
       source[to[of]!] = 1;
-      // Without updates, `Foresight` handles writes of unknown outcome by counting them.
+      // Skip writes of unknown outcome if the history has no updates: `Foresight` counts those writes itself.
       if (kind[of] === WRITE && !horizon.updates && operations.laneOf[i]! < 0) continue;
       direct[to[of]!] = Math.max(direct[to[of]!]!, operations.returnedAt[i]!);
       this.#supplier[to[of]!] = both(this.#supplier[to[of]!]!, i);

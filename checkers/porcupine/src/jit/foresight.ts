@@ -1,6 +1,10 @@
 /**
- * Detects dead ends early: choices after which, according to `Demand`, a required operation can never be linearized.
- * Without this lookahead the search would fail only at that operation's return, after trying everything in between.
+ * Detects dead ends of the linearizability search early: choices after which a later operation can never be linearized,
+ * because the state that it needs can no longer be produced (`demand.ts`). Without this lookahead the search would fail
+ * only at that operation's return, after trying everything in between.
+ *
+ * An *update* derives a state from the previous one, as an append does, and a state's *lineage* is the states that it
+ * derives from. An *attempt* is a cas of unknown outcome.
  */
 import { CAS, READ, UPDATE, WRITE } from '../kinds.ts';
 import type { Problem } from './compile.ts';
@@ -32,7 +36,10 @@ export class Foresight {
     }
   }
 
-  /** Returns whether the current state can recur after this event. If so, it is no dead end and is safe to leave. */
+  /**
+   * Returns whether some operation can produce the current state again after this event. If so, the search can safely
+   * leave the state.
+   */
   comesAgain(): boolean {
     const { state, event } = this.#position;
     return this.#problem.opaque || !this.#isLastTime(state, event);
@@ -71,7 +78,7 @@ export class Foresight {
         if (returnedAt[operation]! >= due) continue;
         if (returnedAt[operation]! < called) return true;
         const kind = classes.kind[classOf[operation]!]!;
-        // Attempts are exempt, because an attempt may still find a state other than its source.
+        // A write or a cas would replace the needed state. An attempt might not, because its comparison may fail.
         if (kind === WRITE || kind === CAS) return true;
         if (kind === READ && !this.#leadsTo(state, classes.from[classOf[operation]!]!)) return true;
       }
@@ -82,19 +89,23 @@ export class Foresight {
   #mayLeave(choice: number, kind: number, lane: number): boolean {
     const { demand, horizon } = this.#problem;
     const { state, event } = this.#position;
-    // The returning operation is still to come and might restore the state. With updates, it might lead to another
-    // state of the lineage, even if taken now.
+    // Count the returning operation as a possible producer of the state, unless this choice linearizes it. With updates
+    // it counts even then, because it may lead to another state of the lineage.
     const until = choice !== TAKE || horizon.updates ? event - 1 : event;
     if (!this.#isLastTime(state, until)) return true;
     const result = this.#position.resultOf(choice);
     if (result === state) return true;
     const due = demand.dueUntil(state);
-    // Each call has a unique position, so an equal last call means that the same state is needed.
+    // The update is harmless if the same future operation also needs its result. Calls have unique positions, so equal
+    // positions identify the same operation.
     if (due > event && !(kind === UPDATE && demand.dueUntil(result) === due)) return false;
     return !this.#isAwaited(state, lane);
   }
 
-  /** Returns whether the returning operation, a write of state `to`, may have been hidden. */
+  /**
+   * Returns whether the returning operation, a write of state `to`, may have taken effect earlier and been overwritten
+   * unobserved.
+   */
   #mayPass(to: number): boolean {
     const { demand } = this.#problem;
     const { state, event } = this.#position;
@@ -116,7 +127,7 @@ export class Foresight {
     return !this.#isWrittenAgain(state);
   }
 
-  /** Returns whether an unspent write of unknown outcome, now or later, can produce the state. */
+  /** Returns whether a write of unknown outcome that has not been linearized can produce the state, now or later. */
   #isWrittenAgain(state: number): boolean {
     const writer = this.#writers[state] ?? NONE;
     return writer !== NONE && this.#position.used[writer]! < this.#writes[state]!;

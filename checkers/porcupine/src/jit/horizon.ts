@@ -25,7 +25,7 @@ const NO_PARENT = -1;
 export interface Observed {
   readonly count: number;
   readonly classOf: Int32Array;
-  /** Negative for an operation of unknown outcome. */
+  /** The lane (concurrency slot) of each operation; negative for an operation of unknown outcome. */
   readonly laneOf: Int32Array;
   readonly calledAt: Int32Array;
   readonly returnedAt: Int32Array;
@@ -35,7 +35,7 @@ export class Horizon<S, I, O> {
   /** For each state, the first call and the last return among its observers. */
   readonly first: number[] = [];
   readonly last: number[] = [];
-  /** For each state, the last return of an operation that rejects the state. */
+  /** For each state, the last return of a failed cas that expected the state. */
   readonly lastReject: number[] = [];
   /** The maximum of `lastReject` over all states. */
   latestReject = NEVER;
@@ -93,7 +93,8 @@ export class Horizon<S, I, O> {
     const window = { first: Infinity, last: NEVER };
     for (const state of this.#furthest()) {
       if (!of(this.#states.get(state))) continue;
-      // An observer of a state also observes its lineage, so the earliest matching ancestor has the widest window.
+      // An observer of a state also observes the state's ancestors, so the earliest matching ancestor is observed for
+      // longest.
       let earliest = state;
       for (let at = this.parentOf(state); at >= 0 && of(this.#states.get(at)); at = this.parentOf(at))
         earliest = at;
@@ -119,7 +120,8 @@ export class Horizon<S, I, O> {
     this.#grow();
     if (this.#lineage && this.#parent[state] === undefined) this.#seed(state);
     for (let at = state; at !== NO_PARENT; at = this.#parent[at] ?? NO_PARENT) {
-      // An observer of a state also observes its lineage. If this window needs no widening, no ancestor's does.
+      // An observer of a state also observes the state's ancestors. If this state's interval already covers the
+      // observer, so do theirs.
       if (this.firstOf(at) <= called && this.lastOf(at) >= returned) return;
       this.first[at] = Math.min(this.firstOf(at), called);
       this.last[at] = Math.max(this.lastOf(at), returned);

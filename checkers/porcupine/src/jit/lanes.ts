@@ -1,4 +1,4 @@
-/** Bit sets of lanes, with 32 lanes per word. */
+/** Bit sets of lanes, with 32 lanes per word. A lane is a slot number that no two concurrent operations share. */
 
 export function has(lanes: Int32Array, lane: number): boolean {
   return (lanes[lane >> 5]! & (1 << (lane & 31))) !== 0;

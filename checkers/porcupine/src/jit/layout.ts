@@ -16,12 +16,14 @@ export interface Columns {
   readonly positions: Int32Array;
   readonly classOf: Int32Array;
   readonly call: Float64Array;
-  /** Infinity: unknown outcome. */
+  /** The return time of each operation, or Infinity if its outcome is unknown. */
   readonly return: Float64Array;
 }
 
 export interface Layout extends Observed {
-  /** operation * 2 for its call, operation * 2 + 1 for its return. */
+  /**
+   * The calls and returns in time order, encoded as `operation * 2` for a call and `operation * 2 + 1` for a return.
+   */
   readonly events: Int32Array;
   readonly lanes: number;
 }

@@ -1,11 +1,11 @@
 /**
  * The set of visited configurations, with a test for whether one of them covers (can do everything of) a new one.
  *
- * A configuration at event `e` is (state, D, K, spent). D is the set of open known operations that are linearized. K,
- * disjoint from D, is the set of operations that may each independently count as linearized or pending, so one
- * configuration represents all those cases. A covers B if every case of B is a case of A (each operation is in A's K,
- * in both D sets, or in neither D nor K of both) and A spent no more than B. For a read-only operation, done is better
- * than pending, so A may have done more of those.
+ * A configuration at event `e` is (state, D, K, spent). `spent` counts the operations of unknown outcome that took
+ * effect. D is the set of open known operations that are linearized. K, disjoint from D, is the set of operations that
+ * may each independently count as linearized or pending, so one configuration represents all those cases. A covers B if
+ * every case of B is a case of A (each operation is in A's K, in both D sets, or in neither D nor K of both) and A
+ * spent no more than B. For a read-only operation, done is better than pending, so A may have done more of those.
  *
  * Entries are located by the hash of (e, state) and compared exactly.
  */

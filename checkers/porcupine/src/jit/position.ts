@@ -25,7 +25,10 @@ import { lowest } from './lanes.ts';
 export const PASS = 0;
 /** Choice: the returning operation is linearized now. */
 export const TAKE = 1;
-/** Choice LANE + lane linearizes another open operation first, and LANE + lanes + class one of unknown outcome. */
+/**
+ * The first choice number that linearizes another operation before the returning one: `LANE + lane` for the open
+ * operation in that lane (concurrency slot), and `LANE + lanes + class` for an operation of unknown outcome.
+ */
 export const LANE = 2;
 
 export class Position {
@@ -94,8 +97,8 @@ export class Position {
       if (choice === TAKE) this.#linearize(classOf[operation]!, -1);
       return;
     }
-    // Linearizing another operation first implies that the returning operation is not yet linearized. The returning
-    // operation will end this batch, since anything after it can wait.
+    // Choosing another operation first commits to the returning operation being still pending, so remove it from
+    // `either`. The returning operation will be the last one linearized at this event.
     const word = lane >> 5;
     this.either[word] = this.either[word]! & ~(1 << (lane & 31));
     if (choice < LANE + lanes) {

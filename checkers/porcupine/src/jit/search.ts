@@ -1,5 +1,6 @@
 /**
- * Depth-first search through the configurations of a partition, from one deadline to the next.
+ * Depth-first search through the configurations of a partition, from one *deadline* (the return of an operation that is
+ * not yet linearized) to the next.
  *
  * At each return of an operation that is not linearized, `Branches` lists the choices. The search takes the first and
  * saves the rest. A configuration that is covered by a visited configuration is skipped (`Memo`). Together with the
@@ -16,7 +17,7 @@ import type { Problem } from './compile.ts';
 import { Memo } from './memo.ts';
 import { LANE, Position } from './position.ts';
 
-/** The state number that represents all dead states in the memo. */
+/** The state number that stands in the memo for all states that no later operation observes. */
 const DEAD = -1;
 const FRAME = 5;
 const SAMPLES = 64;

@@ -1,7 +1,7 @@
 /**
- * Interned multisets that count, by class, the operations of unknown outcome that a configuration has spent. Those
- * operations have no deadline, so of two otherwise equal configurations, the one that spent no more of each class can
- * do anything the other can. `within` tests that order.
+ * Interned multisets that count, by class, the operations of unknown outcome that a search configuration has *spent*
+ * (linearized). Those operations have no deadline, so of two otherwise equal configurations, the one that spent no more
+ * of each class can do anything the other can. `within` tests that order.
  *
  * All multisets are stored consecutively in one array, because a hundred thousand separate objects would burden the
  * garbage collector. They are located by hash and compared exactly.
@@ -43,7 +43,7 @@ export class SpentTable {
   /** Returns whether `less` is a sub-multiset of `more`. */
   within(less: number, more: number): boolean {
     if (less === more || less === NOTHING_SPENT) return true;
-    // A sub-multiset with the same total would be the same multiset.
+    // A different multiset can be contained in `more` only if its total count is smaller.
     if (this.#heads[HEAD * less + TOTAL]! >= this.#heads[HEAD * more + TOTAL]!) return false;
     const items = this.#items;
     const end = this.#end(less);

@@ -35,10 +35,15 @@ class Walk {
   readonly #previous: Int32Array;
   #tail = HEAD;
   #placed = 0;
-  /** Lanes of known operations that were called and are not definitely linearized. */
+  /**
+   * The open operations that may still need a place in the linearization, as a bit set of lanes (concurrency slots).
+   */
   readonly #open: Int32Array;
   readonly #byLane: Int32Array;
-  /** For each lane, the node after which (or before which) the open operation may have run, or `NONE`. */
+  /**
+   * For each open operation, by lane: the list node after which (or before which) the operation may have run, or
+   * `NONE`.
+   */
   readonly #behind: Int32Array;
   readonly #before: Int32Array;
   /** Stacks of called, unused operations of unknown outcome: the top per class, and the entry below each operation. */

@@ -15,7 +15,7 @@ export type KvInput = { readonly key?: string } & (
   | { readonly f: 'put'; readonly value: Value }
   /** Treats a missing key as an empty string. Leaves a non-string value unchanged. */
   | { readonly f: 'append'; readonly value: string }
-  /** `[expected, new]` */
+  /** The value is `[expected, new]`. */
   | { readonly f: 'cas'; readonly value: readonly [Value, Value] }
 );
 

@@ -17,9 +17,9 @@ export type QueueInput = { readonly key?: string } & (
 );
 
 export interface QueueState {
-  /** The oldest first. */
+  /** The older elements, oldest first. */
   readonly front: List;
-  /** Newest first. All elements are newer than the elements of `front`. */
+  /** The newer elements, newest first. */
   readonly back: List;
   readonly size: number;
   readonly hash: number;

@@ -6,7 +6,7 @@ import { describeValue, hashOfValue, sameValue, type Value } from './value.ts';
 export type RegisterInput = { readonly key?: string } & (
   | { readonly f: 'read' }
   | { readonly f: 'write'; readonly value: Value }
-  /** `[expected, new]` */
+  /** The value is `[expected, new]`. */
   | { readonly f: 'cas'; readonly value: readonly [Value, Value] }
 );
 

@@ -1,6 +1,7 @@
 /**
- * The effect of an operation, as far as currently known. The action changes once, when the operation returns. Until
- * then, a read may return anything and imposes no constraint, and a compare-and-set is an attempt.
+ * The effect of an operation in the online checker, as far as currently known. The effect changes once, when the
+ * operation returns. Until then, a read may return anything and imposes no constraint, and a cas may succeed or fail
+ * (an *attempt*).
  */
 import { ATTEMPT, CAS, OPAQUE, PURE, READ, REJECT, UPDATE, WRITE } from '../kinds.ts';
 import { ILLEGAL, type Model } from '../model.ts';
@@ -87,7 +88,7 @@ export function actionOf<S, I, O>(
       return new Action(WRITE, undefined, states.intern(effect.state));
     case 'cas':
     case 'attempt': {
-      // A cas that may never run is equivalent to an attempt, which may run without effect.
+      // A cas that has not returned is an attempt: always legal, but without effect unless the comparison matches.
       const kind = effect.kind === 'cas' && returned ? CAS : ATTEMPT;
       return new Action(kind, states.intern(effect.from), states.intern(effect.to));
     }

@@ -1,6 +1,6 @@
 /**
  * A configuration is one possible situation at a point in the history: the object's state, the open operations that
- * already took effect, and the operations of unknown outcome that took effect.
+ * already took effect, and the operations of unknown outcome that took effect (called *spent*).
  *
  * As in `jit/position.ts`, one configuration represents several. An operation marked `EITHER` may count as done or as
  * pending, because it could have run at a point where it made no difference.
@@ -8,7 +8,9 @@
 import type { State } from './state-pool.ts';
 import type { UnknownClass } from './unknown.ts';
 
-/** Marks of an open operation, stored by lane. */
+/**
+ * Whether an open operation has taken effect. A configuration stores one of these marks per lane (concurrency slot).
+ */
 export const PENDING = 0;
 export const DONE = 1;
 export const EITHER = 2;

@@ -1,5 +1,6 @@
 /**
- * Finds the operations of unknown outcome that make a key expensive: those spent in some but not all configurations.
+ * Finds the operations of unknown outcome that make a key expensive to check: those that took effect in some possible
+ * configurations but not in all.
  */
 import type { Configuration } from './configuration.ts';
 import type { UnknownClass } from './unknown.ts';

@@ -14,7 +14,8 @@
  *   states count too (`Model.lineage`). Every candidate is tried if the returning operation depends on the state in
  *   another way (a reject, an update), or if an operation has no declared effect.
  *
- * There is no lookahead: nothing is assumed about operations that have not returned yet.
+ * `kinds.ts` defines updates, attempts and rejects. There is no lookahead: nothing is assumed about operations that
+ * have not returned yet.
  */
 import { ATTEMPT, CAS, OPAQUE, PURE, READ, REJECT, UPDATE, WRITE } from '../kinds.ts';
 import type { Model } from '../model.ts';
@@ -108,7 +109,7 @@ export class Expansion<S, I> {
     this.#left -= 1 + (this.#entered.length >> COMPARED_PER_STEP);
     if (this.#left < 0) return true;
     this.#entered.push(from);
-    // Linearizing another operation first implies that the returning operation is not done yet.
+    // Choosing another operation first commits to the returning operation being still pending.
     const before = mark === EITHER ? from.withLane(lane, PENDING) : from;
     return this.#candidates(before).some((candidate) => this.#enter(candidate));
   }
@@ -124,7 +125,7 @@ export class Expansion<S, I> {
     });
     for (const one of this.#unknownCandidates()) {
       if (found.length > this.#left) {
-        // Skipping candidates makes an exact expansion incomplete.
+        // An exact expansion must not skip candidates, so report that the step limit was exceeded.
         if (this.#exact) this.#left = -1;
         break;
       }
@@ -160,7 +161,8 @@ export class Expansion<S, I> {
   }
 
   #helps(from: Configuration<S>, { kind }: Action<S>, next: State<S>, lane: number): boolean {
-    // An operation that keeps the state is already marked `EITHER`, so it helps only as a write that hides others.
+    // An operation that leaves the state unchanged already counts as possibly done. Applying it is useful only if it is
+    // a write that hides other operations.
     if (next === from.state && (kind !== WRITE || !this.#wouldHide(from, lane))) return false;
     if (this.#any || kind === CAS || this.#wanted.has(next)) return true;
     if (this.#anyLive && !this.#isDead(next, from.lanes)) return true;
@@ -225,11 +227,13 @@ export class Expansion<S, I> {
       switch (action.kind) {
         case READ:
         case CAS:
-          // Want the source of a cas even if the cas is legal now, because a detour may linearize more operations.
+          // Search for a way to the state that the cas expects even if the cas is legal now, because a longer way may
+          // linearize more operations.
           wanted.add(action.from!);
           break;
         case REJECT:
-          // Any state change satisfies a reject. The returning operation provides one, unless it keeps the state.
+          // A failed cas becomes legal after any state change. Search for one unless the returning operation itself
+          // changes the state.
           if (isDeadline || this.#deadline.action!.result(state) === state) this.#any = true;
           break;
         case PURE:

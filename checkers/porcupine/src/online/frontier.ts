@@ -62,12 +62,17 @@ export class Frontier<S, I> {
   }
 }
 
-/** Which operations may still be pending in the covering configuration if they already ran in the covered one. */
+/**
+ * Values of a setting that says which operations may be pending in the covering configuration although they are done in
+ * the covered one.
+ */
 const NOTHING = 0;
 const WHAT_LEAVES_IT_DEAD = 1;
 const ANYTHING_TOTAL = 2;
 
-/** Returns whether `a` can do everything that `b` can, in the rest of this batch and later. */
+/**
+ * Returns whether configuration `a` covers `b`: every continuation that is possible from `b` is also possible from `a`.
+ */
 export function isAtLeast<S, I>(moment: Moment<S, I>, a: Configuration<S>, b: Configuration<S>): boolean {
   if (!spendsNoMore(a.spent, b.spent)) return false;
   if (!b.isDead) return a.state === b.state && coversLanes(moment, a, b, NOTHING);

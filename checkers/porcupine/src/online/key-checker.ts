@@ -39,7 +39,7 @@ const DEFAULT_MEMORY = 2 ** 26;
 const DEFAULT_CONFIGURATIONS = 2000;
 const NARROW: Extent = { width: 16, steps: 64, exact: false };
 const DEFAULT_CHUNK = 64;
-/** Number of chunks of events to wait for a suitable read before the base is advanced without one. */
+/** How many chunks of events may accumulate while the checker waits for a read that makes advancing the base cheap. */
 const PATIENCE = 8;
 /** Step allowance of the exact search: the amount added per event, and the maximum that can accumulate. */
 const EFFORT = 200;
@@ -165,7 +165,7 @@ export class KeyChecker<S, I, O> {
     if (!this.#ended && this.#recent.length >= this.#moveAt) this.#moveBase();
   }
 
-  /** Replays the recent events after resolving `operation` left the front empty. */
+  /** Replays the recent events, because the result of `operation` contradicts every configuration in the front. */
   #again(operation: OnlineOperation<S, I>): void {
     const recent = this.#recent;
     if (operation.before.length > 0) {
@@ -191,7 +191,10 @@ export class KeyChecker<S, I, O> {
     recent.unwind();
   }
 
-  /** Advances the base to the last read that pins down the earlier state or, without one, to the oldest open call. */
+  /**
+   * Advances the base, so that earlier events can be discarded. Moves it to the last read that limits the possible
+   * states or, if there is none, to the oldest open call.
+   */
   #moveBase(): void {
     const recent = this.#recent;
     const { start, length } = recent;
@@ -217,7 +220,7 @@ export class KeyChecker<S, I, O> {
     }
     recent.unwind();
     if (this.#ended) return;
-    // A non-empty front implies a non-empty base.
+    // The front is a subset of what the base leads to, so an empty base would be a bug.
     if (this.#base.length === 0) throw new Error('the base ran empty before the front');
     recent.drop(target);
     this.#moveAt = Math.max(this.#chunk, recent.length * 2);
@@ -233,7 +236,10 @@ export class KeyChecker<S, I, O> {
     return oldest;
   }
 
-  /** Discards the operations of unknown outcome that every base configuration spent, as every linearization does. */
+  /**
+   * Discards the operations of unknown outcome that took effect in every base configuration, and therefore in every
+   * linearization.
+   */
   #settleSpent(): void {
     const [first, ...others] = this.#base;
     const settled = new Map<UnknownClass<S>, number>();
@@ -246,8 +252,8 @@ export class KeyChecker<S, I, O> {
     }
     if (settled.size === 0) return;
     this.#base = this.#base.map((configuration) => without(configuration, settled)!);
-    // Drop the front configurations that did not spend the settled operations. Each is covered by a configuration that
-    // did, and the front need not be complete.
+    // Drop the front configurations in which the discarded operations did not take effect. Another configuration covers
+    // each of them, and the front need not be complete.
     this.#front = this.#front.flatMap((configuration) => without(configuration, settled) ?? []);
     for (const open of this.#recent.open) if (open) open.before = [];
     for (const [one, count] of settled) {

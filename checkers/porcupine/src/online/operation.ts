@@ -28,7 +28,10 @@ export class OnlineOperation<S, I> {
   action: Action<S> | undefined;
   /** The operation's class, if its outcome is unknown and it may change the state. */
   unknown: UnknownClass<S> | undefined;
-  /** Some of the configurations just before the call. Kept only while the operation is open. */
+  /**
+   * Some of the search configurations just before the call, from which a replay can start. Kept only while the
+   * operation is open.
+   */
   before: readonly Configuration<S>[];
 
   constructor(

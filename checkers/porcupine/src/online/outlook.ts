@@ -3,7 +3,8 @@
  * state is *dead* if neither the state nor any state derived from it by updates is observed again. All dead states are
  * equivalent until they are overwritten.
  *
- * - A dead state satisfies every reject, and no read or cas. An update of a dead state gives another dead state.
+ * - A dead state satisfies every *reject* (failed cas), and no read or cas. An update of a dead state gives another
+ * dead state.
  * - If no rejected state can occur, any state is as good as a dead state. Operations that run in a dead state before it
  *   is overwritten are legal in every state, so they can run in the other state too. Operations that are done or hidden
  *   in the dead state can run visibly in the other state.
@@ -26,7 +27,10 @@ import type { UnknownClass, UnknownOperations } from './unknown.ts';
 
 /** An operation that observes a state, and the interval during which the operation is open. */
 interface Observer {
-  /** The lane that records whether the observer is done. `NO_LANE` with updates, as there are too many observers. */
+  /**
+   * The observer's lane (concurrency slot), by which a configuration records whether the observer took effect.
+   * `NO_LANE` in histories with updates, which have too many observers to track.
+   */
   readonly lane: number;
   readonly call: number;
   readonly end: number;
@@ -39,7 +43,7 @@ export class Outlook<S, I> {
   readonly limit: number;
   readonly #open: readonly (OnlineOperation<S, I> | undefined)[];
   readonly #observers: ReadonlyMap<State<S>, readonly Observer[]>;
-  /** For each state, the last time that the state or a state derived from it is rejected. */
+  /** For each state, the last event at which a failed cas expects the state or a state derived from it. */
   readonly #rejected: ReadonlyMap<State<S>, number>;
   readonly #lastReject: number;
   /** Lazily computes the updates of unknown outcome that may have contributed to an observed state. */
@@ -99,7 +103,8 @@ export class Outlook<S, I> {
     const grown = (state: State<S>): State<S>[] =>
       Array.from(model.lineage!(state.value), (origin) => states.intern(origin));
     /**
-     * Returns a state's lineage, up to the first state with an observer that ends no earlier and so covers the rest.
+     * Returns the state and its ancestors, stopping at the first one that already has an observer that ends at least as
+     * late.
      */
     const origins = (state: State<S>, { end }: Observer): State<S>[] => {
       const found: State<S>[] = [];
@@ -137,7 +142,7 @@ export class Outlook<S, I> {
     );
   }
 
-  /** Returns whether keeping `state` and running the open operations visibly is as good as having a dead state. */
+  /** Returns whether a configuration in `state` can do everything that a configuration in a dead state can. */
   isAsGoodAsDead(state: State<S>, at: number): boolean {
     if (at >= this.limit) return false;
     if (this.#lastReject < at) return true;

@@ -1,7 +1,7 @@
 /**
- * Advances configurations over events, either exactly or with limits that keep the search cheap. In both modes every
- * resulting configuration is really possible, so the history so far is linearizable if any remains. An empty result
- * proves a violation only in exact mode.
+ * Advances the online checker's configurations (possible situations of the object) over events, either exactly or with
+ * limits that keep the search cheap. In both modes every resulting configuration is really possible, so the history so
+ * far is linearizable if any remains. An empty result proves a violation only in exact mode.
  */
 import { CAS } from '../kinds.ts';
 import type { Action } from './action.ts';
@@ -23,7 +23,7 @@ export interface Extent {
   readonly exact: boolean;
 }
 
-/** Thrown if an exact passage exceeds its limits. */
+/** Thrown if an exact search exceeds its limits. */
 export class TooWide extends Error {
   /** Ids of the operations of unknown outcome that contribute most. */
   readonly costly: readonly number[];
@@ -40,7 +40,7 @@ export class Passage<S, I> {
   readonly #unknown: UnknownOperations<S>;
   readonly #expansion: Expansion<S, I>;
   #outlook: Outlook<S, I> | undefined;
-  /** Remaining step allowance for exact passages. */
+  /** The number of steps that exact searches may still take. */
   #effort = 0;
 
   constructor(recent: RecentEvents<S, I>, unknown: UnknownOperations<S>, expansion: Expansion<S, I>) {
@@ -125,7 +125,7 @@ export class Passage<S, I> {
       if (configuration.lanes[lane] !== DONE) late.push(configuration);
       else take(configuration.withLane(lane, PENDING));
     }
-    // In inexact mode, the configurations that need no expansion are enough.
+    // An inexact search stops here if some configurations have already linearized the returning read-only operation.
     if (!exact && after.size > 0 && operation.action!.isPure) return after.configurations;
     const now = { open, outlook, at, since: at };
     for (const configuration of late) {

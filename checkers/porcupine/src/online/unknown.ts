@@ -1,7 +1,7 @@
 /**
  * Operations of unknown outcome, which may take effect at any later time or never. Operations with the same effect are
- * interchangeable, so they are only counted: the number called and, per configuration, the number spent. Operations
- * that every configuration has spent are discarded.
+ * interchangeable, so they are only counted: the number called and, per configuration, the number that took effect
+ * (*spent*). Operations that every configuration has spent are discarded.
  */
 import { ATTEMPT, WRITE } from '../kinds.ts';
 import type { Action } from './action.ts';
@@ -10,7 +10,7 @@ import type { State } from './state-pool.ts';
 export class UnknownClass<S> {
   readonly order: number;
   readonly action: Action<S>;
-  /** Identifies the class if its kind and states do not. */
+  /** Distinguishes classes that have the same kind and states, such as different appends. */
   readonly key: string;
   /** Id of one operation of the class, for messages. */
   readonly example: number;

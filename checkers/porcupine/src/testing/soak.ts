@@ -24,7 +24,7 @@ export interface Comparison {
 
 type Decide = (model: Model, history: SmallHistory) => Verdict | 'inapplicable';
 
-/** Only `auto`, the default algorithm selection. */
+/** Runs only `auto`, the default algorithm selection. */
 const CHOSEN: Readonly<Record<string, Decide>> = {
   auto: (model, history) => checkOperations(model, history).verdict,
 };

@@ -1,6 +1,7 @@
 /**
- * A *block* is a version with no parent, the chain of versions derived from it, and all operations that observed those
- * versions. The operations of a block are contiguous in a linearization, because no version is produced twice.
+ * A *version* is a state of the object together with the operation that produced it (`versions.ts`). A *block* is a
+ * version with no parent, the chain of versions derived from it, and all operations that observed those versions. The
+ * operations of a block are contiguous in a linearization, because no version is produced twice.
  *
  * A block's zone lies between its first return (`first`) and its last call (`last`). In a *forward* block the return is
  * earlier, so the object was certainly in the block for that whole interval. A *backward* block may be placed at any
@@ -78,7 +79,7 @@ export function blocksOf(
   for (let b = 0; b < blocks; b++) {
     let f = Infinity;
     let s = -Infinity;
-    /** The version whose last call is `s`. */
+    /** Among the versions of this block visited so far, the one with the latest call, at time `s`. */
     let latest: number = NONE;
     for (let v = root[b]!; v !== NONE; v = next[v]!) {
       seen++;

@@ -1,13 +1,14 @@
 /**
- * Determines which versions certainly existed up to a given time, because their producer returned or another operation
- * observed them.
+ * Determines which *versions* (states of the object, each with the operation that produced it) certainly existed up to
+ * a given time, because their producer returned or another operation observed them.
  *
  * Ambiguous operations are weakened, so that an `invalid` verdict stays sound: a read of a state with several possible
  * producers is dropped, and a cas that found such a state counts as a write. `doubt` is then set, because a history
  * that appears valid may not be.
  *
  * An operation of unknown outcome whose version was never observed is dropped. If the operation took effect, nothing
- * read its result before the next write, so the history is linearizable without it, apart from rejects.
+ * read its result before the next write, so the history is linearizable without it, except that a failed cas may need
+ * it.
  */
 import type { Budget } from '../budget.ts';
 import type { History } from './history.ts';
@@ -61,7 +62,7 @@ export function evidenceOf(
       shownBy[v] = observer;
       live++;
       const other = versionOf[by]!;
-      // An update takes effect only once, but this update would have produced two versions.
+      // This is a violation: an update takes effect only once, but this update would have produced two versions.
       if (other !== NONE) return { suspects: [observer, shownBy[other]!, by] };
       versionOf[by] = v;
       const before = parentOf[v]!;
@@ -78,7 +79,7 @@ export function evidenceOf(
   };
 
   budget.spend(count);
-  /** Number of written versions whose first evidence is the write itself. */
+  /** The number of versions whose existence is first shown by their own write rather than by a read. */
   let writes = 0;
   let areOthers = false;
   for (let i = 0; i < count; i++) {
@@ -95,7 +96,7 @@ export function evidenceOf(
         if (wrong) return wrong;
       }
     } else if (kind === WRITE) {
-      // `show`, inlined for a version without a parent.
+      // Fast path: the body of `show` for a version without a parent.
       const version = own[i]!;
       if (shownBy[version] !== NONE) continue;
       shownBy[version] = i;

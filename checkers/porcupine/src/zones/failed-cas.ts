@@ -10,7 +10,7 @@ import { ATTEMPT, CAS, NONE, UPDATE, WRITE } from '../kinds.ts';
 import type { Order } from './order.ts';
 import { INITIAL, type Versions } from './versions.ts';
 
-/** The facts derived about a partition whose blocks can be ordered. */
+/** The results of the earlier steps of `zones` for a partition whose versions can be ordered. */
 export interface Known<S, I, O> {
   readonly model: Model<S, I, O>;
   readonly history: History<S, I, O>;

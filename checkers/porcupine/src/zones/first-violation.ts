@@ -24,7 +24,7 @@ export interface Explained {
 
 type Times = Pick<History<unknown, unknown, unknown>, 'kindOf' | 'return'>;
 
-/** Finds the explained prefix. `violation` is a violation of the whole history. */
+/** Finds the longest linearizable prefix. `violation` is a violation of the whole history. */
 export function explainedBefore(
   history: Times,
   violation: Violation,

@@ -1,9 +1,11 @@
 /**
- * Orders the blocks, following Gibbons & Korach ("Testing shared memories", 1997). An order exists unless two forward
- * blocks overlap or a backward block lies inside a forward block.
+ * Orders the blocks (groups of operations that must be contiguous in a linearization), following Gibbons & Korach
+ * ("Testing shared memories", 1997). An order exists unless two forward blocks overlap or a backward block lies inside
+ * a forward block.
  *
  * Each block begins as late as possible. A forward block begins at its first return. A backward block is placed at its
- * first return or, if that time is inside a forward block, just before the forward block. `blocks.ts` defines these terms.
+ * first return or, if that time is inside a forward block, just before the forward block. `blocks.ts` defines these
+ * terms.
  */
 import type { Scratch } from '../scratch.ts';
 import type { Blocks } from './blocks.ts';

@@ -204,7 +204,7 @@ class Sweep<S, I, O> {
       if (first === NONE) first = block;
       if (history.call[versions.maker[blocks.root[block]!]!]! > now) continue;
       const isOver = blocks.last[block]! <= now;
-      // The first block may always begin early, because the other blocks are due after it.
+      // The next block in the order may always begin early, because all other blocks are due after it.
       if (isOver || (found === NONE && (block === first || blocks.last[block]! <= order.due[first]!)))
         found = block;
       if (isOver) break;

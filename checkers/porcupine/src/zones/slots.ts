@@ -1,6 +1,7 @@
 /**
- * The ordered versions of the linearization built so far. Each version has a slot, which also holds the *lookers*
- * (no-ops and failed cas operations) placed while the version was current.
+ * The linearization built so far, as a sequence of *versions* (states of the object) that are grouped in *blocks*
+ * (`blocks.ts`). Each version has a slot, which also holds the *lookers* (no-ops and failed cas operations) placed
+ * while the version was current.
  *
  * A block that was placed earlier than necessary can be moved to the end, to make room for a failed cas. For example,
  * writes that were never read are initially placed in return order:

@@ -2,7 +2,7 @@
  * Decomposes a string into a base and the appends that produced it.
  *
  * A string may be ambiguous: `ab` may be `a` with `b` appended, or `ab` appended to the empty string. So all
- * decompositions are searched, and a version is returned only if there is exactly one.
+ * decompositions are searched, and the operations that produced the string are returned only if there is exactly one.
  */
 import type { Budget } from '../budget.ts';
 import { NONE } from '../kinds.ts';

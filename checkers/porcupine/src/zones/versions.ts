@@ -13,8 +13,8 @@ import { UNMADE, SEVERAL, Texts, type Made } from './texts.ts';
 export const INITIAL = 0;
 
 /**
- * The limit on the average number of operations that can produce a state. Within the limit, some states may still have
- * only one such operation, and those states can reveal a violation.
+ * The `zones` algorithm gives up if states have more than this many possible producers on average. Below the limit,
+ * some states may still have a single producer, and those states can reveal a violation.
  */
 const MOST_MAKERS = 4;
 const REPEATED = 'a few values are written repeatedly';

@@ -91,7 +91,7 @@ class Zones<S, I, O> implements Algorithm {
   }
 
   #valid(history: History<S, I, O>, order: Int32Array): Answer {
-    // Verification by position needs the original operation order and no appends, whose results have no numbers.
+    // The fast verifier (`verify-course.ts`) needs the original operation order, and cannot handle appends.
     const isRead = this.#read !== undefined && history.given === this.#given && history.appends.size === 0;
     const course = isRead ? { order, columns: history, initial: history.initial } : undefined;
     return new Linearized(() => idsOf(history, order), course);
