@@ -19,7 +19,7 @@ import { writeHistory } from './check/write-history.ts';
 
 interface Case extends Traffic {
   readonly name: string;
-  /** Seconds and MB. */
+  /** The goal for time, in seconds, and for memory, in MB. */
   readonly goal: readonly [seconds: number, megabytes: number] | undefined;
 }
 
@@ -131,7 +131,7 @@ async function measureFiles(folder: string): Promise<void> {
 /** Measures `faultline check` on register histories of a snapshot store, from the command to the verdict. */
 interface RegisterFile extends Workload {
   readonly level: string;
-  /** Research data sets have no times: they list one session after another. */
+  /** Whether to list one session after another without timestamps, as research data sets do. */
   readonly isBySession?: boolean;
   readonly hasFork?: boolean;
 }

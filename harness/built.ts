@@ -5,7 +5,8 @@
  * Frequently started programs are also bundled into a few files each (`bundle.js`), because Node.js takes three times
  * as long to load their modules individually.
  */
-// An `import` of a built-in module evaluates all its lazy exports, which costs every command several milliseconds.
+// Use `require`: an `import` of a built-in module evaluates all its lazy exports, which costs every command several
+// milliseconds.
 const { existsSync, readFileSync, statSync, writeFileSync } = process.getBuiltinModule('node:fs');
 const { fileURLToPath } = process.getBuiltinModule('node:url');
 

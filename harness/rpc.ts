@@ -12,7 +12,9 @@ type ResultOf<F> = F extends (...args: never[]) => infer R ? Awaited<R> : never;
 
 /** A proxy for the remote side. Calls and events are handled in the order in which they were sent. */
 export interface Peer<Remote extends Api> {
-  /** Has no timeout. Rejects with the handler's error, or with the error given to `close`. */
+  /**
+   * Calls a remote handler, without a timeout. Rejects with the handler's error, or with the error given to `close`.
+   */
   call<K extends keyof Remote['calls'] & string>(
     name: K,
     ...args: ArgumentsOf<Remote['calls'][K]>

@@ -102,7 +102,10 @@ export type Credentials = { readonly [field in 'user' | 'password' | 'token' | '
  */
 export interface ProgramEnv extends ClientEnv {
   reach(node: NodeId, port: number): Address;
-  /** For a running system: the start of every name that this run may use. The keys of invocations already have it. */
+  /**
+   * For a system that is already running: the prefix of every key or table name that this run may use. The keys of
+   * invocations already include it.
+   */
   readonly prefix?: string;
   /** The nodes of each kind. Empty if the run has no kinds. */
   readonly kinds?: NodesByKind;
@@ -197,9 +200,12 @@ export interface ProgramSystem extends SystemTraits {
   readonly program: Program;
   /** Set if the client can use nodes that are already running (`system.at`). */
   readonly attach?: {
-    /** The options that configure the client. All others have no effect there. */
+    /**
+     * The names of the options that configure the client. Other options have no effect on a system that is already
+     * running.
+     */
     readonly options: readonly string[];
-    /** The operations that would affect more than the run's own data. */
+    /** The operations that would affect data other than the run's own. */
     readonly unsafe?: readonly string[];
   };
   /** `env` is always a `ProgramEnv`, so an implementation may declare that type. */

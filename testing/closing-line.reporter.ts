@@ -1,11 +1,11 @@
-/** Ends a test run with the one line that every CI can read: `N passed, N failed`. */
+/** A Vitest reporter that ends the output with a summary line for CI: `N passed, N failed`. */
 import type { Reporter, TestModule } from 'vitest/node';
 
 export default class ClosingLine implements Reporter {
   onTestRunEnd(modules: readonly TestModule[], errors: readonly unknown[]): void {
     let [passed, failed, skipped] = [0, errors.length, 0];
     for (const module of modules) {
-      // A file that can't even be loaded has no tests, and is a failure all the same.
+      // Count a test file that failed to load as one failure, although it has no tests.
       const tests = [...module.children.allTests()];
       if (module.errors().length > 0) failed++;
       for (const test of tests) {

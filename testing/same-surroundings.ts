@@ -1,6 +1,6 @@
 /**
- * What the program prints depends on whether it runs under CI, and how. The tests expect what a person's shell
- * gives; one that means CI says so itself.
+ * Removes the CI environment variables, which change the program's output. Tests expect the output of an ordinary
+ * shell; a test of CI behavior sets the variables itself.
  */
 delete process.env['CI'];
 delete process.env['FORCE_COLOR'];

@@ -69,7 +69,7 @@ class LeaseGenerator implements Generator {
     else if (invocation.f === 'acquire') this.#held.set(process, invocation);
   }
 
-  /** Every lock must become free once nobody renews it. */
+  /** Acquires every lock, because each must become free once its holder stops renewing it. */
   final(): readonly Invocation[] {
     return Array.from({ length: this.#keys }, (_, index) => this.#acquire(index + 1));
   }

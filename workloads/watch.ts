@@ -30,7 +30,7 @@ export const watch: Workload = {
   toClient: (invocation) => invocation,
   fromClient({ f }, completion) {
     if (completion.type !== 'ok' || !['put', 'delete', 'batch'].includes(f)) return completion;
-    // Always set a value. Otherwise the history would record the argument as the result.
+    // Always set a value, or the history would record the operation's argument as its result.
     return extended(completion, { value: positionOf(completion.value) ?? completion.value ?? null });
   },
 };

@@ -3,11 +3,11 @@ import type { Traffic } from './simulate.ts';
 
 /** Goals are upper bounds unless stated otherwise. */
 export interface Goals {
-  /** Time of a warm check. */
+  /** The time of a warm check, in seconds. */
   readonly seconds?: number;
   /** Memory that the check adds to a process that already holds the history. */
   readonly megabytes?: number;
-  /** Time including the counterexample. */
+  /** The time of a check that also finds the counterexample, in seconds. */
   readonly explainedSeconds?: number;
   /** Number of operations in the counterexample. */
   readonly counterexample?: number;

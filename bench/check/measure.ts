@@ -68,7 +68,7 @@ export interface Means {
 
 type Command = readonly [string, ...string[]];
 
-/** A slower check is measured only once, which is accurate enough. */
+/** Checks that take longer than this are measured only once, which is accurate enough. */
 const REPEAT_BELOW_MS = 5000;
 /** Names under which the package may export each model. */
 const MODELS: Readonly<Record<File['model'], readonly string[]>> = {
@@ -123,7 +123,7 @@ async function figures(command: (rounds: number) => Command, { limits, times }: 
   const figure = (phase: Round['phase']): Figure | undefined =>
     medians(all.filter((round) => round.phase === phase));
   return {
-    // Report an unfinished run in preference to a finished one.
+    // If any run did not finish, report that run instead of a finished one.
     end: performances.find(({ end }) => end.kind !== 'finished')?.end ?? { kind: 'finished' },
     verdict: all[0]?.verdict,
     algorithms: all[0]?.algorithms,

@@ -37,7 +37,7 @@ const Options = z.object({
 
 /** The warm-up ends at whichever limit is reached first. */
 const WARM_UP = { rounds: 40, ms: 2000 };
-/** A slower check is not repeated, since it warms up during its first run. */
+/** Checks that take longer than this are not repeated, since they warm up during the first run. */
 const REPEAT_BELOW_MS = 5000;
 
 const [file, json] = process.argv.slice(2);

@@ -41,7 +41,10 @@ export function byDistance(all: readonly Measured[]): readonly string[] {
 
 interface Distance {
   readonly what: string;
-  /** Factor by which the goal is missed, if above 1. Infinite if there is no measurement. */
+  /**
+   * Returns the factor by which the measurement misses the goal: above 1 for a miss, and infinite if there is no
+   * measurement.
+   */
   readonly distance: number;
 }
 

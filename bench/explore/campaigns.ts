@@ -47,7 +47,7 @@ async function timed(campaign: Campaign): Promise<{ seconds: number; report: Exp
   const begin = performance.now();
   const processes = campaign.start();
   try {
-    // A worker ends before `explore` only if it fails.
+    // Treat a worker that exits before `explore` as a failure.
     const { stdout } = await Promise.race(processes);
     const seconds = (performance.now() - begin) / 1000;
     return { seconds, report: JSON.parse(String(stdout)) as ExplorationReport };

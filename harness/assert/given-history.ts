@@ -36,7 +36,7 @@ const opSchema = z.object({
 /** Names of non-client processes. */
 const HARNESS = /nemesis|^(?:host|runner)$/i;
 
-/** Throws `HistoryMistake`. */
+/** Converts the given ops to history ops. Throws `HistoryMistake` if they are invalid. */
 export function opsOf(given: readonly GivenOp[], keepBigints = false): readonly Op[] {
   let last = { index: -1, time: -Infinity };
   return given.map((one, at): Op => {
@@ -68,7 +68,9 @@ export function opsOf(given: readonly GivenOp[], keepBigints = false): readonly 
   });
 }
 
-/** Throws `HistoryMistake`, whose message begins with `place`. */
+/**
+ * Converts a value to JSON. Throws `HistoryMistake`, whose message begins with `place`, if the value is not supported.
+ */
 export function givenValue(value: unknown, place: string, keepBigints = false): Json {
   try {
     return historyValue(value, keepBigints);

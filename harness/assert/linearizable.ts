@@ -178,7 +178,7 @@ async function ofFile(
   }
 }
 
-/** Throws `HistoryMistake` if the model name is unknown. */
+/** Converts the model and options to a check request. Throws `HistoryMistake` if the model name is unknown. */
 function wishesOf(model: GivenModel | undefined, options: LinearizableOptions): CheckRequest {
   const { timeout = TIMEOUT_MS, memory = MEMORY, keepIn: _, map, init, ...said } = options;
   if (typeof model === 'string' && modelNamed(model) === undefined && !Object.hasOwn(workloads, model))

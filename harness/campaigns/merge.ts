@@ -7,7 +7,10 @@ export interface Merged {
   readonly records: readonly FoundRecord[];
   /** Numbers of the missing shards, counted from 1. */
   readonly missing: readonly number[];
-  /** How an incomplete campaign differs from the campaign with the most shards, if that is another one. */
+  /**
+   * For an incomplete campaign: how it differs from the campaign with the most shards, which it may have been meant to
+   * join.
+   */
   readonly differs: string | undefined;
 }
 

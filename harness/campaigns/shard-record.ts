@@ -136,7 +136,7 @@ export function differenceOf(campaign: Campaign, other: Campaign): string {
   const ofPlans = campaign.plans.flatMap((plan, at) => {
     const theirs = other.plans[at]!;
     const seeds = instead('seed', plan.seed, theirs.seed);
-    // The text includes the seed, so report a changed text only if the seeds match.
+    // The plan's text includes the seed, so report a changed text only if the seeds match.
     return seeds.length > 0 || plan.text === theirs.text
       ? seeds
       : [`a different version of the plan ${plan.name}`];

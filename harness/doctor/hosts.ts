@@ -85,7 +85,7 @@ async function tried(host: HostName, faults: readonly string[]): Promise<Omit<Fi
   const ran = isForPrograms
     ? 'a test run of one program, with partitions and pauses,'
     : 'a test run of three nodes, with pauses and crashes,';
-  // This host is optional for programs, which can also use the better `netns` host.
+  // A fallback host for programs is optional, because programs can also use the more capable host `netns`.
   const needed = !isForPrograms;
   try {
     const loaded = resolvePlan(trial, resolve('doctor.yaml'), { host }, await loadCatalogue());

@@ -13,7 +13,7 @@ export async function network(): Promise<readonly Finding[]> {
   return [await loopback(), ports(), await namespaces()];
 }
 
-/** Checks that each node of each harness on the machine can have its own address, as the process host prefers. */
+/** Checks that every node can get its own loopback address, even with several harnesses on the machine. */
 async function loopback(): Promise<Finding> {
   const name = 'loopback addresses';
   const refused = await listen('127.0.0.1');

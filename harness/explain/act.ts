@@ -18,7 +18,7 @@ export interface Act {
   /** `refused`: reported as not having taken effect. `mismatch`: a compare-and-set found another value. */
   readonly outcome: 'ok' | 'refused' | 'mismatch' | 'unknown';
   readonly error: string | undefined;
-  /** Nanoseconds. */
+  /** The invocation time in ns. */
   readonly invoked: number;
   readonly completed: number | undefined;
   /** True if the counterexample's table lists the operation. */

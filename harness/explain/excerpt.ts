@@ -72,7 +72,7 @@ export class Excerpt {
     }
   }
 
-  /** In history order. */
+  /** The selected ops, in history order. */
   ops(): readonly Op[] {
     return [this.#required, this.#writers, this.#unknown, this.#recent]
       .flat()
@@ -86,7 +86,8 @@ export class Excerpt {
     if (invocation.index < this.#blocked) {
       if (this.#recent.length >= 2 * this.#around) this.#thinOut();
     } else if (this.#after++ >= this.#around) {
-      // Keeping later reads would leave a gap, in which an explanation could miss a read that contradicts it.
+      // Far from the violation, keep only possible writers. Keeping some reads but not others could hide a read that
+      // contradicts the explanation.
       if (!this.#mayHaveWritten(invocation) || this.#required.length >= EARLIER) return;
       this.#required.push(kept);
       this.#open.set(invocation.process, kept);

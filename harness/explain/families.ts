@@ -145,7 +145,7 @@ export function familyOf(model: string): Family | undefined {
   return Object.hasOwn(FAMILIES, model) ? FAMILIES[model] : undefined;
 }
 
-/** ` from n2 at 12.034 s` */
+/** Formats the node and time of a response, such as ` from n2 at 12.034 s`. */
 export function whereAndWhen(act: Act): string {
   return `${act.node === undefined ? '' : ` from ${act.node}`}${completedAt(act)}`;
 }

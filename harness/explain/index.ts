@@ -25,7 +25,10 @@ import { surroundingsOf } from './surroundings.ts';
 import { shown } from './value.ts';
 
 export interface Explanation {
-  /** `stale read`, `lost write`, …, prefixed with `split brain` if there were also two leaders. */
+  /**
+   * The kind of violation, such as `stale read` or `lost write`. Prefixed with `split brain` if there were also two
+   * leaders.
+   */
   readonly pattern: string;
   readonly sentences: readonly string[];
 }

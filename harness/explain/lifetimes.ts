@@ -20,7 +20,7 @@ interface Lifetime {
 export function overlapping({ act: last }: Sight, versions: Versions): Finding | undefined {
   // The value after an append is not just its argument, so this analysis does not apply.
   if (versions.changes.some(({ act }) => act.f === 'append')) return undefined;
-  // Prefers the operations in the counterexample, so that sentences and table agree.
+  // Try the operations of the counterexample first, so that the sentences cite the same operations as the table.
   const listed = lifetimes(last, versions, ({ isInProof }) => isInProof === true);
   return (
     overlapIn(listed, last) ??
@@ -32,7 +32,8 @@ export function overlapping({ act: last }: Sight, versions: Versions): Finding |
 }
 
 function overlapIn(lives: readonly Lifetime[], last: Act): Finding | undefined {
-  // Values known to be present throughout an interval, starting with the one whose interval ends at `last`.
+  // The values that were certainly present throughout some interval. The value whose interval ends at the failing
+  // operation comes first.
   const whole = lives
     .filter(({ firstOver, lastBegun }) => firstOver.end < lastBegun.op)
     .sort((a, b) => Number(b.lastBegun === last) - Number(a.lastBegun === last));

@@ -4,9 +4,9 @@ import { invokedAt, refused, whose, type Finding } from './say.ts';
 import { shown } from './value.ts';
 
 interface Wording {
-  /** `added`, `enqueued`, … */
+  /** The past participle for the operation, such as `added` or `enqueued`. */
   readonly verb: string;
-  /** The noun for the operation in the violation's name, `early NOUN`. */
+  /** The noun for the operation, as in the violation's name `early NOUN`. */
   readonly noun: string;
   /** Returns the explanation for an element that no operation tried to add. */
   never(): Finding;

@@ -118,7 +118,10 @@ function replaced(last: Sight, versions: Versions, about: About): Finding | unde
   };
 }
 
-/** Returns a sentence if the write `over` was lost. It survived if a read returns the value of any `later` write. */
+/**
+ * Returns a sentence if the write `over` was lost. The write counts as not lost if any read returns the value of one of
+ * the `later` writes.
+ */
 function lossOf(
   over: Act,
   later: readonly Change[],

@@ -5,7 +5,7 @@ import type { Act } from './act.ts';
 import { isAlike, kindOf, shown } from './value.ts';
 
 export interface Finding {
-  /** `stale read`, `lost write`, … */
+  /** The kind of violation, such as `stale read` or `lost write`. */
   readonly pattern: string;
   /** Sentences that explain why the result is impossible. */
   readonly sentences: readonly string[];
@@ -16,14 +16,14 @@ export const seconds = (ns: number): string => `${(ns / 1e9).toFixed(3)} s`;
 /** Returns whether the operation has timestamps. In a history without timestamps, all ops are at time 0. */
 const isTimed = ({ invoked, completed = 0 }: Act): boolean => invoked > 0 || completed > 0;
 
-/** `, invoked at 0.030 s` */
+/** Formats the invocation time, such as `, invoked at 0.030 s`. */
 export const invokedAt = (act: Act): string => (isTimed(act) ? `, invoked at ${seconds(act.invoked)}` : '');
 
-/** ` at 0.030 s` */
+/** Formats the completion time, such as ` at 0.030 s`. */
 export const completedAt = (act: Act): string =>
   act.completed === undefined || !isTimed(act) ? '' : ` at ${seconds(act.completed)}`;
 
-/** `process 3's write of 7 (op 12)` */
+/** Names an operation, such as `process 3's write of 7 (op 12)`. */
 export function whose({ process, f, value, op }: Act): string {
   if (f === 'txn') return `process ${process}'s transaction (op ${op})`;
   const did = f === 'cas' ? 'compare-and-set' : f;
@@ -31,7 +31,9 @@ export function whose({ process, f, value, op }: Act): string {
   return `process ${process}'s ${did}${written === null ? '' : ` of ${shown(written)}`} (op ${op})`;
 }
 
-/** `acknowledged at 0.030 s, 10.0 ms before the read began` */
+/**
+ * Formats when a write completed relative to a read, such as `acknowledged at 0.030 s, 10.0 ms before the read began`.
+ */
 export function since(act: Act, last: Act): string {
   const acknowledged = `acknowledged${completedAt(act)}`;
   if (act.end > last.op) return `${acknowledged}, while the ${nounOf(last)} was in progress`;
@@ -40,7 +42,7 @@ export function since(act: Act, last: Act): string {
   return `${acknowledged}, ${ago} before the ${nounOf(last)} began`;
 }
 
-/** `process 1 at 0.040 s (op 3)` */
+/** Names an operation's process and time, such as `process 1 at 0.040 s (op 3)`. */
 export function who(act: Act): string {
   const at = isTimed(act) ? ` at ${seconds(act.completed ?? act.invoked)}` : '';
   return `process ${act.process}${at} (op ${act.op})`;

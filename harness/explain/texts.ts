@@ -9,7 +9,7 @@ import type { Subject } from './about.ts';
 import { shown } from './value.ts';
 import { seenBy } from './versions.ts';
 
-/** `saw` is what `last` read. */
+/** Explains why the operation `last` cannot have read the string `saw`. */
 export function textIn(saw: string, subject: Subject): Finding | undefined {
   const { last, acts, about } = subject;
   const adders = acts.filter(
@@ -28,7 +28,8 @@ export function textIn(saw: string, subject: Subject): Finding | undefined {
     });
     return lostWriteSentence({ write, last, sights, hasWrite, lacksWrite: (text) => !hasWrite(text) }, about);
   };
-  // A compare-and-set and an initial value contribute text that is not among the pieces.
+  // Split the string only if all its text came from known writes: a compare-and-set or an initial value adds other
+  // text.
   if (!resets.some(({ f }) => f === 'cas') && (about.initial ?? '') === '') {
     const parts = partsOf(saw, pieces);
     if ('rest' in parts) return unspelt(saw, parts.rest);

@@ -44,7 +44,7 @@ export function listed(values: readonly Json[]): string {
   return texts.length < 2 ? texts.join('') : `${texts.slice(0, -1).join(', ')} and ${texts.at(-1)}`;
 }
 
-/** `a number`, `a text`, … */
+/** Names the type of a value, such as `a number`. */
 export function kindOf(value: Json): string {
   if (tagged(value, '#keyword') !== undefined) return 'a keyword';
   if (typeof value === 'object') return isList(value) ? 'a list' : 'an object';

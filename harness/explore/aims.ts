@@ -1,6 +1,6 @@
 /**
- * Tracks the sequences of file operations seen in runs. A sequence that no power loss has interrupted yet is an open
- * aim: a later run can cut the power during that sequence.
+ * Tracks the sequences of file operations that a program performs in an exploration. A sequence that no power loss has
+ * interrupted yet is a candidate (an *aim*): a later run can cut the power during that sequence.
  */
 import { parseOperation } from '../../nemesis/moments/moment.ts';
 import type { Random } from '../../nemesis/random.ts';
@@ -43,7 +43,10 @@ export class Aims {
     }
   }
 
-  /** Takes the rarest open sequence. Every fourth call, starting with the first, takes the most common one instead. */
+  /**
+   * Returns the rarest sequence that has not been interrupted yet. Every fourth call, starting with the first, returns
+   * the most common one instead.
+   */
   take(): Aim | undefined {
     const open = [...this.#aims.values()].filter(({ isOpen }) => isOpen);
     const rarity = new Map(open.map((aim) => [aim, rarityOf(aim.sequence, this.#counts)]));

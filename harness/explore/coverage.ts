@@ -1,4 +1,7 @@
-/** Which marks were reached, how often, and in how many seeds. */
+/**
+ * Coverage of an exploration: which marks (named states that nodes report) were reached, how often, and in how many
+ * seeds.
+ */
 
 export interface MarkCoverage {
   readonly mark: string;
@@ -12,7 +15,7 @@ export function rarestFirst(a: MarkCoverage, b: MarkCoverage): number {
   return a.seeds - b.seeds || a.hits - b.hits || (a.mark < b.mark ? -1 : 1);
 }
 
-/** Limit on distinct marks. Node code chooses the names, and more than this many cannot be state names. */
+/** The maximum number of distinct marks. A system that reports more is probably putting data into the names. */
 const MAX_MARKS = 1000;
 
 export class Coverage {

@@ -2,9 +2,9 @@
  * Runs many seeds of one plan concurrently, each with its own variation, until the seed or time limit is reached, a
  * seed fails or the user interrupts.
  *
- * Results do not depend on thread timing. Steering learns in seed order: seed n is generated from the outcomes of
- * exactly the seeds up to n - `lag`, a distance that keeps the threads busy. After a failure, earlier seeds still run to
- * completion, and only the earliest failing seed is reported.
+ * Results do not depend on thread timing. The strategy that chooses variations (*steering*) learns from outcomes in
+ * seed order: seed n is generated from the outcomes of exactly the seeds up to n - `lag`, a distance that keeps the
+ * threads busy. After a failure, earlier seeds still run to completion, and only the earliest failing seed is reported.
  */
 import { AHEAD } from './ahead.ts';
 import { WHOLE, type Shard } from './shard.ts';

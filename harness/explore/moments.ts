@@ -1,6 +1,6 @@
 /**
- * The strategy of `explore --moments`. A first run records which kinds of file operation the program performs, and each
- * later run injects a fault at one of those kinds.
+ * The strategy of `explore --moments`. A first run records which kinds of file operation the program performs. Each
+ * later run injects a fault just before or after one of those operations (a *moment*).
  */
 import type { Losses } from '../../nemesis/host.ts';
 import { parseOperation, type Moment } from '../../nemesis/moments/moment.ts';
@@ -32,12 +32,12 @@ export function momentsIn({ operations, sequences, writes = [] }: Observed): rea
     REPLY,
     ...[...plain, ...inContext.values()].sort(([a], [b]) => a - b).map(([, moment]) => moment),
     ...kinds.map((text) => at('after', text)),
-    // No moment before a write is needed: the state at that point equals the state after the previous operation.
+    // Inject only after a write: the state just before a write equals the state after the previous operation.
     ...writes.map((text) => at('after', text)),
   ];
 }
 
-/** `loses: 'nothing'` kills the process instead of cutting the power. */
+/** Returns the plan with a power loss at `moment`. With `loses: 'nothing'`, the fault only kills the process. */
 export function interrupted(plan: Plan, moment: Moment, loses: Losses | 'nothing'): Plan {
   const fault = nemesisEntry({
     ...(loses === 'nothing' ? { fault: 'crash' } : { fault: 'power-loss', loses }),

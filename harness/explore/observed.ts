@@ -1,4 +1,7 @@
-/** What a run of a program reveals about the states that it reached. Steering uses this in place of code coverage. */
+/**
+ * What a run of a program reveals about the states that it reached. The exploration uses this in place of code coverage
+ * to choose new runs.
+ */
 import { memberOf } from '../../history/json.ts';
 import type { Op } from '../../history/op.ts';
 import { kindsOf, type FileTraces } from '../../nemesis/moments/file-trace.ts';
@@ -10,7 +13,7 @@ import type { TrialRun } from '../trial/trial.ts';
 import { templateOf } from './signature.ts';
 
 export interface Observed {
-  /** Log templates and changes of role. */
+  /** The distinct log messages (without their variable parts) and changes of role that the run showed. */
   readonly features: readonly string[];
   /** How often each kind of file operation other than a write occurred. */
   readonly operations: { readonly [operation: string]: number };
@@ -47,7 +50,7 @@ function templatesIn(lines: Iterable<string>): ReadonlySet<string> {
   let count = 0;
   for (const line of lines) {
     if (templates.size === MAX_TEMPLATES || ++count > MAX_LINES) break;
-    // Indented lines continue a message, for example with a stack trace.
+    // Skip indented lines, which continue a message, for example with a stack trace.
     if (/^\S/.test(line)) templates.add(`log ${templateOf(line.slice(0, 500)).slice(0, TEMPLATE_LENGTH)}`);
   }
   return templates;
@@ -60,7 +63,7 @@ function roleChangesIn(history: readonly Op[]): ReadonlySet<string> {
     if (process !== 'host' || f !== 'node.status') continue;
     const [before, role] = [roles.get(node), String(memberOf(value, 'role') ?? memberOf(value, 'state'))];
     roles.set(node, role);
-    // The other nodes' roles distinguish, for example, a second leader from an ordinary election.
+    // Include the other nodes' roles, which distinguish, for example, a second leader from an ordinary election.
     if (before !== undefined && before !== role)
       changes.add(`role ${before} to ${role} among ${[...roles.values()].sort().join(' ')}`);
   }

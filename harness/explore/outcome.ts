@@ -48,7 +48,7 @@ export function outcomeOf(run: TrialRun): SeedOutcome {
   const { verdict, checks, ops, marks, virtual, events, recording } = run;
   const failure = verdict === 'unknown' ? failureIn(checks) : undefined;
   if (failure !== undefined) return { kind: 'crashed', error: failure.message };
-  // The explanation describes the first violation.
+  // The run's explanation describes only the first violated check.
   const explained = checks.find((check) => check.verdict === 'invalid');
   const pattern = recording?.verdict.explanation?.pattern;
   const problems = checks

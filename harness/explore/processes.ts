@@ -58,7 +58,7 @@ export function seedProcesses({ jobs, limit, fallback, out, reproduce }: Process
     return signal.aborted || isClosed ? { kind: 'aborted' } : { kind: 'hung', limit };
   }
 
-  /** Never rejects. */
+  /** Runs one seed. Never rejects: an error becomes part of the outcome. */
   async function runOnce(plan: Plan, signal: AbortSignal): Promise<SeedOutcome> {
     let folder: string | undefined;
     const keep = { out, reproduce, onFolder: (path: string) => void (folder = path) };

@@ -1,7 +1,7 @@
 /**
- * Steering for external programs. Two seeds in three repeat an earlier seed up to a sequence of file operations that
- * was never interrupted, and cut the power there. Of the other seeds, some mutate a seed that showed a new log template,
- * change of role or mark.
+ * Chooses the runs of an exploration of an external program. Two seeds in three repeat an earlier seed up to a sequence
+ * of file operations that was never interrupted, and cut the power there. Of the other seeds, some mutate a seed that
+ * showed a new log template, change of role or mark.
  */
 import { stream, subSeed } from '../../nemesis/random.ts';
 import { chance, pick } from '../faults/draw.ts';
@@ -59,14 +59,17 @@ export class ProgramSteering implements Strategy {
     if (isNew && !wasFirst) this.#pool = [...this.#pool, candidate].slice(-MAX_POOL);
   }
 
-  /** Generates several candidates and returns the one with the most untried settings. An untried cluster size wins. */
+  /**
+   * Generates several candidate plans and returns the one with the most untried settings. An untried cluster size
+   * outweighs all other settings.
+   */
   #untried(seed: number): Candidate {
     const candidates = Array.from({ length: DRAWS }, (_, nth) =>
       freshCandidate(this.#space, seed, nth === 0 ? seed : subSeed(seed, `draw ${nth}`)),
     );
     const novelty = (candidate: Candidate): number => {
       const [size, ...others] = settingsOf(candidate).map((setting) => Number(!this.#settings.has(setting)));
-      // Small clusters run faster.
+      // Prefer small clusters, which run faster.
       return (1000 * size!) / candidate.plan.system.nodes + others.reduce((sum, isNew) => sum + isNew, 0);
     };
     const best = candidates.reduce((a, b) => (novelty(b) > novelty(a) ? b : a));

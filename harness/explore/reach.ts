@@ -1,6 +1,7 @@
 /**
- * Searches for options that reach marks that no seed reached. Tries a few seeds with all faults enabled, and with each
- * system option that the plan does not vary changed on its own. Then combines the changes that helped with all faults.
+ * Implements `explore --reach`: searches for options that reach the marks (named states that nodes report) that no seed
+ * reached. Tries a few seeds with all faults enabled, and with each system option that the plan does not vary changed
+ * on its own. Then combines the changes that helped with all faults.
  */
 import type { OptionSpec, OptionValue } from '../../systems/contract.ts';
 import { formatDuration, type Catalogue, type Plan } from '../plan/index.ts';

@@ -21,7 +21,7 @@ const groupSchema = z.object({
 });
 
 export const explorationReportSchema = z.object({
-  // `merge` creates a folder of this name.
+  // Restrict the plan's name, because `merge` creates a folder of that name.
   plan: z.string().regex(/^[A-Za-z0-9][\w.-]*$/),
   file: z.string(),
   expect: z.enum(['valid', 'invalid']),

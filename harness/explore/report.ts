@@ -27,7 +27,7 @@ export interface ExplorationReport {
   readonly interrupted: boolean;
   readonly jobs: number;
   readonly tally: Tally;
-  /** Wall ms. */
+  /** The duration of the exploration, in ms of wall time. */
   readonly elapsed: number;
   readonly seedsPerSecond: number;
   /** Ratio of virtual time, summed over all threads, to wall time. */

@@ -4,7 +4,7 @@
  */
 
 export interface Shard {
-  /** Counted from 1. */
+  /** The shard's number, starting at 1. */
   readonly index: number;
   readonly of: number;
 }
@@ -46,7 +46,7 @@ function checked(index: number, of: number): Read {
 interface Job {
   /** Name of the environment variable that identifies the job. */
   readonly name: string;
-  /** Counted from 1. */
+  /** The job's number, starting at 1. */
   readonly index: number;
   /** Total number of jobs. Undefined if the environment does not provide it. */
   readonly of: number | undefined;
@@ -80,7 +80,8 @@ function gitlab(env: Environment): Job | { readonly problem: string } | undefine
   const of = numberIn(env, 'CI_NODE_TOTAL');
   const index = numberIn(env, 'CI_NODE_INDEX');
   if (index === undefined) return of === 1 ? { name: 'CI_NODE_TOTAL', index: 1, of } : undefined;
-  // Some CI servers use the same variables but count from 0, which would silently shift their other jobs by one.
+  // Reject index 0: some CI servers use GitLab's variables but count from 0, which would silently shift their other
+  // jobs by one.
   if (index === 0)
     return { problem: 'CI_NODE_INDEX is 0, but GitLab counts from 1; specify the shard, such as 1/8' };
   return { name: 'CI_NODE_INDEX', index, of };

@@ -67,7 +67,7 @@ export function systemEntryOf({ system }: Plan, { systems }: Catalogue): SystemE
   return entryOfSystem(system.described ?? system.extension, systems[system.name])!;
 }
 
-/** Throws `Unexplorable`. */
+/** Builds the parameter space of a plan. Throws `Unexplorable` if the plan's own faults do not fit it. */
 export function spaceOf(given: Plan, catalogue: Catalogue, host: Plan['host'] = 'sim'): Space {
   const system = systemEntryOf(given, catalogue);
   const isProgram = system.isProgram === true;

@@ -1,6 +1,7 @@
 /**
- * Coverage-guided exploration. Variations that reached a rare mark are kept in a small pool, and half of the later
- * seeds mutate one of them. The other half sample the whole space, so that no region is neglected.
+ * Coverage-guided exploration. Variations that reached a rare mark (a named state that nodes report) are kept in a
+ * small pool, and half of the later seeds mutate one of them. The other half sample the whole space, so that no region
+ * is neglected.
  *
  * Steering learns in seed order, not completion order. A seed's variation therefore depends on the plan, the first seed
  * and earlier outcomes, but not on the number of threads.

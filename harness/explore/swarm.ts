@@ -45,7 +45,8 @@ export function swarmOf(plan: Plan, options: SwarmOptions): Space {
       if ((pinned[dimension] ?? choice) !== choice) continue;
       const full = swarm.firstValid(0, { ...pinned, [dimension]: choice }, true);
       if (!('problem' in full)) allVariants.push(`${dimension}=${choice}`);
-      // The user's own settings may rule out some choices.
+      // An invalid choice is an error only if the user changed nothing, because the user's own settings may rule out
+      // some choices.
       else if (Object.keys(pinned).length === 0 && !options.fixed?.length)
         throw new Unexplorable(full.problem);
     }
@@ -68,7 +69,10 @@ class Swarm {
     this.#options = options;
   }
 
-  /** With `isFull`, every subset is complete, so that validation sees every item. */
+  /**
+   * Returns the first valid configuration. With `isFull`, every subset includes all its items, so that validation sees
+   * every item.
+   */
   firstValid(seed: number, pinned: Pinned, isFull: boolean): Configured {
     for (let attempt = 0; ; attempt++) {
       const random = (part: string): Random => stream(seed, 'explore', 'swarm', attempt, part);

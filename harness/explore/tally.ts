@@ -11,7 +11,7 @@ export interface Tally {
   readonly hung: number;
   /** Seeds with only known or expected violations. They are not counted in `invalid`. Absent if there are none. */
   readonly known?: number | undefined;
-  /** Client operations, virtual ms, events. */
+  /** The totals of client operations, virtual time in ms, and simulated events. */
   readonly ops: number;
   readonly virtual: number;
   readonly events: number;

@@ -52,7 +52,7 @@ export function addToTrend(file: string, report: ExplorationReport, now: Date, s
     seeds: tally.seeds,
     violations: tally.invalid,
     marks: marks.filter(({ seeds }) => seeds > 0).length,
-    // Sorted, so that a diff shows what changed.
+    // Sort the items, so that a diff of the file shows what changed.
     never: [...seedsBy.keys()].filter((name) => seedsBy.get(name) === 0).sort(),
   };
   const end = text.includes('\r\n') ? '\r\n' : '\n';
@@ -67,7 +67,7 @@ export function addToTrend(file: string, report: ExplorationReport, now: Date, s
   };
 }
 
-/** Throws `NoTrend`. */
+/** Reads the trend file. Throws `NoTrend` if the file has another format. */
 export function readTrend(file: string): readonly TrendLine[] {
   return linesIn(textOf(file), file);
 }
@@ -84,7 +84,7 @@ function textOf(file: string): string {
   const bytes = readFileSync(file);
   if (bytes.includes(0) || /^(fffe|feff)/.test(bytes.toString('hex', 0, 2)))
     throw new NoTrend(`${file} is not UTF-8 text; save it as UTF-8, or name a new file`);
-  return new TextDecoder().decode(bytes); // without a byte order mark
+  return new TextDecoder().decode(bytes); // strip a byte order mark
 }
 
 function linesIn(text: string, file: string): readonly TrendLine[] {

@@ -59,7 +59,7 @@ export function mutate(space: Space, parent: Variation, seed: number, mark?: str
   const fresh = drawVariation(space, seed);
   let child = parent;
   for (let changes = 1 + random.int(3); changes > 0; changes--) {
-    const part = pick(Object.keys(parent) as Part[], random); // a variation's own keys, in the order above
+    const part = pick(Object.keys(parent) as Part[], random); // the cast is safe: a variation has no other keys
     // Replace only some options and faults, so that the child still resembles the parent.
     if (part === 'options') child = { ...child, options: mixed(child.options, fresh.options, random.int) };
     else if (part === 'nemesis')
@@ -89,7 +89,8 @@ export function planOf(
       ? Math.max(1, Math.floor(base.require.okOps * share))
       : base.require.okOps;
   const extra = extraFaults.filter((entry) => fits(entry, variation));
-  // A generated fault may wait for a mark that is never reached, or find its target already down.
+  // Do not require every generated fault to occur: one may wait for a mark that is never reached, or find its target
+  // already down.
   const mayMiss =
     extra.length > 0 ||
     (faults !== undefined && (isProgram || nemesis.some(({ timing }) => timing.kind === 'mark')));

@@ -17,7 +17,7 @@ import { belongsTo, drawn, faultField, target, timing, when, WHO } from './field
 import { spanWords, targetWords } from './words.ts';
 
 const { defaults } = faults.clock;
-/** Limited so that a clock keeps advancing, at no more than twice the real speed. */
+/** The range of `drift` keeps a clock advancing, at no more than twice the real speed. */
 const drift = share({ min: -0.5, max: 1, such: 'a drift such as 2% or -0.5%' });
 const SPEED = 'a positive number: clock ms per real ms';
 

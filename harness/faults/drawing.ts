@@ -15,7 +15,7 @@ import { formatDuration } from '../fields/units.ts';
 /** The run for which faults are generated. */
 export interface Scene {
   readonly nodes: number;
-  /** The run's length, ms. */
+  /** The run's duration in ms. */
   readonly time: number;
 }
 

@@ -36,7 +36,7 @@ export const target = z.codec(
       const named = NAMED_TARGETS.find((name): name is NamedTarget => name === input);
       if (named !== undefined) return named;
       if (typeof input === 'string' && NODE_ID.test(input)) return { node: input };
-      // The second validation pass checks that the system has this role, kind, process or node name.
+      // Accept any name here. The second validation pass checks that the system has such a role, kind, process or node.
       if (typeof input === 'string' && GROUP_NAME.test(input)) return { role: input };
       issues.push({
         code: 'custom',

@@ -6,7 +6,7 @@ import { z } from 'zod';
 import type { Endpoint, Link } from '../../nemesis/host.ts';
 
 const END = '[A-Za-z0-9][\\w-]*';
-/** Names that contain `-` need `<>` for both directions. */
+/** Matches a link. A two-way link between names that contain `-` must be written with `<>`. */
 const LINK = new RegExp(`^(?:(${END})(>|<>)(${END})|(\\w+)(-)(\\w+))$`);
 const SUCH = 'a link such as n1>n2, or n1-n2 for both ways';
 

@@ -1,6 +1,6 @@
 /** Finds the closest match for "did you mean" suggestions. */
 
-/** Longer words get no suggestion. */
+/** The maximum length of a word for which a suggestion is made. */
 const MAX_LENGTH = 60;
 
 /**

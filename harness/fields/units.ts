@@ -37,9 +37,9 @@ export const OFFSET_SCHEMA = {
 export const RATE_SCHEMA = { type: 'string', pattern: '^\\s*(max|\\d+(\\.\\d+)?\\s*/\\s*(s|m))\\s*$' };
 
 export interface DurationLimits {
-  /** In ms. Defaults to 0. */
+  /** The minimum duration in ms. Defaults to 0. */
   readonly min?: number;
-  /** In ms. Defaults to one week. */
+  /** The maximum duration in ms. Defaults to one week. */
   readonly max?: number;
   /** If true, `min` is exclusive. */
   readonly positive?: boolean;
@@ -96,7 +96,7 @@ export function formatDuration(ms: number): string {
   for (const unit of ['h', 'm', 's'] as const) {
     if (ms % MS[unit] === 0) return `${ms / MS[unit]}${unit}`;
   }
-  // This never uses exponent notation, because a parsed duration has at most six decimals.
+  // The number never prints in exponent notation, because a parsed duration has at most six decimals.
   return `${ms}ms`;
 }
 

@@ -12,7 +12,7 @@ export interface TestRun extends TestCase {
   /** Interleaved stdout and stderr. */
   readonly output: string;
   readonly virtualMs: number;
-  /** Equal for two runs with the same schedule. Undefined if the engine cannot tell. */
+  /** A fingerprint of the run's goroutine schedule. Undefined if the engine cannot compute one. */
   readonly schedule?: string;
   /** The files that a failed test wrote, by name, such as the course's visualization of a history. */
   readonly files: ReadonlyMap<string, Uint8Array>;
@@ -30,7 +30,7 @@ export interface Engine {
 }
 
 export interface EngineOptions {
-  /** As in `go test -run`. */
+  /** The pattern that selects tests, as in `go test -run`. */
   readonly pattern: string;
   readonly jobs: number;
   /** Virtual time limit of one test. */

@@ -4,14 +4,14 @@ import type { TestRun } from './engine.ts';
 
 export interface Failure {
   readonly message: string;
-  /** Such as `config.go:601`. */
+  /** The source location of the failure, such as `config.go:601`. */
   readonly place?: string;
 }
 
 const LONGEST_MESSAGE = 200;
 const CRASH = /^(?:panic|fatal error): .*/m;
 const TIMEOUT = /^panic: test timed out after (\S+)/m;
-/** Printed by `t.Fatalf` and `t.Errorf`. */
+/** Matches a message that `t.Fatalf` or `t.Errorf` printed. */
 const TEST_LOG = /^ +(\w[\w.-]*\.go:\d+): (.*)/gm;
 /** The failure message that the course's test framework prints since 2025, followed by the call stack. */
 const TESTER_FATAL = /Fatal: (.*)(?:[^]*?^ +\S.*?([\w.-]+\.go:\d+)$)?/m;

@@ -78,7 +78,7 @@ function suggestion(folder: string): string {
     const found = below(folder, 3).slice(0, 12);
     return found.length === 0 ? '' : `; packages with tests: ${found.join(', ')}`;
   } catch {
-    return ''; // an unreadable directory only costs the suggestion
+    return ''; // if the directory is unreadable, omit the suggestion
   }
 }
 

@@ -55,7 +55,7 @@ export class KeptFailures {
     try {
       return recordSchema.parse(JSON.parse(readFileSync(`${this.#stem(testCase)}.json`, 'utf8')));
     } catch {
-      return undefined; // most seeds have no record
+      return undefined; // most seeds have no stored failure
     }
   }
 

@@ -5,7 +5,7 @@ import { failureOf, messagePattern, type Failure } from './failure.ts';
 /** The failures of one test with the same message and place. `message` is that of the lowest seed. */
 export interface FailureGroup extends Failure {
   readonly test: string;
-  /** In ascending order. */
+  /** The failing seeds, in ascending order. */
   readonly seeds: readonly number[];
 }
 
@@ -17,7 +17,7 @@ export class Tally {
   virtualMs = 0;
   readonly #groups = new Map<string, FailureGroup & { seeds: number[] }>();
 
-  /** Most frequent first. */
+  /** The groups of failures, most frequent first. */
   get groups(): readonly FailureGroup[] {
     return [...this.#groups.values()]
       .map((group) => ({ ...group, seeds: group.seeds.toSorted((a, b) => a - b) }))

@@ -9,7 +9,7 @@ export class GoTestError extends Error {
 export interface GoContext {
   readonly cwd: string;
   readonly env?: { readonly [name: string]: string };
-  /** Defaults to `go` on the PATH. */
+  /** The `go` executable. Defaults to the one on the PATH. */
   readonly executable?: string;
   readonly signal?: AbortSignal;
 }
@@ -37,7 +37,7 @@ export async function go(args: readonly string[], context: GoContext): Promise<s
 }
 
 export interface Toolchain {
-  /** Such as `go1.26.3`. */
+  /** The Go version, such as `go1.26.3`. */
   readonly version: string;
   readonly root: string;
   readonly moduleCache: string;

@@ -11,8 +11,8 @@ import type { Backend } from './program/backend.ts';
 
 export interface HostDefinition {
   /**
-   * Modules implement the node contract, programs are external executables, Maelstrom nodes use stdin and stdout, and
-   * a running system was started by someone else.
+   * The kind of system that the host runs. Modules are JavaScript systems, programs are external executables, Maelstrom
+   * nodes use stdin and stdout, and a running system was started by someone else.
    */
   readonly runs: SystemKind;
   /** Whether a program must declare its `ports` to run on this host. */
@@ -58,14 +58,17 @@ export type SandboxStart = {
   /** Called in the harness. Returns the command that runs `argv`, the sandbox process; see `sandbox/enter.ts`. */
   launch(argv: readonly string[], run: SandboxRun): Promise<SandboxLaunch>;
 } &
-  /** `hosts/program` starts the nodes on the backend. */
+  /** With `backend`, `hosts/program` starts the nodes. With `attach`, the host connects to running nodes. */
   (
     | { backend(run: SandboxRun, program: BackendOptions): Promise<Backend> }
     | { attach(options: AttachOptions): Promise<Host> }
   );
 
 export interface SandboxLaunch {
-  /** Started with `SANDBOX_STDIO` and an IPC channel, both of which it must pass on. */
+  /**
+   * The command, which is started with `SANDBOX_STDIO` and an IPC channel, and must pass both on to the sandbox
+   * process.
+   */
   readonly argv: readonly string[];
   /** Added to the environment of the sandbox process. */
   readonly env?: { readonly [name: string]: string };

@@ -31,7 +31,7 @@ export interface HostOptions {
   readonly onAttached?: (prefix: string) => void;
   /** Fires when the run is interrupted; the host then stops waiting for nodes to become ready. */
   readonly signal?: AbortSignal;
-  /** ms since the start of the run. */
+  /** Returns the time in ms since the start of the run. */
   readonly now?: () => number;
   /** Called for a node's first protocol error of each kind. */
   readonly onMisfit?: (node: NodeId, what: string) => void;
@@ -56,7 +56,7 @@ export interface SaidMessage {
   readonly at: number;
   /** Process number in the history, if the message is from or to a client. */
   readonly process: number | undefined;
-  /** JSON: `src`, `dest`, `body`. Clients are `c0`, `c1`, … */
+  /** The message as JSON, with `src`, `dest` and `body`. Clients are named `c0`, `c1` and so on. */
   readonly message: string;
 }
 

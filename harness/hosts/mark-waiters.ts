@@ -1,4 +1,7 @@
-/** The callers that wait for a node to reach a mark. Callbacks run synchronously, as the simulator requires. */
+/**
+ * Tracks the callers that wait for a node to reach a mark (a named state that the node reports). Callbacks run
+ * synchronously, as the simulator requires.
+ */
 import type { NodeId } from '../../systems/contract.ts';
 
 /** One caller's wait for a mark. */

@@ -4,13 +4,13 @@ import type { NodeId } from '../../systems/contract.ts';
 
 /** One start of a node, from spawn to exit. */
 export interface Incarnation {
-  /** Resolves after the end was reported. */
+  /** Resolves after the process has exited and the exit was reported. */
   readonly gone: Promise<unknown>;
   /** Returns the state according to the operating system, or undefined if that is unknown. */
   observe(): 'running' | 'stopped' | 'ended' | undefined;
   pause(): Promise<void>;
   resume(): Promise<void>;
-  /** Sends SIGKILL before it returns. */
+  /** Kills the process. Sends SIGKILL synchronously. */
   kill(): void | Promise<void>;
 }
 

@@ -18,7 +18,7 @@ import { Unprepared } from './prepare.ts';
 const INDEX = ['index.js', 'index.mjs', 'index.ts'];
 const ENDINGS = ['.js', '.mjs', '.ts'];
 
-/** `./…`, `../…`, `/…` or a `file:` URL. */
+/** Matches a path (`./…`, `../…`, `/…`) or a `file:` URL. */
 export const SYSTEM_PATH = /^\.{0,2}[\\/]|^[A-Za-z]:[\\/]|^file:/;
 
 /** Whether a plan's `system.name` is a path rather than a name. */

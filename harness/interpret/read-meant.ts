@@ -5,7 +5,7 @@ import { Translator, type Wording } from './translator.ts';
 import { AmbiguousHistoryError } from './ambiguous-history-error.ts';
 
 export interface Reading extends Omit<ReadOptions, 'problemOf'> {
-  /** Undefined if the ops need no translation. */
+  /** How to translate the ops. Undefined if they need no translation. */
   readonly wording?: Wording | undefined;
 }
 

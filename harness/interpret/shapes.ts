@@ -15,7 +15,7 @@ export function shapeOf(value: Json | undefined): Shape {
   return '#map' in value || !Object.keys(value).some((name) => name.startsWith('#')) ? 'map' : 'plain';
 }
 
-/** `[key value]`, where a key is a text, a number or a keyword. */
+/** Returns the value if it is a pair `[key value]` whose key is a string, a number or a keyword. */
 export function pairOf(value: Json | undefined): readonly [Json, Json] | undefined {
   return isList(value) && value.length === 2 && shapeOf(value[0]) === 'plain'
     ? (value as readonly [Json, Json])

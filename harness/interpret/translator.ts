@@ -167,7 +167,7 @@ export class Translator {
       const key = this.#names.of(pair[0]);
       return isAsked ? extended(op, { key }) : extended(op, { key, value: pair[1] });
     }
-    // A function without an argument has its key as the value, as in `acquire door`.
+    // For a function that takes no argument, the value is the key, as in `acquire door`.
     if (op.type !== 'invoke') return extended(op, { value });
     if (!needsArgument(op.f)) return extended(op, { key: this.#names.of(value) });
     return `expected a value [key value], but found ${excerpt(value)}`;

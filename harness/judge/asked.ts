@@ -96,7 +96,7 @@ function failedCasOf(failedCas: FailedCas): ((op: Op) => Op) | undefined {
   switch (failedCas) {
     case 'mismatch':
       return undefined;
-    case 'observed': // a cas with another error failed for another reason
+    case 'observed': // only a cas that failed without an error counts as a mismatch
       return (op) => (isFailedCas(op) && op.error === undefined ? extended(op, { error: MISMATCH }) : op);
     case 'dropped':
       return (op) => (isFailedCas(op) && op.error === MISMATCH ? { ...op, error: 'dropped' } : op);

@@ -185,7 +185,10 @@ async function invariantsOf(history: string, plan: Plan | undefined): Promise<Sy
   return invariantsBeside(plan, folder.verdict);
 }
 
-/** Throws `AmbiguousHistoryError` if the plan is unreadable, because it may require more checks than the history suggests. */
+/**
+ * Returns the plan in the history's run folder, if any. Throws `AmbiguousHistoryError` if the plan is unreadable,
+ * because it may require more checks than the history suggests.
+ */
 async function planBeside(
   history: string,
   { checker, model, workload }: CheckRequest,

@@ -19,7 +19,7 @@ export interface UserOptions {
   readonly checker?: CheckerName;
   readonly model?: string;
   readonly workload?: string;
-  /** `none`, `value`, or the name of a member. */
+  /** Where an op's key comes from: `none`, `value`, or the name of a field. */
   readonly key?: string;
   readonly init?: Json;
   readonly nilReads?: NilReads;
@@ -53,9 +53,9 @@ export interface Interpretation {
   /** The entries of `--map`, for the reader. */
   readonly aliases: FunctionNames | undefined;
   readonly hasLateArguments: boolean;
-  /** For a counter: `inc` or `dec` has an amount as its argument. */
+  /** For a counter: whether `inc` or `dec` takes an amount as its argument. */
   readonly hasAmounts: boolean;
-  /** For registers: the invocation of a read already holds its result. */
+  /** For registers: whether the invocation of a read already holds its result. */
   readonly readsHaveValues: boolean;
   /** Undefined if no transactions are checked. */
   readonly level: Decided<RequestedLevel> | undefined;

@@ -78,7 +78,7 @@ export interface Question {
 
 /** The thread that terminates a check at its time or memory limit, and then reports the results received so far. */
 export interface Supervisor {
-  /** A value of `performance.now()` at which searches should stop by themselves. */
+  /** The time at which searches should stop by themselves, as a `performance.now()` value. */
   readonly deadline: number | undefined;
   readonly spareMemory: (() => number) | undefined;
   /** Called with the results so far, and the names of the checks that have none yet. */
@@ -96,10 +96,11 @@ export interface Judged extends Pick<RunVerdict, 'verdict' | 'ops' | 'checks'> {
   readonly changes: readonly string[];
 }
 
-/** Throws `HistoryFormatError` if the file is not a history. */
+/** Checks a history file. Throws `HistoryFormatError` if the file is not a history. */
 export async function judge(file: string, question: Question): Promise<Judged> {
   const asked = { logs: () => logsBeside(file), sdkOutputs: () => sdkOutputsBeside(file), ...question };
-  // A witness lists every operation, so it cannot be built in bounded memory.
+  // Do not check in segments if a witness is requested: it lists every operation, so it cannot be built in bounded
+  // memory.
   const maySegment = canSegment(asked.checks, asked.workload.model) && !asked.linearizable?.witness;
   if (maySegment && looksLong(file)) return judgeInSegments(file, asked);
   const judgement = new Judgement(asked);
@@ -209,7 +210,7 @@ export class Judgement {
   }
 
   #shown(results: readonly CheckResult[]): RunVerdict['checks'] {
-    // The details are JSON, but zod types them differently.
+    // The cast is safe: the details are JSON, but zod gives them another type.
     return (this.#endedEarly ? afterEarlyEnd(results) : results) as RunVerdict['checks'];
   }
 }

@@ -27,7 +27,10 @@ export interface HistorySupervisor extends Omit<Supervisor, 'onPartial'> {
   ): void;
 }
 
-/** `wishes` must be the options passed to `prepare`. Throws `HistoryFormatError` and `AmbiguousHistoryError`. */
+/**
+ * Checks a history that `prepare` has interpreted. `wishes` must be the options passed to `prepare`. Throws
+ * `HistoryFormatError` and `AmbiguousHistoryError`.
+ */
 export async function judgePrepared(
   prepared: Prepared,
   wishes: CheckRequest,

@@ -15,7 +15,10 @@ export function canSegment(checks: readonly CheckerName[], model: Model | undefi
   return checks.includes('linearizable') && SEGMENTED_MODELS.includes((model as Model).name);
 }
 
-/** A compressed file or a pipe can turn out to be long while it is read. */
+/**
+ * Estimates from the file size whether a history is long. A compressed file or a pipe can still turn out to be long
+ * while it is read.
+ */
 export function looksLong(file: string): boolean {
   const size = statSync(file, { throwIfNoEntry: false })?.size ?? 0;
   return size * (/\.(?:gz|zst)$/.test(file) ? 4 : 1) > LONG_HISTORY_BYTES;

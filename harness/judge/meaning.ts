@@ -26,7 +26,7 @@ import type { Shape } from '../interpret/shapes.ts';
 import type { Survey } from './survey.ts';
 import { AmbiguousHistoryError } from '../interpret/ambiguous-history-error.ts';
 
-/** Throws `AmbiguousHistoryError`. */
+/** Returns the interpretation of a history. Throws `AmbiguousHistoryError` if an option is needed to decide. */
 export function meaningOf(
   survey: Survey,
   format: FormatName,
@@ -288,7 +288,7 @@ function keysOf(
   if (survey.transactions === 'single' && model !== 'multi-register')
     return { value: { from: 'steps' }, from: 'history' };
   if (model === 'multi-register' && !survey.hasKeys) return { value: { from: 'nowhere' }, from: 'history' };
-  // Ids and echoed payloads may be pairs, but have no key.
+  // Generated ids and echoed payloads may look like `[key value]` pairs, but have no key.
   const isKeyless = [...survey.functions.keys()].every((f) =>
     ['generate', 'echo'].includes(names.get(f) ?? f),
   );
@@ -313,7 +313,7 @@ function bareKeyIn({ functions }: Survey, names: FunctionNames): string | undefi
   for (const [f, { asked, answered }] of functions) {
     const name = names.get(f) ?? f;
     const isLock = name === 'acquire';
-    // The invocation value of a read may be its result, filled in afterwards.
+    // A read's invocation may hold its result, filled in afterwards, so check such reads too.
     const isRead = (name === 'read' || name === 'get') && [...answered].some(isSomething);
     if ((isLock || isRead) && [...asked].some(isSomething)) return f;
   }

@@ -21,7 +21,7 @@ export interface Available {
 
 export interface Needs {
   readonly operations: number;
-  /** In bytes. */
+  /** The disk space that the run needs, in bytes. */
   readonly disk: number;
   readonly memory: number;
   /** False if the history must be held in memory to be checked. */
@@ -45,7 +45,10 @@ const ASSUMED_RATE = 10_000;
 /** Checks that keep nothing for each operation. */
 const STREAMING: readonly CheckerName[] = ['log-pattern', 'answers', 'invariants'];
 
-/** Returns undefined for a run that is not long. Loads no module of the user's. */
+/**
+ * Estimates the resources that a long run needs, without loading any user module. Returns undefined for a run that is
+ * not long.
+ */
 export function needsOf(plan: Plan, available: () => Available): Needs | undefined {
   const { workload, time, checks } = plan;
   const rate = workload.rate === Infinity ? ASSUMED_RATE : workload.rate;

@@ -49,7 +49,10 @@ export function requirementsOf(plan: Plan): Requirements {
   };
 }
 
-/** Maelstrom runs report these measurements even if the plan sets no limit for them. */
+/**
+ * Returns the plan's goals for messages, latency and availability. Maelstrom runs report these measurements even if the
+ * plan sets no limit.
+ */
 export function goalsOf({ host, require: { messagesPerOp, stable, availability } }: Plan): Goals | undefined {
   const isAsked = [messagesPerOp, stable, availability].some((goal) => goal !== undefined);
   return isAsked || hosts[host].runs === 'maelstrom' ? { messagesPerOp, stable, availability } : undefined;

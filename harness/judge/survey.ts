@@ -37,8 +37,8 @@ export class Surveyor {
   #hasKeys = false;
   #pairs = true;
   /**
-   * Evidence about keys. `#telling`: an invocation looks like `[key nil]` or a keyed cas. `#odd`: a pair appears as a
-   * result or as an unneeded argument. `#empty`: an invocation has no value.
+   * Evidence on whether values contain keys. `#telling`: an invocation looks like `[key nil]` or a keyed cas. `#odd`: a
+   * pair appears as a result or as an unneeded argument. `#empty`: an invocation has no value.
    */
   #telling = false;
   #odd = false;

@@ -21,7 +21,7 @@ export interface SearchOptions {
 const WITH_INTEGER: readonly CheckerName[] = ['counter', 'final-sum', 'bank'];
 const FORMATS_WITH_OPERATIONS: readonly FormatName[] = ['jsonl', 'json', 'csv'];
 
-/** Throws `AmbiguousHistoryError`. */
+/** Throws `AmbiguousHistoryError` if the user gave an option that no selected check uses. */
 export function refuseUnusedOptions(
   meaning: Interpretation,
   said: UserOptions & SearchOptions,

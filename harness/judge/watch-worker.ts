@@ -42,7 +42,8 @@ const run = connect<WatchOwner, WatchApi>(parentPort, { events: { grown } });
 
 /** Checking stops at the first violation, so the thread is free to compute an explanation. */
 async function explain(violation: SeenViolation): Promise<void> {
-  // A compressed history is too long to check in memory; the verdict explains the violation after the run.
+  // If the plain file is gone, the history was compressed and is too long to check in memory. The verdict explains the
+  // violation after the run.
   if (violation.explanation === undefined && !existsSync(file)) return;
   const explanation =
     violation.explanation ?? (await explainSoFar(file, violation, { model, system, leaderRole }));

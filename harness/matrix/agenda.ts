@@ -37,7 +37,7 @@ export class BadPlan extends Error {
   override readonly name = 'BadPlan';
 }
 
-/** Throws `BadPlan`. */
+/** Lists the bugs and exploration plans below `plans`. Throws `BadPlan` if a plan is missing or invalid. */
 export function agendaOf(plans: string, catalogue: Catalogue): Agenda {
   const explored = swarmsIn(join(plans, 'explore'), catalogue).filter(({ plan }) => !runsPrograms(plan.host));
   const aims = Object.entries(catalogue.systems).flatMap(([system, { bugs }]) =>

@@ -31,14 +31,14 @@ export type Section = (typeof SECTIONS)[number];
 export interface Arguments {
   readonly help: boolean;
   readonly isAsked: (aim: Pick<Aim, 'system' | 'bug'>) => boolean;
-  /** Defaults to all systems. */
+  /** The systems to search. Defaults to all. */
   readonly systems: readonly string[];
   readonly sections: readonly Section[];
   readonly correct: number;
   readonly seed: number;
   readonly seeds: number;
   readonly tries: number;
-  /** In milliseconds. */
+  /** The time limit in ms. */
   readonly duration: number;
   readonly jobs: number;
   readonly out: string;
@@ -52,7 +52,7 @@ export class BadArguments extends Error {
 
 const CORRECT_SEEDS = '2000';
 
-/** Throws `BadArguments`. */
+/** Parses the command line. Throws `BadArguments` if it is invalid. */
 export function argumentsFrom(argv: readonly string[], { systems }: Pick<Catalogue, 'systems'>): Arguments {
   const { values } = parsed(argv);
   const bugs = Object.values(systems).flatMap((system) => Object.keys(system.bugs));

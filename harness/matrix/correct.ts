@@ -1,4 +1,4 @@
-/** Explores a correct system with one of its swarms. No seed may cause a violation or stall. */
+/** Explores a correct system with one of its exploration plans (swarms). No seed may cause a violation or stall. */
 import { relative } from 'node:path';
 import { explore } from '../explore/explore.ts';
 import { spaceOf } from '../explore/space.ts';

@@ -1,4 +1,4 @@
-/** Result types of the matrix, from which the table is rendered. */
+/** Result types of the matrix, the search for every seeded bug. The Markdown table is rendered from them. */
 
 /** Search method: seeds of the bug's own plan, or a swarm (exploration). */
 export type Way = 'plan' | 'swarm';
@@ -15,7 +15,7 @@ export interface Row {
   /** The first seed, and the number of seeds run until the bug was found or a limit was reached. */
   readonly first: number;
   readonly seeds: number;
-  /** Wall ms. */
+  /** The duration of the search, in ms of wall time. */
   readonly wall: number;
   /** Virtual time in ms. Null for real processes. */
   readonly virtual: number | null;

@@ -13,7 +13,7 @@ const NUMBERS = ['msg_id', 'in_reply_to'];
 
 export class Carried {
   readonly #elements: ReadonlySet<Id>;
-  /** Fields that sometimes hold non-elements. */
+  /** The fields that sometimes hold a value that is not an element of the set. */
   readonly #others = new Set<string>(NUMBERS);
 
   constructor(elements: ReadonlySet<Id>) {

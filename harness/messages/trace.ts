@@ -56,7 +56,7 @@ export async function traceOf(
   const spread = await spreadOf(file, request, value);
   if (spread !== undefined) {
     const ofClient = meanwhile.filter(({ message }) => message.src === client || message.dest === client);
-    // The node that received the request already has the value.
+    // Ignore messages to the node that received the request, which already has the value.
     const toOthers = ({ message }: RecordedMessage): boolean => message.dest !== request.message.dest;
     const { hops, informed } = carrying([...ofClient, ...spread.messages], client, toOthers, answered);
     const missing = spread.nodes.filter((node) => !informed.has(node) && node !== request.message.dest);

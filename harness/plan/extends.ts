@@ -42,7 +42,7 @@ export function applyBases(plan: Source): Bases {
     if (!isMap(contents) || !contents.has('extends')) return;
     const content = toData(doc);
     const named = 'data' in content ? [own(content.data, 'extends')].flat() : [];
-    // The schema reports a value of the wrong type.
+    // Skip a value of the wrong type, which schema validation reports.
     if (named.length === 0 || !named.every((name): name is string => typeof name === 'string' && name !== ''))
       return;
     const place = position(text, locate(doc, ['extends'], 'value') ?? { start: 0, end: 0 });
@@ -61,7 +61,7 @@ export function applyBases(plan: Source): Bases {
       const inherited = toData(base.doc);
       if (!('data' in inherited) || !isMapping(inherited.data))
         return refuse(`${quoted(name)} is not a mapping of plan fields`);
-      // A plan's name also names its results, which two plans must not share by accident.
+      // Do not inherit `name`: it also names the results folder, which two plans must not share by accident.
       const { name: _, ...fields } = inherited.data;
       inherit(doc, contents, movedTo(fields, dirname(path), dirname(file)), '');
     }

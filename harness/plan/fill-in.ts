@@ -67,7 +67,7 @@ export function fillIn(wellFormed: WellFormed, file: string, { systems, workload
     }),
     ...(schedule !== undefined && { schedule: schedule.map(faultOf) }),
     seed: plan.seed ?? randomInt(SEEDS),
-    // An unloaded system has no option declarations, so `explore` is dropped.
+    // Drop `explore` if the system's module is not loaded, because its option declarations are then unknown.
     ...(explore && known && { explore: exploredFrom(explore, known.options) }),
   };
 }

@@ -25,7 +25,9 @@ export function findPlans(asked: readonly string[], usual: readonly string[]): r
   return found.length > 0 || kindOf(FOLDER) !== 'folder' ? found : plansIn(FOLDER);
 }
 
-/** Returns the built-in swarm of a built-in program, unless `name` also names a plan of the user's. */
+/**
+ * Returns the built-in exploration plan (swarm) of a built-in program, unless `name` also names a plan of the user's.
+ */
 export function swarmPlanNamed(name: string): string | undefined {
   const isUsers =
     kindOf(name) === 'file' || (withEnding(name) ?? withEnding(join(FOLDER, name))) !== undefined;

@@ -21,7 +21,7 @@ export function planJsonSchema(catalogue?: Catalogue) {
     override: ({ zodSchema, jsonSchema }) => {
       const known = names.get(zodSchema);
       if (known !== undefined && zodSchema !== workload.shape.model) {
-        // The name can also be the path of a custom module.
+        // Besides the known names, accept the path of a custom module.
         jsonSchema.anyOf = [{ enum: [...known] }, { type: 'string', pattern: SYSTEM_PATH.source }];
       } else if (known !== undefined) jsonSchema.enum = [...known];
       if (catalogue === undefined || jsonSchema.anyOf === undefined) return;

@@ -58,7 +58,7 @@ function checkNamed(system: unknown, { attach, nodes, options }: SystemEntry): M
   const count = entriesOf(own(system, 'at')).length;
   const ineffective = entriesOf(own(system, 'options')).filter(([name, value]) => {
     const spec = Object.hasOwn(options, name) ? options[name] : undefined;
-    // The plan in a run folder lists every option, with its default.
+    // Accept an option that has its default value, because the plan in a run folder lists every option.
     return (
       spec !== undefined &&
       !attach.options.includes(name) &&

@@ -22,7 +22,7 @@ function checkObject(
   { object, needs }: WorkloadEntry,
   operations: readonly string[],
 ): Mistake[] {
-  // A workload that lacks operations has already been reported.
+  // Skip this check if the client lacks one of the workload's operations, which is reported elsewhere.
   if (!needs.every((f) => offered.includes(f)) && own(given, 'ops') === undefined) return [];
   const f = operations.find((one) => Object.hasOwn(objects, one) && !objects[one]!.includes(object ?? ''));
   if (f === undefined) return [];

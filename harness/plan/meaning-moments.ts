@@ -1,4 +1,7 @@
-/** Validates the moments of faults, and applies the default target of such faults. */
+/**
+ * Validates the `on` field of faults that start at a *moment* (a file operation or a reply), and applies the default
+ * target of such faults.
+ */
 import { faults } from '../../nemesis/faults.ts';
 import type { Catalogue } from '../fields/catalogue.ts';
 import type { Topology } from '../fields/topology.ts';

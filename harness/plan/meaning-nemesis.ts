@@ -35,7 +35,7 @@ export function checkNemesis(
       ...checkHostCan(path, fault, entry, setting),
       ...(lookup(faultDefinitions, fault)?.mistakes(entry, aroundOf(path, entry, setting)) ?? []),
       ...checkAmong(path, fault, entry, setting),
-      // The target of a stall names clients, not nodes.
+      // Do not validate the target of a `stall` against the nodes, because it names clients.
       ...(fault === 'stall' ? [] : checkTarget(path, fault, entry, setting)),
       ...checkMoment(path, entry, setting),
       ...checkTiming(path, fault, entry, own(data, 'time')),

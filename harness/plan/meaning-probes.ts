@@ -6,7 +6,7 @@ import { isMapping } from './paths.ts';
 
 const WAYS = ['http', 'command', 'send'];
 
-/** A probe sends exactly one request. */
+/** Checks that a probe has exactly one of `http`, `command` and `send`. */
 export function checkProbe(path: Path, probe: unknown): Mistake[] {
   if (!isMapping(probe)) return [];
   const ways = WAYS.filter((way) => own(probe, way) !== undefined);

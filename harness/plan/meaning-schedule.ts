@@ -35,7 +35,7 @@ export function checkSchedule(
     const fault = meantFault(entry);
     if (typeof entry !== 'object' || entry === null) continue;
     if (fault !== undefined) mistakes.push(...checkHostCan(path, fault, entry, setting));
-    // A recorded run must open and replay even if one of its faults had no effect.
+    // Skip the check for faults without effect in a recorded run, which must still open and replay.
     const face = catalogue.isToRead || catalogue.isReplay ? undefined : lookup(faultDefinitions, fault);
     mistakes.push(...(face?.scheduledMistakes?.(entry, aroundOf(path, entry, setting)) ?? []));
     if (setting.topology) mistakes.push(...checkNodes(path, fault ?? '', entry, setting.topology));

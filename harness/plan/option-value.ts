@@ -2,7 +2,7 @@
 import type { OptionSpec, OptionValue } from '../../systems/contract.ts';
 import { parseDuration } from '../fields/units.ts';
 
-/** `given` must already be validated. Durations are returned in ms. */
+/** Converts an option value that was already validated. Durations are returned in ms. */
 export function optionValue(given: OptionValue, spec: OptionSpec): OptionValue {
   if (spec.kind === 'duration') {
     const parsed = parseDuration(given, spec);

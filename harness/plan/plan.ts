@@ -28,7 +28,7 @@ export type CheckName = CheckerName;
 export type SeedName = 'workload' | 'faults' | 'network' | 'disks' | 'nodes';
 
 export interface Plan {
-  /** Also names the directory for the plan's runs. May contain letters, digits, `.`, `_` and `-`. */
+  /** The plan's name, which also names the directory for its runs. May contain letters, digits, `.`, `_` and `-`. */
   readonly name: string;
   readonly system: PlanSystem;
   readonly host: HostName;
@@ -150,9 +150,12 @@ export interface Exploration {
   };
   /** The fault types to pick from, replacing the plan's `nemesis`. */
   readonly faults?: 'all' | readonly FaultName[];
-  /** Dimension → choice → settings. Each seed applies one choice of each dimension. */
+  /**
+   * Maps each dimension to its choices, and each choice to plan settings. Each seed applies one choice of each
+   * dimension.
+   */
   readonly variants?: Unparsed<'variants'>;
-  /** Path → items. Each seed sets the path to a non-empty subset of the items. */
+  /** Maps the path of a plan field to a list of items. Each seed sets the field to a non-empty subset of the items. */
   readonly subsets?: Unparsed<'subsets'>;
   /** Faults in plan syntax. Each seed adds each of them with probability 1/2. */
   readonly nemesis?: Unparsed<'nemesis'>;

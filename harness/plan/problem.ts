@@ -2,7 +2,10 @@
 
 export interface PlanProblem {
   readonly file: string;
-  /** 1-based. Undefined if the error has no position, such as a missing file or a command-line override. */
+  /**
+   * The line number, starting at 1. Undefined if the error has no position, such as a missing file or a command-line
+   * override.
+   */
   readonly line: number | undefined;
   readonly column: number | undefined;
   /** The field path in `--set` syntax, such as `nemesis.0.shape`. Empty for the whole plan. */

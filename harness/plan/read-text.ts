@@ -24,7 +24,7 @@ export function readText(
       const stat = fstatSync(fd);
       if (stat.isDirectory()) return problem('this is a directory', { expected: 'a YAML file' });
       if (stat.isCharacterDevice()) return problem('this is a device', { expected: 'a YAML file' });
-      // A character takes at most four bytes.
+      // Reject an oversized file before reading it. A character takes at most four bytes.
       if (stat.size > 4 * MAX_CHARS)
         return problem(`a plan has at most ${MAX_CHARS} characters; this file has ${stat.size} bytes`);
       bytes = readFileSync(fd);

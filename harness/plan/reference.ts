@@ -18,7 +18,7 @@ This page lists every field of a plan. It is generated from the schema that vali
 | node | \`n1\`, or a name such as \`master1\` |
 | link | \`n1>n2\` (one direction), \`n1-n2\` or \`n1<>n2\` (both directions), \`clients-n1\` |`;
 
-/** Throws if a field of the schema has no description. */
+/** Returns the reference as Markdown. Throws if a field of the schema has no description. */
 export function planReference(): string {
   const plan: Field = planJsonSchema();
   const fields = propertiesOf(plan);

@@ -50,7 +50,8 @@ export function resolvePlan(
       problems: [inText({ start: 0, end: 0, message: 'the file is empty' })],
     };
   }
-  // The plan of a recorded run is complete, and must not make Faultline read other files.
+  // Ignore `extends` in the plan of a recorded run: that plan is complete, and must not make Faultline read other
+  // files.
   const bases = catalogue.isToRead ? { sources: [], problems: [] } : applyBases({ file, text, doc });
   if (bases.problems.length > 0) return { problems: bases.problems };
   const planned = doc.get('time') ?? DEFAULTS.time;

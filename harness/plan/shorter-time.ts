@@ -24,7 +24,10 @@ interface Move {
   readonly fields?: object;
 }
 
-/** `data` already has the new `time`; `planned` is the original one. */
+/**
+ * Moves the start times of faults earlier, in proportion to the shorter run. `data` already has the new `time`;
+ * `planned` is the original one.
+ */
 export function earlierFaults(data: unknown, planned: unknown): Earlier {
   const [time, before] = [lengthOf(own(data, 'time')), lengthOf(planned)];
   if (time === undefined || before === undefined || time >= before || time === 0) return { data };

@@ -21,9 +21,9 @@ import {
 import { lookAlikeIn, lookAlikes } from './look-alikes.ts';
 import { quoted, type Path, type Place, type SyntaxMistake } from '../fields/mistake.ts';
 
-/** Enough for a plan that lists about 15,000 operations. */
+/** The maximum length of a plan, enough to list about 15,000 operations. */
 export const MAX_CHARS = 2 ** 20;
-/** The parser's duplicate-key check is quadratic in the number of fields. */
+/** The maximum number of fields in a mapping, because the parser's duplicate-key check takes quadratic time. */
 const MAX_FIELDS = 1000;
 const MAX_ALIASES = 100;
 const MAX_DEPTH = 50;
@@ -79,7 +79,7 @@ export function toData(
   try {
     return { data: doc.toJS({ maxAliasCount: MAX_ALIASES }) as unknown };
   } catch (error) {
-    // The library's own alias limit, which also counts nested aliases.
+    // The YAML library throws a ReferenceError at its own alias limit, which also counts nested aliases.
     if (error instanceof ReferenceError) return { mistakes: [tooMany(aliases[0])] };
     throw error;
   }

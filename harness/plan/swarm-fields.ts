@@ -1,7 +1,7 @@
 /** Schema of the `explore` fields that choose a configuration for each seed. */
 import { z } from 'zod';
 
-/** Fields that identify an exploration or decide which code is loaded. */
+/** The fields that a variant must not change, because they identify the exploration or decide which code is loaded. */
 const FIXED = ['name', 'host', 'seed', 'system', 'system.name', 'explore', 'explore.variants'];
 
 const json = z.json({ error: 'any value' });

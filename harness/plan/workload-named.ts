@@ -8,7 +8,7 @@ import { Unprepared } from '../hosts/prepare.ts';
 import { absoluteSystem, exportedAt, isSystemPath, shownSystem } from '../hosts/system.ts';
 import type { PlanWorkload } from './plan.ts';
 
-/** Rejects with `Unprepared` if the custom module is invalid. */
+/** Returns the plan's workload. Rejects with `Unprepared` if a custom module is invalid. */
 export async function workloadNamed({ name, own }: Pick<PlanWorkload, 'name' | 'own'>): Promise<Workload> {
   if (own !== undefined || !isSystemPath(name)) return workloadOf({ name, own });
   const exported = await exportedAt(absoluteSystem(name, process.cwd()), 'workload');

@@ -17,7 +17,7 @@ export function withoutServers(system: ProgramSystem): ProgramSystem {
 /** Puts the run's prefix before every key that clients send, and hides secrets in their errors. */
 export function withOwnData(system: ProgramSystem, fields: Extension): ProgramSystem {
   const redact = redactorOf(fields);
-  // The SQL client works in a schema that is named after the prefix.
+  // The SQL client needs no key prefix, because it works in a schema that is named after the prefix.
   const prefixesKeys = !isSqlSystem(system) || definesClient(fields.client);
   const count = Object.keys(fields.at ?? {}).length;
   return {

@@ -7,7 +7,7 @@ import { fillIn } from './template-vars.ts';
 import { commandFor } from './node-templates.ts';
 
 export const DESCRIBED_NODES = { default: 3, min: 1, max: 250 };
-/** Shells have no version worth recording. */
+/** Matches shells, whose versions are not worth recording. */
 const SHELL = /^(env|(ba|da|z)?sh)$/;
 /** Interpreters, which run the user's code but are not part of a release of that code. */
 const INTERPRETER = /^(python[\d.]*|node|deno|bun|java|ruby|perl|php|dotnet|erl|elixir)$/;

@@ -3,9 +3,9 @@ import { memberOf } from '../../history/json.ts';
 import { programFields } from './fields.ts';
 import { dialectOf } from './sql-client.ts';
 
-/** `{host}:8080`, `{ip}:8080`. */
+/** Matches a port after a host placeholder, as in `{host}:8080` or `{ip}:8080`. */
 const NAMED = /\{(?:host|ip)\}:(\d{1,5})\b/g;
-/** `GET :8080/status`. */
+/** Matches the port in a request line, as in `GET :8080/status`. */
 const ASKED = /^[A-Z]+ :(\d{1,5})\//;
 
 /**

@@ -34,7 +34,7 @@ export async function matchingAnswerTo(probe: Probe, probed: Probed): Promise<st
   );
 }
 
-/** `^` and `$` match at every line of a response. */
+/** Compiles a probe's pattern so that `^` and `$` match at every line of a response. */
 export function patternOf(match: string): RegExp {
   return new RegExp(match, 'm');
 }

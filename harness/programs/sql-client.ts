@@ -11,7 +11,7 @@ import { memberOf } from '../../history/json.ts';
 
 export const dialects: { readonly [name in Dialect['name']]: Dialect } = { postgres, mysql };
 
-/** `client` may be parsed or raw. */
+/** Returns the SQL dialect that a plan's `client` selects, if any. `client` may be parsed or raw. */
 export function dialectOf(client: unknown): Dialect | undefined {
   return Object.values(dialects).find(({ name }) => name === memberOf(client, 'sql'));
 }

@@ -31,7 +31,7 @@ export async function statusOf(
   });
 }
 
-/** Throws if the response lacks the role. */
+/** Parses a node's status from its response. Throws if the response lacks the role. */
 export function statusIn(answer: string, fields: StatusFields, context: StatusContext): ProgramStatus {
   const { node, leaderRole, plainRole } = context;
   if ((fields.role ?? fields.leads ?? fields.match ?? fields.term ?? fields.commit) === undefined)

@@ -17,7 +17,7 @@ interface NamedSystem {
   readonly layout?: Layout;
 }
 
-/** Rejects with `Unprepared`, as `systemNamed` does. */
+/** Returns the plan's system. Rejects with `Unprepared` if it cannot be loaded. */
 export async function systemOf(named: NamedSystem): Promise<SystemTraits> {
   const system = await withFields(named);
   const fields = named.described ?? named.extension;

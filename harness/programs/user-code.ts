@@ -65,12 +65,12 @@ export function catchUncaught(subject: string | undefined, onError: (error: unkn
   process.exit = (code) => {
     const caller = framesOf(new Error())[1];
     if (caller?.file.startsWith(OWN_FOLDER)) return exit(code);
-    // There is no caller if `process.exit` itself is the callback of a timer or an event.
+    // `caller` is undefined if `process.exit` itself is the callback of a timer or an event.
     const error = new Unprepared(`${subject} called process.exit(${code ?? ''})${placeOf(caller)}`);
     onError(error);
     throw error;
   };
-  // Covers `import { exit } from 'node:process'`.
+  // Also replace the function for modules that use `import { exit } from 'node:process'`.
   syncBuiltinESMExports();
 }
 
@@ -78,7 +78,7 @@ function isReported(thrown: unknown): thrown is Error {
   return thrown instanceof Error && ['Unprepared', 'ModelError'].includes(thrown.name);
 }
 
-/** Innermost first, without Node's internal frames. */
+/** Parses the stack frames of an error, innermost first, without Node's internal frames. */
 function framesOf(thrown: unknown): readonly Frame[] {
   const stack = thrown instanceof Error ? (thrown.stack ?? '') : '';
   return [...stack.matchAll(FRAME)].map(([, where, line]) => ({

@@ -78,10 +78,10 @@ export class Asker implements SeedRunner {
     this.#queue = new server.bull.Queue(queueOf(campaign.id), {
       connection: server.client,
       skipVersionCheck: true,
-      // Keep results until they are fetched.
+      // Keep finished jobs in Redis until their results are fetched.
       defaultJobOptions: { removeOnComplete: false, removeOnFail: false, attempts: 3 },
     });
-    this.#queue.on('error', () => undefined); // commands report the same errors
+    this.#queue.on('error', () => undefined); // ignore: the queue's commands reject with the same errors
     server.lost.addEventListener('abort', () => this.#break(server.lost.reason), { once: true });
     this.#board = new WorkerRegistry(server.client, 'workers');
     const notices = new WorkerRegistry<CampaignNotice>(server.client, 'campaigns');
@@ -115,7 +115,7 @@ export class Asker implements SeedRunner {
         resolve(outcome);
       };
       const abort = (): void => done({ kind: 'aborted' });
-      setMaxListeners(0, signal); // one listener per pending seed
+      setMaxListeners(0, signal); // lift the limit: each pending seed adds a listener
       signal.addEventListener('abort', abort, { once: true });
       if (this.#waiting.push({ plan, signal, done }) === 1) setImmediate(() => this.#send());
     });
@@ -229,7 +229,10 @@ export class Asker implements SeedRunner {
     return true;
   }
 
-  /** Newest first, so that the seeds that do run are consecutive. */
+  /**
+   * Removes the cancelled jobs that no worker is running. Removes the newest first, so that the seeds that do run are
+   * consecutive.
+   */
   async #removeWithdrawn(): Promise<void> {
     for (const [id, out] of [...this.#out].reverse()) {
       if (!out.isWithdrawn) continue;

@@ -27,7 +27,9 @@ export interface FetchedRun extends RunOutcome {
   readonly plan: Plan;
 }
 
-/** Throws on file system errors, and if the run has no verdict. */
+/**
+ * Saves a run that a worker sent to a local run folder. Throws on file system errors, and if the run has no verdict.
+ */
 export function fetchedRun(
   run: PackedRun,
   { out, system: name, reproduce, isLatest }: FetchedOptions,

@@ -8,7 +8,10 @@ const TICKS_PER_PING = 4;
 
 export class Heartbeat {
   readonly #timer: NodeJS.Timeout;
-  /** Counts ticks rather than clock time, so that a suspended or busy client does not blame the server. */
+  /**
+   * The number of timer ticks without a response. Counting ticks rather than time keeps a suspended or busy client from
+   * blaming the server.
+   */
   #silentTicks = 0;
 
   /** Calls `onTimeout` once if no `ping` succeeds for `timeout()` ms. */

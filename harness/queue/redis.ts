@@ -44,7 +44,7 @@ const CONNECT_MS = 5000;
 const FIRST_RESPONSE_MS = 20_000;
 const LONGEST_PAUSE_MS = 2000;
 
-/** Rejects with `QueueUnusable`. */
+/** Connects to the Redis server at `url`. Rejects with `QueueUnusable` if the server cannot be used. */
 export async function openServer(url: string, options: ServerOptions = {}): Promise<Server> {
   const { timeout = 60_000, signal = new AbortController().signal } = options;
   const shown = shownUrl(url);
@@ -149,7 +149,7 @@ async function packages(): Promise<{ bull: Bull; redis: Pick<typeof import('iore
   }
 }
 
-/** Omits the password. */
+/** Formats the server's address for messages, without the password. */
 function shownUrl(url: string): string {
   const { hostname, port } = new URL(url);
   return `${hostname}:${port || 6379}`;

@@ -12,7 +12,7 @@ export interface CampaignNotice {
   readonly id: string;
   readonly plan: string;
   readonly seed: number;
-  /** The result of `programVersion`. */
+  /** Faultline's version and build, as `programVersion` returns it. */
   readonly faultline: string;
   readonly host: Plan['host'];
   /** The real-time host for seeds that `host` cannot run. */

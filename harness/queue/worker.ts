@@ -149,7 +149,7 @@ export async function work(options: WorkerOptions): Promise<void> {
         maxStalledCount: MAX_STALLED,
       },
     );
-    worker.on('error', () => undefined); // BullMQ retries; `lost` signals a permanent failure
+    worker.on('error', () => undefined); // ignore: BullMQ retries, and `lost` signals a permanent failure
     return { campaign, worker, threads: pool };
   }
 
@@ -183,7 +183,7 @@ export async function work(options: WorkerOptions): Promise<void> {
       }
     }
     const run = async (plan: Plan): Promise<SeedResult> => {
-      // A signal per seed, because a long-lived signal keeps every signal derived from it.
+      // Use a new controller for each seed, because a long-lived signal retains every signal derived from it.
       const seed = new AbortController();
       const outcome = await unlessAborted(pool.run(plan, seed.signal), isCheap ? giveUp : signal);
       if (outcome === undefined) {
@@ -194,7 +194,7 @@ export async function work(options: WorkerOptions): Promise<void> {
       if (path === undefined) return { outcome };
       const folder = new RunFolder(path);
       const host = (outcome.kind === 'judged' && outcome.fallback?.host) || plan.host;
-      // The nodes' data is too large to send.
+      // Delete the nodes' data, which is too large to send.
       folder.dropData(nodeNames(plan));
       const packed = existsSync(folder.verdict) && {
         folder: packFolder(path),

@@ -41,7 +41,7 @@ export function counterexampleOf(
       from: invoked / 1e6,
       until: completed === null || complete === null ? null : completed / 1e6,
     })),
-    // Orders cannot be shown for a truncated list of operations.
+    // Omit the linearization orders if the list of operations was truncated.
     orders: model === undefined || kept.length < sorted.length ? [] : ordersOf(key.counterexample, model),
   };
 }

@@ -24,7 +24,7 @@ export async function diagramsOf(
   return diagrams;
 }
 
-/** `op 18, process 0, add 4, 2.251 s: ok` */
+/** Formats a diagram's title, such as `op 18, process 0, add 4, 2.251 s: ok`. */
 export function titleOf({ invocation, completion }: TracedOperation): string {
   const { index, process, f, key, value, time } = invocation;
   const did = [f, key, value === undefined || value === null ? undefined : formatValue(value)];

@@ -28,7 +28,7 @@ export function evidenceOf(
   const proven = [
     ...(blocked === undefined ? [] : [blocked]),
     ...operations.map(({ invoke }) => invoke),
-    // The latest transaction comes first, because it completes the cycle.
+    // List the latest transaction first, because it completes the dependency cycle.
     ...proofsIn(failed).flatMap(({ transactions }) =>
       transactions.map(({ begin }) => begin).sort((a, b) => b - a),
     ),

@@ -51,7 +51,10 @@ function scriptOf(name: string): string {
     .replace(/^\/\/# sourceMappingURL.*$/m, '');
 }
 
-/** These checks only measure, so "valid" would suggest a result that they do not provide. */
+/**
+ * Checks that only measure. The report does not label them "valid", which would suggest a result that they do not
+ * provide.
+ */
 const MEASUREMENTS = ['stats', 'availability'];
 
 function verdictCell({ checker, verdict }: ReportData['checks'][number]): string {
@@ -84,7 +87,10 @@ ${why}
     .join('')}</table></div>`;
 }
 
-/** The table is omitted if a counterexample or a proof already lists the operations. */
+/**
+ * Renders the history around the violation, with a table of the involved operations unless a counterexample or proof
+ * already lists them.
+ */
 function excerpt({ history, counterexample, proofs }: ReportData): string {
   if (history === null) return '';
   return `${counterexample === null && proofs.length === 0 ? involvedHtml(history) : ''}${excerptHtml(history)}`;

@@ -4,7 +4,7 @@
  */
 import { headlineOf, standingOf, storyLines, type ReportedRun } from './outcome.ts';
 
-/** `started` is the start time of the first run. */
+/** Renders the runs as JUnit XML. `started` is the start time of the first run. */
 export function junitXml(runs: readonly ReportedRun[], started: Date): string {
   const suites = [...new Set(runs.map(({ file }) => file))].map((file) =>
     suite(

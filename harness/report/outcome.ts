@@ -14,7 +14,7 @@ export interface ReportedRun {
   /** Zero-based repetition number of the plan. */
   readonly round: number;
   readonly wasRun: boolean;
-  /** Wall time, s. */
+  /** The duration of the run, in seconds of wall time. */
   readonly seconds: number;
   readonly folder: string | undefined;
   readonly verdict: RunVerdict | undefined;

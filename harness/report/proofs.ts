@@ -14,7 +14,7 @@ export function moreLikeIt(more = 0): string {
   return more === 0 ? '' : ` · ${count(more)} more like it`;
 }
 
-/** `write skew (G2-item)` */
+/** Formats the heading of a proof, such as `write skew (G2-item)`. */
 export function headingOf(proof: Proof): string {
   return `${titleOf(proof)}${proof.adya === undefined ? '' : ` (${proof.adya})`}`;
 }

@@ -33,7 +33,7 @@ export class NoRunError extends Error {
   override readonly name = 'NoRunError';
 }
 
-/** Throws `NoRunError`, `HistoryFormatError` and file system errors. */
+/** Returns the run's report as HTML. Throws `NoRunError`, `HistoryFormatError` and file system errors. */
 export async function reportOf(folder: RunFolder): Promise<string> {
   return reportHtml(await reportData(folder));
 }
@@ -110,7 +110,10 @@ function rangeOf({ operations, blocked }: Counterexample): { readonly from: numb
   return { from: Math.min(...operations.map(({ from }) => from)), until: last.until ?? last.from };
 }
 
-/** A node that exited, for example with a panic, usually explains the other results. */
+/**
+ * Moves a failed `nodes` check to the front, because a node that exited, for example with a panic, usually explains the
+ * other results.
+ */
 function exitsFirst<Check extends { checker: string; verdict: string }>(
   checks: readonly Check[],
 ): readonly Check[] {

@@ -30,7 +30,7 @@ th, td { text-align: left; padding: .4rem .8rem .4rem 0; border-bottom: 1px soli
 export const logUrl = (run: string, node: string): string =>
   `/runs/${encodeURIComponent(run)}/${encodeURIComponent(node)}.log`;
 
-/** Each run links to `/runs/NAME`. */
+/** Renders the page. Each run links to its report at `/runs/NAME`. */
 export function runsPage(folder: string, runs: readonly RunRow[], campaigns: readonly CampaignRow[]): string {
   return [
     '<!doctype html><html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width">',

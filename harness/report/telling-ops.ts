@@ -18,7 +18,7 @@ export function tellingOps(checks: RunVerdict['checks']): readonly number[] {
       ...others.map(({ invoke }) => invoke).reverse(),
       ...(details?.lost.first ?? []).flatMap(({ acknowledged }) => acknowledged?.index ?? []),
     ]
-      // These numbers appear in suggested commands, and a verdict from elsewhere may hold anything.
+      // Accept only integers: these numbers appear in suggested commands, and the verdict file is untrusted.
       .filter(Number.isSafeInteger)
       .slice(0, MOST)
   );

@@ -32,7 +32,7 @@ export type RunEvent =
   | { readonly kind: 'host'; readonly event: HostEvent; readonly ms: number }
   /** A node violated its protocol. */
   | { readonly kind: 'misfit'; readonly node: NodeId; readonly what: string; readonly ms: number }
-  /** Only for the sources in `RunOptions.log`. `source` is the node's name, `send` or `recv`. */
+  /** A line of output from one of the sources in `RunOptions.log`. `source` is the node's name, `send` or `recv`. */
   | { readonly kind: 'log'; readonly source: string; readonly line: string }
   /** An online check found a violation. `stops` is true if the plan ends the run on a violation. */
   | {
@@ -43,7 +43,7 @@ export type RunEvent =
     }
   /** Online checking has stopped. The history will only be checked after the run. */
   | { readonly kind: 'watch-lost'; readonly reason: string; readonly ms: number }
-  /** This event and the next four are emitted only for a live observer (`RunOptions.live`). */
+  /** A node's polled status. This event and the next four are emitted only for a live observer (`RunOptions.live`). */
   | { readonly kind: 'look'; readonly look: NodeLook; readonly ms: number }
   /** Node states according to the host, after a nemesis step. */
   | { readonly kind: 'states'; readonly states: readonly NodeOnHost[]; readonly ms: number }

@@ -98,7 +98,7 @@ export class Load {
   #later = 0;
   #onIdle: (() => void) | undefined;
   #hasFailed = false;
-  /** Undefined unless the system is an external program. */
+  /** Returns the object type of an invocation. Undefined unless the system is an external program. */
   readonly #objectOf: ((invocation: Invocation) => string | undefined) | undefined;
 
   constructor(options: LoadOptions) {
@@ -265,7 +265,7 @@ export class Load {
   }
 
   #receive(worker: Worker, pending: Pending, answer: Completion): void {
-    if (worker.current !== pending) return; // already given up, or closed
+    if (worker.current !== pending) return; // the operation already timed out, or the load was closed
     try {
       this.#complete(worker, pending, answer);
     } catch (error) {

@@ -100,7 +100,7 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
     environment: environment(programs),
     reproduce: [...seeAgain(folder, options.reproduce(folder.path))],
   };
-  // Programs store a lot of data, which is only useful for explaining a failure.
+  // Delete the nodes' data after a valid run of a program: it is large, and useful only for explaining a failure.
   if (runsPrograms(plan.host) && judged.verdict === 'valid') folder.dropData(nodes);
   folder.write(folder.verdict, `${JSON.stringify(verdict, null, 2)}\n`);
   options.onEvent({ kind: 'judged', verdict, folder: folder.path });

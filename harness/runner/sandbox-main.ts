@@ -89,6 +89,6 @@ async function execute({ plan, folder, schedule, log, task, isLive, asks }: RunR
   } catch (error) {
     await harness.emit('failed', serializeError(error));
   }
-  // Also ends any remaining client programs and connections.
+  // Exit explicitly, which also ends any remaining client programs and connections.
   process.exit();
 }

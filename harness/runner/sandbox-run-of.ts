@@ -6,7 +6,7 @@ import { hosts } from '../hosts/registry.ts';
 import { nodeNames, type Plan } from '../plan/index.ts';
 import { seedOf } from './seeds.ts';
 
-/** Maelstrom nodes in lockstep use the sandbox and the tracer of host `lockstep`. */
+/** Returns how the plan's sandbox starts. Maelstrom nodes in lockstep mode use the sandbox of host `lockstep`. */
 export function sandboxStartOf({ host, network }: Plan): SandboxStart {
   const { start } = network?.lockstep === true ? hosts.lockstep : hosts[host];
   if (start.driver !== 'sandbox') throw new Error(`host ${host} has no sandbox`);
@@ -19,7 +19,7 @@ export function sandboxRunOf(
   schedule: readonly RecordedFault[] = [],
 ): SandboxRun {
   const { system, workload } = plan;
-  // A replay also includes the plan's faults, which determine what a crash loses even if they never started.
+  // In a replay, include the plan's faults too: they determine what a crash loses even if they never started.
   const faults = [...plan.nemesis, ...[...(plan.schedule ?? []), ...schedule].map(({ effect }) => effect)];
   const named = [
     system.name,

@@ -28,7 +28,7 @@ const END_TIMEOUT = 15_000;
 
 export const inSandbox: Running = async (plan, folder, options) => {
   const { signal, schedule, onEvent } = options;
-  // Commands from the dashboard arrive in real time, so the run could not be repeated.
+  // Ignore the dashboard in a deterministic run: its commands arrive in real time, so the run could not be repeated.
   const live = hosts[plan.host].isDeterministic || plan.network?.lockstep === true ? undefined : options.live;
   const run = sandboxRunOf(plan, folder.path, schedule);
   const launch = await sandboxStartOf(plan).launch([process.execPath, MAIN], run);
@@ -111,7 +111,7 @@ function handleOf(sandbox: Peer<SandboxApi>): RunHandle {
     resumeWorkload: () => void sandbox.emit('command', 'resumeWorkload'),
     healFault: () => void sandbox.emit('command', 'healFault'),
     end: () => void sandbox.emit('command', 'end'),
-    // No fault starts in a sandbox that has ended.
+    // Report that the fault did not start if the sandbox has already ended.
     startFault: (entry) => sandbox.call('startFault', entry).catch(() => false),
   };
 }

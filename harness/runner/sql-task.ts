@@ -15,7 +15,7 @@ export interface TaskOutcome<Result> {
   readonly release: string;
 }
 
-/** The plan's host must run programs in a sandbox. */
+/** Runs an SQL task on the plan's server. The plan's host must be one that runs programs in a sandbox. */
 export async function runSqlTask<Task extends SqlTask>(
   plan: Plan,
   task: Task,
@@ -25,7 +25,7 @@ export async function runSqlTask<Task extends SqlTask>(
   const { schedule: _, ...unscheduled } = plan;
   let release = plan.system.name;
   try {
-    // The server may run as another user.
+    // Make the folder traversable, because the server may run as another user.
     await chmod(folder.path, 0o755);
     const { result } = await inSandbox({ ...unscheduled, nemesis: [], checks: [] }, folder, {
       out: folder.path,

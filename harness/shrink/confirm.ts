@@ -14,7 +14,7 @@ export interface Confirmation {
   readonly shown: number;
 }
 
-/** Returns undefined if no run was made. */
+/** Runs the shrunk plan up to `times` times in real time. Returns undefined if no run was made. */
 export async function confirmInRealTime(
   { smallest: { plan }, violation }: Shrunk,
   times: number,

@@ -17,7 +17,7 @@ export function explicitPlan({ plan, run }: Failing): Plan {
   const { clients, keys, operations = invocations(run.history, clients) } = plan.workload;
   return {
     ...plan,
-    // Some workloads add keys during the run.
+    // Raise `keys` if necessary, because some workloads add keys during the run.
     workload: { ...plan.workload, keys: Math.max(keys, keysOf(operations)), operations },
     nemesis: [],
     schedule:
@@ -39,7 +39,7 @@ function after(ms: number): number {
 function invocations(history: readonly Op[], clients: number): readonly PlanOperation[] {
   const end = history.findIndex(({ process, f }) => process === 'runner' && f === 'final-reads');
   const drawn = history.slice(0, end < 0 ? undefined : end).filter(isClientOp);
-  // The first operation is due when the load starts.
+  // Measure times from the first operation, which is due when the load starts.
   const start = drawn[0]?.time ?? 0;
   const clientOf = new Map<Op['process'], number>();
   const free = new Map<number, number>();

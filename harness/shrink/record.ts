@@ -17,7 +17,7 @@ import type { Shrunk } from './shrink.ts';
 import { shows, violationText } from './violation.ts';
 
 export interface RecordOptions {
-  /** Where run folders go. */
+  /** The parent directory of run folders. */
   readonly out: string;
   /** Stops the recording after a grace period. The folder then has the plan, and a verdict marked as interrupted. */
   readonly signal?: AbortSignal;
@@ -70,7 +70,9 @@ async function recordAgain(
   return { ...outcome, report };
 }
 
-/** Throws if the plan in the folder cannot be loaded or produces another history. */
+/**
+ * Verifies the saved plan by running it from its file. Throws if the plan cannot be loaded or produces another history.
+ */
 async function repeatFromFile(folder: RunFolder, history: readonly Op[], signal: AbortSignal): Promise<void> {
   const loaded = loadPlan(folder.plan, {}, await loadCatalogue([folder.plan]));
   if ('problems' in loaded) {

@@ -15,7 +15,7 @@ export interface ShrinkReport {
   readonly minimal: boolean;
   /** Number of runs. */
   readonly tried: number;
-  /** Wall time, ms. */
+  /** The time that shrinking took, in ms. */
   readonly elapsed: number;
   /** The passes that made progress, in order. */
   readonly steps: readonly Step[];

@@ -36,7 +36,7 @@ export interface Progress {
 }
 
 export interface SearchOptions {
-  /** Returns undefined if the plan is invalid. */
+  /** Runs a candidate plan. Returns undefined if the plan is invalid. */
   readonly run: (plan: Plan) => Promise<TrialRun | undefined>;
   readonly passes: readonly Pass[];
   /** Number of retries per candidate in each stage. Defaults to the stages of a simulation. */
@@ -51,7 +51,10 @@ export interface SearchOptions {
 
 export interface Found {
   readonly smallest: Failing;
-  /** The smallest failing plan whose operations are still generated. Defaults to the starting plan. */
+  /**
+   * The smallest failing plan whose operations are still generated at random rather than listed. Defaults to the
+   * starting plan.
+   */
   readonly drawn: Failing;
   readonly steps: readonly Step[];
   readonly tried: number;
@@ -79,7 +82,7 @@ export async function search(start: Failing, violation: Violation, options: Sear
       const plan = draw === 0 ? candidate : redrawn(candidate, draw);
       if (draw > 0 && isDeepStrictEqual(plan.seeds, candidate.seeds)) continue;
       const run = await options.run(plan).catch((error: unknown) => {
-        // The user's `prepare` or other code may reject a candidate, such as one with default options.
+        // Skip a candidate that the user's own code rejects, as `prepare` may do for one with default options.
         if (userErrorText(error) === undefined) throw error;
       });
       if (signal.aborted) return undefined;

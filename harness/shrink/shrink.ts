@@ -66,7 +66,8 @@ export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<Shr
       onProgress,
       onFailing: (smaller) => kept.hold(smaller),
     });
-    // A plan that lists thousands of operations may exceed the size limit for plan files.
+    // A plan that lists thousands of operations may exceed the size limit for plan files. Fall back to the plan with
+    // generated operations then.
     result = stringifyPlan(found.smallest.plan).length > MAX_CHARS ? found.drawn : found.smallest;
     return { ...found, smallest: result, start, violation, elapsed: elapsed() };
   } finally {
@@ -87,7 +88,10 @@ async function firstFailure(
   return undefined;
 }
 
-/** A program restricts its plans in ways that the passes do not know, such as the nodes that each kind needs. */
+/**
+ * Returns whether a candidate is still a valid plan. A program restricts its plans in ways that the passes do not know,
+ * such as the nodes that each kind needs.
+ */
 function isRunnable(plan: Plan, catalogue: Catalogue): boolean {
   return revalidated(plan, catalogue).plan?.system.nodes === plan.system.nodes;
 }

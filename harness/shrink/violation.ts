@@ -34,7 +34,7 @@ export function violationsOf(run: CheckedRun): readonly Violation[] {
   });
 }
 
-/** The casts follow the documented details of these checks. */
+/** Returns the kinds of anomaly in a check's details. The casts follow each checker's documented type of details. */
 function kindsOf(checker: string, details: Json, history: Iterable<Op>): readonly string[] {
   switch (checker) {
     case 'linearizable':

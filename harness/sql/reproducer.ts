@@ -30,7 +30,7 @@ export interface Evidence {
   readonly level: RequestedLevel;
   readonly anomaly: string;
   readonly isOfLists: boolean;
-  /** The transactions of the proof come first. */
+  /** The recorded transactions, starting with those of the proof. */
   readonly transactions: readonly Recorded[];
   /** Time limit in ms. */
   readonly budget: number;
@@ -41,9 +41,11 @@ export type Reproduction =
   | { readonly script: undefined; readonly tries: number };
 
 interface Step extends ScriptStep {
-  /** The position in `Evidence.transactions`; undefined for the schema. */
+  /**
+   * The position of the statement's transaction in `Evidence.transactions`. Undefined for a statement of the schema.
+   */
   readonly owner?: number;
-  /** Undefined for the schema and for session settings. */
+  /** The statement as it was recorded. Undefined for the schema and for session settings. */
   readonly recorded?: SentStatement;
 }
 

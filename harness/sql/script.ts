@@ -10,7 +10,7 @@ export interface ScriptStep {
   readonly expected?: string | undefined;
 }
 
-/** A comment, a quoted string or name, a semicolon, a line break, or other text. */
+/** Matches one SQL token: a comment, a quoted string or name, a word, or any other character. */
 const TOKEN =
   /--.*|\/\*[^]*?\*\/|(?<!\w)[eE]'(?:[^'\\]|\\[^]|'')*'|'(?:[^']|'')*'|"(?:[^"]|"")*"|`[^`]*`|\$(\w*)\$[^]*?\$\1\$|\w+|[^]/g;
 const TAG = /^--\s*(T\d+)\b(?:\s*(?:→|->)\s*(.*?)\s*$)?/;

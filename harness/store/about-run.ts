@@ -24,7 +24,7 @@ export function aboutText(faultline: string, module: About['module']): string {
   return `${JSON.stringify({ format: FORMAT, faultline, module }, null, 2)}\n`;
 }
 
-/** Throws `Unprepared` if the folder has a newer format. */
+/** Throws `Unprepared` if a newer Faultline wrote the run folder in a format that this one cannot read. */
 export function refuseNewer(folder: string): void {
   const format = aboutOf(folder)?.format ?? FORMAT;
   if (format <= FORMAT) return;
@@ -53,11 +53,14 @@ function aboutOf(folder: string): About | undefined {
   try {
     return parseAbout(JSON.parse(readFileSync(join(folder, ABOUT), 'utf8')) as Json);
   } catch {
-    return undefined; // unreadable, e.g. truncated at the start of the run
+    return undefined; // the file is unreadable, for example because it was truncated
   }
 }
 
-/** Validated by hand, because every `faultline check` loads this module, and loading zod takes longer than a small check. */
+/**
+ * Parses `run.json` without zod, because every `faultline check` loads this module, and loading zod takes longer than a
+ * small check.
+ */
 function parseAbout(about: Json): About | undefined {
   const format = memberOf(about, 'format');
   if (typeof format !== 'number' || !Number.isInteger(format) || format < 1) return undefined;

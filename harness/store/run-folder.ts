@@ -11,7 +11,7 @@ import { STATEMENTS } from './statements.ts';
 export const MESSAGES = 'messages.jsonl';
 
 export class RunFolder {
-  /** An absolute path. */
+  /** The absolute path of the run folder. */
   readonly path: string;
   constructor(path: string) {
     this.path = resolve(path);

@@ -50,7 +50,7 @@ function canBeReplayed(path: string): boolean {
 }
 
 function parse(command: string): Command | undefined {
-  // A control character could end a terminal's bracketed paste.
+  // Reject commands with control characters, which could end a terminal's bracketed paste.
   const words = /\p{Cc}/u.test(command) ? undefined : shellWords(command);
   const [program, verb = '', path, ...options] = words ?? [];
   const known = OPTIONS.get(verb);

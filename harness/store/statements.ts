@@ -18,7 +18,7 @@ const recordSchema = z.object({
   statements: z.array(
     z.object({
       text: z.string(),
-      /** Milliseconds since the start of the run. */
+      /** The send time, in ms since the start of the run. */
       sent: z.number(),
       answered: z.number().optional(),
       rows: z.array(z.array(z.json())).optional(),

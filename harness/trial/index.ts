@@ -1,4 +1,4 @@
-/** Selects the `Trial`, the way of running a plan and getting its result, for the plan's host. */
+/** Selects the `Trial`, the object that runs a plan and returns its result, for the plan's host. */
 import { hosts, isSimulator } from '../hosts/registry.ts';
 import type { Plan } from '../plan/index.ts';
 import { recordedTrial } from './recorded.ts';

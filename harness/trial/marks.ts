@@ -1,4 +1,7 @@
-/** Finds the marks that a program reached, from the output in its run folder. */
+/**
+ * Finds the marks (named states, recognized by output patterns) that a program reached, from the output in its run
+ * folder.
+ */
 import type { AssertionsDetails } from '../../checkers/run/assertions.ts';
 import { memberOf } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';

@@ -61,7 +61,7 @@ async function record(
   };
 }
 
-/** A run that ended while its nodes were starting has no schedule. */
+/** Returns the faults that a run injected. A run that ended while its nodes were starting has no schedule file. */
 function scheduleIn(folder: RunFolder): readonly RecordedFault[] {
   if (!existsSync(folder.schedule)) return [];
   const read = parseSchedule(readFileSync(folder.schedule, 'utf8'));

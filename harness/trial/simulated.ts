@@ -12,7 +12,8 @@ export const simulatedTrial: Trial = {
     simulate(plan, {
       ...(signal && { signal }),
       ...(isQuick && {
-        // Online checking ends a failing run early, but makes a passing run about 10% slower.
+        // Check during the run only if a violation is expected: that ends a failing run early, but makes a passing run
+        // about 10% slower.
         watched: plan.expect === 'invalid',
         explained: false,
         measured: false,

@@ -11,7 +11,7 @@ export interface Trial {
   readonly isDeterministic: boolean;
   /** `thread`: a run computes in memory for milliseconds. `processes`: a run starts processes and takes seconds. */
   readonly cost: 'thread' | 'processes';
-  /** Rejects if the run cannot take place, for example because a node does not start. */
+  /** Runs a plan. Rejects if the run cannot take place, for example because a node does not start. */
   run(plan: Plan, options?: TrialOptions): Promise<TrialRun>;
 }
 

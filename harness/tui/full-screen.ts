@@ -9,7 +9,7 @@ export interface FullScreen {
   close(): void;
 }
 
-/** `onBroken` is called with any error that prevents the view from being shown. */
+/** Shows `view` full screen. Calls `onBroken` with any error that prevents the view from being shown. */
 export function openFullScreen(view: View, onBroken: (error: unknown) => void): FullScreen {
   const screen = new Screen(view, onBroken);
   let isOpen = true;

@@ -5,10 +5,12 @@ import type { Key } from 'ink';
 
 export type KeyName = string;
 
-/** Longer input is a paste or a mouse report, not typing. */
+/**
+ * The maximum number of characters in one input event that count as typing. Longer input is a paste or a mouse report.
+ */
 const MOST_AT_ONCE = 4;
 
-/** Returns a list, because fast typing can deliver several keys in one event. */
+/** Returns the names of the keys in one input event. Fast typing can deliver several keys at once. */
 export function keyNames(input: string, key: Key): readonly KeyName[] {
   const special = specialName(input, key);
   if (special !== undefined) return [special];

@@ -41,7 +41,7 @@ export class Painter {
     if (this.#isOn) this.#out.write('\x1b[2J');
   }
 
-  /** The caller must pad the frame to the terminal's full width and height. */
+  /** Draws a frame, which the caller must pad to the terminal's full width and height. */
   draw(lines: readonly string[]): void {
     if (!this.#isOn) return;
     let changes = '';

@@ -4,7 +4,7 @@ import { Span, type Line, type Style } from './spans.ts';
 const EIGHTHS = [' ', '▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'];
 
 export interface Column {
-  /** Undefined means no data, which is drawn differently from 0. */
+  /** The bar's value. Undefined means no data, which is drawn differently from 0. */
   readonly value: number | undefined;
   readonly style: Style;
 }

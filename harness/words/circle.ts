@@ -2,6 +2,8 @@
 import type { Anomaly } from '../../checkers/transactions/explain.ts';
 
 /**
+ * Returns the drawing, one string per line:
+ *
  *     ┌▶ T1
  *     │   │ read x without 2 of
  *     │  T2

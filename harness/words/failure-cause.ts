@@ -24,9 +24,9 @@ const ERRORS = [
   /\berror\b|\b(cannot|can't|could not|couldn't|unable to|failed|invalid|unknown|unrecognized|illegal|denied|corrupt\w*)\b|not (found|defined)|no such|no space|already in use/i,
 ];
 
-/** PostgreSQL logs refused connections as FATAL. */
+/** Matches messages that only look fatal: PostgreSQL logs refused connections as FATAL. */
 const HARMLESS = /FATAL: +(the database system is|terminating connection)/;
-/** Stack frames are indented in most languages; Go indents only every other line. */
+/** Matches a line of a stack trace. Frames are indented in most languages; Go indents only every other line. */
 const STACK_FRAME = /^\s|^goroutine \d+|^created by |^[\w./*()[\]{}-]+\(.*\)$/;
 const USAGE = /^\s*usage( of \S+)?:/i;
 /** Lines whose message is on the next line. */

@@ -3,7 +3,9 @@ import type { SentStatement } from '../../systems/contract.ts';
 
 type Answer = Pick<SentStatement, 'text' | 'rows' | 'count' | 'error'>;
 
-/** `(1,2)`, `no rows`, `1 row`, `error 40001: …`, or '' for a statement such as `begin`. */
+/**
+ * Formats a statement's result: `(1,2)`, `no rows`, `1 row`, `error 40001: …`, or '' for a statement such as `begin`.
+ */
 export function answerText({ text, rows, count, error }: Answer): string {
   if (error !== undefined) return `error ${error}`;
   if (rows !== undefined)
@@ -13,7 +15,7 @@ export function answerText({ text, rows, count, error }: Answer): string {
   return changesRows ? `${count} ${count === 1 ? 'row' : 'rows'}` : '';
 }
 
-/** `select …; -- T1 → (1,2)` */
+/** Formats a statement with its session and result, as in `select …; -- T1 → (1,2)`. */
 export function statementLine(text: string, session: string, answer: string): string {
   const comment = [session, answer === '' ? '' : `→ ${answer}`].filter((part) => part !== '').join(' ');
   return `${text.replaceAll(/\s*\n\s*/g, ' ')};${comment === '' ? '' : ` -- ${comment}`}`;

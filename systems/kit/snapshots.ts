@@ -12,7 +12,7 @@ const FILE = 'snapshot';
 
 export interface Snapshot {
   readonly position: Position;
-  /** JSON of position and state. */
+  /** The snapshot as JSON: its log position and the state. */
   readonly text: string;
 }
 

@@ -29,7 +29,10 @@ export interface Workplace {
   readonly coordinator: NodeId;
 }
 
-/** Sends a message and resends it on each call to `again` except the first. */
+/**
+ * Resends a message until it is replaced. The first call to `again` after a send is skipped, because it may come too
+ * soon.
+ */
 export class Repeated {
   readonly #env: MarkingEnv;
   #to: NodeId = '';

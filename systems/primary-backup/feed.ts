@@ -20,7 +20,10 @@ const TRANSFER_SLACK = 8;
 
 export class Feed implements Guard {
   readonly to: NodeId;
-  /** `syncing` at first, `asked` once the arbiter is asked to arm the flag for this follower, then `armed`. */
+  /**
+   * `syncing` at first; `asked` once the primary has asked the arbiter to let this follower take over on failure; then
+   * `armed` once the arbiter has agreed.
+   */
   stage: 'syncing' | 'asked' | 'armed' = 'syncing';
   readonly #env: MarkingEnv;
   readonly #store: Store;

@@ -18,7 +18,7 @@ export type Verdict = {
   readonly record: TurnRecord;
 };
 
-/** Broadcast by a serving primary. `wanted` means that it has no backup and accepts any willing node. */
+/** Broadcast by a serving primary. `wanted` means that the primary has no backup and accepts any node that offers. */
 export type Presence = { readonly type: 'presence'; readonly epoch: number; readonly wanted: boolean };
 
 export type Willing = { readonly type: 'willing'; readonly epoch: number };

@@ -168,7 +168,7 @@ export class Replica implements Node {
 
   #onPresence(from: NodeId, epoch: number, wanted: boolean): void {
     if (!this.#hears(from, epoch)) return;
-    // The primary is continuing without this backup.
+    // A primary that asks for a backup no longer counts this node as one.
     if (wanted && this.#role === 'backup') this.#role = 'spare';
     if (wanted) this.#env.send(from, { type: 'willing', epoch });
   }

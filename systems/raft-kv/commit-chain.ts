@@ -13,7 +13,7 @@ import { isList } from '../../history/json.ts';
 import type { Position } from '../kit/log.ts';
 import type { Entry } from './replicated.ts';
 
-/** Each stride must divide the next. */
+/** The intervals, in log entries, at which hashes are kept. Each must divide the next. */
 const STRIDES = [16, 256] as const;
 /** Number of positions kept per stride. */
 const KEPT = 8;

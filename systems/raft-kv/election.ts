@@ -54,7 +54,7 @@ export class Election {
   /** Starts the election timer of a follower with no known leader. */
   wait(): void {
     this.#campaign = 'none';
-    // A later term does not imply a new leader: the previous leader's lease may still be valid.
+    // Keep refusing votes even in a later term, because the previous leader's lease may still be valid.
     if (this.#stickToLeader && this.#member.settings.leaseReads) {
       this.#member.env.reached('promise-kept');
       return;

@@ -33,7 +33,8 @@ export class Follower {
     const covered = prevIndex < log.start.index;
     const agrees = covered || (known > 0 ? log.start.term : append.prevTerm) === log.termAt(prevIndex);
     const { bugs } = this.#member;
-    // Seeded bug: skip the consistency check for "verified" entries, or the next append would detect the conflict.
+    // The seeded bug skips the consistency check for entries that it wrongly kept. Otherwise the next append would
+    // reveal the conflict.
     const kept = bugs.has('keep-conflicting-suffix') && prevIndex <= this.#verified;
     if (!agrees && !kept && !bugs.has('no-prev-check')) {
       this.#refuse(leader, append.prevIndex);

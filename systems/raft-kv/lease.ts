@@ -49,7 +49,8 @@ export class Lease {
   get holds(): boolean {
     const { env, bugs, settings } = this.#member;
     if (this.#since === undefined) return false;
-    // Seeded bug: only checkQuorum ends the lease. It runs once per election timeout, so up to one timeout late.
+    // The seeded bug ignores the clock. The lease then ends only at the next quorum check, up to one election timeout
+    // late.
     if (bugs.has('lease-without-clock-bound')) return true;
     return env.now() - this.#since < settings.electionTimeout - settings.clockBound;
   }

@@ -53,7 +53,7 @@ export class Proposals {
   }
 
   applied(index: number, outcome: Outcome): void {
-    if (this.#pending.size === 0) return; // always the case on a follower
+    if (this.#pending.size === 0) return; // a follower never has pending proposals
     const answer = this.#pending.get(index);
     if (answer === undefined) return;
     this.#pending.delete(index);

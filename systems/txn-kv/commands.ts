@@ -18,7 +18,7 @@ export type Command =
       f: 'txn',
       session: SessionId,
       seq: number,
-      /** 0 if the leader will retry the transaction after a conflict, and 1 otherwise. */
+      /** 1 if this is the last attempt, and 0 if the leader will retry the transaction after a conflict. */
       isLast: 0 | 1,
       guards: readonly Guard[],
       steps: readonly Step[],

@@ -97,7 +97,7 @@ export class TxnNode extends RaftNode<TxnMachine> {
       }
     }
     if (transaction.isTooOld) {
-      // The transaction had no effect, and `overloaded` makes the client retry.
+      // The transaction had no effect. Reply `overloaded`, which makes the client retry.
       this.env.reply(id, { refused: 'overloaded' });
       return;
     }

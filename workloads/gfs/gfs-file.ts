@@ -53,7 +53,7 @@ class RegionGenerator implements Generator {
 
   next(): Invocation {
     const invocation = this.#regions.next();
-    // Writes consume the same random numbers as reads, so the choice of function does not shift later operations.
+    // Draw the random numbers for writes too, so that choosing a read or a write does not change later operations.
     const [chance, before, after] = [NARROW, 3 * REGION, 3 * REGION].map((bound) => this.#random.int(bound));
     if (invocation.f !== 'read' || chance === 0) return invocation;
     return extended(invocation, { value: { before: before!, after: after! } });

@@ -18,7 +18,7 @@ export interface CheckCliOptions extends CheckRequest {
   readonly counterexample?: string;
 }
 
-/** An early verdict is not printed if the full verdict follows within this time. */
+/** A preliminary verdict is not printed if the full verdict follows within this many ms. */
 const NOTICE_DELAY_MS = 250;
 
 export async function check(paths: readonly string[], options: CheckCliOptions): Promise<ExitCode> {
@@ -59,7 +59,10 @@ export async function check(paths: readonly string[], options: CheckCliOptions):
   );
 }
 
-/** Starts a worker thread only for a limit or a larger heap, because that doubles the time of a small check. */
+/**
+ * Returns the checker to use. Uses a worker thread only if there is a limit or a larger heap is needed, because a
+ * thread doubles the time of a small check.
+ */
 function checksFor(
   paths: readonly string[],
   options: CheckCliOptions,

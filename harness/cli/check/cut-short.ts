@@ -8,7 +8,7 @@ import type { Report } from './report.ts';
 
 export interface CutShort {
   readonly limit: 'timeout' | 'memory';
-  /** Undefined if the history was not yet interpreted. */
+  /** The results so far. Undefined if the history had not yet been interpreted. */
   readonly partial: PartialReport | undefined;
   /** How much of the history the current pass had read. */
   readonly bytes: number;

@@ -22,7 +22,7 @@ export interface Task {
 
 /** The results so far, from which the report is built if the worker is terminated at a limit. */
 export interface PartialReport extends Pick<Report, 'prepared' | 'explanation'> {
-  /** Undefined until the whole file has been read and a check has a result. */
+  /** The check results. Undefined until the whole file has been read and a check has a result. */
   readonly judged: Omit<Judged, 'verdict'> | undefined;
   /** The checks that have no result yet. */
   readonly pending: readonly string[];

@@ -12,9 +12,9 @@ import { printableLine } from '../../words/printable.ts';
 
 export interface Report {
   readonly history: string;
-  /** Undefined if a limit was reached before the history was interpreted. */
+  /** How the history was interpreted. Undefined if a limit was reached before that. */
   readonly prepared: Pick<Prepared, 'about' | 'meaning' | 'model' | 'initial'> | undefined;
-  /** `format` is null if a limit was reached before the end of the file. */
+  /** The check results. Their `format` is null if a limit was reached before the end of the file. */
   readonly judged: Omit<Judged, 'format'> & { readonly format: Judged['format'] | null };
   readonly explanation: Explanation | undefined;
   readonly otherChoice: OtherChoice | undefined;

@@ -38,7 +38,7 @@ export class SupervisedChecks implements HistoryChecks {
   #isFirst = true;
   /** The limit of resident memory. Set when the first worker has started. */
   #memory: number | undefined;
-  /** By path: the milliseconds that validation took, or the report if it reached a limit. */
+  /** For each validated path: the time that validation took in ms, or the report if validation reached a limit. */
   readonly #validated = new Map<string, number | Report>();
 
   constructor(options: SupervisedOptions) {
@@ -96,7 +96,8 @@ export class SupervisedChecks implements HistoryChecks {
     const worker = new Worker(builtModule(import.meta.url, 'check-thread'), {
       workerData: { wishes, needsAllKeys } satisfies WorkerSetup,
       resourceLimits: {
-        // V8 may abort the whole process at its own heap limit, so that limit stays far above the user's.
+        // Keep V8's own heap limit far above the user's limit, because V8 may abort the whole process when it reaches
+        // its own.
         maxOldGenerationSizeMb: Math.ceil(Math.max(heap, (3 * (memory ?? 0)) / MB)),
         maxYoungGenerationSizeMb: Math.ceil(Math.min(48, Math.max(6, (memory ?? Infinity) / MB / 16))),
       },
@@ -104,7 +105,7 @@ export class SupervisedChecks implements HistoryChecks {
     await new Promise((resolve, reject) => worker.once('message', resolve).once('error', reject));
     if (memory !== undefined) {
       this.#memory ??= Math.max(memory, process.memoryUsage.rss() + LEAST_ROOM);
-      // By default the heap may grow to four times its live size between collections.
+      // Restrain heap growth: by default the heap may grow to four times its live size between collections.
       setFlagsFromString('--heap-growing-percent=25');
     }
     return worker;

@@ -65,7 +65,7 @@ export function localExecutor(
     runner: threads,
     trial: threads,
     jobs,
-    // A campaign of real processes runs few seeds, so the choice of new seeds must use each result as early as
+    // A campaign of real processes runs few seeds, so let each result influence the choice of new seeds as early as
     // possible.
     lag: trial.cost === 'thread' ? AHEAD : 2 * jobs - 1,
     record: runPlan,

@@ -68,7 +68,7 @@ function progressText({ tally, coverage }: Explored, elapsed: number): string {
     `${count(unknown)} unknown`,
     ...(crashed > 0 ? [`${count(crashed)} crashed`] : []),
     ...(hung > 0 ? [`${count(hung)} hung`] : []),
-    // Nodes on real processes report no marks.
+    // Omit the count if no mark was reached, as on real processes, whose nodes do not report marks.
     ...(coverage.reached > 0 ? [`marks ${coverage.reached}/${coverage.size}`] : []),
   ];
   return parts.join(' · ');

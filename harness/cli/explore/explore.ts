@@ -44,7 +44,7 @@ export async function exploreFile(
   const { queue, shard } = options;
   const { file, plan, catalogue, journal } = campaign;
   const out = besideJson(options.json);
-  // Seeds from before --resume are counted, so their time must be too.
+  // Include the time from before `--resume`, because the seeds from that time are counted too.
   const earlier = journal?.elapsed ?? 0;
   const progress = exploreProgress(stderr, { earlier });
   const write = (line: string): void => {
@@ -235,7 +235,7 @@ async function exploreWith(
       tell(progress);
     },
     discard: (folder) => {
-      // The path may come from the journal of a resumed campaign, which anyone could have written.
+      // Validate the path: it may come from the journal of a resumed campaign, which is untrusted input.
       if (dirname(resolve(folder)) === runs) rmSync(folder, { recursive: true, force: true });
     },
   }).finally(() => clearInterval(ticks));

@@ -10,7 +10,10 @@ export interface ExploreCliOptions extends OverrideOptions, VerboseOptions {
   readonly jobs: number;
   readonly keepGoing?: boolean;
   readonly steer: boolean;
-  /** Whether to cut the power once at each kind of moment that a first run shows, instead of generating variations. */
+  /**
+   * Whether to inject a power loss at each kind of file operation that a first run performs, instead of generating
+   * variations.
+   */
   readonly moments?: boolean;
   readonly loses?: Losses | 'nothing';
   readonly limit?: number;
@@ -24,7 +27,7 @@ export interface ExploreCliOptions extends OverrideOptions, VerboseOptions {
   readonly reach?: boolean;
   /** File to which a coverage record is appended. */
   readonly trend?: string;
-  /** The only choice to take, by dimension of `explore.variants`. */
+  /** Fixes choices of `explore.variants`: maps the name of a dimension to the only choice to use. */
   readonly variant?: { readonly [dimension: string]: string };
   /** File of known findings. */
   readonly known?: string;

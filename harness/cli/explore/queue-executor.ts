@@ -44,7 +44,10 @@ export interface QueueExecutorOptions extends Deciding {
 /** After this long without a response from Redis, the progress line says so; ms. */
 const SILENCE_MS = 5000;
 
-/** Number of runs on processes in flight. A larger number would delay steering. */
+/**
+ * The number of seeds that run at the same time on real processes. More would delay the use of their results in
+ * choosing new seeds.
+ */
 const PROCESS_LAG = 32;
 
 /** Connects to the queue and returns the executor. Rejects with `QueueUnusable`. */
@@ -108,7 +111,7 @@ export async function queueExecutor(campaign: Campaign, options: QueueExecutorOp
     const { seed } = failing;
     void fetched(failing, asker.broken).then(
       (run) => tell(seed, run && packedVerdict(run)),
-      () => undefined, // `record` retries and reports the error
+      () => undefined, // on failure, `record` fetches the run again and reports the error
     );
   };
   const record: Executor['record'] = async (failing, { signal, onEvent, reproduce }) => {

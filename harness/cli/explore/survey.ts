@@ -1,4 +1,7 @@
-/** The first run of `faultline explore --moments`, which finds the moments that the other runs interrupt. */
+/**
+ * The first run of `faultline explore --moments`. It records the program's file operations, to find the points
+ * (moments) at which the later runs inject a power loss.
+ */
 import { momentText } from '../../../nemesis/moments/moment.ts';
 import type { ExploreOptions, SeedRunner } from '../../explore/explore.ts';
 import { interrupted, momentsIn, momentStrategy } from '../../explore/moments.ts';
@@ -11,7 +14,10 @@ import type { ExploreCliOptions } from './options.ts';
 
 export type Surveyed = Required<Pick<ExploreOptions, 'strategy' | 'runner' | 'seeds'>>;
 
-/** Runs the survey and lists its moments. Throws `Unexplorable` if the plan cannot have faults at moments. */
+/**
+ * Runs the plan once and lists the moments that it reached. Throws `Unexplorable` if the plan cannot have faults at
+ * moments.
+ */
 export async function survey(
   { plan: written, space }: Campaign,
   runner: SeedRunner,
@@ -34,7 +40,7 @@ export async function survey(
   if (moments.length === 1) write('no node changed a file in its data folder, {data}');
   return {
     strategy: momentStrategy({ ...fresh, plan }, moments, loses),
-    // The survey counts as the first seed.
+    // This first run counts towards `--seeds`.
     runner: { run: async (next, own) => (next === plan ? outcome : runner.run(next, own)) },
     seeds: Math.min(seeds, 1 + moments.length),
   };

@@ -7,7 +7,8 @@ import type { Defaults, GoTestOptions } from './go-test.ts';
 
 const DEFAULT_SEEDS = 100;
 /**
- * The timeout exceeds the two minutes that MIT 6.5840 allows a test, a limit that is checked only when the test ends.
+ * Default option values. The timeout exceeds the two minutes that MIT 6.5840 allows a test, because the course checks
+ * that limit only when a test ends.
  */
 const DEFAULTS: Defaults = { timeout: 180_000, limit: 5000, out: 'results' };
 

@@ -37,7 +37,7 @@ export async function createProject(path: string, files: ReadonlyMap<string, str
     const schema = planJsonSchema(await loadCatalogue());
     writeFileSync(join(folder, 'plan.schema.json'), `${JSON.stringify(schema, null, 2)}\n`);
   } catch (error) {
-    rmSync(folder, { recursive: true, force: true }); // safe, because this command created the directory
+    rmSync(folder, { recursive: true, force: true }); // removing the directory is safe, because this command created it
     throw error;
   }
   return true;

@@ -7,17 +7,17 @@ export interface MaelstromOptions {
   readonly bin: string;
   readonly nodeCount?: number;
   readonly nodes?: string;
-  /** Seconds. */
+  /** The duration of the run, in seconds. */
   readonly timeLimit: number;
   /** Total requests per second. */
   readonly rate: number;
   /** A client count such as `10`, or `4n` for four per node. */
   readonly concurrency: string;
-  /** Milliseconds. */
+  /** The mean network latency in ms. */
   readonly latency: number;
   readonly latencyDist: string;
   readonly nemesis?: string;
-  /** Seconds. */
+  /** The interval between faults, in seconds. */
   readonly nemesisInterval?: number;
   readonly topology?: string;
   readonly keyCount?: number;
@@ -29,7 +29,7 @@ export interface MaelstromOptions {
   /** Additional fields for the plan's `require` section. */
   readonly goals?: object;
   readonly lockstep?: boolean;
-  /** Seconds. */
+  /** The time that the nodes get to converge before the final reads fail, in seconds. */
   readonly settle: number;
 }
 
@@ -110,7 +110,7 @@ const NEMESES: { readonly [name: string]: object } = {
   pause: { fault: 'pause', target: 'random' },
 };
 
-/** Maelstrom's default, in seconds. */
+/** Maelstrom's default interval between faults, in seconds. */
 const NEMESIS_INTERVAL = 10;
 
 /**

@@ -170,7 +170,7 @@ function brought(
 /** Copies a file or folder of a shard into `out`, if the shard uploaded it, and returns its path. */
 function broughtTo(out: string, path: string, { out: from }: FoundRecord): string {
   const [source, target] = [resolve(from, path), resolve(out, path)];
-  // A record may come from elsewhere: copy nothing from outside the shard's folder, and nothing to outside `out`.
+  // A shard record is untrusted input: copy nothing from outside the shard's folder, and nothing to outside `out`.
   const isCopied =
     existsSync(source) && isInside(realpathSync(from), realpathSync(source)) && isInside(out, target);
   if (!isCopied) return relative(process.cwd(), source);
@@ -205,7 +205,7 @@ function explored(merged: Merged, { out, trend, verbose }: MergeCliOptions): Tol
 function unlessLacking(exit: ExitCode, merged: Merged): ExitCode {
   if (isWhole(merged) || exit === EXIT.harness) return exit;
   const expectsViolation = merged.records.some(({ record }) => record.exploration?.expect === 'invalid');
-  // The missing shard might have found the expected violation.
+  // Do not report an expected violation as missed: the missing shard might have found it.
   return exit === EXIT.violated && !expectsViolation ? exit : EXIT.unknown;
 }
 

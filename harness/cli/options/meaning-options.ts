@@ -6,7 +6,9 @@ import { formatValue } from '../../../history/notation.ts';
 import type { FunctionNames } from '../../interpret/function-names.ts';
 import type { UserOptions } from '../../judge/interpretation.ts';
 
-/** The choices for these options. Passed in because loading them would dominate the time of `--help`. */
+/**
+ * The valid values of these options. Passed in by the caller, because loading them would dominate the time of `--help`.
+ */
 export interface MeaningNames {
   readonly models: readonly string[];
   readonly workloads: readonly string[];

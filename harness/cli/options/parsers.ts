@@ -7,7 +7,7 @@ export function toCount(text: string): number {
   return Number(text);
 }
 
-/** Returns milliseconds. */
+/** Parses a duration such as `30s`, and returns it in ms. */
 export function toDuration(text: string): number {
   const parsed = parseDuration(text, { positive: true });
   if ('problem' in parsed) throw new InvalidArgumentError(parsed.problem);

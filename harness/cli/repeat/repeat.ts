@@ -58,7 +58,7 @@ export async function repeat(asked: string | undefined, options: RepeatOptions):
     return EXIT.usage;
   }
   const scratch = mkdtempSync(join(tmpdir(), 'faultline-repeat-'));
-  // Let a program that runs as another user reach its data folder inside `scratch`.
+  // Make `scratch` traversable, so that a program that runs as another user can reach its data folder.
   chmodSync(scratch, 0o711);
   const interrupt = interruption(stderr.line);
   try {

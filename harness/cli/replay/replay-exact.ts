@@ -29,16 +29,16 @@ export interface ExactOptions extends VerboseOptions {
 }
 
 interface Difference {
-  /** 1-based. */
+  /** The number of the first line that differs, starting at 1. */
   readonly line: number;
-  /** Null if the history ended before this line. */
+  /** The recorded line, or null if the recorded history ended earlier. */
   readonly recorded: string | null;
   readonly now: string | null;
 }
 
 export async function replayExactly(run: RunFolder, plan: Plan, options: ExactOptions): Promise<ExitCode> {
   const { out, signal, json, write } = options;
-  // `run` may be the link `latest`, which the new run moves.
+  // Resolve the path now: `run` may be the link `latest`, which will point to the new run.
   const recorded = new RunFolder(realpathSync(run.path));
   const { folder, verdict } = await runPlan(plan, {
     out,
@@ -66,7 +66,8 @@ export async function replayExactly(run: RunFolder, plan: Plan, options: ExactOp
     );
     return EXIT.unknown;
   }
-  // A differing replay of an external program need not be a bug in Faultline, which cannot control all its inputs.
+  // If the replay of an external program differs, do not call it a bug in Faultline, which cannot control all of a
+  // program's inputs.
   if (readSummary(folder) !== undefined) return EXIT.unknown;
   write(
     'The same version should repeat a run exactly. This is a bug in Faultline; please report it with both run folders.',

@@ -28,7 +28,7 @@ export interface RunCliOptions extends OverrideOptions, VerboseOptions {
   readonly out: string;
   readonly json?: boolean;
   readonly plain?: boolean;
-  /** Undefined if neither `--quiet` nor `--no-quiet` was given. */
+  /** Whether to print one line per run. Undefined if neither `--quiet` nor `--no-quiet` was given. */
   readonly quiet?: boolean;
   readonly trace?: boolean;
   readonly repeat: number;

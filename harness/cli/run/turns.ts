@@ -26,6 +26,6 @@ export function turnsOf(
  * Returns whether a run can finish within the budget, assuming that it takes the plan's `time`. All values are in ms.
  */
 export function fitsBudget({ plan }: ScheduledRun, elapsed: number, budget: number): boolean {
-  // A simulation takes almost no real time.
+  // A simulation takes almost no real time, so do not count its `time`.
   return elapsed + (isSimulator(plan.host) ? 0 : plan.time) <= budget;
 }

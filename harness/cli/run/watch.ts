@@ -20,7 +20,8 @@ export async function run(asked: readonly string[], options: RunCliOptions): Pro
   let current: Run | undefined;
   for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
     process.on(name, () => {
-      // Ctrl-C from a terminal already reaches the child, and a second SIGINT would skip its cleanup.
+      // Do not forward Ctrl-C from a terminal: the child already receives it, and a second SIGINT would skip its
+      // cleanup.
       if (name !== 'SIGINT' || !process.stdin.isTTY) current?.end();
       stop.abort();
     });
@@ -29,7 +30,7 @@ export async function run(asked: readonly string[], options: RunCliOptions): Pro
     const change = nextChange(watchedFiles(files, overridesOf(options)), signal);
     current = startRun();
     const first = await Promise.race([current.ended, change.then(() => undefined)]);
-    // While the dashboard is open, Ctrl-C reaches only the child.
+    // While the dashboard is open, Ctrl-C reaches only the child, so its exit code is the only sign of the interrupt.
     if (first === EXIT.interrupted) break;
     if (first === undefined) {
       if (!signal.aborted) current.end();

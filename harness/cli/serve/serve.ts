@@ -79,7 +79,7 @@ async function pageFor(out: string, { url }: IncomingMessage): Promise<string | 
     });
     return runsPage(out, rows, campaignsIn(out));
   }
-  // A URL only selects a listed run and never becomes a path.
+  // Use the URL only to select one of the listed runs, never as a file path.
   const run = runs.find(({ name }) => url === `/runs/${encodeURIComponent(name)}`);
   const folder = run && findRunFolder(run.path);
   return folder && reportOf(folder);

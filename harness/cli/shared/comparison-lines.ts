@@ -1,4 +1,4 @@
-/** Describes how a run under the tracer compares with an earlier one. */
+/** Formats the comparison of a deterministic run (host `lockstep`) with an earlier run of the same seed. */
 import type { Comparison } from '../../hosts/lockstep/comparison.ts';
 import type { Step } from '../../hosts/lockstep/step-log.ts';
 import { count, elided, moment, plural } from '../../words/text.ts';

@@ -1,4 +1,7 @@
-/** Asks before a recorded run, which may be someone else's, connects to a running system and runs its commands. */
+/**
+ * Asks for confirmation before replaying a run that connects to a running system and executes commands. The run folder
+ * may come from someone else.
+ */
 import type { Plan } from '../../plan/index.ts';
 import { printableLine } from '../../words/printable.ts';
 import { complain, stderr } from '../output.ts';

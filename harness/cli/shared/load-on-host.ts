@@ -43,7 +43,10 @@ export async function loadOnBestHost(
   return { ...own, whyRealTime: `host ${host} cannot run this plan: ${why}` };
 }
 
-/** Returns a Maelstrom plan in lockstep mode, which repeats exactly if the nodes use no timers. Others are unchanged. */
+/**
+ * Returns a Maelstrom plan with `network.lockstep` enabled, which repeats exactly if the nodes use no timers. Returns
+ * other plans unchanged.
+ */
 export async function withLockstepMessages(
   hosted: Hosted,
   overrides: Overrides,

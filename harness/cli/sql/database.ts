@@ -53,7 +53,7 @@ async function ofFile(path: string, options: OverrideOptions): Promise<Plan | un
   return { ...plan, host: loaded.catalogue.hosts['netns']?.available ? 'netns' : 'proxies' };
 }
 
-/** The result is undefined after Ctrl-C. */
+/** Runs the task on the database. The result is undefined after Ctrl-C. */
 export async function performOn<Task extends SqlTask>(
   plan: Plan,
   task: Task,

@@ -8,14 +8,16 @@ import type { main } from '../program.ts';
 
 export interface Answer {
   readonly exitCode: number;
-  /** Without the trailing newline. */
+  /** The standard output, without the trailing newline. */
   readonly stdout: string;
   readonly stderr: string;
 }
 
 const built = (name: string): URL => new URL(`../../../dist/harness/cli/${name}.js`, import.meta.url);
 
-/** Commands run one at a time, because they share the working directory, arguments and streams. */
+/**
+ * The previous command. Commands run one at a time, because they share the working directory, arguments and streams.
+ */
 let last: Promise<unknown> = Promise.resolve();
 
 /** Runs `faultline ARGS` in `cwd`, with colors disabled. */

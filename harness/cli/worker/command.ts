@@ -55,7 +55,7 @@ function toServer(text: string): string {
   if (isServer(text)) return text;
   const expected = 'expected redis://HOST:PORT[/DATABASE], or rediss://… for TLS';
   const advice = text.includes('@') ? '; in a password write / ? # % as %2F %3F %23 %25' : '';
-  // An InvalidArgumentError would make Commander print the address, with its password.
+  // Report the error directly: Commander would print the invalid argument, which may contain a password.
   complain(`--queue or ${QUEUE}: ${expected}${advice}`);
   throw new CommanderError(EXIT.usage, 'faultline.queue', expected);
 }
@@ -64,7 +64,7 @@ function isServer(text: string): boolean {
   if (!/^rediss?:\/\/[^/]/.test(text)) return false;
   try {
     const { username, password, pathname } = new URL(text);
-    decodeURIComponent(`${username}:${password}`); // throws on a bare %, as the Redis client would
+    decodeURIComponent(`${username}:${password}`); // throws on a bare %, which the Redis client would reject too
     return /^(\/\d*)?\/?$/.test(pathname);
   } catch {
     return false;

@@ -23,7 +23,7 @@ function suspectIn(details: Json, summary: string): Json | undefined {
   const kind = SUSPECT_KINDS.find((name) => summary.includes(`${name} element`));
   const first = kind === undefined ? undefined : memberOf(memberOf(details, kind), 'first');
   const [entry] = isList(first) ? first : [];
-  // `set` lists bare elements; the other checkers wrap them.
+  // The `set` checker lists bare elements; the other checkers wrap each element in an object.
   return memberOf(details, 'ok') === undefined ? memberOf(entry, 'element') : entry;
 }
 
@@ -63,7 +63,7 @@ export function setTopic(check: CheckResult): Topic {
         const closing = `The last read${key && ` of key ${shown(key)}`} lacks ${lost.length === 1 ? shown(lost[0]!.value) : 'all of them'}: ${answered(read)}.`;
         return lossAccount(lost, closing, read);
       }
-      // The add was never acknowledged, so only a read proves that the element was there.
+      // The element's add was never acknowledged, so cite an earlier read as proof that the element was present.
       if (vanished !== undefined && witness && isBefore(witness, read) && !present.has(identity(vanished))) {
         const sentences = [
           `${shown(vanished)} was returned to ${answered(witness)}.`,

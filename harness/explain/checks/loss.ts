@@ -39,7 +39,7 @@ export function lossSentences(noun: string, lost: readonly Lost[], total = lost.
   ];
 }
 
-/** `process 2's read (op 9), answered by n2 at 1.200 s` */
+/** Describes an operation and its response, such as `process 2's read (op 9), answered by n2 at 1.200 s`. */
 export function answered(read: Act): string {
   const how = `${read.node === undefined ? '' : ` by ${read.node}`}${completedAt(read)}`;
   return `${whose(read)}${how && `, answered${how}`}`;

@@ -20,7 +20,7 @@ export function sequentialTopic({ details }: CheckResult): Topic {
   const { conflict, model } = details as SequentialDetails;
   const wanted = new Set(conflict?.map(({ invoke }) => invoke));
   return {
-    // The check supports only small histories.
+    // Keep every operation. That is affordable, because the `sequential` check supports only small histories.
     keep: (act) => act,
     explain(acts) {
       const results = acts.filter(({ op }) => wanted.has(op));

@@ -15,7 +15,7 @@ export interface Account extends Finding {
 export interface Topic {
   /** Called as each operation ends. Returns the operation to retain, if any. `completion` is an op index. */
   keep(act: Act, completion: number | undefined): Act | undefined;
-  /** `acts`: the retained operations, in the order of their invocations. */
+  /** Builds the explanation from `acts`, the retained operations in invocation order. */
   explain(acts: readonly Act[]): Account | undefined;
 }
 
@@ -27,7 +27,7 @@ export function worstObject<Details extends Json>({
   return { key, details: found! };
 }
 
-/** `Process 2's read (op 9) returned 7 on n2 at 1.200 s.` */
+/** Describes an operation's result, such as `Process 2's read (op 9) returned 7 on n2 at 1.200 s.` */
 export function outcomeSentence(act: Act): string {
   const { outcome, result, value, node, error } = act;
   const hasResult = value === null || (result !== null && !isSame(result, value));

@@ -1,4 +1,7 @@
-/** The history as the claim tests see it. Shares no code with the explanations that the tests verify. */
+/**
+ * The view of a history against which tests verify each sentence of an explanation. Shares no code with the
+ * explanations.
+ */
 import type { Json, Op } from '../../../history/op.ts';
 
 export interface Record {
@@ -12,7 +15,7 @@ export interface Record {
   readonly key: string | undefined;
   readonly value: Json;
   readonly result: Json;
-  /** Seconds, as sentences print them. */
+  /** The invocation time in seconds, as explanations print it. */
   readonly invoked: string;
   readonly completed: string;
 }
@@ -42,7 +45,10 @@ export function recordsOf(ops: readonly Op[]): readonly Record[] {
   });
 }
 
-/** A sentence form, and a test of what a sentence of that form claims. `found` has the pattern's groups. */
+/**
+ * A pattern for one form of sentence, and a test that such a sentence is true. The test receives the pattern's groups
+ * in `found`.
+ */
 export type Claim<Context> = readonly [RegExp, (found: readonly string[], context: Context) => boolean];
 
 /** Returns the sentences that are false, and those that no claim covers, so that a new sentence needs a new claim. */

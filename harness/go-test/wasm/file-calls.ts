@@ -70,7 +70,7 @@ export function fileCalls(memory: GuestMemory, files: FileSystem, print: (bytes:
 
   return {
     fd_prestat_get: (fd: number, result: number) =>
-      fd === ROOT_FD ? memory.result64(result, 1n << 32n) : ERRNO.badf, // a directory with a one-byte name
+      fd === ROOT_FD ? memory.result64(result, 1n << 32n) : ERRNO.badf, // a WASI `prestat` struct: a directory with a one-byte name
     fd_prestat_dir_name: (_: number, result: number) => (memory.bytes(result, 1).write('/'), ERRNO.ok),
     fd_fdstat_get(fd: number, result: number) {
       memory
@@ -108,8 +108,8 @@ export function fileCalls(memory: GuestMemory, files: FileSystem, print: (bytes:
       if (handle?.entry !== 'directory') return ERRNO.notdir;
       const entries = files.list(handle.path).map((name, index) => {
         const header = Buffer.alloc(24);
-        header.writeUInt32LE(index + 1, 0); // the next cookie
-        header.writeUInt32LE(index + 1, 8); // the inode
+        header.writeUInt32LE(index + 1, 0); // the cookie (position) of the next entry
+        header.writeUInt32LE(index + 1, 8); // the inode number
         header.writeUInt32LE(Buffer.byteLength(name), 16);
         return Buffer.concat([header, Buffer.from(name)]);
       });

@@ -34,7 +34,7 @@ export type Entry = MemoryFile | 'directory';
 
 /** Paths are absolute and use forward slashes. */
 export class FileSystem {
-  /** Undefined marks a deleted entry. */
+  /** The entries that the test has changed, by path. Undefined marks a deleted entry. */
   readonly #changed = new Map<string, Entry | undefined>([
     ['/tmp', 'directory'],
     ['/dev/null', new MemoryFile()],

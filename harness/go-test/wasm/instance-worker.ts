@@ -26,7 +26,7 @@ export interface InstanceResult {
   readonly exitCode: number;
   readonly output: string;
   readonly virtualNs: number;
-  /** Empty if the exit code is 0. */
+  /** The files that the test wrote. Empty if the exit code is 0. */
   readonly files: ReadonlyMap<string, Uint8Array>;
 }
 

@@ -33,24 +33,24 @@ const atomicLoad = (type: string): readonly Patch[] => [
 ];
 
 const PATCHES: readonly Patch[] = [
-  // Scheduling
+  // Patches that hand goroutine scheduling to the virtual-time scheduler.
   atStart('runtime/proc.go', 'runqput', 'if faultlineEnqueue(gp) { return }'),
   atStart('runtime/proc.go', 'globrunqput', 'if faultlineEnqueue(gp) { return }'),
   atStart('runtime/proc.go', 'newproc', 'faultlineStarting = true'),
   ['runtime/proc.go', /:= beforeIdle\(now, pollUntil\)/, ':= (*g)(nil), faultlineIdle(pollUntil)'],
-  // Signals never arrive, and the runtime would wait for them in a busy loop.
+  // Park the signal goroutine: signals never arrive, and the runtime would wait for them in a busy loop.
   atStart('runtime/lock_wasip1.go', 'notetsleepg', 'if n == &sig.note { faultlinePark() }'),
-  // Clock
+  // Patches that replace the clock with virtual time.
   atStart('runtime/os_wasip1.go', 'nanotime1', 'return faultlineNow'),
   atStart('runtime/os_wasip1.go', 'walltime1', 'return faultlineWalltime()'),
   atStart('time/time.go', 'Now', 'faultlineBeforeNow()'),
   declare('time/time.go', 'faultlineBeforeNow'),
-  // Random numbers
+  // Patches that derive random numbers from the seed.
   atStart('runtime/rand.go', 'rand', 'return faultlineRuntimeStream.next()'),
   ['runtime/select.go', /cheaprandn\(/, 'faultlineBelow('],
   ['math/rand/rand.go', / runtime\.rand$/m, ' runtime.faultlineProgramRand'],
   ['math/rand/v2/rand.go', / runtime\.rand$/m, ' runtime.faultlineProgramRand'],
-  // Preemption of busy loops
+  // Patches that let the scheduler preempt busy loops.
   atStart('runtime/select.go', 'selectgo', 'faultlinePoll()'),
   atStart('runtime/chan.go', 'selectnbrecv', 'faultlinePoll()'),
   atStart('runtime/chan.go', 'selectnbsend', 'faultlinePoll()'),

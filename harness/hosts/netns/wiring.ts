@@ -37,7 +37,7 @@ export function setupScript({ settings, routeOptions }: Tuning, ipCommands: read
   return [...writes, `ip -batch - <<END || exit 1\n${batch.join('\n')}\nEND\n`].join('\n');
 }
 
-/** `folder` receives the namespace files. */
+/** Creates the nodes' network namespaces and connects them. The namespace files are created in `folder`. */
 export async function wire(nodes: readonly NodeId[], folder: string, tuning: Tuning): Promise<void> {
   const { routeOptions } = tuning;
   const cables = nodes.map((node, index) => ({

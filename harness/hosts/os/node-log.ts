@@ -21,7 +21,7 @@ export class NodeLog {
   #pending = '';
   #size: number;
 
-  /** `now` returns ms since the Unix epoch. */
+  /** `now` is the clock for the log's timestamps, in ms since the Unix epoch. */
   constructor(path: string, incarnation: number, turn: EndOfTurn, now = machineTime) {
     this.#file = openSync(path, 'a');
     this.#size = fstatSync(this.#file).size;

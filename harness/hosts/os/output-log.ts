@@ -51,7 +51,7 @@ export class OutputLog {
   #offset: number;
   #closed = false;
 
-  /** `file` must exist. */
+  /** Starts to follow `file`, which must exist. */
   constructor(
     file: string,
     { from, log, incarnation, now }: OutputLogOptions,

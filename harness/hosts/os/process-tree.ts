@@ -42,6 +42,6 @@ function environmentOf(pid: number): readonly string[] {
   try {
     return readFileSync(`/proc/${pid}/environ`, 'latin1').split('\0');
   } catch {
-    return []; // gone, or another user's
+    return []; // the process has exited, or belongs to another user
   }
 }

@@ -17,7 +17,7 @@ export function writeRegistration({ group, alive, started }: Registration): stri
 export function readRegistration(line: string): Registration | undefined {
   const match = /^([+-]) ([1-9][0-9]*) ([0-9]*)$/.exec(line);
   const group = Number(match?.[2]);
-  // With group 1, kill(-1) would signal every process.
+  // Reject group 1, because kill(-1) would signal every process.
   if (match === null || group <= 1) return undefined;
   return { group, alive: match[1] === '+', started: match[3] ?? '' };
 }

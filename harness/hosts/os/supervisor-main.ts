@@ -72,6 +72,6 @@ function kill(target: number): void {
   try {
     process.kill(target, 'SIGKILL');
   } catch {
-    // Gone already.
+    // The process has already exited.
   }
 }

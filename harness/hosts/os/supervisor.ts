@@ -71,7 +71,8 @@ export class Supervisor {
   #launch(): Process {
     const groups = [...this.#groups].map(([group, started]) => ({ group, alive: true, started }));
     const started = launch([...groups.map(writeRegistration), ...this.#folders.map(writeFolder)]);
-    started.stdin.on('error', () => undefined); // the 'exit' handler below deals with this
+    // A write error means that the supervisor has died, which the 'exit' handler below deals with.
+    started.stdin.on('error', () => undefined);
     started.once('exit', () => {
       if (this.#stopping) return;
       if (++this.#launches > MAX_LAUNCHES) throw new Error('the supervisor process keeps ending');

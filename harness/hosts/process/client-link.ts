@@ -97,7 +97,7 @@ export class ClientLink {
         socket.destroy();
       }
     });
-    socket.on('error', () => undefined); // always followed by 'close'
+    socket.on('error', () => undefined); // ignore: a 'close' event always follows an error
     socket.on('close', () => {
       this.#socket = undefined;
       this.#welcome = false;

@@ -16,7 +16,7 @@ export interface NodeConfig {
   readonly seed: number;
   /** Number of earlier starts of this node. Each incarnation gets a different random stream. */
   readonly incarnation: number;
-  /** `<directory>/<id>` of the host's options. */
+  /** The node's own directory: `<directory>/<id>`, with `directory` from the host's options. */
   readonly directory: string;
   /** The loopback address to listen at. */
   readonly host: string;
@@ -54,7 +54,7 @@ export interface NodeApi {
     start(start: NodeStart): Promise<void>;
     /** Resolves when all failures caused by the previous conditions have been delivered to the node. */
     setConditions(conditions: NodeConditions): Promise<void>;
-    /** Waits until the node has started. */
+    /** Returns the node's report, once the node has started. */
     report(): Promise<NodeReport>;
   };
   readonly events: { watch(watch: Watch): void; unwatch(watch: Watch): void };

@@ -5,7 +5,7 @@ import type { DiskHealth } from './disk-health.ts';
 import type { EndOfTurn } from '../os/end-of-turn.ts';
 import { StoredFile } from './stored-file.ts';
 
-/** Flat, portable names; none begins with a dot. */
+/** The valid file names: portable, without slashes, and not beginning with a dot. */
 const NAME = /^[A-Za-z0-9_][A-Za-z0-9._-]{0,99}$/;
 
 export class FileDisk implements Disk {

@@ -1,4 +1,7 @@
-/** Counts the marks that a node reaches and fires their watches. Each watch fires once. */
+/**
+ * Counts the marks (named states) that a node reports, and notifies the host the next time that a watched mark is
+ * reached.
+ */
 import type { Watch } from '../mark-waiters.ts';
 
 export class Marks {

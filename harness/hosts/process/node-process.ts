@@ -33,7 +33,7 @@ const LAST_WORDS = 200;
 const LIMIT_INTERVAL = 500;
 
 export class NodeProcess implements Incarnation {
-  /** Calls reject when the process ends. */
+  /** The RPC connection to the process. Its calls reject when the process ends. */
   readonly peer: Peer<NodeApi>;
   /** Resolves when the process has exited. */
   readonly gone: Promise<unknown>;

@@ -103,7 +103,7 @@ export class NodeServer {
         if (connection.from === undefined) this.#options.onStranger();
       }
     });
-    socket.on('error', () => undefined); // always followed by 'close'
+    socket.on('error', () => undefined); // ignore: a 'close' event always follows an error
     socket.on('close', () => {
       this.#connections.delete(connection);
       if (connection.from !== CLIENTS) return;

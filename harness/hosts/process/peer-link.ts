@@ -12,7 +12,7 @@ import { FrameWriter, MAX_FRAME, atLeast, writeAll } from '../proxy/frames.ts';
 import type { NodeLog } from '../os/node-log.ts';
 import * as wire from '../proxy/wire.ts';
 
-/** Must fit a frame of the maximum size, or such a frame could never be sent. */
+/** The queue limit in bytes. It must fit a frame of the maximum size, or such a frame could never be sent. */
 const MAX_QUEUE = 2 * MAX_FRAME;
 
 export class PeerLink {
@@ -84,7 +84,7 @@ export class PeerLink {
       writeAll(socket, greeting.take());
       this.#write();
     });
-    socket.on('error', () => undefined); // always followed by 'close'
+    socket.on('error', () => undefined); // ignore: a 'close' event always follows an error
     socket.on('close', () => {
       this.#socket = undefined;
       this.#connected = false;

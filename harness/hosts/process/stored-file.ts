@@ -83,7 +83,7 @@ export class StoredFile {
     return this.#exists;
   }
 
-  /** True if the file does not exist and has no pending steps. */
+  /** True if the file does not exist and has no pending steps, so that this object can be discarded. */
   get forgettable(): boolean {
     return !this.#exists && !this.#working && this.#queue.length === 0;
   }

@@ -5,9 +5,9 @@ import { ProgramClock } from './clock.ts';
 import type { Flipped } from './disk/flip.ts';
 
 export interface ClockAndDiskOptions {
-  /** Defined only in runs with disk faults. */
+  /** The node's disk. Defined only in runs with disk faults. */
   readonly disk: NodeDisk | undefined;
-  /** Defined if the backend has its own clock. */
+  /** The node's clock, if the backend supplies its own. */
   readonly clock: NodeClock | undefined;
   readonly processes: () => readonly number[];
   /** Runs `work` while nothing else stops or resumes the processes. */
@@ -33,7 +33,7 @@ export class ClockAndDisk {
     return this.#isFailing || this.#wasTold || this.#isDamaged;
   }
 
-  /** Call before each start of the program. */
+  /** Restores the disk's power. Call before each start of the program. */
   async beforeStart(): Promise<void> {
     if (this.#disk === undefined) return;
     await this.#disk.powerOn();
@@ -46,7 +46,7 @@ export class ClockAndDisk {
     await this.#disk?.settle();
   }
 
-  /** Call after the program was sent SIGKILL. */
+  /** Simulates a power loss on the disk. Call after the program was sent SIGKILL. */
   powerOff(loses: Losses, seed: number): Promise<DataLoss> {
     return this.#needDisk().powerOff(loses, seed);
   }

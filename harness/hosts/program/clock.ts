@@ -40,7 +40,8 @@ export class ProgramClock {
   async error(): Promise<number | undefined> {
     if (this.#failure !== undefined) throw this.#failure;
     if (this.#timer !== undefined) await this.#cover();
-    const untouched = this.#timer === undefined ? TRUE : undefined; // otherwise the process just started or ended
+    // An unpatched process reads the true time. While a skew is active, it has just started or ended and is skipped.
+    const untouched = this.#timer === undefined ? TRUE : undefined;
     const now = Date.now();
     const wanted = errorOf(this.#shown, now);
     const errors = this.#processes().flatMap((pid) => {

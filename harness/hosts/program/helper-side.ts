@@ -11,7 +11,7 @@ export interface Startup {
   refuse(reason: string): void;
 }
 
-/** A device read that blocks another thread would prevent an orderly exit. */
+/** Kills this process. An orderly exit would hang while another thread is blocked reading the device. */
 const die = (): void => void process.kill(process.pid, 'SIGKILL');
 
 /** Handles the host's calls, and kills the process when the host's end of the channel closes. */

@@ -5,7 +5,7 @@ import { connect, type Peer } from '../../rpc.ts';
 import { deferred } from '../os/deferred.ts';
 import type { HelperOwner } from './helper-side.ts';
 
-/** Arguments and results of `Calls` are serialised as JSON. */
+/** A handle of the helper process. The arguments and results of `Calls` are serialized as JSON. */
 export class Helper<Calls extends object> {
   readonly #name: string;
   readonly #child: ChildProcess;

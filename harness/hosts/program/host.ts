@@ -42,7 +42,7 @@ import { userFor, type User } from './user.ts';
 
 export interface ProgramHostOptions extends Omit<HostOptions, 'system' | 'bugs'> {
   readonly system: ProgramSystem;
-  /** Defaults to nodes of one kind that all serve clients. */
+  /** The nodes with their kinds and processes. Defaults to nodes of one kind that all serve clients. */
   readonly topology?: Topology;
   /** The folders of the releases that `upgrade` faults switch to. */
   readonly upgrades?: readonly string[];
@@ -244,7 +244,8 @@ class ProgramHost implements Host {
   }
 
   async skew(node: NodeId, skew: Skew | null): Promise<void> {
-    // Setting a clock briefly stops the processes, which is impossible while they are held at a moment.
+    // Release the nodes that are suspended at a file operation first: setting a clock briefly stops the processes,
+    // which is impossible while they wait for the disk.
     await Promise.all([this.#node(node).clockAndDisk.skew(skew), this.#disks.get(node)?.releaseHolds()]);
   }
 

@@ -1,4 +1,7 @@
-/** Marks for external programs: a mark is reached when a node prints a line that matches its pattern. */
+/**
+ * Marks (named states that can trigger faults) for external programs: a mark is reached when a node prints a line that
+ * matches its pattern.
+ */
 import type { NodeId } from '../../../systems/contract.ts';
 import { MarkWaiters } from '../mark-waiters.ts';
 

@@ -196,7 +196,8 @@ export class ProgramNode {
   }
 
   pause(): Promise<void> {
-    // The signal is sent first, so a thread that was held at a moment stops as its system call returns.
+    // Send the signal before releasing the disk, so that a thread suspended in a file operation stops as its system
+    // call returns.
     return this.#life.pause(() => this.#options.disk?.releaseHolds());
   }
 

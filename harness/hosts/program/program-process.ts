@@ -105,7 +105,7 @@ export class ProgramProcess {
   async end(signal: NodeJS.Signals, limit: number): Promise<Ending> {
     this.#isOver = true;
     this.#child.kill(signal);
-    await this.#processes.resume(); // a stopped process cannot handle the signal
+    await this.#processes.resume(); // resume first, because a stopped process cannot handle the signal
     const late = new AbortController();
     const isLate = await Promise.race([
       this.gone.then(() => false),

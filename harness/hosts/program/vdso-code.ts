@@ -6,7 +6,7 @@
  * an offset (ns), a start time (ns since 1970) and a drift (rate - 1, in units of 2^-32).
  */
 const INSTRUCTIONS = [
-  // shown: converts the true time in rax (ns since 1970) to the skewed time, in rax
+  // The routine `shown` converts the true time in rax (ns since 1970) to the skewed time, in rax.
   '4c8d05c1ffffff', // lea r8, [rip + data]
   '498b08', // mov rcx, [r8]; offset of the active skew
   '4901c8', // add r8, rcx
@@ -17,7 +17,7 @@ const INSTRUCTIONS = [
   '4c01c8', // add rax, r9
   '490300', // add rax, [r8]; offset
   'c3', // ret
-  // split: divides the ns in rax into seconds (rax) and remaining ns (rdx)
+  // The routine `split` divides the ns in rax into seconds (rax) and remaining ns (rdx).
   '31d2', // xor edx, edx
   'b900ca9a3b', // mov ecx, 1000000000
   '48f7f1', // div rcx

@@ -75,10 +75,10 @@ function holds(pid: number, name: string): boolean {
       try {
         return readlinkSync(`${folder}/${fd}`) === name;
       } catch {
-        return false; // closed meanwhile
+        return false; // the socket was closed in the meantime
       }
     });
   } catch {
-    return false; // ended, or another user's
+    return false; // the process has exited, or belongs to another user
   }
 }

@@ -46,7 +46,7 @@ export class DirectedLink {
     this.#number = kept?.add(this) ?? 0;
   }
 
-  /** Records the fate of complete frames that entered the link at `sent`. */
+  /** Records whether complete frames that entered the link at the time `sent` were delivered, cut or lost. */
   tell(fate: Fate, sent: number, at: number, frames: readonly Buffer[]): void {
     this.#kept?.keep(this.#number, fate, sent, at, frames);
   }
@@ -64,7 +64,7 @@ export class DirectedLink {
     const { loss = 0, duplicate = 0, reorder = 0 } = this.shape ?? {};
     const [lost, twice, late] = [
       this.#happens(loss),
-      // Client requests are delivered at most once.
+      // Never duplicate a client request: requests must be delivered at most once.
       this.from !== CLIENTS && this.#happens(duplicate),
       this.#happens(reorder),
     ];

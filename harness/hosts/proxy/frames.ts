@@ -24,7 +24,7 @@ const WITH_BYTES = 0;
 const PREAMBLE = 5;
 
 export function fitsFrame(payload: Payload): boolean {
-  // Three bytes is the most that UTF-8 needs for one UTF-16 unit.
+  // Reserve three bytes per UTF-16 code unit, the most that UTF-8 needs.
   return atMost(payload) <= MAX_FRAME || exactly(payload) <= MAX_FRAME;
 }
 

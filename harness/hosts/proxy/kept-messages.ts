@@ -9,13 +9,16 @@ import { saidIn } from './wire.ts';
 
 /** Size of each of the two buffers, in bytes. When the newer one fills up, the older one is reused. */
 const HALF = 8 * 1024 * 1024;
-/** Record header size: frame length, link number, fate, send time, and time of delivery or loss. */
+/**
+ * The size of a record's header, which holds the frame length, the link number, the delivery outcome, the send time,
+ * and the time of delivery or loss.
+ */
 const HEAD = 4 + 2 + 2 + 8 + 8;
 const FATES: readonly Fate[] = ['ok', 'cut', 'lost', 'down'];
 
 /** Recorded messages as transferred from the proxy thread to the host thread. */
 export interface KeptBytes {
-  /** The older buffer comes first. */
+  /** The two message buffers, the older one first. */
   readonly halves: readonly Uint8Array<ArrayBuffer>[];
   readonly links: readonly Link[];
   /** Result of `beginning()` in the proxy thread. */
@@ -45,7 +48,10 @@ export class KeptMessages {
     return this.#links.push({ from, to }) - 1;
   }
 
-  /** Records complete frames that were sent at `sent` and met `fate` at `at`, both `performance.now()` times. */
+  /**
+   * Records complete frames that were sent at the time `sent`, and delivered or dropped (`fate`) at the time `at`. Both
+   * times are `performance.now()` values.
+   */
   keep(link: number, fate: Fate, sent: number, at: number, frames: readonly Buffer[]): void {
     const pieces = withoutBytes(frames);
     let length = 0;

@@ -72,7 +72,7 @@ export class Pipe {
       this.#sawEnd = true;
       this.#enqueue('end');
     });
-    source.on('error', () => undefined); // always followed by 'close'
+    source.on('error', () => undefined); // ignore: a 'close' event always follows an error
     source.on('close', (failed) => {
       if (failed || !this.#sawEnd) this.fail();
     });

@@ -8,7 +8,7 @@ export interface CommandOptions {
   readonly cwd?: string;
   readonly env?: { readonly [name: string]: string };
   readonly input?: string;
-  /** In ms. */
+  /** The timeout in ms. */
   readonly timeout?: number;
   /** The command as an error shows it, without wrappers such as `nsenter`. Defaults to `argv`. */
   readonly shownAs?: readonly string[];

@@ -39,7 +39,7 @@ export async function sandboxAvailability(): Promise<Availability> {
 
 let pending: Promise<SandboxSupport> | undefined;
 
-/** Concurrent calls share one attempt. */
+/** Tests whether sandboxes work. Concurrent calls share one attempt. */
 export function trySandbox(): Promise<SandboxSupport> {
   return (pending ??= attempt().finally(() => (pending = undefined)));
 }

@@ -17,7 +17,7 @@ type Operation =
   | { readonly kind: 'remove' };
 
 interface File {
-  /** Undefined if the file does not durably exist. */
+  /** The durable content, or undefined if the file would not exist after a crash. */
   durable: Bytes | undefined;
   pending: Operation[];
   /** Total number of operations made durable, used to compute which of `pending` a sync covers. */

@@ -8,7 +8,7 @@
 import { xoroshiro128plus } from 'pure-rand/generator/xoroshiro128plus';
 import { subSeed } from '../../../nemesis/random.ts';
 
-/** Uniform in [0, 1), on a grid of 2⁻³². */
+/** Returns a random number in [0, 1) that is a multiple of 2⁻³². `label` identifies the call in traces. */
 export type Draw = (label: string) => number;
 
 export type Trace = (line: string) => void;

@@ -3,7 +3,10 @@ import type { SimEvent } from './event.ts';
 
 /** Number of cancelled events that may always stay in the heap, because removing them would cost more. */
 const FEW = 32;
-/** Numbers per heap entry: time, sequence number for ties, seat (index in `#events`), and one unused. */
+/**
+ * The numbers stored per heap entry: the time, a sequence number for ties, the event's index in `#events` (its *seat*),
+ * and one unused.
+ */
 const WIDTH = 4;
 
 export class EventHeap {
@@ -57,7 +60,8 @@ export class EventHeap {
   /** Records that an event in the heap was cancelled. */
   cancelled(): void {
     this.#cancelled++;
-    // Most requests complete long before their timeout. Thousands of cancelled timeouts would deepen the heap.
+    // Remove cancelled events once they make up half the heap. Most requests complete long before their timeout, and
+    // thousands of cancelled timeouts would deepen the heap.
     if (this.#cancelled > FEW && 2 * WIDTH * this.#cancelled > this.#end) this.#tidy();
   }
 

@@ -193,7 +193,7 @@ export class SimHost implements Host {
     this.at(node).resume();
   }
 
-  /** Half of all crashes lose all unsynced data; the others keep a random prefix. */
+  /** Crashes a node. Half of all crashes lose all unsynced data; the others keep a random prefix. */
   async crash(node: NodeId): Promise<void> {
     this.crashNow(node, this.#crashes(`${node} loses all`) < 0.5 ? LOSE_ALL : this.#someSurvives);
   }

@@ -60,7 +60,10 @@ export class SimNode {
   readonly #queue: EventQueue;
   #node: Node | undefined;
   #state: NodeState = 'down';
-  /** Generation, incremented on every start and end. Events for an earlier generation are never delivered. */
+  /**
+   * The node's generation: a counter incremented on every start and exit. Events for an earlier generation are never
+   * delivered.
+   */
   #life = 0;
   #timers = new Map<TimerId, Timer>();
   #lastTimer = 0;

@@ -39,7 +39,7 @@ const arrive = (message: Message, { request, seat, life }: Open): void => {
 
 const refuse = (done: Open['done']): void => done({ kind: 'not-sent' });
 
-/** Number of leading finished slots to tolerate before compacting the array. */
+/** The array of pending requests is compacted once this many finished entries have accumulated at its start. */
 const SPENT = 1024;
 
 export class Requests {
@@ -89,7 +89,7 @@ export class Requests {
     const seat = this.#seat(id);
     const isRefused = seat.there.cut === 'reset' || seat.back.cut === 'reset';
     if (isRefused || (seat.node.node === undefined && seat.there.cut === undefined)) {
-      // The node does not listen: the connection is refused, which takes a moment.
+      // The node is down, so the connection is refused after 1 ms.
       this.#queue.at(this.#queue.now + 1, seat.refusal, refuse, done);
       return;
     }
@@ -137,7 +137,7 @@ export class Requests {
     return this.#open.filter((open) => open?.seat === seat) as Open[];
   }
 
-  // Shared by all requests, to avoid closures for each.
+  // These callbacks are shared by all requests, to avoid allocating closures for each.
   readonly #late = (open: Open): void => this.#end(open, { kind: 'no-answer', why: 'timeout' });
   readonly #closed = (_: Message, open: Open): void => this.#end(open, { kind: 'no-answer', why: 'closed' });
   readonly #answered = (body: Message, open: Open | undefined): void => {

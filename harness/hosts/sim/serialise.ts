@@ -35,7 +35,7 @@ function copyOf(value: unknown, isMessage = false): Json | undefined {
     case 'number':
       copying.size += 4;
       if (!Number.isFinite(value)) return null;
-      return value === 0 ? 0 : value; // JSON has no -0
+      return value === 0 ? 0 : value; // JSON turns -0 into 0
     case 'boolean':
       copying.size += 5;
       return value;
@@ -61,7 +61,7 @@ function copyList(list: readonly unknown[]): Json {
   for (let at = 0; at < copy.length; at++) {
     const inner: unknown = copy[at];
     if (typeof inner === 'string') size += inner.length + 2;
-    // Excludes 0, which may be -0, and non-finite numbers.
+    // Fast path for finite numbers other than 0. Zero takes the slow path, because it may be -0.
     else if (typeof inner === 'number' && inner - inner === 0 && inner !== 0) size += 4;
     else copy[at] = (Array.isArray(inner) ? copyList(inner) : copyOf(inner)) ?? null;
   }

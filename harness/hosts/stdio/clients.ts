@@ -5,7 +5,7 @@ import { setTimer } from '../os/timer.ts';
 import type { Body } from './message.ts';
 import { GREETER, type Network } from './network.ts';
 
-/** Times are in ms. */
+/** The clock and timers of the clients, in ms. */
 export interface ClientTime {
   now(): number;
   after(ms: number, fire: () => void): () => void;
@@ -26,7 +26,7 @@ export class Clients {
     this.#time = time;
   }
 
-  /** Client `number`, counted from 0, always talks to the same node. */
+  /** Returns the environment of client `number`, counted from 0. Each client always talks to the same node. */
   env(seed: number, number: number): ClientEnv {
     const draw = uniform(seed);
     const request = this.#connect(this.#time);
@@ -59,7 +59,7 @@ export class Clients {
     const join = (): string => {
       const joined = known ?? `c${++this.#names}`;
       this.#network.attach(joined, ({ body }) => {
-        // A response after the timeout is dropped.
+        // Ignore a response that arrives after its request timed out.
         waiting.get(body['in_reply_to'])?.({ kind: 'reply', body });
         return true;
       });

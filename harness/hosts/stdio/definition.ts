@@ -5,7 +5,7 @@ export const stdio: HostDefinition = {
   runs: 'maelstrom',
   faults: ['partition', 'pause', 'crash', 'delay', 'packet', 'quiet', 'stall'],
   cutModes: ['stall', 'discard'],
-  // A plan with `network.lockstep` runs in virtual time and is deterministic, despite these two values.
+  // These flags describe ordinary runs. A plan with `network.lockstep` runs in virtual time and is deterministic.
   isVirtual: false,
   isDeterministic: false,
   start: { driver: 'maelstrom' },

@@ -47,7 +47,7 @@ export interface StdioHostOptions extends Pick<
   readonly onOutput?: ((node: NodeId, line: string) => void) | undefined;
   /** Stops waiting for nodes to start. */
   readonly signal?: AbortSignal | undefined;
-  /** Undefined for a run in real time. */
+  /** The scheduler that delivers messages one at a time in virtual time. Undefined for a run in real time. */
   readonly lockstep?: Lockstep;
   /** Nodes in a sandbox end with it, and need no supervisor. */
   readonly isSandboxed?: boolean;
@@ -241,7 +241,7 @@ class StdioHost implements Host {
     return this.#node(node).state;
   }
 
-  /** Maelstrom's protocol has no status. */
+  /** Returns a node's status. Only `protocol: labrpc` reports one; Maelstrom's protocol has none. */
   status(node: NodeId): Promise<ProgramStatus | undefined> {
     return Promise.resolve(this.state(node) === 'up' ? this.#lab?.status(node) : undefined);
   }

@@ -13,7 +13,7 @@ export const CLERKS = 'clerks';
 /** The destination of status messages. */
 export const STATUS = 'faultline';
 
-/** The course's longest delays before a call fails, in ms. */
+/** The longest delays in ms before the course's RPC library reports a failed call. */
 const LONGEST_DELAY = { lost: 27, unreachable: 100 };
 
 interface Call {

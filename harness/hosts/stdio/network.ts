@@ -31,7 +31,7 @@ export interface NetworkOptions {
   readonly nodes: readonly NodeId[];
   readonly settings: NetworkSettings;
   readonly seed: number;
-  /** ms. */
+  /** Returns the current time in ms. */
   readonly now: () => number;
   /** Schedules a delivery at `time`, ms. By default the network uses real timers. */
   readonly schedule?: ((time: number, arrive: () => void) => void) | undefined;
@@ -157,7 +157,7 @@ export class Network {
       return;
     }
     const isCut = link.mode !== 'open';
-    // Read the time first, because a service responds synchronously.
+    // Read the time before delivering, because a built-in service responds during the delivery.
     const at = this.#options.now();
     const isTaken = !isCut && this.#inboxes.get(message.dest)?.(message, line) === true;
     if (isTaken) link.delivered += line.length;

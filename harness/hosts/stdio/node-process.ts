@@ -77,7 +77,7 @@ export class NodeProcess {
       supervisor?.register(pid);
     }
     this.#output = new OutputLog(this.#file, log, (line) => onOutput?.(line));
-    child.stdin.on('error', () => undefined); // The `close` handler reports the exit.
+    child.stdin.on('error', () => undefined); // Ignore write errors: the `close` handler reports the exit.
     child.stdout.setEncoding('utf8').on('data', (chunk: string) => this.#read(chunk, onLine));
     this.gone = new Promise((resolve) => {
       const ended = (how: string): void => {
@@ -158,7 +158,10 @@ export class NodeProcess {
   }
 }
 
-/** Maelstrom's users expect a node's log to hold exactly what the node printed. */
+/**
+ * Makes the node's log a link to its raw output, because Maelstrom's users expect the log to hold exactly what the node
+ * printed.
+ */
 function linkLog(output: string, log: string): void {
   try {
     linkSync(output, log);

@@ -106,7 +106,7 @@ function lastWriteWins(random: () => number): Service {
     merge(any(), any());
     const replica = any();
     const key = canonical(request['key']);
-    // As in Maelstrom: a replica cannot know whether the key exists elsewhere.
+    // Ignore `create_if_not_exists`, as Maelstrom does: a replica cannot know whether the key exists elsewhere.
     const { answer, change } = apply(replica.values.get(key)?.value, {
       ...request,
       create_if_not_exists: false,

@@ -10,7 +10,7 @@ export interface NetworkSettings {
   readonly loss: number;
   readonly duplicate: number;
   readonly reorder: number;
-  /** One message at a time, in virtual time (`lockstep.ts`). */
+  /** Whether to deliver one message at a time, in virtual time (`lockstep.ts`). */
   readonly lockstep?: boolean | undefined;
 }
 

@@ -13,7 +13,7 @@ import { AmbiguousHistoryError } from '../../interpret/ambiguous-history-error.t
 const SILENT = { read: () => {}, checked: () => {}, clear: () => {} };
 
 export type TextOptions = Omit<Partial<CheckRequest>, 'map'> & {
-  /** As typed after `--map`. */
+  /** The argument of `--map`, as the user would type it. */
   readonly map?: string;
 };
 

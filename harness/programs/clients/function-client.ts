@@ -20,7 +20,7 @@ export type ClientOptions = { readonly [name: string]: Json };
 
 /** The argument of `connect`. */
 export interface NodeContext {
-  /** The node to ask, and its IP address. */
+  /** The node to connect to, and its IP address. */
   readonly node: NodeId;
   readonly host: string;
   readonly nodes: readonly NodeId[];
@@ -81,7 +81,7 @@ export class FunctionAdapter implements Adapter {
         const cancel = env.after(CONNECT_TIMEOUT, discard);
         return (async () => module.connect?.(this.#contextOf(node)))().finally(cancel);
       },
-      // Closing a broken connection often throws, and the operation already has its error.
+      // Ignore errors on close: closing a broken connection often throws, and the operation already has its error.
       close: (connection) => void (async () => module.disconnect?.(connection))().catch(() => undefined),
     });
   }
@@ -141,7 +141,8 @@ export class FunctionAdapter implements Adapter {
   }
 
   #failure(invocation: Invocation, error: unknown, attempt: Attempt): Outcome {
-    // No server can cause a ReferenceError. A TypeError can be an unexpected response, or a failed `fetch`.
+    // A ReferenceError is always a bug in the module, so abort the run. A TypeError may come from an unexpected
+    // response or a failed `fetch`.
     if (error instanceof ReferenceError) this.#env.abort?.(userError(this.#subject, error));
     const text = errorText(error);
     if (!attempt.isOver && loggedErrors.size < MAX_LOGGED_ERRORS && !loggedErrors.has(text)) {

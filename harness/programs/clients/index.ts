@@ -18,7 +18,10 @@ export function operationsOf(client: ClientFields | undefined): readonly string[
   return client === undefined ? [] : (client.operations ?? [...requestsOf(client).keys()]);
 }
 
-/** Rejects with `Unprepared` if the module or program cannot be used. Paths are relative to `folder`. */
+/**
+ * Returns the factory for a plan's clients. Paths are relative to `folder`. Rejects with `Unprepared` if the module or
+ * program cannot be used.
+ */
 export async function prepareClients(client: ClientFields, folder: string): Promise<CreateClient> {
   const { module, program, options } = client;
   if (module !== undefined)

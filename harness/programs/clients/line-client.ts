@@ -13,7 +13,7 @@ export class LineAdapter implements Adapter {
   readonly #number: number;
   #pooled: PooledProgram | undefined;
 
-  /** `number` tells the clients of a shared process apart. */
+  /** `number` identifies this client if several clients share one process. */
   constructor(env: ProgramEnv, pool: LinePool, number: number) {
     this.#env = env;
     this.#pool = pool;

@@ -19,7 +19,7 @@ const FLUSH_HINT =
 export interface LineOptions {
   readonly command: readonly string[];
   readonly cwd: string;
-  /** One process serves all clients. */
+  /** Whether one process serves all clients. */
   readonly isShared: boolean;
   readonly options?: ClientOptions | undefined;
 }

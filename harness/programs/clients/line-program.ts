@@ -44,7 +44,7 @@ export class LineProgram {
     const [program = '', ...args] = command;
     this.#onProtocolError = onProtocolError;
     this.#child = spawn(program, args, { cwd });
-    this.#child.stdin.on('error', () => undefined); // `close` follows
+    this.#child.stdin.on('error', () => undefined); // ignore: a `close` event follows
     this.#child.stdout
       .setEncoding('utf8')
       .on('data', (chunk: string) => this.#count(chunk) && this.#read(chunk));
@@ -74,7 +74,7 @@ export class LineProgram {
       return `answered ${request} with ${shortLine(this.#malformedAnswer)}`;
     if (isBlockedOnStdin(this.#child.pid))
       return this.explain(`read ${request} and waits for more input without having answered`);
-    // A program that fills the pipe sleeps most of the time, but is not idle.
+    // A program that keeps the pipe full spends most of its time asleep, but is not idle.
     if (this.#sinceAnswer >= PIPE_SIZE || !isIdleAndUnconnected(this.#child.pid)) return undefined;
     return this.explain(`has not answered ${request}, and is idle with no connection to any node`);
   }
@@ -92,7 +92,7 @@ export class LineProgram {
 
   close(): void {
     this.#child.kill('SIGKILL');
-    // The program's own children may still hold the pipes.
+    // Close the pipes explicitly, because the program's own children may still hold them open.
     this.#child.stdout.destroy();
     this.#child.stderr.destroy();
   }
@@ -146,7 +146,7 @@ export class LineProgram {
     return true;
   }
 
-  /** The sandbox's stderr goes to clients.log. */
+  /** Copies the program's output to this process's stderr, which goes to clients.log. */
   #log(text: string): void {
     this.#tail = (this.#tail + text).slice(-TAIL_LENGTH);
     process.stderr.write(text);

@@ -16,7 +16,10 @@ type Exports = { readonly [name: string]: unknown };
 
 const IMPORT_TIMEOUT_S = 30;
 
-/** Rejects with `Unprepared` if the module cannot be loaded or lacks one of `operations`. */
+/**
+ * Returns the module's client factory. Rejects with `Unprepared` if the module cannot be loaded or lacks one of
+ * `operations`.
+ */
 export async function loadClientModule(
   path: string,
   operations: readonly string[],

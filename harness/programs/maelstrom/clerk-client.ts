@@ -11,7 +11,7 @@ export function clerkClient(env: ClientEnv): Client {
     invoke: (invocation, timeout, done) =>
       env.request(CLERKS, requestOf(invocation), timeout, (answer) => done(completionOf(invocation, answer))),
     close() {
-      // The client's name is never reused, so late responses are dropped.
+      // Nothing to close: the client's name is never reused, so late responses are dropped.
     },
   };
 }

@@ -54,7 +54,7 @@ export class MaelstromClient implements Client {
   }
 
   close(): void {
-    // The client's name is never reused, so late responses are dropped.
+    // Nothing to close: the client's name is never reused, so late responses are dropped.
   }
 }
 
@@ -94,7 +94,7 @@ function errorIn(word: string, { code, text }: Body): Completion {
 
 const SHOWN = 200;
 
-/** Omits the message ids. */
+/** Formats a message body for an error message, without the message ids. */
 function shown({ msg_id: _, in_reply_to: __, ...body }: Body): string {
   const text = jsonText(body);
   return text.length > SHOWN ? `${text.slice(0, SHOWN)}…` : text;

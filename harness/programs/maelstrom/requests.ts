@@ -8,7 +8,7 @@ import type { Body } from '../../hosts/stdio/message.ts';
 export interface Request {
   /** Returns the body to send, without `msg_id`. */
   readonly body: (invocation: Invocation) => Body;
-  /** Undefined if the response has no result besides its type. */
+  /** The result that the response must contain. Undefined if the response has none besides its type. */
   readonly answer?: Expected;
   /** Whether the request never changes state. */
   readonly isRead?: boolean;

@@ -13,16 +13,16 @@ export interface ReportData {
     readonly summary: string;
   }[];
   readonly counterexample: Counterexample | null;
-  /** Null unless the verdict is invalid. */
+  /** The operations around the violation. Null unless the verdict is invalid. */
   readonly history: HistoryExcerpt | null;
   /** Proofs of transaction isolation violations. */
   readonly proofs: readonly TransactionProof[];
   /** Message diagrams of the most relevant operations. Empty if no messages were recorded. */
   readonly diagrams: readonly Diagram[];
-  /** `buckets` is empty if nothing was recorded. */
+  /** Throughput and latency over time. `buckets` is empty if nothing was recorded. */
   readonly series: { readonly width: number; readonly buckets: readonly Bucket[] };
   readonly faults: readonly FaultWindow[];
-  /** Null for a standalone history. */
+  /** The plan as YAML. Null for a standalone history. */
   readonly planText: string | null;
   readonly environment: { readonly [name: string]: string };
   readonly reproduce: readonly string[];
@@ -36,7 +36,7 @@ export interface HistoryExcerpt {
   readonly hasTimes: boolean;
   /** The ID of the operation on which the view is centered. */
   readonly focus: number;
-  /** Ordered by invocation, and never empty. */
+  /** The operations in invocation order. Never empty. */
   readonly operations: readonly HistoryOperation[];
   /** The operations that the violation refers to, including those outside `operations`. */
   readonly involved: readonly HistoryOperation[];
@@ -66,7 +66,7 @@ export interface TransactionProof {
   readonly transactions: readonly {
     readonly process: number;
     readonly steps: string;
-    /** Op indices, node and times. */
+    /** Where the transaction is in the history: its op indices, node and times. */
     readonly origin: string;
   }[];
   readonly sentences: readonly string[];
@@ -88,7 +88,7 @@ export interface Counterexample {
   readonly of: number;
   readonly minimal: boolean;
   readonly blocked: number;
-  /** Sorted by invocation. */
+  /** The counterexample's operations, in invocation order. */
   readonly operations: readonly Operation[];
   /** Possible linearizations of the operations before the blocked one. */
   readonly orders: readonly Order[];

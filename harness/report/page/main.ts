@@ -266,7 +266,7 @@ function logs(operation: Operation | undefined): void {
       element('details', operation === undefined ? {} : { open: '' }, summary, element('pre', {}, text)),
     ];
   });
-  // The section does not exist if no node logged anything.
+  // The page has no log section if no node logged anything.
   document
     .getElementById('logs')
     ?.replaceChildren(...(sections.length > 0 ? sections : [`No log lines ${title}.`]));

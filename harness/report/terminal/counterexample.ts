@@ -71,7 +71,7 @@ export function counterexampleLines(
       : []),
     ...table(shown, counterexample.blocked, columns),
     ...(alike > 0 ? [chalk.dim(`  … and ${count(alike)} more like these, in the verdict's JSON`)] : []),
-    // On a small screen, the list of states would push the verdict out of view.
+    // Omit the list of states on a small screen, where it would push the verdict out of view.
     ...(needed > 1 && rows >= ROWS_FOR_STATES
       ? stateLines(counterexample, Object.hasOwn(OBJECTS, model) ? OBJECTS[model]! : 'object')
       : []),
@@ -111,7 +111,7 @@ function stateLines(
   { configurations, more, blocked }: NonNullable<KeyDetails['counterexample']>,
   object: string,
 ): readonly string[] {
-  // Different linearizations can lead to the same line.
+  // Remove duplicates, because different linearizations can give the same line.
   const lines = [...new Set(configurations.map(configurationLine))];
   if (lines.length === 0) return [];
   return [
@@ -153,7 +153,7 @@ function table(operations: readonly OperationDetails[], blocked: number, columns
   );
 }
 
-/** Returns '' if the history has no timestamps. */
+/** Formats an operation's start and end times, or returns '' if the history has no timestamps. */
 function interval({ invoked, complete, completed }: OperationDetails): string {
   if (invoked === 0 && completed === 0) return '';
   return `${seconds(invoked)} – ${completed === null || complete === null ? 'open' : seconds(completed)}`;

@@ -15,7 +15,7 @@ export function stuckLines({ stuck, unanswered }: RecoveryDetails): readonly str
 function statusText(status: unknown): string {
   if (typeof status !== 'object' || status === null) return String(status);
   return Object.entries(status)
-    .filter(([name]) => name !== 'facts') // too long to print; they are in the history
+    .filter(([name]) => name !== 'facts') // the facts are too long to print, and are in the history
     .map(([name, value]) => (name === 'state' ? String(value) : `${name} ${String(value)}`))
     .join(' · ');
 }

@@ -175,7 +175,7 @@ export function proofLines(checks: readonly CheckResult[], room = ENDLESS): read
   return [...lines, ...(lines.length > 0 ? [''] : []), ...counterexampleLines(keys[0], model, room)];
 }
 
-/** Sentences are wrapped and escaped, because they can be long and can contain client data. */
+/** Formats an explanation. Wraps and escapes the sentences, because they can be long and can contain client data. */
 function explanationLines({ pattern, sentences }: Explanation, { columns }: Room): readonly string[] {
   return [
     chalk.bold(printable(pattern)),

@@ -28,7 +28,8 @@ export function passesFor(system: SystemEntry, checker: string, cost: Trial['cos
   const { nodes, options: all, protocol } = system;
   if (protocol !== undefined) return maelstromPasses(checker);
   if (cost === 'processes') return programPasses(nodes.min);
-  // A string option usually names the code or data under test, so changing it would change the system.
+  // Do not shrink string options: they usually name the code or data under test, so changing one would change the
+  // system.
   const options = Object.fromEntries(
     Object.entries(all).filter(([, { kind, fixed }]) => fixed !== true && kind !== 'text'),
   );
@@ -81,7 +82,7 @@ export function passesFor(system: SystemEntry, checker: string, cost: Trial['cos
 function programPasses(leastNodes: number): readonly Pass[] {
   const patiently = (pass: Pass): Pass => ({ ...pass, retries: 2 });
   return [
-    // One run per candidate removes most faults, before retries are spent on the faults that remain.
+    // First remove faults with one run per candidate. Then spend retries only on the faults that remain.
     fewerLanes,
     patiently(fewerLanes),
     patiently(listedOneByOne),

@@ -4,7 +4,7 @@ import { withoutNodes } from '../change.ts';
 import type { Failing, Pass } from '../failing.ts';
 import { firstOf } from './fewer.ts';
 
-/** `least` is the system's minimum number of nodes. */
+/** Returns the pass that removes nodes. `least` is the system's minimum number of nodes. */
 export const fewerNodes = (least: number): Pass => ({
   name: 'fewer nodes',
   async shrink(from, attempt) {

@@ -187,7 +187,8 @@ function provingOf({ plan, run }: Failing): readonly PlanOperation[] {
   }
   const broken = detailsOf(run.checks)?.keys.find(({ verdict }) => verdict === 'invalid');
   const invocations = broken?.counterexample?.operations ?? [];
-  // Values are usually unique. If not, matching an extra operation is harmless.
+  // Match operations by function, key and value. Values are usually unique; if not, keeping an extra operation is
+  // harmless.
   const isProving = ({ f, key, value }: PlanOperation): boolean =>
     (key ?? '') === broken?.key &&
     invocations.some(

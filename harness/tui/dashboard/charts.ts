@@ -52,7 +52,9 @@ export function chartLines(picture: Picture, width: number, height: number, lane
   ];
 }
 
-/** A run with more seconds than columns gets one column per second and scrolls. */
+/**
+ * Maps the run's seconds to chart columns. A run with more seconds than columns gets one column per second and scrolls.
+ */
 function slicesOf({ seconds, faults, plan }: Picture, room: number): readonly Slice[] {
   const shown = seconds.slice(-room);
   const total = Math.min(room, Math.max(shown.length, Math.ceil((plan?.time ?? 0) / 1000)));

@@ -2,10 +2,10 @@
 import { moment } from '../../words/text.ts';
 import { numberCell, span, type Line } from '../spans.ts';
 
-/** Longer than any terminal is wide. */
+/** Text is truncated to this length, which is more than any terminal can show. */
 const MAX_TEXT = 500;
 
-/** `epoch` is the start of the run as a Unix time in ms. */
+/** Formats one log line. `epoch` is the start of the run as a Unix time in ms. */
 export function logLine(text: string, epoch: number): Line {
   const read = parsed(text);
   if (read === undefined) return [span(text.slice(0, MAX_TEXT), 'dim')];

@@ -9,7 +9,8 @@ export interface OpenDashboard {
 }
 
 /**
- * `onBroken` is called after a rendering error, once the terminal is restored. The run continues without the dashboard.
+ * Opens the dashboard. After a rendering error, restores the terminal and calls `onBroken`; the run continues without
+ * the dashboard.
  */
 export function openDashboard(options: DashboardOptions, onBroken: (error: unknown) => void): OpenDashboard {
   const dashboard = new Dashboard(options);

@@ -14,7 +14,7 @@ export type Tab = (typeof TABS)[number];
 export type Overlay =
   | { readonly kind: 'none' }
   | { readonly kind: 'help'; readonly scroll: Scroll }
-  /** `of` is the index of the selected fault type, or undefined in the top-level menu. */
+  /** The fault menu is open. `of` is the index of the selected fault type, or undefined in the top-level menu. */
   | { readonly kind: 'menu'; readonly of: number | undefined; readonly cursor: number }
   | { readonly kind: 'confirm-end' };
 

@@ -4,7 +4,9 @@ import { line, span, wrapped, type Line } from '../spans.ts';
 import { violationText, type Picture } from './picture.ts';
 import { isOn, type Decision } from './ui.ts';
 
-/** `endsIn` is the ms until the run stops automatically, or undefined if it keeps running. */
+/**
+ * Renders the panel. `endsIn` is the time in ms until the run stops automatically, or undefined if it keeps running.
+ */
 export function violationLines(
   { violation, explanation, ...picture }: Picture,
   decision: Decision,

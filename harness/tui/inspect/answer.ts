@@ -27,7 +27,7 @@ export interface RunAnswer {
   readonly judged: Findings | null;
   /** The indexes of the ops that violate a check. */
   readonly violations: readonly number[];
-  /** Includes the candidate operation orders, step by step. */
+  /** The counterexamples, each with its candidate orders of operations, step by step. */
   readonly counterexamples: readonly Counterexample[];
   readonly faults: readonly Window[];
   readonly reproduce: readonly string[];

@@ -28,7 +28,7 @@ export class CounterexamplePane implements Pane {
   /** The scroll offset, which applies first to the process rows and then to the remaining operations. */
   #down = 0;
 
-  /** `jump` shows an op in the list of all ops. */
+  /** `jump` is a callback that selects an op in the list of all ops. */
   constructor(run: Run, host: PaneHost, jump: (index: number) => void) {
     this.#run = run;
     this.#host = host;

@@ -16,7 +16,7 @@ export class FaultsPane implements Pane {
   readonly #onChosen: (window: Window) => void;
   readonly #cursor = new Cursor();
 
-  /** `onChosen` shows the ops during the selected fault. */
+  /** `onChosen` is a callback that shows the ops during the selected fault. */
   constructor(run: Run, onChosen: (window: Window) => void) {
     this.#run = run;
     this.#onChosen = onChosen;

@@ -16,11 +16,11 @@ export interface Term {
   readonly isNot: boolean;
   readonly test:
     | { readonly kind: 'patterns'; readonly patterns: readonly string[] }
-    /** An inclusive range in ns. */
+    /** A time range in ns, including both ends. */
     | { readonly kind: 'span'; readonly from: number; readonly until: number };
 }
 
-/** An empty filter matches everything. */
+/** A list of terms that must all match. An empty filter matches everything. */
 export type Filter = readonly Term[];
 
 export interface FilterProblem {

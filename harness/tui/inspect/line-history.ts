@@ -48,7 +48,7 @@ export class LineHistory implements HistorySource {
   #indexed = 0;
   #isClosed = false;
 
-  /** Throws if the file cannot be opened. */
+  /** Opens the file and indexes its first chunk. Throws if the file cannot be opened. */
   constructor(file: string) {
     this.file = file;
     this.#fd = openSync(file, 'r');

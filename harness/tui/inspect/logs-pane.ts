@@ -8,7 +8,7 @@ import { TextPane } from './text-pane.ts';
 const MARGIN = 200e6;
 const MAX_LINES = 2000;
 
-/** `from` and `until` are in ns. The logs are read once, when the pane opens. */
+/** Creates the pane for the time range `from` to `until`, in ns. The logs are read once, when the pane opens. */
 export function logsPane(run: Run, from: number, until: number): TextPane {
   const entries = Object.entries(run.logs(from - MARGIN, until + MARGIN))
     .flatMap(([node, lines]) => lines.map((entry) => ({ node, ...entry })))

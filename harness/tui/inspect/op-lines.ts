@@ -5,7 +5,7 @@ import { cell, numberCell, span, type Line, type Span, type Style } from '../spa
 import type { Row } from './rows.ts';
 import { lanesOf, type Window } from './windows.ts';
 
-/** Longer values are truncated, since they would not fit on any screen. */
+/** Values are truncated to this length, which is more than any screen can show. */
 const MAX_VALUE = 400;
 /** The maximum number of fault columns in the gutter. */
 const MAX_LANES = 4;

@@ -23,7 +23,7 @@ const PIECE = 500;
 /** The maximum number of characters to show of a value. */
 const MAX_TEXT = 20_000;
 
-/** `at` is the op's row. `changed` is called when more data has loaded. */
+/** Creates the pane for the op in row `at`. Calls `changed` when more data has loaded. */
 export function opPane(run: Run, at: number, changed: () => void): TextPane {
   const [row] = run.history.rows(at, 1);
   if (row === undefined) return new TextPane(() => [line('there is nothing here')]);

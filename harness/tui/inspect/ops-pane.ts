@@ -33,7 +33,7 @@ export class OpsPane implements Pane {
     if (filter !== '') this.filterBy(filter);
   }
 
-  /** `text` must be a valid filter. */
+  /** Applies a filter expression, which must be valid. */
   filterBy(text: string): void {
     const parsed = parseFilter(text);
     const here = this.#rowAt(this.#cursor.at);

@@ -13,7 +13,7 @@ export class ProofPane implements Pane {
   #nth = 0;
   #step = 0;
 
-  /** `jump` shows an op in the list of all ops. */
+  /** `jump` is a callback that selects an op in the list of all ops. */
   constructor(proofs: readonly Proof[], jump: (index: number) => void) {
     this.#proofs = proofs;
     this.#jump = jump;
@@ -47,7 +47,7 @@ export class ProofPane implements Pane {
       line(`step ${this.#step + 1} of ${sentences.length}`, 'title'),
       ...told,
       [],
-      // The cycle diagram has two lines per step.
+      // Highlight the current step, which takes two lines of the cycle diagram.
       ...picture.map((one, row) => line(`    ${one}`, row >> 1 === this.#step ? 'bold' : 'dim')),
     ];
     return lines.slice(0, rows);

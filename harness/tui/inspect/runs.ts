@@ -7,7 +7,7 @@ import { whyUnsafe } from '../../store/run-files.ts';
 import { RunFolder } from '../../store/run-folder.ts';
 import { runVerdictSchema } from '../../store/verdict.ts';
 
-/** Runs are normally at `<out>/<plan>/<run>`, but a user may have moved them deeper. */
+/** The maximum search depth. Runs are normally at `<out>/<plan>/<run>`, but a user may have moved them deeper. */
 const MAX_DEPTH = 4;
 
 export interface RunPlace {
@@ -16,7 +16,7 @@ export interface RunPlace {
   /** The path relative to the directory that was searched. */
   readonly name: string;
   readonly isLatest: boolean;
-  /** Parsed from the folder name, or else its modification time. */
+  /** The start time, parsed from the folder's name, or else the folder's modification time. */
   readonly started: Date;
 }
 
@@ -34,7 +34,7 @@ export interface Headline {
   readonly pattern: string | null;
 }
 
-/** `problem` explains a missing verdict: the run is unfinished or the file is damaged. */
+/** A run's verdict, or the reason why it has none: the run is unfinished or the file is damaged. */
 export type RunState = { readonly headline: Headline } | { readonly problem: string };
 
 /** Validates only the fields that the list shows, because check details can be large. */

@@ -9,7 +9,7 @@ import type { Findings } from './judging.ts';
 import type { Run } from './run.ts';
 import { metSpan, verdictSpan } from './words.ts';
 
-/** `hint` is shown for a history that has no verdict. */
+/** Renders the summary. `hint` is shown for a history that has no verdict. */
 export function summaryLines(run: Run, width: number, hint?: string): readonly Line[] {
   const { verdict } = run;
   if (verdict === undefined)
@@ -124,7 +124,7 @@ function statsLines({ checks }: Findings): readonly Line[] {
   ];
 }
 
-/** Commands are not wrapped, so that they can be copied. */
+/** Renders the commands that reproduce the run, without wrapping, so that they can be copied. */
 function commandLines({ reproduce }: Run, width: number): readonly Line[] {
   return [
     line('to reproduce (y copies the first):', 'dim'),

@@ -16,7 +16,7 @@ export interface TerminalOptions {
 }
 
 export interface Look {
-  /** `#rrggbb`, a 256-color index, or undefined for the terminal's default. */
+  /** The text color: `#rrggbb`, a 256-color index, or undefined for the terminal's default. */
   readonly foreground: Colour;
   readonly background: Colour;
   readonly bold: boolean;
@@ -28,7 +28,7 @@ export type Colour = string | number | undefined;
 
 /** Adjacent cells in a row that have the same style. */
 export interface Run {
-  /** 0-based. */
+  /** The column of the first cell, starting at 0. */
   readonly column: number;
   readonly width: number;
   readonly text: string;

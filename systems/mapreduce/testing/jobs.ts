@@ -3,7 +3,7 @@ import type { Completion, Json, OptionValues } from '../../contract.ts';
 import { Cluster, type ClusterOptions } from '../../testing/cluster.ts';
 import { system } from '../index.ts';
 
-/** Six maps and three reduces, each of several slices. */
+/** A job with six map tasks and three reduce tasks, each large enough to take several steps. */
 export const JOB: Json = { kind: 'word-count', reducers: 3, splits: 6, seed: 11, size: 400 };
 
 const OPTIONS: OptionValues = {

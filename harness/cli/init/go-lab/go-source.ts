@@ -20,7 +20,7 @@ export function importsOf(source: string): readonly Import[] {
   const specs = blocks.flatMap((block) => [
     ...block.slice('import'.length).matchAll(/(?:([\w.]+) +)?"([^"]+)"/g),
   ]);
-  // Since 2025, the course's package `raft` is in the directory `raft1`, and so on.
+  // Since 2025, the course's directories have the suffix `1`: package `raft` is in `raft1`.
   return specs.map(([text, alias, path = '']) => ({
     path,
     text,

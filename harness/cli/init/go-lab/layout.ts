@@ -25,7 +25,7 @@ export interface Layout {
   /** The import path of `root`. */
   readonly prefix: string;
   readonly service: Service;
-  /** Whether servers receive a `TesterClnt`, as they do since 2026. */
+  /** Whether the lab's server constructors take a `TesterClnt` argument, as they do since 2026. */
   readonly hasTesterClient: boolean;
 }
 

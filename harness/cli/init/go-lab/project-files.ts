@@ -19,8 +19,8 @@ const TEMPLATE_MODULE = '6.5840';
 const GOPATH_LANGUAGE = '1.21';
 
 /**
- * Returns file contents by relative path. `needed` holds identifiers as `DIRECTORY NAME`; their declarations are kept
- * from the files that are left out. With `*` as the directory, a declaration is kept from any package.
+ * Returns the project's file contents by relative path. The course's test files are left out, except for the
+ * declarations listed in `needed`. Each entry of `needed` is `DIRECTORY NAME`, where `*` matches any directory.
  */
 export function projectFiles(layout: Layout, needed: ReadonlySet<string>): Map<string, string> {
   const { root, moduleRoot = root, prefix } = layout;
@@ -49,7 +49,7 @@ export function projectFiles(layout: Layout, needed: ReadonlySet<string>): Map<s
     for (const file of goFiles(join(moduleRoot, path))) {
       const source =
         layout.moduleRoot === undefined ? withModuleImports(file.source, path, layout) : file.source;
-      // The persister is always the lab's own, because its methods differ between years and students add to them.
+      // Always use the lab's own persister, because its methods differ between years and students add to them.
       const isKept = file.name === 'persister.go' || (supplied.length === 0 && !isTestHelper(file));
       const kept = isKept ? source : extractDeclarations(source, names);
       if (kept !== undefined)

@@ -11,7 +11,8 @@ const SLOW = 200;
 const ARM: Entry = { fault: 'do', target: 'n1', run: 'arm' };
 
 /**
- * What may remain on disk after each kind of power loss, as patterns for `PAGES EARLY-NAMES LATE-NAMES` (`program.py`).
+ * The disk states that may remain after each kind of power loss, as patterns for the probe's report `PAGES EARLY-NAMES
+ * LATE-NAMES` (see `program.py`).
  */
 const SCENES: Record<Losses | 'nothing', { readonly always: RegExp; readonly once?: RegExp }> = {
   nothing: { always: /^n+ \++ \++$/ },
@@ -131,7 +132,7 @@ const flip: Row = {
   ...restart('flip', { fault: 'flip', target: 'n3' }),
   after(seen) {
     startOf(seen, 'n3');
-    // A read reports how many stored bits differ from what was written.
+    // In this probe, a read reports how many stored bits differ from what was written.
     expect(new Set(values(seen.before('n3', 'read')))).toEqual(new Set([0]));
     expect(new Set(values(seen.after('n3', 'read')))).toEqual(new Set([1]));
   },

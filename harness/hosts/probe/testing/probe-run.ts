@@ -10,7 +10,7 @@ import type { RunOptions } from '../../../runner/running.ts';
 import type { SystemKind } from '../../definition.ts';
 import { HOSTS, hosts, type HostName } from '../../registry.ts';
 
-/** The hosts that start their nodes. A running system has no probe; see `attached/attached.test.ts`. */
+/** The hosts that start their own nodes. Host `attached` cannot run a probe; see `attached/attached.test.ts`. */
 export const PROBED = HOSTS.filter((name) => hosts[name].runs !== 'running');
 export const NODES = ['n1', 'n2', 'n3'];
 const fixture = (name: string): string => join(import.meta.dirname, '..', 'fixtures', name);
@@ -57,7 +57,7 @@ export class ProbeRun {
         : { name: 'kv', ops: { put: 1 } };
     const workload = { ...writes, clients: 3, rate: '20/s', opTimeout: '500ms' };
     const system = systemOf(hosts[host].runs, folder, exits);
-    // The probe stores nothing, so the plan has only a check that costs no time.
+    // The probe stores no data, so the plan selects only a trivial check.
     const plan = { name: 'probe', host, seed: 1, system, workload, checks: ['log-pattern'], ...fields };
     writeFileSync(file, JSON.stringify(plan));
     const loaded = loadPlan(file, {}, await loadCatalogue([file]));

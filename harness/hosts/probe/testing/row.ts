@@ -1,4 +1,6 @@
-/** One row of the table of faults: a plan entry, and what a probe must see of it. */
+/**
+ * One test case of a fault: a plan entry, and what the probe (a test system that reports what it sees) must observe.
+ */
 import { expect } from 'vitest';
 import type { FaultName } from '../../../../nemesis/faults.ts';
 import { NODES, type Observation } from './probe-run.ts';
@@ -14,10 +16,10 @@ export interface Row {
   readonly prepare?: Entry;
   /** The node that the fault keeps from reporting. All others must keep running. */
   readonly stops?: string;
-  /** Must hold before the fault is undone, and must not hold without the fault. */
+  /** A check that must pass while the fault is active, and must fail without the fault. */
   readonly during: Check;
   readonly after?: Check;
-  /** For faults with a random effect: the fault is repeated until this holds after a round. */
+  /** For faults with a random effect: a check that must pass after some round. The fault is repeated until then. */
   readonly once?: Check;
 }
 

@@ -1,6 +1,7 @@
 /**
- * Runs the rows of the table one after another, in one run. In real time, each fault lasts until the probe has seen
- * what it must see, so a busy machine only makes the run longer. In virtual time, each fault has a fixed window.
+ * Runs the test cases (rows) of all faults one after another, in one run. In real time, each fault lasts until the
+ * probe nodes have made the expected observations, so a busy machine only makes the run longer. In virtual time, each
+ * fault has a fixed window.
  */
 import { expect, vi } from 'vitest';
 import type { Op } from '../../../../history/op.ts';

@@ -1,4 +1,7 @@
-/** Sorts a probe's observations by when they happened relative to one fault. */
+/**
+ * Sorts the observations of the probe nodes (a test system that reports what it sees) by when they happened relative to
+ * one fault.
+ */
 import type { Op } from '../../../../history/op.ts';
 import type { HostDefinition } from '../../definition.ts';
 import type { Observation } from './probe-run.ts';

@@ -5,7 +5,7 @@ import type { FileOperation, Moment } from '../../../../nemesis/moments/moment.t
 import type { Flipped } from './flip.ts';
 
 export interface DiskCalls {
-  /** Sets the disk fault. All earlier failures have been returned to the program by the time of the answer. */
+  /** Sets the disk fault. Responds once all earlier failures have been returned to the program. */
   trouble(trouble: DiskTrouble | null): void;
   counters(): DiskCounters;
   /** Makes all current data durable. Used at the end of setup. */
@@ -14,9 +14,12 @@ export interface DiskCalls {
   powerOff(loses: Losses, seed: number): DataLoss;
   failWaitingSyncs(): void;
   powerOn(): void;
-  /** Resolves when the disk is held at the moment, or with null when the watch is released before then. */
+  /**
+   * Waits for a moment (a fault's trigger point, such as a given sync). Resolves when the disk has suspended that
+   * operation, or with null if the wait is released first.
+   */
   watch(id: number, moment: Moment): Promise<FileOperation | null>;
-  /** Ends one watch and its hold, or with null, all current holds. */
+  /** Ends one wait and resumes its suspended operation. With null, resumes all suspended operations. */
   release(id: number | null): void;
   trace(): FileTrace;
   flip(where: number): Flipped | undefined;

@@ -78,7 +78,7 @@ mount.once('close', (code) => {
 function serve(): void {
   read(device, message, 0, message.length, null, (error, length) => {
     if (error === null) requests.answer(readRequest(message.subarray(0, length)));
-    else if (errnoOf(error) === ENODEV) process.kill(process.pid, 'SIGKILL'); // unmounted
+    else if (errnoOf(error) === ENODEV) process.kill(process.pid, 'SIGKILL'); // the file system was unmounted
     else if (![ENOENT, EINTR, EAGAIN].includes(errnoOf(error))) throw error;
     serve();
   });

@@ -3,7 +3,10 @@ import type { NemesisEntry } from '../../../../nemesis/faults.ts';
 import { isFileMoment } from '../../../../nemesis/moments/moment.ts';
 import type { ScheduledFault } from '../../../../nemesis/recorded.ts';
 
-/** Long enough for a reply to overtake a sync and trigger a fault, in ms. */
+/**
+ * The duration of a sync in ms if a fault is triggered by replies: long enough for a premature reply to overtake the
+ * sync.
+ */
 const SYNC_LATENCY = 20;
 
 export interface DiskPlan {
@@ -16,7 +19,10 @@ export interface DiskPlan {
   readonly isCrashPowerLoss: boolean;
 }
 
-/** `planned` are the entries of a plan's `nemesis` and the faults of its schedules. */
+/**
+ * Returns the disk settings for a run. `planned` holds the entries of the plan's `nemesis` and the faults of its
+ * schedules.
+ */
 export function diskPlanOf(
   planned: readonly (NemesisEntry | ScheduledFault)[],
   traceFiles = false,

@@ -27,9 +27,9 @@ export interface DiskOptions {
 }
 
 interface Watch {
-  /** Resolves with the operation at which the disk is held, or with null if the watch or the disk ends first. */
+  /** Resolves with the file operation that the disk has suspended, or with null if the wait or the disk ends first. */
   readonly reached: Promise<FileOperation | null>;
-  /** Ends the watch and its hold. Never rejects. */
+  /** Ends the wait, and resumes the suspended operation. Never rejects. */
   readonly release: () => Promise<void>;
 }
 
@@ -91,7 +91,9 @@ export class Disk {
     return this.#helper.call('powerOff', loses, seed);
   }
 
-  /** Lets a killed program end even if it waits for a slow sync or is held at a moment. */
+  /**
+   * Fails the pending syncs, so that a killed program can exit even if it waits for a slow or suspended disk operation.
+   */
   async failWaitingSyncs(): Promise<void> {
     await this.#helper.call('failWaitingSyncs');
   }
@@ -101,12 +103,15 @@ export class Disk {
     await this.#helper.call('powerOn');
   }
 
-  /** The program must be down; it sees the flipped bit after `powerOn`. */
+  /** Flips one bit of the stored data. The program must be down, and sees the flipped bit after `powerOn`. */
   flip(where: number): Promise<Flipped | undefined> {
     return this.#helper.call('flip', where);
   }
 
-  /** Waits for a moment. The disk then holds that request and all later changes until the watch is released. */
+  /**
+   * Waits for a moment (a fault's trigger point, such as a given sync). The disk then suspends that request and all
+   * later changes until the wait is released.
+   */
   watch(moment: Moment): Watch {
     const id = this.#nextWatch++;
     return {
@@ -115,7 +120,10 @@ export class Disk {
     };
   }
 
-  /** Ends all current holds. A thread that waits for the disk cannot be stopped by a signal. */
+  /**
+   * Resumes all suspended operations. Needed before a pause, because a signal cannot stop a thread that waits for the
+   * disk.
+   */
   async releaseHolds(): Promise<void> {
     await this.#helper.call('release', null);
   }

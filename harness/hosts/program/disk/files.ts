@@ -52,7 +52,7 @@ export interface Changes {
   readonly uid?: number | undefined;
   readonly gid?: number | undefined;
   readonly size?: number | undefined;
-  /** Seconds since the Unix epoch. */
+  /** The access and modification times, in seconds since the Unix epoch. */
   readonly atime?: number | undefined;
   readonly mtime?: number | undefined;
 }
@@ -171,7 +171,7 @@ export class Files {
     const { inode } = this.#inodes.named(from, name);
     const replaced = this.#find(to, toName);
     if (replaced !== undefined && !mayReplace) failure('EEXIST');
-    if (replaced?.inode === inode) return; // hard links to the same file: both stay
+    if (replaced?.inode === inode) return; // both names are hard links to the same file, so the rename changes nothing
     const target = { folder: to, name: toName };
     const removal = this.#removing(replaced && target, () =>
       move(this.#inodes.pathOf(from, name), this.#inodes.pathOf(to, toName)),

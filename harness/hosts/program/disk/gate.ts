@@ -1,4 +1,7 @@
-/** Traces a disk's file operations, and holds a request at a moment until the host has started a fault. */
+/**
+ * Records a disk's file operations. If an operation matches a fault's trigger (a *moment*), suspends (*holds*) the
+ * request until the host has started the fault.
+ */
 import { FileTracer, type FileTrace } from '../../../../nemesis/moments/file-trace.ts';
 import { MomentMatcher } from '../../../../nemesis/moments/matcher.ts';
 import type { FileOperation, Moment } from '../../../../nemesis/moments/moment.ts';

@@ -51,7 +51,7 @@ interface Change {
 export class NameLog {
   readonly #inodes: Inodes;
   readonly #onGone: (inode: Inode) => void;
-  /** Oldest first. */
+  /** The pending changes, oldest first. */
   #changes: Change[] = [];
   #next = 0;
   /** Changes with a lower number came before a successful sync of some file or folder. */

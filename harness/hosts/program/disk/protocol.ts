@@ -59,11 +59,11 @@ const REPLY_HEADER = 16;
 export interface Request {
   readonly op: number;
   readonly unique: bigint;
-  /** Id of the target inode. */
+  /** The ID of the target inode. */
   readonly node: number;
   readonly uid: number;
   readonly gid: number;
-  /** Valid until the next request is read. */
+  /** The request's body, which is valid only until the next request is read. */
   readonly body: Body;
 }
 

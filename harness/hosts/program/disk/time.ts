@@ -1,7 +1,7 @@
 /** The clock and timers of a disk. Host `lockstep` supplies virtual ones. */
 
 export interface DiskTime {
-  /** In ms. */
+  /** Returns the current time in ms. */
   now(): number;
   /** Returns a function that cancels the timer. */
   after(ms: number, fire: () => void): () => void;

@@ -22,7 +22,7 @@ interface Epoch {
 }
 
 export class UndoLog {
-  /** Oldest first. The last one takes new changes, unless a sync has closed it. */
+  /** The unsynced changes, oldest first. The last epoch takes new changes, unless a sync has closed it. */
   readonly #epochs: Epoch[] = [];
   #closed = false;
 
