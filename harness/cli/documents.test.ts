@@ -6,6 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { CHECKER_NAMES } from '../../checkers/catalogue.ts';
 import { runVerdictSchema } from '../store/verdict.ts';
+import { SUBCOMMANDS } from '../words/own-name.ts';
 import { faultlineIn } from './testing/in-process.ts';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
@@ -28,13 +29,17 @@ async function help(...args: string[]): Promise<string> {
   return (await faultlineIn(root, ...args, '--help')).stdout;
 }
 
-const commands = [...(await help()).matchAll(/^ {2}([a-z]+)(?: .*)?$/gm)]
+const commands = [...(await help()).matchAll(/^ {2}([a-z][a-z-]*)(?: .*)?$/gm)]
   .map(([, name]) => name!)
   .filter((name) => !['help', 'faultline'].includes(name));
 
 describe('every command', () => {
   test('is known here', () =>
     expect(commands).toEqual(expect.arrayContaining(['run', 'check', 'init', 'doctor', 'complete'])));
+
+  test('printed commands can be pasted, whichever subcommand they use', () => {
+    expect(SUBCOMMANDS.toSorted()).toEqual(commands.toSorted());
+  });
 
   test.each(commands)('%s has a help with examples that name it', async (command) => {
     const said = await help(command);

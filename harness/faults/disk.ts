@@ -16,6 +16,7 @@ import { belongsTo, faultField, nodes, target, timing, when, WHO } from './field
 import { targetWords } from './words.ts';
 
 const { defaults } = faults.disk;
+const KINDS = '`slow` delays every sync, `fail` makes every sync fail, and `full` leaves no free space.';
 const LONGER = `Latency added to each sync on a slow disk. Defaults to ${formatDuration(SLOW_DISK)}.`;
 
 const written = fields({
@@ -24,7 +25,7 @@ const written = fields({
   trouble: z
     .enum(TROUBLES)
     .prefault(defaults.trouble)
-    .describe('`slow` delays every sync, `fail` makes every sync fail, and `full` leaves no free space.'),
+    .describe(KINDS),
   delay: duration({ positive: true }).optional().describe(LONGER),
   ...timing('disk'),
 });
@@ -32,7 +33,7 @@ const written = fields({
 const scheduled = fields({
   ...when('disk'),
   nodes,
-  trouble: z.enum(TROUBLES).describe(faults.disk.about),
+  trouble: z.enum(TROUBLES).describe(KINDS),
   delay: duration({ positive: true }).optional().describe(LONGER),
 });
 

@@ -17,7 +17,7 @@ const loses = z
   .enum(LOSSES)
   .prefault(defaults.loses)
   .describe(
-    'What is undone. unsynced: all unsynced data; torn: all but its first pages; names: also the last changes of names since any sync; pages: any unsynced pages; folders: like names, but only a sync of its folder saves a name.',
+    'What is lost: all unsynced data (`unsynced`), all but its first pages (`torn`), that and the latest creations, removals and renames (`names`), or random unsynced pages (`pages`). `folders` is like `names`, but a name is durable only after a sync of its folder.',
   );
 
 const written = fields({

@@ -30,7 +30,7 @@ function choice<T extends z.ZodType>(one: T, what: string, described: string) {
       z.array(one).min(1, { error: `at least one ${what}` }),
       fields({ min: one, max: one }).describe('Sampled log-uniformly.'),
     ])
-    .describe(`${described} A value, a list of values or a { min, max } range.`);
+    .describe(described);
 }
 
 export const exploreSchema = fields({
@@ -97,4 +97,4 @@ export const exploreSchema = fields({
     .array(text('the name of a bug'), { error: 'a list of bugs' })
     .optional()
     .describe('Seeded bugs that this plan is designed to find. Listing a bug here does not enable it.'),
-}).describe('What `faultline explore` varies from seed to seed. Omitted fields vary within default ranges.');
+}).describe('What `faultline explore` varies from seed to seed. A list is sampled uniformly, and a range log-uniformly. Omitted fields vary within default ranges.');

@@ -24,6 +24,7 @@ export function isRange({ properties = {} }: Field): boolean {
 }
 
 export function typeName(field: Field): string {
+  if (field.title !== undefined) return field.title;
   if (field.const !== undefined) return `\`${String(field.const)}\``;
   if (field.enum !== undefined) return field.enum.map((value) => `\`${String(value)}\``).join(', ');
   if (field.pattern !== undefined) return patternName(field.pattern);
@@ -40,7 +41,7 @@ export function typeName(field: Field): string {
     case 'integer':
       return integerName(field);
     case 'number':
-      return field.minimum === undefined ? 'number' : `number from ${field.minimum} to ${field.maximum}`;
+      return numberName(field);
     default:
       return field.type ?? 'JSON value';
   }
@@ -49,8 +50,9 @@ export function typeName(field: Field): string {
 function unionName(alternatives: readonly Field[]): string {
   if (alternatives.some(({ properties }) => properties?.['fault'])) return 'fault';
   // Omit the bare 0 that durations also accept. The introduction of the reference documents it.
-  const names = alternatives.filter((one) => one.const !== 0).map(typeName);
-  if (names[0] === 'fraction') return 'fraction';
+  const all = alternatives.filter((one) => one.const !== 0).map(typeName);
+  // A fraction may also be written as a number.
+  const names = all[0] === 'fraction' ? all.filter((name) => !name.startsWith('number')) : all;
   const shortened = names.map((name) => (name === `list of ${names[0]}` ? 'list' : name));
   return [...new Set(shortened)].join(' or ');
 }
@@ -60,6 +62,12 @@ function objectName(field: Field): string {
   if (only !== undefined && others.length === 0) return `\`{ ${only}: … }\``;
   const values = field.additionalProperties;
   return typeof values === 'object' ? `mapping of name to ${typeName(values)}` : 'mapping';
+}
+
+function numberName({ minimum, maximum, exclusiveMaximum }: Field): string {
+  if (minimum === undefined) return 'number';
+  if (maximum !== undefined) return `number from ${minimum} to ${maximum}`;
+  return `number, at least ${minimum}${exclusiveMaximum === undefined ? '' : ` and less than ${String(exclusiveMaximum)}`}`;
 }
 
 function integerName({ minimum, maximum = Infinity }: Field): string {

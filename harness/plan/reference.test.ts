@@ -15,6 +15,14 @@ test('docs/plan-fields.md matches the schema', async () => {
   await expect(code).toMatchFileSnapshot(file);
 });
 
+test('the reference states every type in full, and shared fields once', () => {
+  const reference = planReference().replaceAll('\n  ', ' ');
+  expect(reference).not.toContain('undefined');
+  expect(reference).toContain('**`drift`** (fraction or range)');
+  expect(reference.split('Command that starts one node')).toHaveLength(2);
+  expect(reference.split('Method and path, such as')).toHaveLength(2);
+});
+
 test('docs/plan.md mentions every top-level field', () => {
   const prose = readFileSync(new URL('../../docs/plan.md', import.meta.url), 'utf8');
   const top = /## Top-level fields\n\n[^]*?\n\n/.exec(planReference())?.[0] ?? '';

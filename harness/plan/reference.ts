@@ -16,44 +16,67 @@ This page lists every field of a plan. It is generated from the schema that vali
 | fraction | \`5%\`, \`0.05\` |
 | range | \`{ min: 1s, max: 5s }\` |
 | node | \`n1\`, or a name such as \`master1\` |
-| link | \`n1>n2\` (one direction), \`n1-n2\` or \`n1<>n2\` (both directions), \`clients-n1\` |`;
+| link | \`n1>n2\` (one direction), \`n1-n2\` or \`n1<>n2\` (both directions), \`clients-n1\` |
+| SQL forms | one statement, or a list of [alternatives](sql.md#forms), each a statement or a list of statements |`;
 
 /** Returns the reference as Markdown. Throws if a field of the schema has no description. */
 export function planReference(): string {
   const plan: Field = planJsonSchema();
   const fields = propertiesOf(plan);
+  const documented: Documented = new Map();
   return `${[
     INTRODUCTION,
     '## Top-level fields',
     fieldList(fields, plan),
-    ...fields.flatMap(([name, field]) => sections(name, field, '##')),
+    ...fields.flatMap(([name, field]) => sections(name, field, '##', documented)),
   ].join('\n\n')}\n`;
 }
 
+/** Maps each field that is documented so far, by its name, type and description, to the path of its section. */
+type Documented = Map<string, string>;
+
 /** Returns the section for a field that has fields of its own, followed by those of its children. */
-function sections(path: string, field: Field, level: string): string[] {
+function sections(path: string, field: Field, level: string, documented: Documented): string[] {
   const heading = `${level} \`${path}\``;
   const faults = alternativesOf(fieldOf(field.items));
   if (faults.some(({ properties }) => properties?.['fault'])) return [heading, ...faultSections(faults)];
-  // Skip the subfields of a node kind, such as `ready` and `status`. They are already documented under `system`.
-  if (path.startsWith('system.kinds.')) return [];
   const alternatives = path === 'system.prepare' ? alternativesOf(field) : [];
   const mapping = [field, fieldOf(field.items), fieldOf(field.additionalProperties), ...alternatives].find(
     (candidate) => candidate.properties !== undefined && !isRange(candidate),
   );
   if (mapping === undefined) return [];
-  const fields = propertiesOf(mapping);
+  const { fields, references } = withoutRepeats(path, propertiesOf(mapping), documented);
   // The requests of an HTTP client all have the same fields, so those are documented once.
   const children = groupBy(fields, ([name, child]) => JSON.stringify(child.properties) ?? name);
   return [
     heading,
     ...(mapping === field ? [] : ['Each entry has these fields:']),
-    fieldList(fields, mapping),
+    [fieldList(fields, mapping), ...references].filter((text) => text !== '').join('\n'),
     ...children.flatMap((group) => {
       const [name, child] = group[0]!;
-      return sections(`${path}.${group.length > 2 ? '<operation>' : name}`, child, '###');
+      return sections(`${path}.${group.length > 2 ? '<operation>' : name}`, child, '###', documented);
     }),
   ];
+}
+
+/** Replaces the fields that an earlier section documents with a list item that names them and links to that section. */
+function withoutRepeats(
+  path: string,
+  all: readonly [string, Field][],
+  documented: Documented,
+): { fields: [string, Field][]; references: string[] } {
+  const keyOf = ([name, field]: [string, Field]): string => JSON.stringify([name, field]);
+  const sectionOf = (entry: [string, Field]): string | undefined => documented.get(keyOf(entry));
+  // A reference to a single field would be no shorter than the field.
+  const repeats = groupBy(all.filter((entry) => sectionOf(entry) !== undefined), (entry) => sectionOf(entry)!).filter((group) => group.length > 1);
+  const references = repeats.map((group) => {
+    const section = sectionOf(group[0]!)!;
+    const names = group.map(([name]) => `**\`${name}\`**`).join(', ');
+    return wrap(`- ${names}: As in [\`${section}\`](#${section.replaceAll(/\W/g, '').toLowerCase()}).`, '  ');
+  });
+  const fields = all.filter((entry) => !repeats.flat().includes(entry));
+  for (const entry of fields) if (sectionOf(entry) === undefined) documented.set(keyOf(entry), path);
+  return { fields, references };
 }
 
 /** Documents the fields that most faults share once, then the remaining fields of each fault. */

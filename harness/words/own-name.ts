@@ -3,9 +3,10 @@ import { existsSync, readFileSync } from 'node:fs';
 import { basename, delimiter, dirname, join, relative, sep } from 'node:path';
 import { shellWord } from './shell-words.ts';
 
-/** The lookbehind skips commands that were already rewritten. */
-const COMMAND =
-  /(?<!npx )\bfaultline (?=(?:run|check|explore|replay|inspect|report|repeat|shrink|validate|list|schema|init|doctor|complete|maelstrom|merge|worker)\b)/g;
+export const SUBCOMMANDS = `run maelstrom go-test exec check explore worker merge replay inspect report serve repeat shrink
+  isolation script validate list schema init doctor complete`.split(/\s+/);
+/** Matches `faultline` before a subcommand. The lookbehind skips commands that were already rewritten. */
+const COMMAND = new RegExp(`(?<!npx )\\bfaultline (?=(?:${SUBCOMMANDS.join('|')})\\b)`, 'g');
 /** npm adds these directories to `PATH` only while a script runs, so the user's shell does not have them. */
 const OF_NPM = join('node_modules', '.bin');
 
