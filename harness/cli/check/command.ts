@@ -20,7 +20,7 @@ export function checkCommand(names: MeaningNames): Command {
     .addOption(
       new Option(
         '--timeout <duration>',
-        'time limit for each history, from reading to explaining it; the verdict is unknown if none is reached in time. The default shown applies only to the search for a valid order of operations, not to the other steps',
+        'time limit for reading, checking and explaining each history; an unfinished check is unknown. Without this option, only the search for a valid order of operations is limited',
       )
         .argParser(toDuration)
         .default(CHECK_TIMEOUT_MS, formatDuration(CHECK_TIMEOUT_MS)),
@@ -28,7 +28,7 @@ export function checkCommand(names: MeaningNames): Command {
     .addOption(
       new Option(
         '--memory <bytes>',
-        'memory limit of the process, such as 512MB; the verdict is unknown if none is reached within it. The default shown applies only to each search for a valid order of operations, not to the whole process',
+        'memory limit of the process, such as 512MB; a check that exceeds it is unknown. Without this option, only each search for a valid order of operations is limited',
       )
         .argParser(toBytes)
         .default(CHECK_MEMORY, '1GB'),
