@@ -1,6 +1,6 @@
 /**
- * The last step of the build: programs that start often, each with its modules in a few files (`harness/built.ts`
- * finds them). Nothing is done where the compiler changed nothing since.
+ * The last build step: bundles each frequently started program into a few files, which `harness/built.ts` locates. Does
+ * nothing if the compiler has changed no file since the last run.
  */
 import { execFileSync } from 'node:child_process';
 import { readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
@@ -20,7 +20,10 @@ const compiled = Math.max(
 const urlOf = (file, base) =>
   `new URL(${JSON.stringify(relative(bundled, file).split(sep).join('/'))}, ${base}).href`;
 
-/** Modules find their files and threads from the place that they were compiled to. */
+/**
+ * A plugin that keeps `import.meta.url` pointing at each module's compiled file, from which the module locates its data
+ * files and worker threads.
+ */
 const inPlace = (base) => ({
   name: 'in-place',
   transform: (code, id) => code.replaceAll('import.meta.url', urlOf(id, base)),
@@ -57,7 +60,7 @@ async function precompileCheck(build) {
     output: { format: 'cjs', codeSplitting: false, dynamicImportInCjs: false },
     write: false,
   });
-  // ASCII is read several times faster than UTF-8.
+  // Escape non-ASCII characters, because Node reads ASCII several times faster than UTF-8.
   const code = output[0].code.replaceAll(
     /[^\0-\x7f]/g,
     (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`,
@@ -70,7 +73,7 @@ async function precompileCheck(build) {
   execFileSync(process.execPath, [warmUp], { stdio: ['ignore', 'ignore', 'inherit'] });
 }
 
-/** The licence of each package of which something is copied. */
+/** A plugin that collects the license of each package whose code is bundled. */
 const licences = {
   name: 'licences',
   generateBundle() {
@@ -96,7 +99,7 @@ const ENTRIES = {
   'watch-worker': 'dist/harness/judge/watch-worker.js',
   'seed-worker': 'dist/harness/explore/seed-worker.js',
   'recorded-plan': 'dist/harness/judge/recorded-plan.js',
-  // Started by tests and benchmarks, and not in the package.
+  // Tests and benchmarks start these programs. They are not published.
   'bench/sim': 'dist/bench/sim.js',
   'fixtures/stage': 'dist/harness/tui/dashboard/fixtures/stage.js',
   'testing/fingerprints': 'dist/harness/runner/testing/fingerprints.js',
@@ -105,7 +108,7 @@ const ENTRIES = {
 const COMMON = {
   cwd: import.meta.dirname,
   platform: 'node',
-  // What may not be installed, and what starts threads from files of its own.
+  // Do not bundle optional packages, or packages that start threads from their own files.
   external: [
     'amqplib',
     'bullmq',

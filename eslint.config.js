@@ -38,8 +38,8 @@ export default tseslint.config(
   },
   { files: ['**/*.cts'], rules: { '@typescript-eslint/no-require-imports': 'off' } },
   {
-    // A node is a deterministic state machine (systems/contract.ts): nothing here may read a clock,
-    // draw unseeded randomness, wait or do I/O. What starts and asks real programs does all of that.
+    // A node is a deterministic state machine (systems/contract.ts), so its code must not read a clock, use unseeded
+    // randomness, wait or do I/O. The adapters of real programs are exempt.
     files: ['systems/**/*.ts'],
     ignores: ['systems/**/*.test.ts', 'systems/**/testing/**', 'systems/program.ts', 'systems/programs/**'],
     rules: {
@@ -60,7 +60,7 @@ export default tseslint.config(
     },
   },
   {
-    // What the command line prints goes through output.ts, which makes users' text harmless.
+    // All CLI output must go through output.ts, which escapes untrusted text.
     files: ['harness/cli/**/*.ts'],
     ignores: ['harness/cli/output.ts', 'harness/cli/**/*.test.ts', 'harness/cli/testing/**'],
     rules: {

@@ -11,7 +11,7 @@ export function faultlineOnPath(folder) {
   mkdirSync(bin);
   writeFileSync(join(bin, 'faultline'), `#!/bin/sh\nexec "${process.execPath}" "${main}" "$@"\n`);
   chmodSync(join(bin, 'faultline'), 0o755);
-  // `CI` shortens the output and `FORCE_COLOR` colours it; the pages show neither.
+  // Unset `CI`, which shortens the output, and `FORCE_COLOR`, which colors it. The documentation shows neither.
   const { CI: _, FORCE_COLOR: __, ...inherited } = process.env;
   return { ...inherited, NO_COLOR: '1', PATH: `${bin}${delimiter}${process.env.PATH}` };
 }

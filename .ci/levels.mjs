@@ -1,6 +1,7 @@
 /**
- * Histories of transactions whose levels are known, in FOLDER with its levels.tsv, through the real command line. Exit 1 where a
- * level is told wrongly, or is left open on lists; levels of registers that are left open are counted.
+ * Checks transaction histories with known isolation levels through the CLI. FOLDER holds the histories and
+ * `levels.tsv`. Exits with 1 if a level is wrong, or undecided for a list history. Undecided levels of register
+ * histories are only counted.
  *
  *     node .ci/levels.mjs FOLDER
  */
@@ -10,7 +11,7 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { implies, LEVELS } from '../dist/checkers/transactions/levels.js';
 
-/** Levels that the file names in short. */
+/** Maps the abbreviated column names of `levels.tsv` to isolation levels. */
 const COLUMNS = {
   'parallel-si': 'parallel-snapshot-isolation',
   si: 'snapshot-isolation',
@@ -64,7 +65,7 @@ async function levelsOf(file) {
   );
 }
 
-/** Of Node with these arguments, whatever its exit code. */
+/** Runs Node with these arguments and returns its stdout, regardless of the exit code. */
 function outputOf(args) {
   return new Promise((resolve) => {
     execFile(process.execPath, args, { maxBuffer: 2 ** 28 }, (_, stdout) => resolve(stdout));

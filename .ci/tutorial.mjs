@@ -18,7 +18,7 @@ process.on('exit', () => rmSync(scratch, { recursive: true, force: true }));
 
 const env = faultlineOnPath(scratch);
 
-/** Numbers, widths and times differ from run to run and from machine to machine; words do not. */
+/** Normalizes a line for comparison: numbers, column widths and times vary between runs, but words do not. */
 const shape = (line) =>
   line
     .replaceAll(/\d[\d,.TZ-]*/g, '#')

@@ -1,4 +1,4 @@
-/** What holds for every checker that can be asked for, whatever the history. */
+/** Properties that every selectable checker must have on any history. */
 import fc from 'fast-check';
 import { register } from 'porcupine-ts';
 import { describe, expect, test } from 'vitest';
@@ -23,7 +23,7 @@ const WORDS = [
   'final-reads',
 ];
 
-/** Any ops whatever: few of these are histories. */
+/** Arbitrary ops, which rarely form a well-formed history. */
 const garbage = fc
   .array(
     fc.record({
@@ -41,7 +41,7 @@ const garbage = fc
   )
   .map((lines) => lines.map((line, index): Op => defined({ ...line, index, time: index })));
 
-/** Well-formed in its pairs, with any functions and values. */
+/** Histories with correctly paired invocations and completions, but arbitrary functions and values. */
 const pairs = fc
   .array(
     fc.record({
@@ -100,7 +100,7 @@ describe.each<CheckerName>([...CHECKER_NAMES])('%s', (name) => {
     });
   });
 
-  // A checker with a model may throw at what the model does not know; `CheckerSet` makes its result `unknown`.
+  // Skip checkers with a model: they may throw on an unknown function, and `CheckerSet` then reports `unknown`.
   test.skipIf(entry.functions === undefined)('throws at nothing, and has details that are JSON', async () => {
     await fc.assert(
       fc.asyncProperty(fc.oneof(garbage, pairs), async (history) => {

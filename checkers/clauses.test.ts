@@ -1,6 +1,6 @@
 /**
- * What each check promises, clause by clause: a correct history is `valid`, and one line changed so that a clause is
- * broken makes it `invalid`.
+ * Tests each rule of each check: a correct history is `valid`, and becomes `invalid` if one line is changed to break
+ * the rule.
  */
 import { describe, expect, test } from 'vitest';
 import { kv, register, type Model } from 'porcupine-ts';
@@ -9,9 +9,9 @@ import { judge } from './testing/judge.ts';
 import { ops } from './testing/ops.ts';
 
 interface Promised {
-  /** Ops as `testing/ops.ts` has them. */
+  /** A valid history, in the notation of `testing/ops.ts`. */
   readonly correct: string;
-  /** By clause: a part of that text, and what stands there instead. */
+  /** For each rule: a substring of the valid history, and a replacement that breaks the rule. */
   readonly broken: { readonly [clause: string]: readonly [part: string, instead: string] };
   readonly model?: unknown;
 }

@@ -1,4 +1,4 @@
-/** Which of two builds of a program is started, decided in a copy of what is built. */
+/** Tests whether the bundle or the compiled modules of a program are started, in a copy of the build. */
 import { cpSync, mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

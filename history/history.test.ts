@@ -82,7 +82,7 @@ describe('whatever killed the harness, what was recorded can be read', () => {
       const read = [...readHistory(file, (line) => torn.push(line))];
       expect(read).toEqual(ops.slice(0, read.length));
       const whole = bytes.subarray(0, size).toString('latin1').split('\n').length - 1;
-      // A last line that lacks only its newline is whole as well.
+      // A last line that lacks only its newline counts as complete.
       expect(read.length === whole || (read.length === whole + 1 && torn.length === 0)).toBe(true);
       if (size > 0 && read.length === whole && bytes[size - 1] !== 10) expect(torn).toHaveLength(1);
     }

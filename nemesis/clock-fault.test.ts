@@ -66,7 +66,7 @@ test('lanes add up, and the end of one leaves what another has gained', async ()
   const [ahead, drifted] = [stopOf(scene, 0), stopOf(scene, 1)];
   expect(ahead).toMatchObject({ observed: true });
   expect(drifted).toMatchObject({ observed: true });
-  // A tenth of the 1000 ms since the drift began, and that again is what remains of both.
+  // The drift adds a tenth of the 1000 ms since it began. Only that amount remains once the other skew is healed.
   const at = (value: typeof ahead, when: string) =>
     Number(field(field(field(value, 'evidence'), when), 'n1'));
   expect(Math.abs(at(ahead, 'skewed') - 900)).toBeLessThan(1);
@@ -102,7 +102,7 @@ describe('a clock that is not as it should be is found out', () => {
     await scene.run([bump(500)]);
     await end;
     expect(scene.of('info', 'clock.stop')[0]).toMatchObject({ error: 'skew refused' });
-    scene.expectHealed(); // made up for in the end
+    scene.expectHealed(); // the final heal undoes the skew after all
   });
 
   test('it can’t be read', async () => {

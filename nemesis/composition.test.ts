@@ -19,7 +19,7 @@ test('errors of clocks add up, with what each has gained meanwhile', () => {
   const ahead = { offset: 300, rate: 1, since: 2500 };
   expect(errorAt(drifting, 3000)).toBe(1000);
   expect(combineSkews([drifting, ahead], 3000)).toEqual({ offset: 1300, rate: 1.5, since: 3000 });
-  // One lane's end takes nothing of what another has gained.
+  // Ending one lane's skew keeps the error that the other has accumulated.
   expect(combineSkews([drifting], 3000)).toEqual({ offset: 1000, rate: 1.5, since: 3000 });
 });
 

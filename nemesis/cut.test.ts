@@ -36,7 +36,7 @@ test('what a shape isolates is isolated, whatever the order of its links', () =>
     for (const direction of DIRECTIONS) {
       const drawn = grudge(shape, { nodes, direction, random: stream(1, 0, shape), isolated: ['n2'] })!;
       const { isolated } = describeCut([...drawn.links].reverse());
-      // Halves may be equal: then either is.
+      // If the two sides are equal in size, either may be reported as isolated.
       const other = new Set(drawn.links.flatMap(({ from, to }) => [from, to]));
       for (const node of drawn.isolated) other.delete(node);
       const expected =

@@ -23,7 +23,7 @@ test('a node that halts on its failing disk is started again on the one that is 
   expect(await seen).toBe('halted');
   expect(scene.host.log).toEqual(['1001 trouble n1 fail', '2002 trouble n1 none', '2003 restart n1']);
   expect(scene.of('ok', 'disk.start')[0]!.value).toMatchObject({ targets: ['n1'], mayHalt: ['n1'] });
-  // It asked once, before anyone could look at its counters.
+  // The node synced once and halted before its counters could be read.
   expect(stopOf(scene)).toEqual({
     observed: true,
     evidence: {
@@ -80,7 +80,7 @@ describe('together with other lanes', () => {
 
   test('a crash while the disk fails, ended before: halted again at its start, and up when all is well', async () => {
     const scene = new Scene(5000);
-    scene.host.quiet = true; // so that it is up when it is crashed
+    scene.host.quiet = true; // keep the node from using its disk, so that it is still up when it is crashed
     void scene.clock.sleep(1200).then(() => (scene.host.quiet = false));
     await scene.run([
       diskOf('n1', 'fail', clockTiming(9999, 3000, 1000)),
@@ -104,7 +104,7 @@ describe('together with other lanes', () => {
     const scene = new Scene(5000);
     await scene.run([
       diskOf('n1', 'fail', clockTiming(9999, 1000, 1000)),
-      crashOf('n1', clockTiming(9999, 3000, 1000)), // aimed before the disk failed
+      crashOf('n1', clockTiming(9999, 3000, 1000)), // the target is chosen before the disk fails
       pauseOf('n1', clockTiming(9999, 500, 1000)),
     ]);
     expect(scene.records.filter(({ type }) => type === 'info')).toEqual([]);

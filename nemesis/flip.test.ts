@@ -19,7 +19,7 @@ test('a bit is flipped while the node is down; the node that notices stays down,
   scene.expectHealed();
 });
 
-/** The flip of the same seed, in a run of its own. */
+/** Returns the bit flip that the same seed produces in a separate run. */
 async function happenedOf(like: Scene): Promise<{ where: number }> {
   const happened = await new Scene(like.time, like.host.nodes.length).run([flipOf({ node: 'n2' }, timing)]);
   const { effect } = happened[0]!;

@@ -15,7 +15,7 @@ function draw(
   return grudge(shape, { nodes: named(count), direction, random: stream(seed), isolated });
 }
 
-/** Whom a node still hears, itself included. */
+/** Returns the nodes from which `node` can still receive, including itself. */
 function heard(node: string, nodes: readonly string[], { links }: Grudge): string[] {
   return nodes.filter((other) => !links.some(({ from, to }) => from === other && to === node));
 }

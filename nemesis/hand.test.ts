@@ -8,7 +8,7 @@ import { clockTiming, crashOf, cut, pauseOf, Scene } from './testing/scene.ts';
 
 const always = { kind: 'always' } as const;
 
-/** A run in which a person does these things at these times, ms. */
+/** Runs the nemesis while a user starts and heals manual faults at the given times, in ms. */
 async function withHand(
   scene: Scene,
   steps: readonly (readonly [at: number, step: (hand: ManualFaults) => void])[],
@@ -52,7 +52,7 @@ test('a fault by hand is recorded, observed and healed as any other, in a lane o
     ['hand', 2500, 4000],
   ]);
 
-  // A replay repeats it, under the same name.
+  // A replay repeats the manual fault, in the same lane.
   const text = JSON.stringify(happened);
   const parsed = parseSchedule(text);
   if ('problem' in parsed) throw new Error(parsed.problem);

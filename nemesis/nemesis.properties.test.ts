@@ -1,4 +1,4 @@
-/** What holds whatever the lanes are. */
+/** Property tests that must hold for any combination of nemesis entries. */
 import type { NemesisEntry } from './faults.ts';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
@@ -96,7 +96,7 @@ test('whatever lanes there are, they take effect, compose, and leave everything 
       scene.expectHealed();
       expect(scene.records.filter(({ type }) => type === 'info')).toEqual([]);
       for (const { at, until } of happened) expect(until).toBeGreaterThanOrEqual(at);
-      // No fault of several at once makes another one's evidence look wrong, unless nothing could flow.
+      // Overlapping faults must not make each other look ineffective, unless no traffic could flow.
       const unobserved = scene.records.filter(
         ({ f, value }) =>
           field(value, 'observed') === false && field(value, 'idle') !== true && f !== 'delay.stop',
@@ -154,7 +154,7 @@ test('hosts that fail here and there: every failure is recorded, and everything 
         scene.expectHealed();
         const refused = [...asked].some(([name, times]) => (scene.host.failing.get(name) ?? 0) < times);
         const recorded = scene.records.some(({ error }) => error?.includes('refused'));
-        // A refused crash is not recorded where the node halts at that moment, as some faults may make it.
+        // A refused crash is not recorded if the node halts at the same time, which some faults allow.
         const mayHalt = entries.some(
           (entry) => entry.fault === 'flip' || (entry.fault === 'disk' && entry.trouble !== 'slow'),
         );
@@ -180,7 +180,7 @@ test('a recorded schedule happens again: same nodes, same links, same times, als
         const [was, is] = [happened, again].map((faults) => faults.filter((fault) => fault.lane === lane));
         expect(is!.map(({ effect }) => effect)).toEqual(was!.map(({ effect }) => effect));
         for (const [index, { at, until }] of was!.entries()) {
-          // A lane's next fault waits for the end of the one before; each change takes a moment.
+          // Allow some drift: a lane's next fault waits for the previous one to end, and each change takes time.
           expect(Math.abs(is![index]!.at - at)).toBeLessThan(20);
           expect(Math.abs(is![index]!.until - until)).toBeLessThan(20);
         }

@@ -53,7 +53,7 @@ test('two partitions overlap: each link is healed when neither cuts it', async (
   ]);
   const [first, both, second] = await watched;
   expect(first!.length).toBe(8);
-  expect(both!.length).toBe(14); // n1–n2 is in both
+  expect(both!.length).toBe(14); // the link between n1 and n2 is in both partitions
   expect(second!.length).toBe(8);
   expect(second!.every((link) => link.includes('n2'))).toBe(true);
   expect(second).toContain('n1→n2');
@@ -115,7 +115,7 @@ describe('a fault that waits for a mark', () => {
     const scene = new Scene(6000);
     for (const [at, node] of [
       [500, 'n4'],
-      [1000, 'n1'], // deaf
+      [1000, 'n1'], // n1 is cut off from incoming messages
       [2000, 'n2'],
     ] as const) {
       void scene.clock.sleep(at).then(() => scene.host.mark('voted', node));

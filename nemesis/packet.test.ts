@@ -19,7 +19,7 @@ test('messages are hit while it is on, and no longer', async () => {
     '1000 nemesis-0 invoke packet.start {"links":"nodes","loss":0.05,"duplicate":0,"reorder":0.1,"for":1000}',
     '1001 nemesis-0 ok packet.start {"about":"links of nodes: loss 5 %, reorder 10 %","targets":[]}',
     '2001 nemesis-0 invoke packet.stop',
-    // Six links of a byte a millisecond each.
+    // Six links each carry one byte per ms.
     '2002 nemesis-0 ok packet.stop {"observed":true,"evidence":{"links":6,"offered":6000,"mangled":6000}}',
   ]);
   scene.expectHealed();

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { LinkCounters } from './host.ts';
 import { clockTiming, cut, Scene } from './testing/scene.ts';
 
-/** The cut is on from 1 s to 2 s. */
+/** The cut is active from 1 s to 2 s. */
 test.each<[string, (now: number) => LinkCounters, object]>([
   ['no traffic at all is idle', () => ({ offered: 0, delivered: 0 }), { observed: false, idle: true }],
   ['traffic only before it is observed', () => ({ offered: 9, delivered: 9 }), { observed: true }],

@@ -1,4 +1,4 @@
-/** What is asked of the invariants of every system that ships. */
+/** Requirements that the invariants of every built-in system must meet. */
 import { expect, test } from 'vitest';
 import type { Invariant, Json } from './contract.ts';
 import { systems } from './index.ts';

@@ -1,10 +1,10 @@
-/** Of a system that declares its marks: every mark that its code reaches is declared, and no other. */
+/** Tests that a system declares exactly the marks that its code can report. */
 import { readFileSync, readdirSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { systems } from './index.ts';
 import { isProgram } from './program.ts';
 
-/** Systems whose nodes are made of another one's parts. */
+/** Maps each system to the systems whose code its nodes reuse. */
 const STANDS_ON: { readonly [system: string]: readonly string[] } = { 'txn-kv': ['raft-kv'] };
 
 describe.each(Object.keys(systems))('%s', (name) => {
@@ -26,7 +26,7 @@ describe.each(Object.keys(systems))('%s', (name) => {
       for (const [, call] of readFileSync(new URL(file, import.meta.url), 'utf8').matchAll(
         /\.#?reached\((.*)/g,
       )) {
-        // Texts that are compared with are no marks: `reached(kind === 'pre' ? 'pre-vote' : 'candidate')`.
+        // Skip strings in comparisons, such as 'pre' in `reached(kind === 'pre' ? 'pre-vote' : 'candidate')`.
         for (const [, compared, text] of call!.matchAll(/(=== )?'([^']+)'/g)) {
           if (compared === undefined) reached.add(text!);
         }

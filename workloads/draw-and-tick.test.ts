@@ -1,4 +1,4 @@
-/** What clients of a system that draws and tells the time do, in the workload's words and the client's. */
+/** Tests the `draw` and `tick` workloads, and their translation to client operations. */
 import { uniformInt } from 'pure-rand/distribution/uniformInt';
 import { xoroshiro128plus } from 'pure-rand/generator/xoroshiro128plus';
 import { describe, expect, test } from 'vitest';

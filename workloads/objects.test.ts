@@ -1,4 +1,7 @@
-/** Each workload on a correct system, which is valid, and on one that breaks what the workload is for. */
+/**
+ * Tests that each workload is valid on a correct system, and invalid on a system with the bug that the workload
+ * targets.
+ */
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { catalogueOf, planOf } from './testing/plans.ts';

@@ -1,4 +1,4 @@
-/** Workloads that a plan describes: on a system in words of its own, and for every model there is. */
+/** Tests workloads that a plan defines: on a system with its own operation names, and for every model. */
 import { fileURLToPath } from 'node:url';
 import { ILLEGAL, models } from 'porcupine-ts';
 import { describe, expect, test } from 'vitest';

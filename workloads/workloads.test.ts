@@ -14,7 +14,7 @@ function randomOf(seed: number): Random {
   return { int: (bound) => uniformInt(generator, 0, bound - 1) };
 }
 
-/** A correct key-value store that answers in the client's words. */
+/** A correct key-value store that takes client operations. */
 class Store {
   readonly #values = new Map<string, string>();
 

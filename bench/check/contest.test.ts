@@ -13,7 +13,7 @@ const CHECKED = {
   peakBytes: 2,
 };
 
-/** A program that says these lines and then does what `code` says. */
+/** Returns a command that prints these objects as JSON lines and then runs `code`. */
 function program(lines: readonly object[], code = ''): readonly [string, ...string[]] {
   const said = lines.map((line) => `console.log(${JSON.stringify(JSON.stringify(line))});`).join('');
   return [process.execPath, '-e', said + code];

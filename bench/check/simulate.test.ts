@@ -35,7 +35,7 @@ function partitionsOf(history: Iterable<Op>): ReadonlyMap<string, readonly Opera
   return new Map(partitions.map(({ label, operations }) => [label, operations]));
 }
 
-/** Linearizability by its definition: some order of operations is legal and keeps that of real time. */
+/** Brute-force linearizability: returns whether some legal order of the operations respects real time. */
 function isLinearizable(model: Model, left: readonly Operation[], state = model.init()): boolean {
   if (left.every((operation) => operation.return === Infinity)) return true;
   const deadline = Math.min(...left.map((operation) => operation.return));
@@ -131,7 +131,7 @@ describe.each(Object.entries(TRAFFIC).filter(([, { values }]) => values === 'uni
   },
 );
 
-/** By definition, one operation at a time in the order in which they took effect. */
+/** Replays the operations one at a time, in the order in which they took effect. */
 test.each([
   ['a queue', { enqueue: 1, dequeue: 1 }],
   ['a set', { add: 5, read: 1 }],

@@ -8,7 +8,7 @@ import { judge } from '../testing/judge.ts';
 import { ops } from '../testing/ops.ts';
 import { drawnCalls, simulate, transcript } from '../testing/simulate.ts';
 
-/** ms; a read that begins so long after an acknowledgement has it. */
+/** The staleness bound in ms: a read that begins this long after a write's acknowledgement must see the write. */
 const LATE = STALENESS / 1e6;
 
 const cases: readonly [name: string, history: string, verdict: string, summary: RegExp][] = [
@@ -239,14 +239,17 @@ function wholes(history: readonly Op[]): Whole[] {
     }));
 }
 
-/** The definition, as it stands at the top of the checker. */
+/** A direct implementation of the definition in the checker's header comment. */
 function isValid(history: readonly Op[]): boolean {
   const all = wholes(history);
   const writes = all.filter(({ invocation }) => invocation.f === 'write');
   const ended = ({ completion }: Whole): number =>
     completion === undefined || completion.type === 'info' ? Infinity : completion.index;
   const succeeded = writes.filter(({ completion }) => completion?.type === 'ok');
-  /** The writes that succeeded, if all did so long before. */
+  /**
+   * Returns the successful writes that began before the read ended, if all of them completed at least the staleness
+   * bound before the read began.
+   */
   const settled = ({ invocation, completion }: Whole): readonly Whole[] | undefined => {
     const begun = succeeded.filter((write) => write.invocation.index < completion!.index);
     const isLate = begun.every((write) => write.completion!.time + STALENESS <= invocation.time);
@@ -287,7 +290,7 @@ function isValid(history: readonly Op[]): boolean {
   });
 }
 
-/** Every write its own value; times so that some reads are late and others not. */
+/** Histories with a unique value per write, and times that put some reads beyond the staleness bound. */
 const histories = fc
   .record({
     drawn: drawnCalls({ write: fc.constant(undefined), read: fc.constant(undefined) }, 9),

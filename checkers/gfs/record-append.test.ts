@@ -8,7 +8,7 @@ import { judge } from '../testing/judge.ts';
 import { ops } from '../testing/ops.ts';
 import { drawnCalls, simulate, transcript } from '../testing/simulate.ts';
 
-/** ms; a read that begins so long after an acknowledgement has it. */
+/** The staleness bound in ms: a read that begins this long after an append's acknowledgement must see the record. */
 const LATE = STALENESS / 1e6;
 
 const cases: readonly [name: string, history: string, verdict: string, summary: RegExp][] = [
@@ -128,7 +128,10 @@ type Records = readonly (readonly [number, string])[];
 
 const SIZE = 20;
 
-/** A file that appends each record once, or twice where the draw says so, and answers the last. */
+/**
+ * Simulates a file that appends each record once, or twice if the record is a multiple of 3, and returns the last
+ * offset.
+ */
 function appendTo(
   records: Records,
   f: string,
@@ -157,7 +160,7 @@ const histories = fc
     }));
   });
 
-/** The definition, as it stands at the top of the checker. */
+/** A direct implementation of the definition in the checker's header comment. */
 function isValid(history: readonly Op[]): boolean {
   const end = ({ index, process }: Op): Op | undefined =>
     history.find((op) => op.index > index && op.process === process && op.type !== 'invoke');
@@ -184,7 +187,7 @@ function isValid(history: readonly Op[]): boolean {
   });
 }
 
-/** What may go wrong with one answer. */
+/** Ways to corrupt the result of one read. */
 const mutations: readonly ((op: Op, n: number) => Json)[] = [
   ({ value }, n) => (value as Records).filter((_, at) => at !== n),
   ({ value }, n) =>

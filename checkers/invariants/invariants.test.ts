@@ -8,7 +8,7 @@ import { Invariants, type InvariantsDetails, type SystemInvariants } from './inv
 
 const SECOND = 1e9;
 
-/** A look at a node, as the host records it; without facts it did not answer. */
+/** Returns a `node.status` op as the host records it. Without `facts`, the node did not respond. */
 function look(index: number, node: string, facts?: Json, state = 'up'): Op {
   const said = { role: 'follower', term: 1, leader: null, logEnd: 1, commit: 1, applied: 1 };
   const value = facts === undefined ? { state } : { state, ...said, facts };

@@ -5,7 +5,7 @@ import { draws } from '../../testing/same-draws.ts';
 import type { BreachDetails } from '../breaches.ts';
 import { Leases } from './lease.ts';
 
-/** In seconds. Operations begin and end at whole seconds. */
+/** The time to live in seconds. Operations begin and end at whole seconds. */
 const TTL = 4;
 
 interface Call {
@@ -52,7 +52,9 @@ function isPossible(left: readonly Call[], now = 0, lock = { holder: -1, expires
   });
 }
 
-/** Three holders, each with an acquire, a renewal and a release or some of them, in random relation to the others. */
+/**
+ * Generates the calls of three lock holders, each with some of an acquire, a renewal and a release, at random times.
+ */
 function randomCalls(seed: number, longest: number, hasTokens: boolean): readonly Call[] {
   const { int } = randomOf(seed);
   return [0, 1, 2].flatMap((holder) => {

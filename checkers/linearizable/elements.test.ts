@@ -22,7 +22,7 @@ test('200 concurrent operations on 100 elements are decided element by element',
     ...all((i) => `1 ${i} ok add\n1 ${100 + i} ok remove`),
     ...all((i) => `2 0 invoke contains ${i}\n2 0 ok contains ${i % 2 === 0} `),
   ];
-  // The text format reads a bare word as a key, so the answers are set afterwards.
+  // The text notation parses a bare word as a key, so convert those keys to results afterwards.
   const answered = (text: string): Op[] =>
     ops(text).map(({ key, ...op }) => (key === undefined ? op : { ...op, value: key === 'true' }));
   expect((await check(answered(lines.join('\n')))).summary).toBe('300 operations on 1 key are linearizable');

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { Op } from '../../history/op.ts';
 import { OnlineLinearizable, type FoundViolation } from './online.ts';
 
-/** Two clients take turns: each puts a value to its key, and reads it. */
+/** Returns a history in which two clients alternate: each puts a value to its key and reads it back. */
 function turns(rounds: number, answer: (round: number) => string): Op[] {
   const ops: Omit<Op, 'index' | 'time'>[] = [];
   for (let round = 0; round < rounds; round++) {

@@ -12,7 +12,7 @@ function pair(history: readonly Op[]): ReadonlyMap<string, readonly Operation<In
   return new Map(partitions.map(({ label, operations }) => [label, operations]));
 }
 
-/** One line an operation: `key: f value → output [call, return]`. */
+/** Formats each operation as one line: `key: f value → output [call, return]`. */
 function transcript(history: string): string[] {
   return [...pair(ops(history))].flatMap(([key, operations]) =>
     operations.map(({ id, input, output, call, return: end }) => {

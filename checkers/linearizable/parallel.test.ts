@@ -9,7 +9,7 @@ const startThreads =
   (threads: number, memory: number): PartitionThreads =>
     threadPool(builtModule(import.meta.url, module), threads, memory);
 
-/** Puts and gets one after the other; one read in the middle is stale where asked for. */
+/** Returns alternating puts and gets on one key. With `stale`, one read in the middle returns an old value. */
 function key(rounds: number, stale: boolean): Operation[] {
   const operations = Array.from({ length: rounds }, (_, i) => {
     const put = { id: 2 * i, process: 0, input: { f: 'put', value: i }, output: {} };
@@ -23,7 +23,7 @@ function key(rounds: number, stale: boolean): Operation[] {
   return operations.flat();
 }
 
-/** Keys with ids apart from each other. */
+/** Builds a recording of several keys, giving each key its own range of operation ids. */
 function historyOf(keys: { readonly [label: string]: readonly Operation[] }): Recording {
   const recording = new Recording(kv() as Model);
   Object.entries(keys).forEach(([label, operations], i) => {
@@ -52,7 +52,7 @@ test('what is still open after the first try is decided in threads, and nothing 
   expect(partitions[0]!.witness).toEqual(key(10, false).map(({ id }) => id));
   expect(partitions[1]!.blocked).toBe(1e4 + 1001);
   expect(partitions[1]!.counterexample!.operations.length).toBe(3);
-  // After the first try, when the threads begin, and with each key.
+  // Progress is reported after the first attempt, when the threads start, and after each key.
   expect(decided).toEqual([0, 0, 1, 2, 3]);
 });
 

@@ -33,7 +33,7 @@ const pick = fc.record({
 
 type Picked = typeof pick extends fc.Arbitrary<infer T> ? T : never;
 
-/** The operation `i` of a history in which they come one after the other. */
+/** Builds operation `i` of a history in which no operations overlap. */
 function draw({ process, f, key, value, node, output, isOpen }: Picked, i: number): Drawn {
   const common = { process, f, ...(key !== undefined && { key }) };
   const asked = { ...common, ...(value !== undefined && { value }) };
@@ -48,12 +48,12 @@ function draw({ process, f, key, value, node, output, isOpen }: Picked, i: numbe
   };
 }
 
-// The second tells processes apart.
+// `ownedMutex` covers models whose inputs include the process.
 test.each([kv(), ownedMutex()] as Model<unknown, Input, Output>[])(
   'what was added is found again: $name',
   (model) => {
     const reader = new OperationReader(model as Model);
-    // Also where there are more than lie together.
+    // 5000 operations cover histories that span several storage chunks.
     fc.assert(
       fc.property(fc.array(pick, { minLength: 1 }), fc.constantFrom(1, 5000), (picks, atLeast) => {
         const all = Array.from({ length: Math.max(picks.length, atLeast) }, (_, i) =>

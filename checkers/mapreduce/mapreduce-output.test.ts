@@ -12,12 +12,12 @@ const PART_0 = { partition: 0, length: 4, crc: 11, text: 'a\t1\n' };
 const PART_1 = { partition: 1, length: 8, crc: 22, text: 'b\t2\nc\t1\n' };
 const COUNTERS = { lines: 2, pairs: 4, keys: 3, out: 3 };
 
-/** The right result, changed. */
+/** Returns the correct result of the job, unless other parts or counters are given. */
 function result(parts: readonly TestPart[] = [PART_0, PART_1], counters: Json = COUNTERS): Json {
   return { parts, counters };
 }
 
-/** As `run` answers it. */
+/** Returns the result without the output text, as `run` reports it. */
 function short(parts: readonly TestPart[] = [PART_0, PART_1], counters: Json = COUNTERS): Json {
   return result(
     parts.map((part) => Object.fromEntries(Object.entries(part).filter(([field]) => field !== 'text'))),
@@ -41,7 +41,7 @@ function history(...lines: readonly Line[]): Op[] {
 
 const FINAL: Line = ['runner', 'info', 'final-reads'];
 
-/** One run, one look at its output, the sequential run. */
+/** Returns a history with one run, one read of its output, and the sequential reference run. */
 function good({
   run = short(),
   output = result(),

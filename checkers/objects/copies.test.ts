@@ -1,4 +1,4 @@
-/** Objects of which every node has a copy, and what is asked of their answers. */
+/** Tests the checkers of objects that are replicated on every node. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { Answers } from '../run/answers.ts';
@@ -31,7 +31,7 @@ describe('a set that every node has', () => {
     [['[3]', '[3]'], 'valid', '1 element reached all 2 nodes'],
     [['[3,5]', '[5,3,3]'], 'valid', '2 elements reached all 2 nodes'],
     [['[3]', '[]'], 'invalid', '1 of 1 element lost: 3 never reached n1'],
-    // Seen by one, so it was added; and so must get to the other.
+    // One node returned the element, so it was added and must reach the other node too.
     [['[3,5]', '[3]'], 'invalid', '1 of 2 elements lost: 5 never reached n1'],
     [['[3,7]', '[3,7]'], 'invalid', 'refused element'],
     [['[3,9]', '[3,9]'], 'invalid', 'never added element'],

@@ -163,7 +163,7 @@ describe('counter', () => {
 const counter: Apply<number> = (sum, f, value) =>
   f === 'read' ? [sum, sum] : [sum + Number(value), undefined];
 
-/** Histories of a correct counter; some reads answer something else. */
+/** Generates histories of a correct counter in which some reads return the given `answers` instead. */
 function histories(answers: fc.Arbitrary<number | undefined>): fc.Arbitrary<Op[]> {
   return fc
     .tuple(
@@ -183,7 +183,7 @@ function isLinearizableCounter(history: readonly Op[]): boolean {
   return hasOrder(0, stepOf(counter, same), operationsOf(history, ['read']), inRealTime);
 }
 
-/** With all other reads left out, so that only what one of them says is judged. */
+/** Removes all reads but one, so that this read is checked on its own. */
 function withOneRead(history: readonly Op[], process: Op['process'], invoked: number): Op[] {
   const [at, end] = [invoked, history.findIndex((op) => op.index > invoked && op.process === process)];
   return history.filter(({ f, index }) => f !== 'read' || index === at || index === end);

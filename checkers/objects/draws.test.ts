@@ -1,4 +1,4 @@
-/** Small histories, with the verdict in the name; and any history against every explanation that there is. */
+/** Tests the `draws` checker on small examples, and against a brute-force search on random histories. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Json, Op } from '../../history/op.ts';
@@ -162,7 +162,7 @@ describe('draws', () => {
             const read = reads[at % Math.max(1, reads.length)];
             if (read !== undefined) history[read.index] = { ...read, value };
           }
-          // Without an answer there is nothing to judge.
+          // Skip histories without a successful operation, which have no verdict.
           if (!history.some(({ type }) => type === 'ok')) return;
           const expected = isExplained(history) ? 'valid' : 'invalid';
           verdicts[expected]++;
@@ -175,7 +175,7 @@ describe('draws', () => {
   });
 });
 
-/** Tokens are `t1`, `t2`, … as they are drawn. */
+/** Simulates a correct system that generates the tokens `t1`, `t2` and so on. */
 function drawn(calls: readonly Call[], schedule: readonly number[]): Op[] {
   const init: { readonly token: string | null; readonly count: number } = { token: null, count: 0 };
   return simulate(
@@ -194,11 +194,11 @@ interface Step {
   readonly f: string;
   readonly from: number;
   readonly to: number;
-  /** Undefined: not known. */
+  /** The result, or undefined if the outcome is unknown. */
   readonly answer: Json | undefined;
 }
 
-/** Tries every order, and every token for a draw whose answer is not known. */
+/** Brute force: tries every order, and every token for a draw whose result is unknown. */
 function isExplained(history: readonly Op[]): boolean {
   const steps = history.flatMap((op): Step[] => {
     if (op.type !== 'invoke') return [];

@@ -221,7 +221,7 @@ function isLinearizableSet(history: readonly Op[]): boolean {
 
 const contents = fc.uniqueArray(fc.nat(3), { maxLength: 4 });
 
-/** Histories of a correct set; reads answer what they saw, changed here and there. */
+/** Generates histories of a correct set in which some reads return the given `answers` instead. */
 function histories(
   distinct: boolean,
   answers: fc.Arbitrary<readonly Json[] | undefined>,

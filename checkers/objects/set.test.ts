@@ -235,7 +235,7 @@ describe('set', () => {
   });
 });
 
-/** Adds and reads of a correct set, and a read when all is over. */
+/** Histories of adds and reads on a correct set, followed by a final read. */
 const correct = drawnCalls({ add: fc.nat(5), read: fc.constant(undefined) }, 10).map(
   ({ calls, schedule }) => {
     const history = simulate<readonly Json[]>(

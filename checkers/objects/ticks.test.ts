@@ -1,4 +1,4 @@
-/** Small histories, with the verdict in the name; and any history against every order that there is. */
+/** Tests the `ticks` checker on small examples, and against a brute-force search on random histories. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Op } from '../../history/op.ts';
@@ -93,12 +93,15 @@ describe('ticks', () => {
       ),
       { numRuns: 1000, seed: 1 },
     );
-    // Both kinds came up.
+    // Require many cases of both verdicts.
     expect(Math.min(verdicts.valid, verdicts.invalid)).toBeGreaterThan(100);
   });
 });
 
-/** Questions one after the other; each is answered after so many more were asked, or before its process asks again. */
+/**
+ * Builds a history of consecutive requests. Each completes after `lasts` further requests, or before its process makes
+ * another.
+ */
 function historyOf(asked: readonly { process: number; time: number; lasts: number }[]): Op[] {
   const history: Op[] = [];
   const open: { process: number; time: number; left: number }[] = [];

@@ -227,14 +227,14 @@ describe('total-queue', () => {
   });
 });
 
-/** A queue in no order; this one takes out the last. */
+/** An unordered queue that always removes the newest element. */
 const bag: Apply<readonly Json[]> = (content, f, value) => {
   if (f === 'enqueue') return [[...content, value!], undefined];
   if (f === 'drain') return [[], content];
   return [content.slice(0, -1), content.at(-1) ?? null];
 };
 
-/** The same by what is known of it: a removal of unknown outcome takes what is missed later. */
+/** The model of an unordered queue. A dequeue of unknown outcome may account for one element that is missing later. */
 const bagStep: Step<{ readonly content: readonly Json[]; readonly mayTake: number }> = (
   { content, mayTake },
   { f, value },
@@ -257,7 +257,7 @@ const bagStep: Step<{ readonly content: readonly Json[]; readonly mayTake: numbe
 const FEW = { enqueue: fc.nat(3), dequeue: fc.constant(undefined), drain: fc.constant(undefined) };
 const drawn = drawnCalls(FEW, 10);
 
-/** And a drain when all is over. */
+/** Simulates the calls, followed by a final drain. */
 function historyOf(
   { calls, schedule }: { calls: Parameters<typeof simulate>[2]; schedule: readonly number[] },
   apply = bag,
@@ -306,7 +306,7 @@ describe('properties of total-queue', () => {
         const { excused, recovered } = detailsOf(judge(totalQueue(), history).details);
         const drained = history.at(-1)!;
         const content = drained.value as readonly Json[];
-        // An element that may be another's recovered twin is not surely lost.
+        // Skip histories with recovered or excused elements, where a missing element is not certainly lost.
         fc.pre(content.length > 0 && excused === 0 && recovered.count === 0);
         const without = content.filter((_, at) => at !== pick % content.length);
         const forgetful = [...history.slice(0, -1), { ...drained, value: without }];

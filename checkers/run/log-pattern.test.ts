@@ -5,7 +5,7 @@ function log(node: string, ...lines: readonly string[]): LogLines {
   return { node, file: 'node.log', lines };
 }
 
-/** Breaks off in the middle. */
+/** Yields the lines and then throws a read error. */
 function* torn(...lines: readonly string[]): Generator<string> {
   yield* lines;
   throw new Error('EIO');

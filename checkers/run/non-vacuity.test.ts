@@ -27,7 +27,7 @@ const SKIPPED = `
   6 nemesis-0 invoke pause.start
   7 nemesis-0 ok     pause.start {"skipped":"no leader"}`;
 
-/** `more` after the first `lines` lines. */
+/** Inserts `more` after the first `lines` lines of `text`. */
 function withIn(text: string, lines: number, more: string): string {
   const all = text.split('\n');
   return [...all.slice(0, lines), more, ...all.slice(lines)].join('\n');

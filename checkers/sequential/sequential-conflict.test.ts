@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { smallestConflict } from './sequential-conflict.ts';
 
 const numbers = Array.from({ length: 20 }, (_, n) => n);
-/** What contradicts each other: any of these sets, whole. */
+/** The contradictory sets: a subset of the operations is contradictory if it contains any of them completely. */
 const conflicts = fc.array(fc.uniqueArray(fc.nat(19), { minLength: 1, maxLength: 5 }), {
   minLength: 1,
   maxLength: 4,

@@ -172,7 +172,7 @@ const registers: Apply<Registers> = (state, f, value, key = '') => {
   return expected === there ? [{ ...state, [key]: next! }, true] : [state, false];
 };
 
-/** By the rules of the book, independent of models and their effects. */
+/** A reference implementation of registers, independent of the models and their hints. */
 const step: Step<Registers> = (state, { f, key, value }, output) => {
   const [after, answer] = registers(state, f, value, key);
   if (output === undefined || answer === undefined) return after;
@@ -189,7 +189,7 @@ const drawn = drawnCalls(
   ['x', 'y'],
 );
 
-/** Of registers; each read may answer what is drawn instead of what is there. */
+/** Generates register histories in which a read may return a random value instead of the stored one. */
 function histories(answers: fc.Arbitrary<Json | undefined>): fc.Arbitrary<Op[]> {
   return fc
     .tuple(drawn, fc.array(answers, { minLength: 9, maxLength: 9 }))
@@ -203,7 +203,7 @@ function histories(answers: fc.Arbitrary<Json | undefined>): fc.Arbitrary<Op[]> 
     });
 }
 
-/** A cas that found another value fails with a mismatch. */
+/** Records a cas that found another value as a failure with the error `mismatch`, as histories do. */
 function inWordsOfHistories(op: Op): Op {
   if (op.f !== 'cas' || op.type !== 'ok') return op;
   const { value, ...rest } = op;
@@ -224,7 +224,7 @@ const program = fc.record({
   lastIsKnown: fc.boolean(),
 });
 
-/** Each process does all that it does before the next one starts. */
+/** Histories in which each process performs all its operations before the next process starts. */
 const oneAfterTheOther = fc.array(program, { minLength: 2, maxLength: 3 }).map((programs): Op[] =>
   programs
     .flatMap(({ calls, lastIsKnown }, process) =>
@@ -247,7 +247,7 @@ function isSequential(history: readonly Op[]): boolean {
 describe('properties of sequential', () => {
   const runs = { numRuns: draws(1000) };
 
-  /** And counts by what it was decided. */
+  /** Asserts that the verdict agrees with brute force, and counts which method decided it. */
   function agrees(history: readonly Op[], count: Map<string, number>): void {
     fc.pre(operationsOf(history, ['read']).length > 0);
     const { verdict, details } = judge(new Sequential(register()), history);
@@ -272,7 +272,7 @@ describe('properties of sequential', () => {
     const count = new Map<string, number>();
     fc.assert(
       fc.property(oneAfterTheOther, (history) => agrees(history, count)),
-      // About one in 180 is invalid by search: so many that five or fewer are never seen.
+      // About one history in 180 is found invalid by the search, so this many runs always give more than five.
       { numRuns: draws(5000) },
     );
     expect(count.get('valid by search')).toBeGreaterThan(draws(100));
@@ -319,7 +319,8 @@ describe('properties of sequential', () => {
           return hasOrder<Registers>({}, step, left, inProcess);
         };
         expect(hasOrderWith(named), transcript(history)).toBe(false);
-        // What changed something may contradict itself; then what is named is one more contradiction.
+        // Skip the minimality check if the updates alone are contradictory: the reported set is then just one of
+        // several contradictions.
         if (!hasOrderWith([])) return;
         for (const one of named) {
           expect(hasOrderWith(named.filter((other) => other !== one)), transcript(history)).toBe(true);

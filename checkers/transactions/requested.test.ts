@@ -8,7 +8,7 @@ import { Transactions, type TransactionsDetails } from './transactions.ts';
 
 type Steps = readonly (readonly [string, Json, Json])[];
 
-/** All transactions overlap and commit. */
+/** Builds a history in which all transactions overlap and commit. */
 function concurrent(...transactions: readonly Steps[]): readonly Op[] {
   const asked = (steps: Steps): Json =>
     steps.map(([f, key, value]) => [f, key, f === 'r' || f === 'select' ? null : value]);

@@ -6,7 +6,7 @@ import { Transactions, type TransactionsDetails } from './transactions.ts';
 import { compared, differenceIn } from './testing/compare.ts';
 import { randomTransactions } from './testing/random-transactions.ts';
 
-/** `r x 1 2` read [1, 2] from x, `r x` read nothing; `a x 3` appended 3. */
+/** Parses steps: `r x 1 2` reads [1, 2] from x, `r x` reads an empty list, and `a x 3` appends 3. */
 function steps(text: string, isAsked: boolean): Json {
   return text.split(', ').map((step) => {
     const [f, key, ...elements] = step.split(' ');
@@ -16,7 +16,10 @@ function steps(text: string, isAsked: boolean): Json {
   });
 }
 
-/** `+1 a x 1` begins a transaction of process 1, `-1 ok` ends it; all others end in the order in which they began. */
+/**
+ * Parses a history: `+1 a x 1` begins a transaction of process 1, and `-1 ok` ends it. Transactions without an end line
+ * finish in the order in which they began.
+ */
 function history(...lines: readonly string[]): readonly Op[] {
   const ops: Op[] = [];
   const open = new Map<number, string>();
@@ -44,7 +47,7 @@ function judged(ops: readonly Op[], level?: Level) {
   return { ...result, details: result.details as TransactionsDetails | null };
 }
 
-/** Strongest levels that hold, and the name of what rules out the weakest that does not. */
+/** Test cases: a history, the strongest levels that hold, and the anomaly that violates the weakest failing level. */
 const CASES: readonly (readonly [
   what: string,
   ops: readonly Op[],
@@ -219,7 +222,7 @@ test('levels imply each other as they should', () => {
   expect(weakest(LEVELS)).toEqual(['read-uncommitted']);
 });
 
-/** Of random small histories; some satisfy each level, some don't. */
+/** The number of small random histories, enough for each level to be both satisfied and violated. */
 const HISTORIES = draws(15_000);
 
 test('random histories, against every order of their transactions', { tags: ['drawn'] }, () => {

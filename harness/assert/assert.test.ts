@@ -1,4 +1,6 @@
-/** The assertions by themselves, then as a user's project has them: in vitest, in node:test, and typed. */
+/**
+ * Tests the assertions directly, and as a user's project uses them: in Vitest, in `node:test`, and with type checking.
+ */
 import { execa } from 'execa';
 import {
   cpSync,
@@ -25,7 +27,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-/** Two processes, one after the other; the second reads `read`. */
+/** Returns a history in which one process writes 1, and another process then reads the value `read`. */
 function wroteThenRead(read: number | null): readonly GivenOp[] {
   return [
     { process: 1, type: 'invoke', f: 'write', value: 1 },
@@ -84,7 +86,7 @@ describe('a history in a test', () => {
     const writes = Array.from({ length: 2000 }, (_, process): GivenOp => {
       return { process, type: 'invoke', f: 'write', value: process % 7 };
     });
-    // That there are too few writes of 3 and 4 for these, only a search can tell.
+    // There are too few writes of 3 and 4 for these reads, which only a search can discover.
     const seen = Array.from({ length: 600 }, (_, at) => 3 + (at % 2));
     const reads = seen.flatMap((value): readonly GivenOp[] => [
       { process: 2000, type: 'invoke', f: 'read' },

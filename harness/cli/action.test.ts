@@ -1,4 +1,4 @@
-/** The matrix that docs/ci.md shows, with action.yml: each job's step as GitHub would run it. */
+/** Runs the GitHub workflow of docs/ci.md with action.yml, executing each job's step as GitHub would. */
 import { execa, type Result } from 'execa';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -37,7 +37,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** The step of a job that uses the action, in a checkout of its own. */
+/** Runs the step of a job that uses the action, in its own checkout. */
 async function job(
   name: string,
   shard: number,
@@ -74,7 +74,7 @@ test(
   async () => {
     for (const shard of [1, 2, 3, 4]) {
       const run = await job('shards', shard, { seeds: '8' });
-      expect(run.exitCode, run.stderr).toBeLessThanOrEqual(2); // of two seeds both may prove too little
+      expect(run.exitCode, run.stderr).toBeLessThanOrEqual(2); // exit code 2 is possible: both seeds of a shard may be inconclusive
       cpSync(join(folder, 'results/shards'), join(folder, `shards/shard-${shard}/shards`), {
         recursive: true,
       });

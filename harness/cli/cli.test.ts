@@ -1,4 +1,4 @@
-/** The command line as a user has it: the built program, on real nodes. */
+/** End-to-end tests of the built CLI, with real node processes. */
 import { execa } from 'execa';
 import {
   appendFileSync,
@@ -28,7 +28,7 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true }));
 
 const faultline = (...args: string[]): Promise<Answer> => faultlineIn(folder, ...args);
-/** In a process of its own. */
+/** Runs the CLI in a separate process. */
 const start = (...args: string[]) =>
   execa(process.execPath, [program, ...args], { cwd: folder, reject: false, env: { NO_COLOR: '1' } });
 
@@ -78,7 +78,7 @@ describe('run', () => {
     expect(check.exitCode).toBe(0);
     expect(JSON.parse(check.stdout)).toMatchObject({ verdict: 'valid', ops: verdict.ops, tornLine: null });
 
-    // Whatever is cut off at the end, the rest can be judged.
+    // A truncated history can still be checked.
     truncateSync(join(results, 'history.jsonl'), readFileSync(join(results, 'history.jsonl')).length - 300);
     const cut = await faultline('check', 'results/latest/history.jsonl');
     expect(cut.stdout).toMatch(/line \d+ is truncated/);
@@ -220,7 +220,7 @@ describe('run', () => {
   });
 
   test('two harnesses at once on one machine do not meet', { tags: ['deep'] }, async () => {
-    // On a busy machine so short a run may prove too little, which is not the subject here.
+    // Accept `unknown`: on a busy machine such a short run may be inconclusive, which is not what this test is about.
     const args = ['run', plan(), '--set', 'onUnknown=pass', '--verbose'];
     for (const run of await Promise.all([start(...args), start(...args)])) {
       expect(run.exitCode, run.stdout + run.stderr).toBe(0);

@@ -41,7 +41,7 @@ describe.each([
 ])('a history compressed %s', (_, compress) => {
   let compressed: string;
   beforeAll(() => {
-    // The folder takes the way of a queue worker's run.
+    // Pack and unpack the folder, as happens to a run of a queue worker.
     const source = mkdtempSync(join(root, 'source-'));
     cpSync(join(plain, 'run'), source, { recursive: true });
     writeFileSync(join(source, 'history.jsonl.gz'), compress(readFileSync(join(source, 'history.jsonl'))));

@@ -1,4 +1,7 @@
-/** Whatever is thrown in the harness, and wherever: exit code 255, one line, and the run's folder keeps what it has. */
+/**
+ * Tests that any uncaught error in the harness gives exit code 255 and a one-line message, and leaves the run folder
+ * intact.
+ */
 import { execa, type Result } from 'execa';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -7,7 +10,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 
 const program = fileURLToPath(new URL('../../dist/harness/cli/main.js', import.meta.url));
-/** The same, each of its modules loaded by itself, so that a test can change one. */
+/** The unbundled entry point, which loads each module separately so that a test can replace one. */
 const inModules = fileURLToPath(new URL('../../dist/harness/cli/start.js', import.meta.url));
 
 let folder: string;
@@ -40,7 +43,10 @@ const moduleOf = (source: string): string => `data:text/javascript,${encodeURICo
 
 const THROW = `throw new TypeError('thrown here');`;
 
-/** Fails once the program has printed `stage`: in the listener that prints it, or in an event of its own. */
+/**
+ * Returns preload code that throws once the program has printed `stage`, either in the listener that prints it or in a
+ * later event.
+ */
 const failAt = (stage: string, how: 'in its listener' | 'in an event', failure = THROW): string => `
   const { write } = process.stdout;
   let thrown = false;
@@ -110,11 +116,13 @@ describe('an error in a stage of a run', () => {
   });
 });
 
-/** The program's module `name` is this one instead. */
+/** Returns preload code that replaces the CLI module `name` with `source`. */
 const replaced = (name: string, source: string): string =>
   changed(`/cli/${name}.js`, `() => ${JSON.stringify(source)}`);
 
-/** The source of the module whose address ends so is what `change` makes of it. */
+/**
+ * Returns preload code that passes the source of the module whose URL ends with `name` through the function `change`.
+ */
 function changed(name: string, change: string): string {
   const hook = `export async function load(url, context, next) {
     const loaded = await next(url, context);
@@ -131,7 +139,7 @@ describe('an error in a check', () => {
     { index: 0, time: 0, type: 'invoke', process: 0, f: 'put', key: 'a', value: '1' },
     { index: 1, time: 1, type: 'ok', process: 0, f: 'put', key: 'a', value: '1' },
   ];
-  // A valid history this simple is decided on arrival, so only an invalid one reaches a thread.
+  // Use an invalid history: a valid one this simple is decided while it is read, and would never reach a worker thread.
   const phantom = [
     ...ops,
     { index: 2, time: 2, type: 'invoke', process: 0, f: 'get', key: 'a' },

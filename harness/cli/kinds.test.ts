@@ -65,7 +65,7 @@ test.runIf(works).for(['netns', 'proxies'])(
     expect(verdict?.environment['store']).toMatch(/^1\.0 \(.*\), 2\.0 \(/);
     const events = readFileSync(join(folder, 'events'), 'utf8').trim().split('\n');
     expect([events[0], events[3]]).toEqual(['db-a 1.0', 'prepare-front1 1.0']);
-    // Each process restarts once: `side` does not come back with its node.
+    // Each process restarts exactly once: `side` is not restarted together with its node.
     expect(events.slice(4).sort()).toEqual(['db-a 2.0', 'front1.api 1.0', 'front1.side 1.0']);
   },
 );

@@ -9,7 +9,7 @@ import { faultlineIn } from './testing/in-process.ts';
 
 const dist = (path: string): URL => new URL(`../../dist/${path}`, import.meta.url);
 
-/** `raft-kv`, with the given members replaced. */
+/** Returns the source of a module that exports `raft-kv` with the given members replaced. */
 const moduleWith = (members: string): string => `
 import { writeFileSync } from 'node:fs';
 import { system as base } from '${dist('systems/raft-kv/index.js').href}';

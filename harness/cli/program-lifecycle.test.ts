@@ -10,7 +10,7 @@ import { trySandbox } from '../hosts/sandbox/support.ts';
 const CLI = fileURLToPath(new URL('../../dist/harness/cli/main.js', import.meta.url));
 const { works } = await trySandbox();
 
-/** Stores nothing, and answers every read with 404. */
+/** A server that stores nothing and answers every read with 404. */
 const SERVE = 'exec python3 -m http.server --bind "$1" 8080';
 const CRASH = { fault: 'crash', target: 'n1', for: '100ms', every: '1h' };
 

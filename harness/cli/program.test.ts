@@ -1,4 +1,7 @@
-/** A user's own program: made by `init --program`, started, broken, judged; no process of it is left. */
+/**
+ * End-to-end tests of a project from `init --program`: run, inject faults and check. No server process may be left
+ * running.
+ */
 import { execa, execaNode } from 'execa';
 import { mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -46,7 +49,7 @@ describe.skipIf(!works)('a server in Python', () => {
         ipc: false,
         nodeOptions: [],
       });
-      // The server's, by this test's folder in their command.
+      // Lists the server's processes, which have this test's folder in their command line.
       const theirs = (): readonly string[] =>
         readdirSync('/proc').filter((pid) => {
           try {

@@ -1,4 +1,4 @@
-/** Mistakes in a user's client or probe end the run as the user's, with their own text. */
+/** Tests that an error in a user's client or probe ends the run as a usage error, with the error's own message. */
 import { describe, expect, test } from 'vitest';
 import { trySandbox } from '../hosts/sandbox/support.ts';
 import { smallStore } from './testing/small-store.ts';

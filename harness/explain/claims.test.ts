@@ -1,6 +1,6 @@
 /**
- * What explanations claim, looked up in the history by other means than those that found it: random histories of
- * every model, most of them broken.
+ * Verifies each claim of an explanation against the history, using independent code. The histories are random, cover
+ * every model, and are mostly invalid.
  */
 import { models } from 'porcupine-ts';
 import { describe, expect, test } from 'vitest';
@@ -13,7 +13,7 @@ import { recordsOf, unproven, type Record } from './claims/records.ts';
 
 const PUTS = ['write', 'put', 'append', 'add', 'enqueue', 'push'];
 
-/** Those that would have put this value there. */
+/** Returns the operations that try to write the value `text`. */
 function putting(text: string, records: readonly Record[]): readonly Record[] {
   const value = text === 'nothing' ? 'null' : text;
   return records.filter(({ f, value: argument }) => {
@@ -34,7 +34,10 @@ const mayCount = ({ type }: Record): boolean => type !== 'fail';
 const CHANGES = ['put', 'append', 'delete', 'cas'];
 const RESETS = ['put', 'delete', 'cas'];
 
-/** Could no other of these have taken effect after `since` began and before the last one ended? */
+/**
+ * Returns whether no other operation with one of these functions could have taken effect between the start of `since`
+ * and the end of `last`.
+ */
 function noChangeBut(
   change: number,
   since: number,
@@ -47,13 +50,13 @@ function noChangeBut(
     .every(({ op, end }) => end < since || op > last.end);
 }
 
-/** Did this operation write the value, or find it there? */
+/** Returns whether the operation wrote or observed the value. */
 function touches(value: string, { f, value: asked, result }: Record): boolean {
   if (f === 'cas') return (asked as readonly Json[]).some((one) => JSON.stringify(one) === value);
   return JSON.stringify(f === 'read' || f === 'get' ? result : asked) === value;
 }
 
-/** Registers that are written together have values of another form. */
+/** Returns whether the explanation is about several registers, whose values have another form. */
 const isOfSeveral = (all: string): boolean => all.includes('\nIt read ');
 
 const opAt = (op: string | undefined, records: readonly Record[]): Record =>
@@ -64,7 +67,10 @@ function certainlyPut(value: string, records: readonly Record[], last: Record): 
   return putting(value, records).filter((one) => one.type === 'ok' && one.end < last.op);
 }
 
-/** A count without `bound` is exact: each of those operations was acknowledged before the last one ended. */
+/**
+ * Verifies a claimed number of writes. A count without `bound` is exact: each write was acknowledged before `last`
+ * ended.
+ */
 function isPutCount(
   value: string,
   bound: string | undefined,
@@ -76,7 +82,10 @@ function isPutCount(
   return puts.length === numberOf(count) && (bound !== undefined || puts.every(({ end }) => end < last.end));
 }
 
-/** Was `value` put in at least `put` times, and can it have come out only `out` times (default: never), which is less? */
+/**
+ * Returns whether `value` was inserted at least `put` times and can have been removed at most `out` times (by default
+ * never), which must be fewer.
+ */
 function isLeft(
   value: string,
   put: string,
@@ -97,7 +106,7 @@ function isLeft(
   );
 }
 
-/** Each with a test of its own. */
+/** The sentence patterns of explanations, each with a function that verifies such a sentence. */
 const CLAIMS: readonly (readonly [RegExp, Holds])[] = [
   [
     /^(\S+) was written once, so it was there all along from the end of .*?\(op (\d+)\) to the beginning of .*?\(op (\d+)\)\./,
@@ -275,7 +284,7 @@ const CLAIMS: readonly (readonly [RegExp, Holds])[] = [
       const releases = records.filter(
         (one) => one.f === 'release' && mayCount(one) && (!isOwned || one.process === act.process),
       );
-      // A process does one thing after another.
+      // The operations of one process never overlap.
       return (
         act.type === 'ok' &&
         act.end < last.end &&
@@ -313,7 +322,10 @@ const CLAIMS: readonly (readonly [RegExp, Holds])[] = [
   ],
 ];
 
-/** The operations that the sentence names are in the history, with the process, value and end that it gives. */
+/**
+ * Returns whether each operation that the sentence cites is in the history, with the stated process, value and
+ * completion.
+ */
 function citationsHold(sentence: string, records: readonly Record[]): boolean {
   const acts = sentence.matchAll(/process (\d+)'s (\w+)(?:-and-set)?(?: of (\S+))? \(op (\d+)\)/g);
   for (const [, process, f, value, op] of acts) {
@@ -362,7 +374,7 @@ describe.each(Object.keys(models))('%s', (model) => {
     }
     const all = [...patterns.values()].reduce((sum, count) => sum + count, 0);
     expect(all).toBeGreaterThan(HISTORIES / 20);
-    // The general form is the last resort.
+    // Most explanations must be specific; the generic one is the last resort.
     const general = (patterns.get('no order explains it') ?? 0) / all;
     expect(general, JSON.stringify([...patterns])).toBeLessThan(0.3);
   });

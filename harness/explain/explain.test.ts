@@ -5,9 +5,9 @@ import { Judgement } from '../judge/judge.ts';
 import { Explainer, type Explanation } from './index.ts';
 
 /**
- * One op a line, 10 ms apart: `0 put k1 a` invokes, `0 ok` completes what process 0 does (a value after
- * `ok` is what came back; `@n2` who answered), `final` is the runner's mark, `cut n2` and `heal` are a
- * fault, `power off` and `power gone` are a power loss of n1, `n2 leader 4` is what a node says of itself.
+ * Parses a history with one op per line, 10 ms apart. `0 put k1 a` is an invocation by process 0 and `0 ok` its
+ * completion, optionally with a result and a node (`@n2`). `final` marks the final reads, `cut n2` and `heal` are a
+ * partition, `power off` and `power gone` are a power loss of n1, and `n2 leader 4` is a node's status.
  */
 function history(lines: readonly string[]): Op[] {
   const doing = new Map<number, { f: string; key?: string; value?: Json }>();
@@ -186,7 +186,7 @@ describe('what was broken at the time', () => {
 
 describe('what does not follow is not claimed', () => {
   test('a value that may have been written again is not called stale', async () => {
-    // The second put of "a" was never answered: it may take effect whenever it likes, and does.
+    // The second put of "a" has an unknown outcome, so it may take effect at any later time.
     const lines = ['0 put k1 a', '0 ok', '2 put k1 a', '2 info', '0 put k1 b', '0 ok', '1 get k1', '1 ok a'];
     expect(await explained(...lines)).toBeUndefined();
     const more = await explained(...lines, '1 get k1', '1 ok b', '1 get k1', '1 ok a');

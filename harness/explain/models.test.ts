@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { models } from 'porcupine-ts';
 import { explain, historyOf } from './testing/explained.ts';
 
-/** By model: each pattern with the smallest history that shows it. */
+/** For each model and kind of violation, the smallest history that shows the violation. */
 const HISTORIES: { readonly [model: string]: { readonly [pattern: string]: string } } = {
   register: {
     'both values after two writes that overlapped': `0 write 6; 1 write 7; 0 ok; 1 ok; 2 read; 2 ok 7; 2 read; 2 ok 6`,

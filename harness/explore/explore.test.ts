@@ -1,4 +1,4 @@
-/** The loop over seeds, with runners that answer at once or when they are told to. */
+/** Tests the exploration loop with fake runners that respond immediately or on demand. */
 import { describe, expect, test } from 'vitest';
 import type { Plan } from '../plan/index.ts';
 import { AHEAD } from './ahead.ts';
@@ -92,7 +92,7 @@ describe('what failed', () => {
         : new Promise((resolve) => open.push(() => resolve(seed === 101 ? stale : judged()))),
     );
     const done = explore(space, options);
-    await new Promise<void>((resolve) => setImmediate(resolve)); // all four are under way
+    await new Promise<void>((resolve) => setImmediate(resolve)); // all four seeds are now running
     for (const answer of open) answer();
     const { tally, failures } = await done;
     expect(tally).toMatchObject({ seeds: 2, invalid: 1, valid: 1 });
@@ -175,7 +175,7 @@ describe('when it ends', () => {
 });
 
 describe('steering', () => {
-  /** Rare marks by the drawn plan, so that they mean something to steer by. */
+  /** Returns an outcome that reaches a rare mark only for certain plan settings, which steering can then learn. */
   const marked = ({ workload, nemesis, system }: Plan): Judged =>
     judged({
       marks: {
@@ -186,7 +186,7 @@ describe('steering', () => {
   const plansOf = async (jobs: number, steer: boolean, mix = (n: number) => n): Promise<Plan[]> => {
     const { plans, options } = setting(
       async (plan) => {
-        // Seeds end in another order than they begin.
+        // Delay each seed differently, so that seeds finish out of order.
         for (let turns = mix(plan.seed) % 7; turns > 0; turns--) await Promise.resolve();
         return marked(plan);
       },

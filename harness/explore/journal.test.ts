@@ -32,7 +32,7 @@ test('what is known is answered again, and only the rest is run', async () => {
   const ran: number[] = [];
   const first = Journal.begin(run, head).recording(answering(ran));
   for (const seed of [1, 2]) await first.run(plan(seed), signal);
-  // Killed while it wrote.
+  // Simulate a kill in the middle of writing a line.
   appendFileSync(join(run, 'campaign.jsonl'), '[3,{"kind":"hu');
   const again = Journal.unfinished(parent)!;
   expect([again.head, again.size]).toEqual([head, 2]);
@@ -75,7 +75,7 @@ test('the time that seeds took adds up over all starts', async () => {
   await Journal.begin(run, head)
     .recording(takingASecond, () => now)
     .run(plan(1), signal);
-  now += 60_000; // while it was down
+  now += 60_000; // time passes while the campaign is stopped
   await Journal.unfinished(parent)!
     .recording(takingASecond, () => now)
     .run(plan(2), signal);

@@ -1,4 +1,4 @@
-/** What a campaign never met, and that the options which are told of do make it happen. */
+/** Tests the report of situations that a campaign never covered, and that the suggested options do cover them. */
 import { describe, expect, test } from 'vitest';
 import type { RecordedFault } from '../../nemesis/index.ts';
 import { resolvePlan, type Plan } from '../plan/index.ts';

@@ -13,7 +13,7 @@ describe('read', () => {
   test.each([
     ['3/8', {}, { index: 3, of: 8 }],
     ['1/1', { CI_NODE_INDEX: '2', CI_NODE_TOTAL: '4' }, { index: 1, of: 1 }],
-    // GitLab counts from 1, Kubernetes from 0, Slurm from where the array begins.
+    // GitLab counts jobs from 1, Kubernetes from 0, and Slurm from the array's first index.
     ['auto', { CI_NODE_INDEX: '8', CI_NODE_TOTAL: '8' }, { index: 8, of: 8 }],
     ['auto', { CI_NODE_TOTAL: '1' }, { index: 1, of: 1 }],
     ['auto/8', { JOB_COMPLETION_INDEX: '0' }, { index: 1, of: 8 }],
@@ -46,7 +46,7 @@ describe('read', () => {
       { CI_NODE_INDEX: '1', CI_NODE_TOTAL: '8', JOB_COMPLETION_INDEX: '0' },
       /both CI_NODE_INDEX and JOB/,
     ],
-    // One task of an array run again by itself is not the whole campaign.
+    // A single task of a Slurm array that is rerun alone must not be mistaken for the whole campaign.
     [
       'auto/8',
       {

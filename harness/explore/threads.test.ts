@@ -1,4 +1,7 @@
-/** Threads that throw, exit, hang or run out of memory: their seed says so, and the others go on. */
+/**
+ * Tests threads that throw, exit, hang or run out of memory: the seed's outcome reports the cause, and other seeds
+ * continue.
+ */
 import { getActiveResourcesInfo } from 'node:process';
 import { fileURLToPath } from 'node:url';
 import { BroadcastChannel } from 'node:worker_threads';
@@ -40,7 +43,7 @@ test(
     const outcomes = await Promise.all([2, 6, 4, 7, 8].map((seed) => run(seed)));
     expect(outcomes.map(({ kind }) => kind)).toEqual(['crashed', 'judged', 'crashed', 'judged', 'judged']);
     expect(outcomes[2]).toMatchObject({ error: expect.stringMatching(/memory/i) });
-    // One after the other, more often than there are threads: none is lost for good.
+    // Crash more threads than the pool has, to show that each is replaced.
     for (const seed of [12, 22, 32]) expect(await run(seed)).toMatchObject({ kind: 'crashed' });
     expect(await run(10)).toMatchObject({ kind: 'judged' });
   },

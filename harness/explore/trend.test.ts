@@ -13,7 +13,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-/** `met`: in how many seeds each was. */
+/** Appends a campaign to the trend file. `met` maps each coverage item to the number of seeds that covered it. */
 function add(
   met: Record<string, number>,
   { host = 'sim', shard }: { host?: string; shard?: string } = {},

@@ -1,4 +1,4 @@
-/** Variations: the same for the same seed, always a plan without mistakes, within what the plan says. */
+/** Tests that variations are the same for the same seed, are always valid plans, and stay within the plan's limits. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { formatProblems, stringifyPlan, type Plan } from '../plan/index.ts';
@@ -133,7 +133,7 @@ describe('what varies', () => {
       ({ rate }) => rate,
     );
     const below = rates.filter((rate) => rate < 100).length;
-    // Half of the orders of magnitude; seven standard deviations.
+    // Log-uniform sampling puts half of the rates below 100. The margin is seven standard deviations.
     expect(Math.abs(below - 1000)).toBeLessThan(160);
   });
 
@@ -151,7 +151,7 @@ describe('what varies', () => {
     expect(new Set(all.flatMap(({ nemesis }) => nemesis.map(({ fault }) => fault)))).toEqual(
       new Set(families),
     );
-    // Without reads no violation is found, and without writes neither.
+    // A violation can be found only if the workload has both reads and writes.
     for (const { ops } of all) {
       expect(ops['get']).toBeGreaterThan(0);
       expect(Object.keys(ops).length).toBeGreaterThan(1);
@@ -187,7 +187,7 @@ describe('what a run must have shown', () => {
     const space = spaceOf(planFrom(text), catalogue);
     return planOf(space, { ...drawVariation(space, 1), rate, time }, 1).require.okOps;
   };
-  const text = `${SMALL}require: { okOps: 400 }\n`; // of 2000 that are invoked
+  const text = `${SMALL}require: { okOps: 400 }\n`; // the plan invokes 2000 operations
 
   test('is in proportion to what is invoked, and never more than the plan says', () => {
     expect(okOps(text, 200, 10_000)).toBe(400);
@@ -207,7 +207,7 @@ describe('a mutation', () => {
       const changed = (Object.keys(parent) as (keyof typeof parent)[]).filter(
         (part) => JSON.stringify(parent[part]) !== JSON.stringify(child[part]),
       );
-      // One to three parts, and the faults where they no longer fit.
+      // A mutation changes one to three parts, plus the faults if they no longer fit.
       expect(changed.length).toBeLessThanOrEqual(4);
     }
   });

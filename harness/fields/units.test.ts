@@ -10,7 +10,7 @@ import {
   parseShare,
 } from './units.ts';
 
-/** A value, or the sentence and the hint. */
+/** Returns the parsed value, or the error message with its hint. */
 function told(parsed: ReturnType<typeof parseDuration>): number | string {
   if ('value' in parsed) return parsed.value;
   return parsed.hint === undefined ? parsed.problem : `${parsed.problem} (${parsed.hint})`;

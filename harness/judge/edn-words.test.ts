@@ -7,10 +7,10 @@ const keyword = (name: string): Json => ({ '#keyword': name });
 test.each<[string, string, Json, Json]>([
   ['set', 'read', { '#set': [1, 2] }, [1, 2]],
   ['set-full', 'read', { '#set': [] }, []],
-  // An element that is a set is a value like any other.
+  // An element that is itself a set is stored data, and is not unwrapped.
   ['set', 'add', { '#set': [1] }, { '#set': [1] }],
   ['multi-register', 'txn', [[keyword('read'), 'x', null]], [['read', 'x', null]]],
-  // Registers have the names by which people call them; what they hold stays as it is.
+  // Keywords that name registers become strings. The stored values are unchanged.
   ['multi-register', 'txn', [['r', keyword('x'), keyword('v')]], [['r', 'x', keyword('v')]]],
   [
     'multi-register',

@@ -17,7 +17,7 @@ function cases(shared: TextOptions, all: readonly Case[]): void {
   );
 }
 
-/** As Jepsen's `history.txt`, which has neither times nor `:final?`. */
+/** Converts EDN ops to Jepsen's `history.txt` format, which has neither times nor `:final?`. */
 function asText(history: string): string {
   return history.replace(
     /^.*:process (\d+), :type (\S+), :f (\S+), :value (.*?) (?::[\w-]+\? true)?}$/gm,

@@ -1,4 +1,7 @@
-/** What histories mean that people bring, each through the real reader and checker: the verdict, or what is asked. */
+/**
+ * Tests the interpretation of third-party histories through the real reader and checker: the verdict, or the option
+ * that the user is asked for.
+ */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -48,7 +51,7 @@ async function verdictOf(
   }
 }
 
-/** An operation that nothing overlaps. */
+/** Returns the two ops of an operation that overlaps no other. */
 const done = (process: number, f: string, asked?: string, answered = asked): readonly Line[] => [
   [process, 'invoke', f, asked],
   [process, 'ok', f, answered],

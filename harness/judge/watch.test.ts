@@ -14,7 +14,7 @@ let folder: string;
 beforeEach(() => (folder = mkdtempSync(join(tmpdir(), 'watch-'))));
 afterEach(() => rmSync(folder, { recursive: true }));
 
-/** What the watch of a history says of it, as it grows by these entries. */
+/** Appends these entries to a history, and returns what the online checker reports. */
 async function watched(
   workload: string,
   entries: readonly Entry[],

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { checkText, type TextOptions } from './testing/check-text.ts';
 
-/** Rows that do not overlap, each by its own client. */
+/** Builds a CSV history of rows that do not overlap, each with its own client. */
 const table = (header: string, ...rows: readonly string[]): string =>
   [
     `client,start,end,${header}`,

@@ -12,7 +12,7 @@ const catalogue: Catalogue = {
   hosts: { ...small.hosts, sim: { available: true, faults: ['pause'], modes: ['stall'] } },
 };
 
-/** A folder of plans, each of raft-kv unless its text says otherwise. */
+/** Creates a folder of plans. Each tests raft-kv unless its text says otherwise. */
 function plans(files: { readonly [path: string]: string }): string {
   const folder = mkdtempSync(join(tmpdir(), 'agenda-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));

@@ -1,4 +1,4 @@
-/** Looking for real bugs of raft-kv, simulated: what is found, and what is not. */
+/** Tests the search for seeded bugs of raft-kv in simulation, with bugs that are found and bugs that are not. */
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -15,7 +15,7 @@ const catalogue = await loadCatalogue();
 const threads = seedThreads({ threads: 1, limit: 60_000, memory: 2 ** 30 });
 afterAll(() => threads.close());
 
-/** Its bug is quick to find: the leader confirms a write before another node has it. */
+/** A plan whose bug is found quickly: the leader acknowledges a write before another node has it. */
 const PLAN = `
 name: quick
 system: { name: raft-kv, nodes: 3 }

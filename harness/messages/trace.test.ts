@@ -16,7 +16,10 @@ let folder: string;
 beforeEach(() => (folder = mkdtempSync(join(tmpdir(), 'faultline-way-'))));
 afterEach(() => rmSync(folder, { recursive: true }));
 
-/** `10 c1 n0 {"type":"broadcast","message":1}`: sent at 10 ms, and there 1 ms later; `cut` and so on before the body. */
+/**
+ * Writes a message log. The line `10 c1 n0 {"type":"broadcast"}` is a message sent at 10 ms that arrives 1 ms later. An
+ * outcome such as `cut` may precede the body.
+ */
 function recorded(text: string): string {
   const file = join(folder, 'messages.jsonl');
   const lines = text

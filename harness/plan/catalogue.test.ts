@@ -1,4 +1,4 @@
-/** What ships fits together: the catalogue, the plans, and the schema that editors check them by. */
+/** Tests that the catalogue, the built-in plans and the JSON Schema for editors are consistent. */
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';

@@ -1,4 +1,4 @@
-/** A setting of a client or a shipped program either takes effect or is rejected with its place. */
+/** Tests that each setting of a client or built-in program either takes effect or is rejected with its position. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

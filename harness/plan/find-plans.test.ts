@@ -1,4 +1,4 @@
-/** What people type for plans. */
+/** Tests how plan arguments (paths, folders and names) resolve to files. */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';

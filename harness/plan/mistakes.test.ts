@@ -1,4 +1,4 @@
-/** Plans with mistakes, and what is said about each: place, field, sentence, hint. */
+/** Tests the errors for invalid plans: position, field, message and hint. */
 import { describe, expect, test } from 'vitest';
 import { catalogue } from './test-catalogue.ts';
 import { resolvePlan } from './resolve.ts';
@@ -20,7 +20,7 @@ function said(text: string, overrides: Overrides = {}): string {
     .join('\n');
 }
 const withGood = (more: string): string => said(GOOD + more);
-/** The one entry of `nemesis`, on line 3 from column 10. */
+/** Returns a valid plan with this single `nemesis` entry, which starts at line 3, column 10. */
 const withFault = (entry: string): string => withGood(`nemesis: [${entry}]\n`);
 
 test('a good plan', () => expect(said(GOOD)).toBe('a plan'));

@@ -1,4 +1,4 @@
-/** Workloads on systems that offer a part of what they can ask for. */
+/** Tests workloads on systems whose client supports only some of the operations. */
 import { expect, test } from 'vitest';
 import { formatProblems } from './format.ts';
 import { resolvePlan } from './resolve.ts';

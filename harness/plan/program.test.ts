@@ -1,4 +1,4 @@
-/** Plans that describe a program: what they come to, and what is said of mistakes. */
+/** Tests plans that describe a program: the resolved plan, and the errors for invalid ones. */
 import { dirname, resolve } from 'node:path';
 import { expect, test } from 'vitest';
 import { loadCatalogue } from './load-catalogue.ts';

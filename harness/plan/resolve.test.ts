@@ -266,7 +266,7 @@ describe('overrides', () => {
   });
 });
 
-/** Everything that must hold of whatever text and overrides. */
+/** Asserts the properties that must hold for any plan text and overrides. */
 function holds(text: string, overrides: Overrides): void {
   const resolved = resolvePlan(text, 'p.yaml', overrides, catalogue);
   if ('plan' in resolved) {

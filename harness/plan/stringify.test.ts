@@ -12,7 +12,7 @@ import { scheduledFault } from './schedule-fields.ts';
 import { stringifyPlan } from './stringify.ts';
 import { catalogue as small } from './test-catalogue.ts';
 
-/** With a host that has every fault. */
+/** A catalogue whose `process` host supports every fault. */
 const catalogue: Catalogue = {
   ...small,
   hosts: {
@@ -229,7 +229,7 @@ test('a name like a number stays a name', () => {
   expect(stringifyPlan({ ...plan, name: '42' })).toMatch(/^name: "42"$/m);
 });
 
-/** To the microsecond, below the run's shortest time. */
+/** Generates a duration in ms, with microsecond precision. */
 const ms = (min: number, max: number) =>
   fc.integer({ min: min * 1000, max: max * 1000 }).map((us) => us / 1000);
 const span = (min: number, max: number) =>
@@ -329,7 +329,7 @@ const entry: fc.Arbitrary<NemesisEntry> = fc.oneof(
   }),
 );
 const lengths = span(0, 10);
-const chance = fc.double({ min: 0, max: 0.9, noNaN: true }).map(Math.abs); // no -0
+const chance = fc.double({ min: 0, max: 0.9, noNaN: true }).map(Math.abs); // `Math.abs` turns -0 into 0
 const node = fc.constantFrom('n1', 'n2', 'n3', 'n4', 'n5');
 const nodes = fc.subarray(['n1', 'n2', 'n3', 'n4', 'n5'], { minLength: 1 });
 const links = fc.array(
@@ -458,7 +458,7 @@ const drawn: fc.Arbitrary<Plan> = fc.record({
   onViolation: fc.constantFrom('stop' as const, 'continue' as const),
 });
 
-/** With faults at given times in the place of those that are drawn, or operations, or both. */
+/** Generates plans, some with an explicit `schedule`, explicit `operations`, or both. */
 const plans: fc.Arbitrary<Plan> = fc
   .tuple(
     drawn,

@@ -1,4 +1,6 @@
-/** What plans say of transactions: their level, and the workloads that a client with transactions can do. */
+/**
+ * Tests the plan fields for transactions: the isolation level, and the workloads that a transactional client can run.
+ */
 import { expect, test } from 'vitest';
 import { loadCatalogue } from './load-catalogue.ts';
 import { resolvePlan } from './resolve.ts';

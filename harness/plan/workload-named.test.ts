@@ -1,4 +1,4 @@
-/** A workload that is a module of the user's own, on a system that only it can drive. */
+/** Tests a user's workload module, on a system that no built-in workload supports. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';

@@ -1,4 +1,6 @@
-/** The asker and a worker on a real server; the worker's threads are stand-ins that note what they are given. */
+/**
+ * Tests the queue client and a worker on a real Redis server. The worker's threads are stubs that record their input.
+ */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -62,7 +64,7 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
         close: () => Promise.resolve(),
       }),
     });
-    // By the second answer the asker has seen the one for seed 1.
+    // After two more results, the client has also seen the stored result for seed 1.
     for (const seed of [2, 3]) await resumed.run(plan(seed), signal);
     const outcome = await resumed.run(plan(1), signal);
     end.abort();

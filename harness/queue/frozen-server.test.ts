@@ -31,7 +31,7 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
   });
 
   test('does not keep explore or a worker from ending on SIGTERM', async () => {
-    // The forced kill comes before the timeout of a minute would end them.
+    // The forced kill comes before the one-minute Redis timeout could end the processes.
     const options = { cwd: folder, reject: false, ipc: false, nodeOptions: [], forceKillAfterDelay: 45_000 };
     const explore = execaNode(main, ['explore', 'raft-kv', '--for', '1h', '--queue', redis.url], options);
     const worker = execaNode(main, ['worker', '--jobs', '1', '--queue', redis.url], options);

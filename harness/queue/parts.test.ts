@@ -1,4 +1,4 @@
-/** What a campaign on a queue is made of, without a server. */
+/** Tests the components of a queued campaign without a Redis server. */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

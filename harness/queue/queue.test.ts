@@ -1,4 +1,4 @@
-/** A campaign on a real server, with workers as they are started anywhere. */
+/** End-to-end tests of a campaign on a real Redis server, with worker processes. */
 import { execa, type Result } from 'execa';
 import { once } from 'node:events';
 import {
@@ -103,7 +103,7 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
   test('workers are stopped during a run on processes, three times: the next result counts', async () => {
     const correct = ['--set', 'system.bugs=[]', '--out', 'handed-over'];
     const asked = start('explore', 'small.yaml', '--host', 'process', '--seeds', '1', '--json', ...correct);
-    // As many as a job has attempts.
+    // Stop a worker three times, which is as many attempts as a job has.
     for (let stops = 0; stops < 3; stops++) {
       const scratch = mkdtempSync(join(folder, 'tmp-'));
       const watcher = watch(scratch);

@@ -1,4 +1,4 @@
-/** The page as a reader has it: in a real browser, where there is one. */
+/** Tests the report page in a real browser, if one is installed. */
 import { chromium, type Browser, type Page } from 'playwright-core';
 import { execaSync } from 'execa';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -12,7 +12,7 @@ import type { ReportData } from './page/data.ts';
 const found = execaSync('which', ['chromium', 'chromium-browser', 'google-chrome'], { reject: false });
 const executablePath = found.stdout.split('\n')[0] ?? '';
 
-/** Whatever of this becomes markup or runs leaves a trace. */
+/** Hostile text that leaves a detectable trace if any part is interpreted as markup or script. */
 const WILD = `</script><script>window.ran = true</script><img src=x onerror="window.ran = true"><b id="planted">"'&\u001b[31m\u2028`;
 
 function data(text: string): ReportData {
@@ -107,10 +107,10 @@ function data(text: string): ReportData {
   };
 }
 
-/** Tables that are wider than their place. */
+/** A page expression that lists the tables that overflow their container. */
 const CUT_OFF = `[...document.querySelectorAll('.scroll')].filter((one) => one.scrollWidth > one.clientWidth)
   .map((one) => one.textContent)`;
-/** Texts of a chart that lie on one another. */
+/** A page expression that lists the chart labels that overlap. */
 const TOUCHING = `[...document.querySelectorAll('.plot svg')].flatMap((chart) => {
   const texts = [...chart.querySelectorAll('text')].map((one) => [one.textContent, one.getBoundingClientRect()]);
   return texts.flatMap(([text, a], at) => texts.slice(at + 1)
@@ -274,10 +274,10 @@ describe.runIf(executablePath !== '')('in a browser', () => {
     const page = await open('plain', { viewport: { width: 360, height: 640 }, colorScheme: 'dark' });
     expect(await page.evaluate('document.documentElement.scrollWidth')).toBeLessThanOrEqual(360);
     expect(await page.evaluate('getComputedStyle(document.body).backgroundColor')).toBe('rgb(23, 23, 27)');
-    // Nothing has to be pushed aside to be read, and no label lies on another.
+    // Nothing needs horizontal scrolling, and no labels overlap.
     expect(await page.evaluate(CUT_OFF)).toEqual([]);
     expect(await page.evaluate(TOUCHING)).toEqual([]);
-    // Numbers that are drawn are as large as those in the text.
+    // The labels in charts are as large as the body text.
     const { height } = (await page.locator('#rate .label').first().boundingBox())!;
     expect(height).toBeGreaterThan(10);
     await page.close();

@@ -68,7 +68,7 @@ const operation = (invoke: number, f: string, value: string | null, description:
   completed: invoke * 1e6 + 1e6,
   node: 'n1',
 });
-/** Values may hold anything, as what would end a block of code. */
+/** A counterexample whose values contain Markdown, such as a code fence. */
 const proof = {
   model: 'register',
   operations: 12,

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { Op } from '../../history/op.ts';
 import { Series } from './series.ts';
 
-/** One operation of a process of its own, from `at` for `took` ms. */
+/** Returns the two ops of an operation that starts at `at` and takes `took` ms. */
 function operation(
   process: number,
   at: number,

@@ -35,7 +35,7 @@ test('an order from the beginning: each state, and for each remaining operation 
   const { checks } = await judgement.finish();
   const details = checks[0]!.details as unknown as LinearizableDetails;
   const [order] = ordersOf(details.keys[0]!.counterexample!, model!);
-  // The read of 2 shows that the second write had happened before the last read began; the cas says nothing new.
+  // The read of 2 shows that the second write happened before the last read began. The cas is not needed for the proof.
   expect(order!.steps.map(({ operation, state }) => [operation, state])).toEqual([
     [undefined, 'null'],
     [0, '1'],
@@ -76,7 +76,7 @@ test('beside each step what other orders of as many operations lead to', () => {
     completed: complete,
     node: null,
   });
-  // 1 and 2 are written at the same time, 3 perhaps, and then no read can find 4.
+  // The writes of 1 and 2 are concurrent and the write of 3 may have happened, but no order lets a read return 4.
   const [order] = ordersOf(
     {
       operations: [

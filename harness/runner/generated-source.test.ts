@@ -3,7 +3,7 @@ import { randomOf } from '../../nemesis/random.ts';
 import { workloads } from '../../workloads/index.ts';
 import { GeneratedSource } from './generated-source.ts';
 
-/** When each of so many operations is due, ms, at 100 a second. */
+/** Returns the due times in ms of `count` operations at 100 per second. */
 function dueTimes(count: number, seed?: number): number[] {
   const generator = workloads['kv']!.generator({ keys: 3, ops: { get: 1 } }, randomOf(1));
   const source = new GeneratedSource(generator, 100, seed === undefined ? undefined : randomOf(seed));
@@ -25,7 +25,7 @@ test('scattered: at the same rate, some nearly at once, the same times for the s
   const gaps = times.slice(1).map((time, at) => time - times[at]!);
   expect(Math.min(...gaps)).toBeGreaterThanOrEqual(0);
   expect(gaps.filter((gap) => gap < 1).length).toBeGreaterThan(50);
-  // No four of them leave the time that is theirs.
+  // Each batch of four operations stays within its own 40 ms interval.
   expect(times.every((time, at) => Math.floor(time / 40) === Math.floor(at / 4))).toBe(true);
   expect(dueTimes(1000, 7)).toEqual(times);
   expect(dueTimes(1000, 8)).not.toEqual(times);

@@ -14,7 +14,7 @@ import { RealTime } from './real-time.ts';
 import { randomOf } from '../../nemesis/random.ts';
 import type { Source } from './source.ts';
 
-// Timers and the clock are the test's; so "ten seconds" are exact, and over at once.
+// These tests use fake timers, so ten seconds are exact and pass instantly.
 let folder: string;
 let history: HistoryWriter;
 beforeEach(() => {
@@ -73,7 +73,7 @@ const after =
   (_, done) =>
     void setTimeout(() => done(completion), ms);
 
-/** No process overlaps itself, and none goes on after an unknown outcome. */
+/** Asserts that no process has overlapping operations, or continues after an unknown outcome. */
 function expectWellFormed(ops: readonly Op[]): void {
   const state = new Map<Op['process'], 'open' | 'idle' | 'gone'>();
   for (const op of ops) {
@@ -89,7 +89,7 @@ test('the rate is kept without drift, whatever each operation takes', async () =
   await vi.advanceTimersByTimeAsync(10_000);
   load.close();
   const ops = recorded();
-  // Due at 0, 2, 4, … 10,000 ms; timers of whole milliseconds may leave the last one for later.
+  // Operations are due at 0, 2, 4, … 10,000 ms. Timers have millisecond precision, so the last one may not start.
   expect(invocations(ops).length).toBeGreaterThanOrEqual(5000);
   expect(invocations(ops).length).toBeLessThanOrEqual(5001);
   expectWellFormed(ops);
@@ -139,7 +139,7 @@ test('what could not be started while every client was busy is not made up for i
   await vi.advanceTimersByTimeAsync(4000);
   load.close();
   const inSecondAfter = invocations(recorded()).filter(({ time }) => time / 1e6 - begin > 3000);
-  // 500 of that second, and at most the 100 ms that may be caught up with.
+  // The 500 operations of that second, plus at most 100 ms of catching up.
   expect(inSecondAfter.length).toBeGreaterThan(490);
   expect(inSecondAfter.length).toBeLessThan(570);
 });
@@ -289,7 +289,7 @@ test('a listed operation waits for its own client and for no other; an unknown o
     process,
     value,
   ]);
-  // Process 2 is what client 0 goes on as, 3 what client 1 would, and 4 client 0 once more.
+  // After an unknown outcome, client 0 continues as process 2 and later 4. Process 3 is reserved for client 1.
   expect(invoked).toEqual([
     [0, 0, 'a'],
     [20, 1, 'c'],

@@ -1,4 +1,4 @@
-/** The same plan, seed and version give the same history, byte for byte, whichever process makes it. */
+/** Tests that the same plan, seed and version give the same history, byte for byte, in any process. */
 import { execa } from 'execa';
 import { createHash } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -21,14 +21,14 @@ async function fingerprints(first: number, count: number, ...flags: string[]): P
 
 test('many seeds, in two processes and in a folder', { tags: ['drawn'] }, async () => {
   const seeds = draws(50);
-  // The second has another heap and compiles otherwise, and other seeds ran before: none of it may show.
+  // The second process has other heap and JIT settings and starts at a later seed. None of that may affect a history.
   const [one, two] = await Promise.all([
     fingerprints(1, seeds),
     fingerprints(3, seeds - 2, '--max-semi-space-size=2', '--no-turbo-inlining'),
   ]);
   expect(one).toHaveLength(seeds);
   expect(two).toEqual(one.slice(2));
-  // No two seeds alike, and each with a history worth the name.
+  // Every seed gives a different history of substantial length.
   expect(new Set(one.map((line) => line.split(' ')[1])).size).toBe(seeds);
   for (const line of one) expect(Number(line.split(' ')[2]), line).toBeGreaterThan(200);
 

@@ -1,4 +1,4 @@
-/** Whatever loads as a plan can be written to a run's folder, run, and replayed from there. */
+/** Tests that every valid plan can be run, saved to a run folder, and replayed from there. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { loadCatalogue, stringifyPlan } from '../plan/index.ts';
@@ -15,7 +15,7 @@ const timing = {
 const target = fc.constantFrom('one', 'leader', 'minority', 'n1', 'n3');
 const links = fc.constantFrom('all', 'nodes', 'clients');
 
-/** What people may say of each fault, any of it left out; some of it doesn't fit the rest. */
+/** Generators for the optional fields of each fault. Some combinations are invalid. */
 const faults: { readonly [fault: string]: { readonly [field: string]: fc.Arbitrary<unknown> } } = {
   partition: {
     shape: fc.constantFrom('one', 'clients', 'bridge', 'isolate-leader'),
@@ -80,7 +80,7 @@ test('what loads is written, run and replayed', async () => {
       const [run, replayed] = [await simulate(first.plan), await simulate(again.plan)];
       expect(replayed.history).toEqual(run.history);
     }),
-    { numRuns: 15 }, // of plans that load: the others are drawn again
+    { numRuns: 15 }, // counts only valid plans; invalid ones are generated again
   );
 });
 

@@ -1,4 +1,4 @@
-/** Simulated runs, whole: what is fixed by the seed, what is found, and what stands still. */
+/** End-to-end tests of simulated runs: determinism, detection of violations, and stuck systems. */
 import { queryObjects } from 'node:v8';
 import { expect, test } from 'vitest';
 import { SimHost } from '../hosts/sim/index.ts';
@@ -46,7 +46,7 @@ test('runs that never reach a required mark do not stay in memory', { tags: ['de
   const before = queryObjects(SimHost, { format: 'count' });
   for (let seed = 1; seed <= runs; seed++)
     expect((await simulate(planOf(`seed=${seed}`, 'require.marks=[lease-read]'))).verdict).toBe('unknown');
-  // The compiler may hold the last few.
+  // The JIT compiler may still reference the last few hosts.
   expect(queryObjects(SimHost, { format: 'count' }) - before).toBeLessThan(runs);
 });
 

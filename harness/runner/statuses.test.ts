@@ -1,4 +1,4 @@
-/** Nodes are asked what they know while a run goes on: what that shows, and that it changes nothing else. */
+/** Tests status polling during a run: the violations that it reveals, and that it does not otherwise affect the run. */
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import type { Op } from '../../history/op.ts';
@@ -93,7 +93,9 @@ test('a broken invariant ends the run where clients have seen nothing yet', asyn
   ]);
 });
 
-/** Where nothing but the invariants is looked at. Of GFS's, `one-primary-a-version` has its own tests only. */
+/**
+ * Each invariant finds a seeded bug with no other check enabled. GFS's `one-primary-a-version` is tested separately.
+ */
 test.each([
   ['one-leader-a-term', 'raft-kv/two-leaders-one-term'],
   ['logs-match', 'raft-kv/no-prev-check'],

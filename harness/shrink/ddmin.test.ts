@@ -30,7 +30,7 @@ describe('what must be there stays, and nothing else', () => {
 test('where more is not worse none of what is left can be left out alone', async () => {
   await fc.assert(
     fc.asyncProperty(fc.nat(30), fc.integer(), async (count, seed) => {
-      // Any rule at all, so long as it is a function of what is kept.
+      // An arbitrary predicate that depends only on the remaining items.
       const fails = (rest: readonly number[]): boolean =>
         rest.length === count ||
         Math.imul(
@@ -48,7 +48,7 @@ test('where more is not worse none of what is left can be left out alone', async
 });
 
 test('an item that only matters while another is there goes as well', async () => {
-  // 7 is needed as long as 3 is there; 3 is not needed.
+  // 7 is needed only while 3 remains, and 3 is not needed.
   const fails = (rest: readonly number[]): boolean =>
     rest.includes(1) && (!rest.includes(3) || rest.includes(7));
   expect(await ddmin(numbers(10), (rest) => Promise.resolve(fails(rest)))).toEqual([1]);

@@ -1,4 +1,4 @@
-/** A run that was drawn, and the same listed operation by operation, in simulation. */
+/** Tests that a simulated run with generated operations repeats if the same operations are listed explicitly. */
 import { expect, test } from 'vitest';
 import { isClientOp, type Op } from '../../history/op.ts';
 import { loadCatalogue, stringifyPlan, type Plan } from '../plan/index.ts';
@@ -39,7 +39,7 @@ const expectSame = async (nemesis: string): Promise<number> => {
     expect(isExplicit(explicit)).toBe(true);
     const [before, after] = [clientOps(run.history), clientOps((await simulate(explicit)).history)];
     expect(after.map(({ time: _, ...op }) => op)).toEqual(before.map(({ time: _, ...op }) => op));
-    // What is listed is in whole nanoseconds; what is drawn falls in between.
+    // Allow a small difference: listed times are whole nanoseconds, and generated times are not.
     for (const [index, { time }] of after.entries()) {
       expect(Math.abs(time - before[index]!.time)).toBeLessThan(1000);
     }
@@ -55,7 +55,7 @@ test.each([
     '{ fault: pause, every: 1200ms, for: 400ms }, { fault: crash, every: 900ms, for: 100ms }',
   ],
 ])('faults %s: the same operations come to the same, at the same times', async (_, nemesis) => {
-  // Some clients went on under other numbers, and are still the same clients.
+  // Some clients must have continued under new process numbers, to test that they are still recognized.
   expect(await expectSame(nemesis)).toBeGreaterThan(0);
 });
 
@@ -65,7 +65,7 @@ test('faults that waited for a mark, too', () =>
 test('it is written to a file and read again as the same plan', async () => {
   const plan = drawn(1, '{ fault: partition, every: 1s, for: 500ms }');
   const explicit = explicitPlan({ plan, run: await simulate(plan) });
-  // What is drawn no longer says nothing, and is not written.
+  // `rate` and `ops` have no effect on listed operations, so they are not saved and come back as defaults.
   const { rate, ops } = planOf('system: { name: raft-kv }\nworkload: { name: kv }\n').workload;
   expect(planOf(stringifyPlan(explicit))).toEqual({
     ...explicit,

@@ -9,7 +9,7 @@ import { cut, failing, operation, pause, planOf, runOf } from './testing/oracle.
 
 const order = { checker: 'linearizable', kinds: ['order'] };
 
-/** Twenty operations by ten clients on as many keys, and three faults. */
+/** The starting plan: twenty operations by ten clients on ten keys, and three faults. */
 const start = planOf({
   operations: Array.from({ length: 20 }, (_, i) => operation(i * 100, i % 10, `k${(i % 10) + 1}`)),
   schedule: [pause(100, 500, 'n1'), cut(1000, 2000, 'n1-n2', 'n1-n3'), pause(3000, 4000, 'n2')],
@@ -70,7 +70,7 @@ test('the steps lead from the first to the last, and say what each took', async 
 });
 
 test('what one pass removes makes room for another: rounds go on until none gets any more', async () => {
-  // The cut matters as long as v0 is there, and v0 for as long as the pause of n2 is.
+  // The partition is needed only while the write of v0 remains, and that write only while the pause of n2 remains.
   const judge = (plan: Plan): Simulated =>
     verdict(
       plan,
@@ -84,7 +84,7 @@ test('what one pass removes makes room for another: rounds go on until none gets
 });
 
 describe('another draw', () => {
-  /** Fails only where the draw of the network is `lucky`, or for as long as everything is there. */
+  /** Returns a fake run that fails only with a `lucky` network seed, or if nothing has been removed yet. */
   const flaky = (lucky: (draw: number) => boolean) => (plan: Plan) =>
     verdict(
       plan,

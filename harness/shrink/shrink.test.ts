@@ -1,4 +1,4 @@
-/** The whole of it, on real seeded bugs in simulation. */
+/** End-to-end tests of shrinking, on real seeded bugs in simulation. */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -47,7 +47,7 @@ test('a seeded bug: a few operations and one fault, in a plan file that fails by
 
   const again = loadPlan(new RunFolder(folder).plan, {}, catalogue);
   if ('problems' in again) throw new Error(JSON.stringify(again.problems));
-  // What is drawn no longer says nothing, and is not written.
+  // `rate` and `ops` have no effect on listed operations, so they are not saved and come back as defaults.
   const { rate, ops } = again.plan.workload;
   const { plan } = shrunk!.smallest;
   expect(again.plan).toEqual({ ...plan, workload: { ...plan.workload, rate, ops } });

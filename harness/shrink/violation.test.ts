@@ -5,7 +5,9 @@ import type { Json, Op } from '../../history/op.ts';
 import type { CheckName } from '../plan/index.ts';
 import { shows, violationsOf, type Violation } from './violation.ts';
 
-/** `0 put k1 a` invokes, `0 ok` completes what process 0 does; a value after `ok` is what came back. */
+/**
+ * Parses a history: `0 put k1 a` is an invocation by process 0, and `0 ok` is its completion, optionally with a result.
+ */
 function history(...lines: string[]): Op[] {
   const doing = new Map<number, { f: string; key?: string; value?: Json }>();
   return lines.map((line, index): Op => {

@@ -14,7 +14,7 @@ afterEach(() => rmSync(out, { recursive: true }));
 
 const shown = (path: string): string => relative(process.cwd(), path);
 
-/** A folder with what a run to its end leaves. */
+/** Creates a folder with the files of a finished run. */
 function run(name: string, module?: Parameters<typeof aboutText>[1]): RunFolder {
   const folder = new RunFolder(join(out, name));
   mkdirSync(folder.path);
@@ -39,7 +39,7 @@ test('what can’t be done from here is not offered', () => {
   const replay = `faultline replay ${shown(folder.path)}`;
   const written = [replay, 'faultline run plans/that-went-away.yaml --seed 7'];
   expect(seeAgain(folder, written)).toEqual([replay]);
-  rmSync(folder.schedule); // it ended before its first fault
+  rmSync(folder.schedule); // as if the run had ended before its first fault
   expect(seeAgain(folder, written)).toEqual([]);
 });
 

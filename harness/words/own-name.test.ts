@@ -18,7 +18,7 @@ test('commands begin with what a shell finds here', () => {
     expect(ownName({ file: join(bin, 'faultline'), path: bin, here })).toBe('npx faultline');
     expect(ownName({ file: main, path: bin, here })).toBe('node dist/main.js');
     expect(ownName({ file: main, path: '', here: join(here, 'bin') })).toBe(`node ${main}`);
-    // A checkout: npx runs what its package.json names, in its folders too.
+    // In a checkout, npx runs the binary that package.json declares, also from subfolders.
     writeFileSync(join(here, 'package.json'), '{ "bin": { "faultline": "dist/main.js" } }');
     expect(ownName({ file: main, path: '', here: join(here, 'bin') })).toBe('npx faultline');
     expect(ownName({ file: join(here, 'other.js'), path: '', here })).toBe('node other.js');

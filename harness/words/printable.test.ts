@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { printableJson, printableLine, styledLine } from './printable.ts';
 
-/** How runners of GitHub and Azure find a command in a line of output. */
+/** Returns whether a GitHub or Azure runner would interpret the line as a command. */
 const isCommand = (line: string): boolean =>
   /^\s*::.*::/.test(line) || line.includes('##[') || /##\w+\[/.test(line);
 const nasty = fc

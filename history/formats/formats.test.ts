@@ -1,5 +1,5 @@
 /**
- * Every format as a file: what is read of it, and where it is refused. Fixtures are our own.
+ * Tests each history format: the ops that are read, and the position of errors.
  *
  * @module-tag drawn
  */
@@ -290,7 +290,7 @@ describe('what is no history is refused, with its place', () => {
   });
 });
 
-/** A history of one process after the other, so that any is one. */
+/** Generates values for a history whose operations never overlap, so that every generated history is well formed. */
 const value: fc.Arbitrary<Json> = fc.oneof(
   fc.constantFrom<Json[]>(null, true, false),
   fc.maxSafeInteger(),
@@ -464,7 +464,7 @@ describe('what is printed is read back', () => {
       type: 'ok',
       f: 'cas',
       key: 'k',
-      // Texts and digits are read by fours and eights.
+      // Use strings and numbers of many lengths, because the parser reads four or eight bytes at a time.
       value: ['a', 1, null, 'abc', 'abcd', 'abcdefg', 'abcdefgh', 'abcdefghijkl', 1234, -56789, ''],
       node: 'n',
       error: 'e',

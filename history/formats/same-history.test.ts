@@ -1,4 +1,4 @@
-/** One history, saved in every format and in every way, is the same history. */
+/** Tests that a history reads back the same from every format and encoding. */
 import fc from 'fast-check';
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -18,7 +18,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 type Row = Pick<Op, 'process' | 'type' | 'f'> & { readonly value: number | null; readonly time: number };
 
-/** Clients that write and read in turns, each op at a time of its own. */
+/** Histories in which clients take turns to write and read, and each op has its own timestamp. */
 const history: fc.Arbitrary<readonly Row[]> = fc
   .array(fc.record({ process: fc.nat(3), value: fc.nat(99) }), { minLength: 1, maxLength: 20 })
   .map((steps) => {

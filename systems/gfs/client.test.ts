@@ -1,6 +1,6 @@
 /**
- * How a client ends an operation, by what it was told: `fail` only when it certainly had no effect, every
- * doubt is `info`, and `done` is called once. The nodes are a script.
+ * Tests the outcome that the client reports for scripted responses: `fail` only if the operation certainly had no
+ * effect, `info` in any doubt, and `done` is called once.
  */
 import { describe, expect, test } from 'vitest';
 import { EventQueue } from '../../harness/hosts/sim/event-queue.ts';
@@ -12,7 +12,7 @@ import { settingsFrom } from './settings.ts';
 
 const SILENCE = 'silence';
 const NOT_SENT = 'not sent';
-/** What the nodes say to one request after another; the last goes on for ever. */
+/** The responses to consecutive requests. The last one repeats forever. */
 type Script = readonly Message[];
 
 const HERE: Message = {

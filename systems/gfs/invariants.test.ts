@@ -14,12 +14,12 @@ interface Facts {
   readonly served?: readonly number[];
 }
 
-/** At a second, what a node says of chunk 7. */
+/** A node's reported facts about chunk 7, at a time in seconds. */
 type Word = readonly [seconds: number, node: string, facts: Facts];
 
 const WORD = { version: 1, begun: 1, commit: 0, hash: 0, length: 0, leads: false, whole: true, served: [] };
 
-/** The invariants that are broken, each with what its line says. */
+/** Returns the violated invariants, each with its description. */
 function brokenBy(words: readonly Word[]): { readonly [name: string]: string } {
   const all = invariants.map((make) => make());
   const broken: { [name: string]: string } = {};

@@ -1,7 +1,6 @@
 /**
- * Writes of many mutations, pushed ahead and ordered together, on a network that loses, doubles and reorders,
- * while chunkservers crash: what is acknowledged is there, whole, and nothing of it comes back over what is
- * written later.
+ * Tests long, pipelined writes while the network loses, duplicates and reorders messages and chunkservers crash.
+ * Acknowledged data must be complete, and must never overwrite later writes.
  */
 import { expect, test } from 'vitest';
 import { draws } from '../../testing/same-draws.ts';

@@ -1,4 +1,4 @@
-/** What the file system does for its clients, while nothing is wrong. */
+/** Tests the file system's operations without faults. */
 import { describe, expect, test } from 'vitest';
 import { Chunkserver } from './chunkserver/chunkserver.ts';
 import { parseMessage } from './messages.ts';
@@ -42,7 +42,7 @@ test('a record that does not fit goes to the next chunk, behind padding', () => 
   const cluster = startedCluster({ options: { chunkSize: 128 } });
   const records = ['a', 'b', 'c', 'd'].map((letter) => letter.repeat(32));
   const offsets = records.map((data) => done(cluster, 'append', '/log', { data, create: true }).value);
-  // Two frames of 44 bytes fit in 128.
+  // A chunk of 128 bytes holds two frames of 44 bytes.
   expect(offsets).toEqual([12, 56, 140, 184]);
   expect(done(cluster, 'records', '/log', {}).value).toEqual(records.map((data, at) => [offsets[at], data]));
   expect(cluster.marks['chunk-padded']).toBe(1);
@@ -79,7 +79,7 @@ test('names are changed, and what is deleted is collected some time later', () =
   }
 });
 
-/** Text that has each byte, and does not repeat where pieces end. */
+/** Returns text that contains every byte value and does not repeat at piece boundaries. */
 const long = (length: number): string =>
   Array.from({ length }, (_, at) => String.fromCharCode(((at * 31) >>> 3) % 256)).join('');
 
@@ -100,7 +100,7 @@ describe('a write that is longer than a mutation', () => {
       }
     };
     expect(done(cluster, 'write', '/a', { offset: 5, data, create: true })).toMatchObject({ type: 'ok' });
-    // Each is on its way before the one before it is ordered, and no data is sent twice.
+    // Each mutation is pushed before the previous one is ordered, and no data is sent twice.
     expect(pushes.slice(0, pushes.indexOf('order 1'))).toContain('push 2');
     expect(pushes.slice(0, pushes.indexOf('order 2'))).toContain('push 3');
     expect(pushes.filter((line) => line.startsWith('order'))).toEqual([
@@ -150,7 +150,7 @@ test('what is under way in a chunk is bounded: long writes of several clients si
     }
   };
   for (const write of writes) expect(ended(cluster, write)).toMatchObject({ type: 'ok' });
-  // Less than a frame holds, at those, too, who do not know what is committed.
+  // The uncommitted data must fit in one frame, even on replicas that have not learned of the latest commits.
   expect(most).toBeGreaterThan(1_048_576);
   expect(most).toBeLessThanOrEqual(6 * 1_048_576);
   expect(cluster.marks['overloaded']).toBeGreaterThan(0);

@@ -1,6 +1,6 @@
 /**
- * A crash after every single event of a story: of the master, of a primary, of all nodes at once, each losing
- * what it had not synced or a part of it. What was acknowledged is there afterwards, once.
+ * Crashes the master, a primary or all nodes after each event of a scenario, losing some or all unsynced data.
+ * Afterwards, all acknowledged data must be present exactly once.
  */
 import { expect, test } from 'vitest';
 import type { Completion, Json } from '../contract.ts';
@@ -25,7 +25,7 @@ const STORY: readonly (readonly [f: string, key: string, value: Json])[] = [
   ['rename', '/a', '/c'],
 ];
 
-/** One client does one thing after the other; what came of it. */
+/** Runs the scenario's operations in sequence on one client, and returns their completions. */
 function told(cluster: Cluster): { readonly completions: readonly Completion[]; readonly isOver: boolean } {
   const completions: Completion[] = [];
   const client = cluster.client();
@@ -63,7 +63,7 @@ const WHO: { readonly [who: string]: readonly string[] } = {
   'all nodes': ['n1', 'n2', 'n3', 'n4'],
 };
 
-/** The story takes about so many events. */
+/** The approximate number of events in the scenario. */
 const EVENTS = 420;
 const STEP = Number(process.env['STEP'] ?? 12);
 
@@ -89,6 +89,6 @@ test.each(Object.keys(WHO))('%s', { timeout: 600_000 }, (who) => {
     );
     expect(done(cluster, 'records', '/log').value, where).toEqual(appended);
   }
-  // Most of the crashes came before the story's end.
+  // Most crashes must have happened before the scenario ended.
   expect(met).toBeGreaterThan((EVENTS / STEP) * 0.6);
 });

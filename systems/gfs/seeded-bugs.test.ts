@@ -1,6 +1,6 @@
 /**
- * Each seeded bug in the smallest story that shows it: with the bug clients see what must not be, and
- * without it the same story ends well.
+ * Tests each seeded bug with the smallest scenario that shows it. With the bug, clients see a violation; without it,
+ * the same scenario is correct.
  */
 import { expect, test } from 'vitest';
 import { CLIENTS } from '../../nemesis/host.ts';
@@ -12,7 +12,7 @@ import { begin, done, ended, replicasOf, startedCluster } from './testing/drive.
 
 interface Story {
   readonly options?: OptionValues;
-  /** What clients saw that must not be; undefined when all is well. */
+  /** Runs the scenario. Returns the violation that clients saw, or undefined if there was none. */
   readonly tell: (cluster: Cluster) => string | undefined;
 }
 
@@ -31,7 +31,7 @@ function unless(isRight: boolean, what: string): string | undefined {
   return isRight ? undefined : what;
 }
 
-/** A replica misses a write; then all others are gone, and a client reads. */
+/** A scenario in which a replica misses a write, all other replicas fail, and a client then reads. */
 function staleReplica(restartsMaster: boolean): Story['tell'] {
   return (cluster) => {
     done(cluster, 'write', '/a', write('one'));
@@ -51,7 +51,10 @@ function staleReplica(restartsMaster: boolean): Story['tell'] {
   };
 }
 
-/** The primary is cut off from all but its clients; one of them reads there while another writes. */
+/**
+ * A scenario in which the primary is cut off from the other nodes, and one client reads from it while another writes
+ * elsewhere.
+ */
 function twoPrimaries(waitFor: number): Story['tell'] {
   return (cluster) => {
     const reader = cluster.client();
@@ -89,7 +92,7 @@ const stories: { readonly [bug in Bug]: Story } = {
       const { primary, secondaries } = replicasOf(cluster, 1);
       const [swapped = '', other = ''] = secondaries;
       const writes = ['one', 'two'].map((data) => begin(cluster.client(), 'write', '/a', write(data)));
-      // Of two mutations on their way to one secondary, the later one arrives first.
+      // Reorder two mutations on their way to one secondary.
       const waiting: Arriving[] = [];
       cluster.holding = true;
       while (writes.some(({ completion }) => completion === undefined)) {
@@ -119,7 +122,7 @@ const stories: { readonly [bug in Bug]: Story } = {
       done(cluster, 'append', '/log', { data: 'one', create: true }, writer);
       done(cluster, 'records', '/log', {}, reader);
       isolate(cluster, replicasOf(cluster, 1).primary);
-      // The client gives up before it would send the record again.
+      // Use a timeout so short that the client gives up before it would resend the record.
       const appended = begin(writer, 'append', '/log', { data: 'two' }, 300);
       cluster.queue.run(290);
       const before = done(cluster, 'records', '/log', {}, reader);
@@ -135,7 +138,7 @@ const stories: { readonly [bug in Bug]: Story } = {
       done(cluster, 'append', '/log', { data: 'one', create: true }, writer);
       const { primary } = replicasOf(cluster, 1);
       const second = begin(writer, 'append', '/log', { data: 'two' });
-      // The data is there, and the answer to the append is lost.
+      // Let the data arrive, and then drop the response to the append.
       cluster.queue.run(8);
       cluster.network.cut([{ from: primary, to: CLIENTS }], 'discard');
       cluster.queue.run(200);
@@ -176,7 +179,7 @@ const stories: { readonly [bug in Bug]: Story } = {
       const { primary } = replicasOf(cluster, 1);
       const { disk } = cluster.at(primary);
       cluster.crashNow(primary, () => ({ operations: 0, torn: 0 }));
-      // The last byte of the data; a seal of 12 bytes is behind it.
+      // Corrupt the last byte of the data, which is followed by a 12-byte end-of-sync marker.
       disk.flipBit('chunk-1', disk.read('chunk-1')!.length - 13, 0);
       cluster.at(primary).start();
       cluster.queue.run(1000);

@@ -4,7 +4,7 @@ import { crc32 } from './crc32.ts';
 
 const text = (value: string): Uint8Array => new TextEncoder().encode(value);
 
-/** By the definition, a bit at a time. */
+/** A reference CRC-32 that processes one bit at a time. */
 function plain(bytes: Uint8Array): number {
   let sum = 0xffffffff;
   for (const byte of bytes) {

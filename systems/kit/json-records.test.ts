@@ -20,7 +20,7 @@ test('the record of JSON is that of its text, plain or not, short or long', () =
     fc.property(
       fc.array(fc.oneof(plain, fc.jsonValue() as fc.Arbitrary<Json>), { maxLength: 6 }),
       (given) => {
-        // One after the other: none writes into another.
+        // Encode all values before comparing, to show that no record overwrites another.
         const records = given.map((json) => encodeJson(json));
         expect(records).toEqual(given.map((json) => encodeTextRecord(JSON.stringify(json))));
       },
@@ -31,7 +31,7 @@ test('the record of JSON is that of its text, plain or not, short or long', () =
     const json = 'x'.repeat(length);
     expect(encodeJson(json)).toEqual(encodeTextRecord(JSON.stringify(json)));
   }
-  // Records fill a piece of memory: deep ones at its end as well.
+  // Deeply nested values fill the shared buffer, so some of them end exactly at its limit.
   for (let depth = 980; depth < 1030; depth++) {
     const json = JSON.parse('['.repeat(depth) + ']'.repeat(depth)) as Json;
     expect(encodeJson(json)).toEqual(encodeTextRecord(JSON.stringify(json)));
@@ -40,7 +40,7 @@ test('the record of JSON is that of its text, plain or not, short or long', () =
 
 test('many are read at once, or none where one of them is no JSON', () => {
   const parsed = (texts: readonly string[]): readonly Json[] | undefined => {
-    // Empty ones among them are others' business.
+    // Insert empty records between the values. Parsing must skip them.
     const file = Buffer.concat(['', ...texts.flatMap((text) => [text, ''])].map(encodeTextRecord));
     return parseAll(
       file,

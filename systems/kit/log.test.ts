@@ -1,4 +1,4 @@
-/** What a disk may do to the log, byte by byte, and what the log makes of it on start. */
+/** Damages the log file byte by byte, and tests how the log recovers at startup. */
 import { expect, test } from 'vitest';
 import { EventQueue } from '../../harness/hosts/sim/event-queue.ts';
 import { LOSE_ALL, SimDisk } from '../../harness/hosts/sim/disk.ts';
@@ -26,7 +26,7 @@ function rig() {
 
 const put = (value: string): Entry => [1, ['put', 1, 1, 'x', value]];
 
-/** Three syncs, the last of two runs; or what a rewrite makes of them. */
+/** Returns a log after three syncs, the last with two runs of entries. With `rewritten`, the file is also compacted. */
 function synced(rewritten: boolean) {
   const { queue, disk, log } = rig();
   log.write(1, [put('one')]);
@@ -66,7 +66,7 @@ test.each([false, true])('a flipped bit never loses an entry that was synced; re
       noticed++;
     }
   }
-  // All but those in the last seal.
+  // Every flipped bit is detected, except those in the last 12-byte end-of-sync marker.
   expect(noticed).toBe(bits - 8 * 12);
 });
 

@@ -16,7 +16,7 @@ test('replicas that write the same share a record, and any other run has its own
     [[2, { a: 1 }]],
     [[2, { a: 2 }]],
   ];
-  // All in one place of those that are remembered.
+  // Both indexes map to the same slot of the cache.
   for (const from of [9, 17])
     for (const entries of runs) expect(recordOf(from, entries)).toEqual(encodeJson({ from, entries }));
   const entries = [[3, ['put', 1, 'c']]];

@@ -1,6 +1,6 @@
 /**
- * How a client ends an operation, by what it was told: `fail` only when it certainly had no effect,
- * every doubt is `info`, and `done` is called once. The nodes are a script.
+ * Tests the outcome that the client reports for scripted responses: `fail` only if the operation certainly had no
+ * effect, `info` in any doubt, and `done` is called once.
  */
 import { describe, expect, test } from 'vitest';
 import type { Answer, ClientEnv, Completion, Invocation, Json, Message } from '../contract.ts';
@@ -11,7 +11,7 @@ import { SessionClient } from './session-client.ts';
 const service = { isRead: ({ f }: Invocation) => f === 'get', answering: ['get'], attemptTimeout: 100 };
 const SILENCE = 'silence';
 const NOT_SENT = 'not sent';
-/** What the nodes say to one request after another; the last goes on for ever. */
+/** The responses to consecutive requests. The last one repeats forever. */
 type Script = readonly Json[];
 
 const NOBODY = { refused: 'not-leader', leader: null };
@@ -133,7 +133,7 @@ test('two nodes that name each other are not asked in a tight loop', () => {
     })),
   ]);
   expect(completion).toEqual({ type: 'fail', error: 'no-leader' });
-  // Three requests of 1 ms each, then a wait of 10 ms, over 450 ms.
+  // The client backs off: it sends three requests of 1 ms each and then waits at least 10 ms, for 450 ms.
   expect(asked.length).toBeLessThan(110);
 });
 

@@ -1,4 +1,4 @@
-/** Jobs on coordinators and workers that fail at chosen moments. */
+/** Tests jobs while the coordinator and workers fail at chosen points. */
 import { describe, expect, test } from 'vitest';
 import type { Json } from '../contract.ts';
 import type { Cluster } from '../testing/cluster.ts';
@@ -150,13 +150,13 @@ describe('the coordinator', () => {
     const cluster = startJobs();
     const job = invoke(cluster, 'run', 'j', JOB);
     until(cluster, 'map-done', maps);
-    cluster.queue.run(10); // until it is durable
+    cluster.queue.run(10); // wait until the progress is durable
     cluster.crashNow('n1', loseAll);
     cluster.queue.run(100);
     cluster.at('n1').start();
     expect(answered(cluster, job).type).toBe('ok');
     expect(cluster.marks['recovered-unfinished']).toBe(1);
-    // What was durable is not run again.
+    // Maps whose completion was durable are not run again.
     expect(cluster.marks['map-done']).toBeLessThanOrEqual(6 + 3);
     expectRight(cluster);
   });
@@ -181,7 +181,7 @@ describe('the coordinator', () => {
     }
     expect(cluster.marks['checkpoint']).toBeGreaterThan(3);
     for (let at = 0; at < 5; at++) expectRight(cluster, `j${at}`);
-    // Only the newest log is kept, or the one that a checkpoint under way will make unnecessary.
+    // Only the newest log is kept, plus the one that a checkpoint in progress will replace.
     cluster.queue.run(100);
     expect(
       cluster
@@ -271,7 +271,7 @@ describe('a module of the user’s', () => {
     expect(answered(cluster, invoke(cluster, 'run', 'k', JOB)).type).toBe('ok');
     expectRight(cluster, 'k');
     expect(outputs(cluster, 'j', job).sequential).toEqual({ failed: 'Error: boom' });
-    // Also after a restart.
+    // The failure is still reported after a restart.
     cluster.crashNow('n1', () => ({ operations: 0, torn: 0 }));
     cluster.at('n1').start();
     expect(outputs(cluster, 'j', job).found).toEqual({ failed: 'Error: boom' });

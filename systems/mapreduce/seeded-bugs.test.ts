@@ -1,6 +1,6 @@
 /**
- * Each seeded bug, switched on, is found in the plan that ships for it, and only with the bug: the same plan
- * without it is valid. Simulated, from seed 1 on.
+ * Tests that each seeded bug is found by its built-in plan, and that the same plan is valid without the bug. Runs in
+ * simulation, starting at seed 1.
  */
 import { expect, test } from 'vitest';
 import { loadCatalogue, loadPlan, type Plan } from '../../harness/plan/index.ts';

@@ -1,4 +1,4 @@
-/** Random runs of the correct system: nothing may be found in any (`systems/testing/fuzz-tests.ts`). */
+/** Fuzzes the correct system. No run may show a violation (`systems/testing/fuzz-tests.ts`). */
 import { expect, test } from 'vitest';
 import { expectNothing, seeds } from '../testing/fuzz-tests.ts';
 import { marks } from './marks.ts';
@@ -19,7 +19,7 @@ test(
       operations += result.completed;
     }
     if (all.length < 100) return;
-    // The runs prove something: clients got through, and every interesting state was reached.
+    // Check that the runs were meaningful: operations succeeded, and every mark was reached.
     expect(operations / all.length).toBeGreaterThan(50);
     expect([...reached].sort()).toEqual(Object.keys(marks).sort());
   },

@@ -1,4 +1,4 @@
-/** What replicas may say, and what they may not: a look a line, and what each of them breaks. */
+/** Tests the invariants on sequences of status samples, with the invariants that each sample violates. */
 import { describe, expect, test } from 'vitest';
 import type { Json } from '../../history/op.ts';
 import { invariants } from './invariants.ts';
@@ -7,7 +7,7 @@ type Look = readonly [node: string, facts: Json];
 
 const UP = { role: 'backup', term: 9, leader: null, logEnd: 0, commit: 0, applied: 0 };
 
-/** The names of the invariants that each look breaks. */
+/** Returns the names of the invariants that each sample violates. */
 function broken(looks: readonly Look[]): string[][] {
   const all = invariants.map((make) => make());
   return looks.map(([node, facts], index) => {

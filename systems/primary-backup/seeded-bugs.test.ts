@@ -1,9 +1,8 @@
 /**
- * Each seeded bug, switched on, must be found within so many random runs: by what clients see, or, where
- * that needs more luck, by what replicas promise each other. The runs are those of the fuzz test, with the
- * troubles and options that the bug needs to show.
+ * Tests that each seeded bug is found within a given number of fuzz runs: from client results or, if that is too
+ * unlikely, from the replicas' invariants. Each bug gets the faults and options that it needs.
  *
- * `SEEDS=200` runs them all through, and tells how often each was found.
+ * `SEEDS=200` runs all seeds and prints how often each bug was found.
  */
 import { expect, test } from 'vitest';
 import { bugs, type Bug } from './bugs.ts';

@@ -1,4 +1,7 @@
-/** The transcripts in `transcripts/`; how they are read and renewed is told in `systems/testing/transcripts.ts`. */
+/**
+ * Runs the transcripts in `transcripts/`. `systems/testing/transcripts.ts` describes their format and how to update
+ * them.
+ */
 import { testTranscripts } from '../testing/transcripts.ts';
 import { Transcript } from './testing/transcript.ts';
 

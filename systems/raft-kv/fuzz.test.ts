@@ -1,4 +1,4 @@
-/** Random runs of the correct system: nothing may be found in any (`systems/testing/fuzz-tests.ts`). */
+/** Fuzzes the correct system. No run may show a violation (`systems/testing/fuzz-tests.ts`). */
 import { expect, test } from 'vitest';
 import type { FuzzResult } from '../testing/fuzz.ts';
 import { expectNothing, seeds } from '../testing/fuzz-tests.ts';
@@ -22,7 +22,7 @@ test(
       operations += result.completed;
     }
     if (all.length < 100) return;
-    // The runs prove something: clients got through, and every interesting state was reached.
+    // Check that the runs were meaningful: operations succeeded, and every mark was reached.
     expect(operations / all.length).toBeGreaterThan(50);
     const without = Object.keys(marks).filter((mark) => !WITH_LEASES.includes(mark));
     expect([...reached].sort()).toEqual(without.sort());
@@ -40,7 +40,7 @@ test('members come and go: all of it holds', { timeout: 1e9 }, () => {
   expect(changes / all.length).toBeGreaterThan(1);
 });
 
-/** Clocks are off by up to `clockError` ms, of which the nodes are told `clockBound`. */
+/** Fuzzes with leases. Clocks are off by up to `clockError` ms, while the nodes assume at most `clockBound`. */
 function withLeases(
   seed: number,
   {
@@ -82,7 +82,7 @@ test(
   { tags: ['drawn'], timeout: 1e9 },
   () => {
     const tries = Array.from({ length: 200 }, (_, seed) => seed);
-    // What shows it is a leader that is cut off and believes its lease while others have elected another.
+    // The violation needs an isolated leader that still trusts its lease after the others have elected a new leader.
     const troubles = { ...NO_TROUBLE, isolateLeader: 6, heal: 5 };
     const off = { clockBound: 0, clockError: 200, troubles };
     expect(tries.some((seed) => withLeases(seed, off).broken.length > 0)).toBe(true);

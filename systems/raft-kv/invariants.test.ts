@@ -1,4 +1,4 @@
-/** What nodes of raft-kv may say, and what they may not: a look a line, and what the last one breaks. */
+/** Tests the invariants on sequences of status samples, with the invariants that the last sample violates. */
 import { describe, expect, test } from 'vitest';
 import type { Json } from '../../history/op.ts';
 import type { NodeSample } from '../contract.ts';
@@ -12,7 +12,7 @@ function sample([node, facts]: Look, index: number): NodeSample {
   return { node, time: index, index, state: 'up', status: { ...UP, facts } };
 }
 
-/** What each look breaks: the names of invariants. */
+/** Returns the names of the invariants that each sample violates. */
 function broken(looks: readonly Look[]): string[][] {
   const all = invariants.map((make) => make());
   return looks.map((look, index) =>

@@ -1,4 +1,4 @@
-/** What transcripts don't show well: bad input, bounds, failing disks, how many syncs there are. */
+/** Tests what transcripts cover poorly: invalid input, limits, failing disks and the number of syncs. */
 import { expect, test } from 'vitest';
 import * as fc from 'fast-check';
 import type { Json, Message, OptionValues } from '../contract.ts';

@@ -1,15 +1,15 @@
 /**
- * Each seeded bug, switched on, must be found: by what clients see, within so many random runs. The runs
- * are those of the fuzz test, with the troubles and options that the bug needs to show.
+ * Tests that each seeded bug is found from client results within a given number of fuzz runs. Each bug gets the faults
+ * and options that it needs.
  *
- * `SEEDS=200` runs them all through, and tells how often each was found.
+ * `SEEDS=200` runs all seeds and prints how often each bug was found.
  */
 import { expect, test } from 'vitest';
 import { bugs, type Bug } from './bugs.ts';
 import { fuzz, NO_TROUBLE, type FuzzOptions } from './testing/fuzz.ts';
 
 const APPENDS = { get: 4, append: 6 };
-/** Elections all the time: no leader is protected, and none gives up. */
+/** Options that cause constant elections: a short timeout, no pre-vote and no quorum check. */
 const RESTLESS = { electionTimeout: 40, heartbeat: 10, preVote: false, checkQuorum: false };
 
 const plans: { readonly [bug in Bug]: Omit<FuzzOptions, 'seed' | 'bugs'> } = {
@@ -93,7 +93,10 @@ const plans: { readonly [bug in Bug]: Omit<FuzzOptions, 'seed' | 'bugs'> } = {
   },
 };
 
-/** Found in one run of about 20 at worst: in so many, it is missed once in a thousand times by chance. */
+/**
+ * The number of runs. The rarest bug shows in about one run in 20, so it is missed by chance about once in a thousand
+ * times.
+ */
 const ENOUGH = 150;
 
 test.each(Object.keys(bugs) as Bug[])('%s', { timeout: 1e9 }, (bug) => {

@@ -1,4 +1,4 @@
-/** The node contract, proven: a Raft election and a write, on a clock, network and disks moved by hand. */
+/** Tests the simulated cluster with a Raft election and a write, advancing the clock, network and disks manually. */
 import { expect, test } from 'vitest';
 import { system } from '../raft-kv/index.ts';
 import type { Completion, NodeId } from '../contract.ts';
@@ -17,7 +17,7 @@ test('three nodes elect a leader and a write is on every disk, one event at a ti
   cluster.start();
   expect(roles(cluster)).toEqual(['follower', 'follower', 'follower']);
   while (leaderOf(cluster) === undefined) expect(cluster.queue.step()).toBe(true);
-  // Pre-vote and vote are a round trip each, and two terms are saved in turn, on top of the time-out.
+  // The election takes the timeout, a round trip each for pre-vote and vote, and two consecutive saves of the term.
   expect(cluster.queue.now).toBeGreaterThan(300);
   expect(cluster.queue.now).toBeLessThan(610);
 
@@ -28,7 +28,7 @@ test('three nodes elect a leader and a write is on every disk, one event at a ti
 
   cluster.queue.run(100);
   for (const id of cluster.nodes) {
-    // The leader's no-op, the client's registration, the put.
+    // The three entries are the leader's no-op, the client's registration and the put.
     expect(cluster.at(id).node?.status()).toMatchObject({ logEnd: 3, commit: 3, applied: 3 });
     expect(new TextDecoder().decode(cluster.at(id).disk.read('log'))).toContain('["put",2,1,"x","1"]');
   }
@@ -63,6 +63,6 @@ test('a crash loses what was not synced, and keeps what was', () => {
   cluster.at('n1').start();
   cluster.queue.run(10);
   expect(cluster.marks['torn-tail']).toBe(1);
-  // The torn end is gone, and what is left is sealed anew.
+  // The torn record is truncated, and a new 12-byte end-of-sync marker follows the rest.
   expect(disk.read('log')).toHaveLength(before + 12);
 });

@@ -1,4 +1,4 @@
-/** Small histories, with the verdict in the name. */
+/** Small example histories. Each test's name gives the verdict. */
 import { expect, test } from 'vitest';
 import type { Json } from '../contract.ts';
 import { isLinearizable, type Observed } from './linearizable.ts';

@@ -1,4 +1,6 @@
-/** Transactions at each level, by what a history of them satisfies; and each seeded bug, found by its own plan. */
+/**
+ * Tests that the histories of each isolation level satisfy that level, and that each seeded bug is found by its plan.
+ */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { loadCatalogue, type Plan } from '../../harness/plan/index.ts';

@@ -1,4 +1,4 @@
-/** The models of a file system's objects, against definitions of their own on small histories. */
+/** Compares the file system models with independent reference implementations on small histories. */
 import fc from 'fast-check';
 import { ILLEGAL, type Model } from 'porcupine-ts';
 import { describe, expect, test } from 'vitest';
@@ -12,7 +12,7 @@ import { ops } from '../../checkers/testing/ops.ts';
 import { drawnCalls, simulate, transcript } from '../../checkers/testing/simulate.ts';
 import { hasOrder, inRealTime, operationsOf, type Step } from '../../checkers/testing/some-order.ts';
 
-/** What an object may do next: each answer, with the state after it. The first is what one that works does. */
+/** Returns each possible result of an operation, with the next state. The first is that of a correct object. */
 type Options<S> = (state: S, f: string, value: Json) => readonly (readonly [answer: Json, after: S])[];
 
 type Names = readonly string[];
@@ -67,7 +67,7 @@ const snapped: Options<Snapped> = (state, f, value) => {
 
 type Records = readonly Json[];
 
-/** Without offsets but those that records have by their number, as the log does not look at them. */
+/** A reference record log. Its offsets derive from the record number, because the model ignores them. */
 const records: Options<Records> = (state, f, value) =>
   f === 'append'
     ? [[state.length, [...state, value]]]
@@ -79,7 +79,7 @@ interface Object<S> {
   readonly options: Options<S>;
   readonly functions: { readonly [f: string]: fc.Arbitrary<Json | undefined> };
   readonly reads: readonly string[];
-  /** Answers that are only the argument again, or depend on what the object does not say. */
+  /** The functions whose results only repeat the argument, or depend on state that the model does not track. */
   readonly silent: readonly string[];
   readonly wrong: fc.Arbitrary<Json>;
 }
@@ -88,7 +88,7 @@ const path = fc.constantFrom('/a', '/b');
 const twoPaths = fc.constantFrom<Json>(['/a', '/b'], ['/b', '/a']);
 const nothing = fc.constant(undefined);
 
-/** Of a read of records only the records. */
+/** Removes the offsets from the result of a read of records. */
 function withoutOffsets(answer: Json): Json {
   return Array.isArray(answer)
     ? answer.map((entry: Json) => (Array.isArray(entry) ? entry[1] : entry))
@@ -142,7 +142,7 @@ function suite<S>(name: string, { model, init, options, functions, reads, silent
             ? 'valid'
             : 'invalid';
           const verdict = await verdictOf(model(), mutated);
-          if (verdict === 'unknown') return; // nothing completed
+          if (verdict === 'unknown') return; // no operation completed
           counts[expected]++;
           expect(verdict, transcript(mutated)).toBe(expected);
         }),

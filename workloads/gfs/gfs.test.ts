@@ -1,4 +1,6 @@
-/** The workloads of a file system on a small correct one, held against their own models and checkers. */
+/**
+ * Runs the file system workloads on a small in-memory file system, and checks them with their own models and checkers.
+ */
 import fc from 'fast-check';
 import { uniformInt } from 'pure-rand/distribution/uniformInt';
 import { xoroshiro128plus } from 'pure-rand/generator/xoroshiro128plus';
@@ -22,10 +24,10 @@ interface Stored {
   records: (readonly [number, string])[];
 }
 
-/** What a file system is broken by; each stands for a class of failures. */
+/** The bugs that the test file system can have. Each represents a class of failures. */
 type Breakage = 'torn' | 'elsewhere' | 'shared-snapshot' | 'half-rename' | 'lost-record' | 'doubled-record';
 
-/** In the words of a file system's client; correct, but for what is broken. */
+/** An in-memory file system that takes client operations. It is correct unless `broken` enables a bug. */
 class FileSystem {
   readonly #files = new Map<string, Stored>();
   readonly #broken: Breakage | undefined;
@@ -94,7 +96,10 @@ class FileSystem {
   }
 }
 
-/** One after the other, and then the final reads; each takes a second, so that no read may be behind. */
+/**
+ * Runs the operations in sequence and then the final reads. Each takes a second, so that no read is allowed to be
+ * stale.
+ */
 function historyOf(workload: Workload, generator: Generator, count: number, broken?: Breakage): Op[] {
   const files = new FileSystem(broken);
   const history: Op[] = [];

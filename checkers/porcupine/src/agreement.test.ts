@@ -1,6 +1,6 @@
 /**
- * Every algorithm against every other, on histories too large for the definition: those of a correct
- * store, and what one change makes of them. They share no search, so what they agree on is hardly wrong.
+ * Compares all algorithms with each other on histories too large for brute force: those of a correct store, and
+ * mutations of them. The algorithms share no search code, so a verdict on which they agree is very likely right.
  *
  * @module-tag drawn
  */
@@ -66,7 +66,7 @@ describe.each(['none', ...mutations] as const)('change: %s', (change) => {
         expect(given[name], `seed ${seed}: ${JSON.stringify(given)}`).toBe(given.auto);
       }
     }
-    // Else it would agree about nothing.
+    // Require each algorithm to decide enough histories, or the comparison would prove nothing.
     expect(decided).toMatchObject({ auto: SEEDS, jit: SEEDS });
     expect(decided.online).toBeGreaterThan(SEEDS * 0.75);
     expect(decided.zones).toBeGreaterThan(SEEDS / 4);

@@ -6,7 +6,7 @@ describe('sorted by time', () => {
   test('is in order, and of the same time in the order in which it was', () => {
     const times = fc.oneof(
       fc.array(fc.integer({ min: 0, max: 20 })),
-      // Long, and the wrong way round: too far from being in order.
+      // Long arrays in reverse order, which trigger the fallback to the built-in sort.
       fc.integer({ min: 50, max: 300 }).map((n) => Array.from({ length: n }, (_, i) => (n - i) >> 1)),
       fc.array(fc.constantFrom(1, 2, Infinity, -Infinity)),
     );

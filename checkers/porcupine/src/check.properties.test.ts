@@ -1,6 +1,6 @@
 /**
- * The checker against the definition of linearizability, on random small histories. A failure prints the
- * seed, and the history shrunk.
+ * Compares the checker with a brute-force implementation of linearizability on small random histories. A failure prints
+ * the seed and a minimized history.
  *
  * @module-tag drawn
  */
@@ -23,7 +23,7 @@ import { draws } from './testing/draws.ts';
 
 const RUNS = draws(20_000);
 
-/** Intervals that overlap a lot, ties included; a third of outcomes is unknown. */
+/** Generates histories with heavily overlapping intervals and equal times. A third of the outcomes are unknown. */
 function histories<I, O>(step: fc.Arbitrary<readonly [I, O | undefined]>): fc.Arbitrary<Operation<I, O>[]> {
   const one = fc.record({
     step,
@@ -86,7 +86,7 @@ const kvStep: fc.Arbitrary<readonly [KvInput, KvOutput | undefined]> = fc.oneof(
   { weight: 2, arbitrary: cas(texts) },
 );
 
-/** Nothing but `step`: the plain search. */
+/** Strips a model's performance hints, so that the search uses only `step`. */
 function plain<S, I, O>({ name, init, step, equal, hash, describeState }: Model<S, I, O>): Model<S, I, O> {
   return {
     name,
@@ -98,7 +98,7 @@ function plain<S, I, O>({ name, init, step, equal, hash, describeState }: Model<
   };
 }
 
-/** A queue, of which the search knows nothing but `step`, and a counter whose reads are `pure`. */
+/** Two more models: a queue without hints, and a counter that declares its reads `pure`. */
 const queue: Model<string, number | 'take', { value: number | null }> = {
   name: 'queue',
   init: () => '',
@@ -129,11 +129,11 @@ const counterStep: fc.Arbitrary<readonly ['increment' | 'read', number | undefin
   fc.tuple(fc.constant('read' as const), mayBeUnknown(fc.nat(3))),
 );
 
-/** Everything that the checker says of a small history, against the definition. */
+/** Asserts that the verdict, witness and counterexample of a small history agree with brute force. */
 function holds<S, I, O>(model: Model<S, I, O>, history: Operation<I, O>[]): void {
   const { verdict, partitions } = checkOperations(model, history, { witness: true, counterexample: true });
   expect(verdict).toBe(isLinearizable(model, history) ? 'valid' : 'invalid');
-  // Whatever decided it: the search does as well.
+  // The `jit` search must reach the same verdict, whichever algorithm decided above.
   expect(jit(model, { operations: history }, new Budget({})).run().kind).toBe(verdict);
   const [partition] = partitions;
   if (verdict === 'valid') expect(verifyWitness(model, history, partition?.witness ?? [])).toBeUndefined();
@@ -247,7 +247,7 @@ describe('histories of a correct store, with one answer changed', () => {
   });
 });
 
-/** Gives one known read or cas the answer of another value or the opposite answer. */
+/** Gives one completed read another value, or inverts the result of one cas. */
 function mutate(history: readonly KvOperation[], random: Random): KvOperation[] {
   const observers = history.filter(({ input, output }) => output && (input.f === 'get' || input.f === 'cas'));
   const victim = observers[random.int(observers.length)];

@@ -236,7 +236,7 @@ describe('a malformed history is refused', () => {
   });
 });
 
-// Sixteen numbers are put into a bag at once, in any of 2^16 combinations, before one is missed.
+// A hard case: sixteen concurrent insertions into a bag allow 2^16 states before one element is found missing.
 const bag: Model<string, number, boolean> = {
   name: 'bag',
   init: () => '',
@@ -366,8 +366,8 @@ describe('the counterexample', () => {
   });
 
   test('keeps what is observed by what it keeps', () => {
-    // The read alone shows it. The failed cas, which completes first of the two, keeps the other cas in;
-    // without the write of 1 that would be wrong by itself, which it is not.
+    // The read alone proves the violation. But the failed cas completes first and depends on the other cas, which would
+    // be illegal without the write of 1, so that write must be kept too.
     const { operations } = explain(`write nil             ||
                                     cas 1 nil → ok        ||
                                     cas 2 nil → mismatch      |----|
@@ -395,7 +395,10 @@ describe('a model that takes an unknown answer otherwise', () => {
   const drawing = `write 1  |--|
                    write 5       |----------|
                    read → 9        |--|`;
-  /** `lost`: what a write of unknown outcome writes; `said`: whether the model's `effect` says so. */
+  /**
+   * Returns a register in which a write of unknown outcome writes `lost(value)`. `said` is whether the model's `effect`
+   * declares that.
+   */
   const model = (lost: (value: number) => number, said: boolean): Model => {
     const { step, effect, ...rest } = register() as Model;
     const isLost = (input: unknown, output: unknown): boolean =>
@@ -412,7 +415,8 @@ describe('a model that takes an unknown answer otherwise', () => {
     };
   };
 
-  // While the second write is open, it explains the read, if it may write 9; when it has returned, nothing does.
+  // While the second write is pending, it explains the read if it may write 9. Once it has returned, nothing explains
+  // the read.
   test.each([
     ['as it is', (value: number) => value, true, 2],
     ['as another one', (value: number) => value + 4, true, 1],
@@ -447,7 +451,7 @@ test('a cas that is said to be one though its outcome is unknown may never have 
   const history = [done(0, 'lock', Infinity), done(1, 'lock'), done(2, 'unlock'), done(3, 'lock')];
   for (const algorithm of ['auto', 'jit', 'general'] as const) {
     expect(checkOperations(lock, history, { algorithm }).verdict).toBe('valid');
-    // The first lock, whether it happened or not, is unlocked at most once.
+    // The first lock can be released at most once, whether or not it took effect.
     const more = [...history, done(4, 'unlock'), done(5, 'unlock'), done(6, 'unlock')];
     expect(checkOperations(lock, more, { algorithm }).verdict).toBe('invalid');
   }
@@ -466,7 +470,7 @@ describe('what is enough', () => {
     },
   ];
   const put = (key: string, id: number): KvOperation => stale(key, id)[0]!;
-  // The smallest comes first.
+  // The smallest partition is checked first.
   const history = [put('a', 0), ...stale('b', 10), ...stale('c', 20), put('c', 30)];
 
   test.each(['auto', 'jit', 'general'] as const)('the verdict alone, by %s', (algorithm) => {
@@ -528,7 +532,7 @@ test('one hopeless partition does not keep the others from their verdict', () =>
     ['hopeless', 'unknown'],
     ['easy', 'valid'],
   ]);
-  // The one that came to nothing does not count, and while it was searched it was named.
+  // The undecided partition does not count as decided, but progress reports name it while it is searched.
   expect(Math.max(...heard.map(({ decided }) => decided))).toBe(1);
   expect(heard.map(({ label }) => label)).toContain('hopeless');
 });

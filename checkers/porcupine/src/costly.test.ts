@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { checkOperations } from './check.ts';
 import { ILLEGAL, type Model, type Operation } from './model.ts';
 
-/** A sum, of which the search knows nothing but `step`. */
+/** A model of a sum, without performance hints. */
 const sum: Model<number, number, number> = {
   name: 'sum',
   init: () => 0,
@@ -10,7 +10,10 @@ const sum: Model<number, number, number> = {
   describeOperation: (input, output) => `add ${input} → ${output ?? '?'}`,
 };
 
-/** No subset of the powers of two is 2^20 + 1/2, and it takes long to find out. */
+/**
+ * Additions of unknown outcome. No subset of these powers of two sums to 2^20 + 1/2, but the search takes long to find
+ * that out.
+ */
 const lost = Array.from({ length: 20 }, (_, id): Operation<number, number> => {
   return { id, process: id, input: 2 ** id, output: undefined, call: 0, return: Infinity };
 });

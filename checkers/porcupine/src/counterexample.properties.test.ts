@@ -1,6 +1,6 @@
 /**
- * Counterexamples of every model against what they promise: what is needed contradicts itself whichever of the
- * other operations took effect, and does so no more without any one of it.
+ * Tests the counterexamples of every model: the needed operations contradict each other regardless of which other
+ * operations took effect, and no longer do so if any one is removed.
  */
 import { describe, expect, test } from 'vitest';
 import { checkOperations } from './check.ts';
@@ -33,7 +33,7 @@ describe.each(Object.keys(models))('%s', (name) => {
 
 describe('a violation at the end of a long history shows in two operations', () => {
   const numbers = Array.from({ length: 300 }, (_, i) => i);
-  /** One after another. */
+  /** Builds a history in which no operations overlap. */
   const sequence = (
     steps: readonly (readonly [f: string, value?: unknown, answer?: unknown])[],
   ): Operation[] =>

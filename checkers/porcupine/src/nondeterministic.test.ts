@@ -1,6 +1,5 @@
 /**
- * The power-set construction against the definition: is there an order of operations, and a choice of
- * states, that is legal?
+ * Compares the power-set construction with a brute-force search for a legal order of operations and choice of states.
  *
  * @module-tag drawn
  */
@@ -18,7 +17,7 @@ import { draws } from './testing/draws.ts';
 
 const RUNS = draws(10_000);
 
-/** A register whose cas may fail though it found what it expected, and that may start as null or 1. */
+/** A register that may start as null or 1, and whose cas may fail even if it finds the expected value. */
 const weak: NondeterministicModel<Value, RegisterInput, RegisterOutput> = {
   name: 'weak register',
   init: () => [null, 1],
@@ -29,7 +28,7 @@ const weak: NondeterministicModel<Value, RegisterInput, RegisterOutput> = {
   },
 };
 
-/** Is any order legal, with any choice of states? */
+/** Returns whether some order of the operations is legal for some choice of states. */
 function isLegal<S, I, O>(
   model: NondeterministicModel<S, I, O>,
   history: readonly Operation<I, O>[],

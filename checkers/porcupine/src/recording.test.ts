@@ -21,14 +21,14 @@ function recorded(history: readonly KvOperation[]): KvRecording {
   return recording;
 }
 
-/** Most of its partitions have no rows before they are decided. */
+/** Returns a recording in which most partitions get their numeric rows only when they are checked. */
 function recordedLate(history: readonly KvOperation[]): KvRecording {
   const recording = new Recording(kv(), { written: 1 });
   for (const operation of history) recording.add(operation);
   return recording;
 }
 
-/** Its operations are made when they are looked at, and none is the same object as another. */
+/** Returns a recording whose operations are created on each access, so no two accesses return the same object. */
 function recordedElsewhere(history: readonly KvOperation[]): KvRecording {
   const operations = { length: history.length, at: (i: number) => structuredClone(history[i]!) };
   const recording = new Recording(kv(), { operations });
@@ -36,7 +36,7 @@ function recordedElsewhere(history: readonly KvOperation[]): KvRecording {
   return recording;
 }
 
-/** All but what the clock says. */
+/** Returns a result without its timings. */
 function judged({ verdict, partitions }: CheckedHistory): unknown {
   return { verdict, partitions: partitions.map(({ elapsed: _, ...rest }) => rest) };
 }
@@ -120,7 +120,7 @@ test('a recording goes on after a check, and is judged again', () => {
     return: end,
   });
   const recording = new Recording(kv());
-  // More than one chunk of rows, and more than one slab of them.
+  // Add enough operations to need several chunks of rows and several slabs.
   for (let id = 0; id < 3000; id++) recording.add(put(id, 2 * id + 1, id % 3 === 0 ? 'x' : 'y'));
   expect(checkRecording(recording).partitions.map(({ operations }) => operations)).toEqual([1000, 2000]);
   recording.add({ ...put(3000, 6001, 'x'), input: { f: 'get', key: 'x' }, output: { value: 2997 } });

@@ -1,7 +1,6 @@
 /**
- * Histories of the size of real runs: a correct store's are valid, however many outcomes are unknown,
- * and one stale read makes them invalid. The limits on time are far above what it takes; what they
- * catch is a search that explodes.
+ * Tests histories as large as those of real runs. A correct store's history is valid however many outcomes are unknown,
+ * and one stale read makes it invalid. The generous time limits only catch an exponential search.
  */
 import { describe, expect, test } from 'vitest';
 import { checkOperations } from './check.ts';

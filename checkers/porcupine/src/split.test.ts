@@ -16,7 +16,10 @@ const get = (id: number, key?: string): KvOperation => ({
   return: id,
 });
 
-/** As they are visited, after all that is said of them was compared with that. */
+/**
+ * Returns the operations in the order in which `inMemoryOrder` visits them, and checks each one's partition and
+ * position.
+ */
 function visited({ partitions, ...history }: Split<KvInput, KvOutput>): KvOperation[] {
   const found: KvOperation[] = [];
   const reached = partitions.map(() => 0);

@@ -5,7 +5,7 @@ import { inTurns } from './turns.ts';
 beforeEach(() => void vi.useFakeTimers({ toFake: ['performance'] }));
 afterEach(() => void vi.useRealTimers());
 
-/** Which partitions are decided, of some that take so many ms each. */
+/** Returns which partitions are decided within `timeout`, if each needs the given number of ms. */
 function decidedOf(needs: readonly number[], timeout: number): number[] {
   const decided: number[] = [];
   inTurns([...needs.keys()], new Budget({ timeout }), (part, share) => {

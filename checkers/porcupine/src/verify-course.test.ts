@@ -71,7 +71,7 @@ test('is judged as by the model, step by step', () => {
   expect(right).toBeGreaterThan(4);
 });
 
-/** Of some of the first `count` numbers, all orders. */
+/** Returns all orderings of all subsets of the first `count` numbers. */
 function orders(count: number, taken: readonly number[] = []): number[][] {
   const longer: number[][] = [[...taken]];
   for (let i = 0; i < count; i++) if (!taken.includes(i)) longer.push(...orders(count, [...taken, i]));

@@ -13,7 +13,7 @@ function judged(ops: readonly Op[], level?: Level) {
   return { ...result, details: result.details as TransactionsDetails | null };
 }
 
-/** All at once; each a list of steps, as `r x 1` and `w y 2`. */
+/** Builds a history of concurrent transactions. Each is a list of steps such as `r x 1, w y 2`. */
 function concurrent(...transactions: readonly string[]): readonly Op[] {
   const steps = transactions.map((text) =>
     text.split(', ').map((step): Json => {

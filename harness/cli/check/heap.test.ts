@@ -7,6 +7,6 @@ test('only a large history gets more memory, and only where there is more', () =
   expect(heapFor(GB / 10, 4 * GB, 24 * GB)).toBeUndefined();
   expect(heapFor(2 * GB, 4 * GB, 24 * GB)).toBe(18 * 1024);
   expect(heapFor(2 * GB, 4 * GB, 4 * GB)).toBeUndefined();
-  // The process that was given it does not ask again.
+  // A process that already has the larger heap does not request another.
   expect(heapFor(20 * GB, 18 * GB, 24 * GB)).toBeUndefined();
 });

@@ -1,4 +1,4 @@
-/** The question that a shell asks, and what bash makes of the answer. */
+/** Tests shell completion: the CLI's suggestions, and how bash applies them. */
 import { execa } from 'execa';
 import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -34,11 +34,11 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-/** The words that may come next, without what is said of them. */
+/** Returns the suggested completions, without their descriptions. */
 async function next(...words: string[]): Promise<readonly string[]> {
   const { stdout } = await faultlineIn(folder, 'complete', '--', ...words);
   const lines = stdout.split('\n');
-  expect(lines.at(-1)).toMatch(/^:[04]$/); // whether any file's name may come
+  expect(lines.at(-1)).toMatch(/^:[04]$/); // the directive says whether the shell should also complete file names
   return lines.slice(0, -1).map((line) => line.split('\t')[0]!);
 }
 
@@ -88,7 +88,7 @@ describe('what may come next', () => {
   });
 });
 
-/** What bash puts on the line at a Tab after each of `typed`, in one shell; with the last word that it replaces. */
+/** Returns the completions that bash offers on Tab after each line of `typed`. Uses one shell for all lines. */
 async function tabs(typed: readonly string[]): Promise<readonly string[]> {
   mkdirSync(join(folder, 'bin'));
   const shim = join(folder, 'bin', 'faultline');

@@ -1,4 +1,4 @@
-/** `faultline doctor`, the built program, on whatever machine this is. */
+/** Tests the built `faultline doctor` command on the current machine. */
 import { execa } from 'execa';
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -10,7 +10,7 @@ const folder = mkdtempSync(join(tmpdir(), 'faultline-exec-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 const exec = (...args: string[]) => faultlineIn(folder, 'exec', ...args);
 
-/** Two processes increment a counter without a lock. */
+/** A script with a race: two processes increment a counter without a lock. */
 const RACE = `cd "$(mktemp -d)"; echo 0 >n
 add() { read -r n <n; echo $((n + 1)) >n; }
 add & add & wait

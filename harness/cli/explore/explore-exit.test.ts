@@ -5,7 +5,7 @@ import { exploreExit } from './explore-exit.ts';
 const recorded = (confirmed: boolean) => [{ seed: 1, folder: 'x', verdict: 'invalid' as const, confirmed }];
 
 test.each([
-  // expect, tally, exit
+  // The columns are the plan's `expect`, the verdict counts and the exit code.
   ['valid', { valid: 9 }, 0],
   ['valid', { valid: 9, unknown: 3 }, 0],
   ['valid', { unknown: 3 }, 2],

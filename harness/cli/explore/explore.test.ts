@@ -1,4 +1,4 @@
-/** `faultline explore` as a user has it: the built program. */
+/** End-to-end tests of `faultline explore`. */
 import { execa } from 'execa';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -17,7 +17,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-/** In a process of its own. */
+/** Runs the CLI in a separate process. */
 const start = (...args: string[]) =>
   execa(process.execPath, [program, ...args], { cwd: folder, reject: false, env: { NO_COLOR: '1' } });
 const faultline = (...args: string[]): Promise<Answer> => faultlineIn(folder, ...args);
@@ -34,7 +34,10 @@ time: 2s
 seed: 5
 explore: { nodes: 3, clients: [2, 4], faults: [crash, partition], lanes: 1, options: { preVote: [true, false] } }
 `;
-/** Two of five pass for a majority, so both sides of a partition go on: about every seed shows it. */
+/**
+ * A plan whose bug counts two of five nodes as a majority, so both sides of a partition continue. Nearly every seed
+ * fails.
+ */
 const BUGGY = `
 name: small
 system: { name: raft-kv, nodes: 5, bugs: [minority-quorum] }
@@ -111,7 +114,7 @@ describe('a seeded bug', () => {
       expect(failures.length).toBe(report.tally.invalid);
       expect(failures.length).toBeGreaterThan(1);
       for (const { plan } of failures) expect(existsSync(join(folder, plan!))).toBe(true);
-      // Without steering a seed's number alone shows it again.
+      // With `--no-steer`, the seed number alone reproduces the failure.
       const { seed } = failures.at(-1)!;
       const alone = await faultline(
         'explore',

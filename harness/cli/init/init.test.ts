@@ -1,4 +1,4 @@
-/** `faultline init`, and what can be done with a system of the user's own, as the user does it. */
+/** End-to-end tests of `faultline init` and of the commands that a user then runs on the new project. */
 import {
   mkdirSync,
   mkdtempSync,
@@ -22,7 +22,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-/** In the folder `at` of the test's own. */
+/** Runs the CLI in the subfolder `at` of the test's folder. */
 const faultline = (at: string, ...args: string[]): Promise<Answer> => faultlineIn(join(folder, at), ...args);
 
 async function made(): Promise<void> {
@@ -155,7 +155,9 @@ test('list knows a system of the user’s own', async () => {
 describe('invariants of a system of the user’s own', () => {
   const ASKED = ['--set', 'checks=[linearizable, invariants]'];
 
-  /** Puts `now` in the place of `was` in a file of the system, before it is loaded: a module is so only once. */
+  /**
+   * Replaces `was` with `now` in a file of the system. Call before the system is loaded, because Node caches modules.
+   */
   function change(name: string, was: string, now: string, project = 'demo'): void {
     const file = join(folder, project, 'system', name);
     const text = readFileSync(file, 'utf8');

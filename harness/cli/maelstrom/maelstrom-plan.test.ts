@@ -1,4 +1,4 @@
-/** Maelstrom's options, as the plan that they stand for. */
+/** Tests the conversion of Maelstrom's options to a plan. */
 import { expect, test } from 'vitest';
 import { loadCatalogue, resolvePlan } from '../../plan/index.ts';
 import { CHALLENGES } from './challenges.ts';
@@ -40,7 +40,7 @@ test.each([
   ['read-committed', 'read-committed'],
   ['strong-session-serializable', 'session-serializable'],
   ['read-committed, snapshot-isolation', 'snapshot-isolation'],
-  // None of the two implies the other, so the plan has to refuse them.
+  // Neither level implies the other, so both are passed on and plan validation rejects them.
   ['serializable session-causal', 'serializable session-causal'],
   ['repeatable-read', 'repeatable-read'],
 ])('transactions that must be %s', (consistencyModels, isolation) => {

@@ -1,4 +1,4 @@
-/** A user's own Maelstrom node, run with the commands that its author uses; no process of it is left. */
+/** End-to-end tests of a user's Maelstrom node with Maelstrom's command lines. No node process may be left running. */
 import { execaNode } from 'execa';
 import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -12,8 +12,9 @@ import { faultlineIn } from '../testing/in-process.ts';
 const program = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
 
 /**
- * Passes each message on once, so that a partition loses it; and prints to stdout what is for people. With `again` it
- * sends all that it has again now and then; with `luck` it asks a service before it starts, and says something else each time.
+ * A broadcast node that forwards each message once, so a partition loses the message, and that prints debug text to
+ * stdout. With the argument `again`, the node periodically resends everything. With `luck`, it queries a service at
+ * startup and behaves differently in each run.
  */
 const NODE = `#!/usr/bin/env node
 import { createInterface } from 'node:readline';
@@ -217,7 +218,7 @@ describe('a node that speaks the protocol', () => {
             readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes(join(folder, 'node.mjs'))
           );
         } catch {
-          return false; // it has just ended
+          return false; // the process has just exited
         }
       });
     const patience = { timeout: 60_000, interval: 50 };

@@ -1,4 +1,4 @@
-/** Shards of a campaign and `faultline merge`, as a user has them. */
+/** End-to-end tests of sharded campaigns and `faultline merge`. */
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -13,7 +13,7 @@ import { faultlineIn, type Answer } from '../testing/in-process.ts';
 let folder: string;
 const faultline = (...args: string[]): Promise<Answer> => faultlineIn(folder, ...args);
 
-/** About every second seed shows that two of five pass for a majority. */
+/** A plan whose bug counts two of five nodes as a majority. About every second seed fails. */
 const BUGGY = `
 name: small
 system: { name: raft-kv, nodes: 5, bugs: [minority-quorum] }
@@ -39,7 +39,7 @@ const RUN = ['run', 'small.yaml', '--host', 'sim', '--seed', '5', '--repeat', '3
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'faultline-merge-'));
   writeFileSync(join(folder, 'small.yaml'), BUGGY);
-  // Only what is merged is looked at; to make each failing run small takes a minute.
+  // Disable shrinking: these tests examine only the merge, and shrinking each failure takes a minute.
   const shards = ['1/2', '2/2'].map((shard) => [
     ...EXPLORE,
     '--no-shrink',

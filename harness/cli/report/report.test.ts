@@ -1,4 +1,4 @@
-/** `faultline report --open`, with a browser that only notes what it is given. */
+/** Tests `faultline report --open` with a fake browser that records its arguments. */
 import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** `faultline run --jobs`, the built program: several harnesses of one, and none is left when it ends. */
+/** Tests `faultline run --jobs`, which starts several harness processes. None may be left running afterwards. */
 import { execa } from 'execa';
 import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -99,7 +99,7 @@ function left(): readonly string[] {
         const isZombie = /^State:\s+Z/m.test(readFileSync(`/proc/${pid}/status`, 'utf8'));
         return !isZombie && readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes(folder);
       } catch {
-        return false; // gone meanwhile
+        return false; // the process has exited in the meantime
       }
     });
 }

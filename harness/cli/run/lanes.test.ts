@@ -20,7 +20,7 @@ test('so many at once and no more; outcomes in the order of the turns, whichever
     },
     notRun: (turn) => `not ${nameOf(turn)}`,
   });
-  // The one begun last is over first.
+  // Finish the runs in reverse order of their start.
   for (let over = 0; over < turns.length; over++) {
     await expect.poll(() => ends.length).toBeGreaterThan(0);
     ends.pop()!();

@@ -1,4 +1,4 @@
-/** Runs of real nodes, driven by a person's keys in a real pseudo-terminal. */
+/** Tests the dashboard of runs with real nodes, by sending keys to a pseudo-terminal. */
 import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -61,7 +61,7 @@ function history(): Op[] {
   return lines.slice(0, -1).map((line) => JSON.parse(line) as Op);
 }
 
-/** The links that the matrix shows as cut: `n1→n2`. */
+/** Returns the links that the dashboard's matrix shows as cut, such as `n1→n2`. */
 function cutLinks(screen: string): readonly string[] {
   const lines = screen.split('\n');
   const head = lines.find((line) => line.includes('follows'));
@@ -88,7 +88,7 @@ test(
 
     terminal.type('p');
     await terminal.until('‖ workload paused');
-    // A second of it can be told from one that has only just begun.
+    // Wait until the pause has lasted long enough to appear in the chart.
     await terminal.until(/faults +.*‖/);
     terminal.type('p');
     await terminal.until('workload resumed');
@@ -130,7 +130,7 @@ test(
     expect(schedule.map(({ lane }) => lane)).toEqual([0, 'hand']);
     expect(withArgument(folder)).toEqual([]);
 
-    // In virtual time, as the plan's two minutes take a moment there.
+    // Replay in virtual time, where the plan's two minutes pass quickly.
     const again = ['replay', latest(''), '--host', 'sim', '--out', join(folder, 'again')];
     await execa(process.execPath, [program, ...again], { cwd: folder, reject: false });
     const replayed = readFileSync(join(folder, 'again', 'latest', 'history.jsonl'), 'utf8');
@@ -145,7 +145,7 @@ test('a violation is shown with its explanation, and the run goes on or is stopp
   expect(found).toMatch(/violation on key "k\d": nothing explains get k\d → /);
   terminal.type('c');
   await terminal.until('the run continues; e ends it');
-  // However it is told, the explanation begins with who read what.
+  // Every form of the explanation begins by saying which process read which value.
   await terminal.until(/key "k\d": process \d+ read /);
   const before = history().length;
   await terminal.until(() => history().length > before + 1000);
@@ -182,7 +182,7 @@ test(
     await terminal.frame(/✗ invalid bug-stale-read[^]*q quit/);
     terminal.type('q');
     expect(await terminal.exited, terminal.text()).toBe(0);
-    // The terminal breaks long lines where it is full.
+    // Remove the newlines, because the terminal wraps long lines.
     expect(terminal.text().replaceAll('\n', '')).toMatch(/(main\.js|faultline) inspect .*bug-stale-read/);
   },
 );

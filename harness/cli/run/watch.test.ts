@@ -1,4 +1,4 @@
-/** `run --watch` as its user has it: a file is saved, and the plan runs again. */
+/** End-to-end test of `run --watch`: saving a file runs the plan again. */
 import { execa } from 'execa';
 import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

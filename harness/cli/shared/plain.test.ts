@@ -1,4 +1,4 @@
-/** What is printed: in words that say what happened, and nothing that a terminal would obey. */
+/** Tests the plain-text output of a run: its wording, and that it contains no terminal control sequences. */
 import { expect, test } from 'vitest';
 import type { KeyDetails } from '../../../checkers/linearizable/linearizable.ts';
 import type { Op } from '../../../history/op.ts';
@@ -186,7 +186,7 @@ test('escape sequences from the system under test never reach the terminal', () 
     },
   };
   lines.push(...counterexampleLines(details));
-  // Beside chalk's own colours no control character may be left.
+  // No control character may remain apart from chalk's color codes.
   const foreign = lines
     .join('')
     .replace(/\u001b\[\d+m/g, '')

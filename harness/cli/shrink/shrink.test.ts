@@ -1,4 +1,4 @@
-/** `shrink` and `replay` as a user has them: the built program. */
+/** End-to-end tests of `faultline shrink` and `faultline replay`. */
 import { existsSync, mkdtempSync, readFileSync, readlinkSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -32,7 +32,7 @@ seed: 1
 expect: invalid
 `;
 
-/** What is acknowledged and not synced is gone with the crash, whatever the time that anything takes. */
+/** A plan in which a crash always loses an acknowledged but unsynced write, regardless of timing. */
 const LISTED = `
 name: listed
 system: { name: raft-kv, nodes: 3, bugs: [log-not-fsynced] }
@@ -115,7 +115,7 @@ describe('replay', () => {
     expect(differs.stdout).toContain('"time":9');
     expect(differs.exitCode).toBe(255);
 
-    // Another version never promised the same.
+    // A different history is not an internal error if another version made the recording.
     const verdict = readFileSync(join(run, 'verdict.json'), 'utf8');
     writeFileSync(join(run, 'verdict.json'), verdict.replace(/"faultline": "[^"]*"/, '"faultline": "0.0.1"'));
     const old = await faultline('replay', run);
@@ -141,7 +141,7 @@ describe('replay', () => {
   test('never shown: exit 1', { tags: ['deep'] }, async () => {
     await faultline('run', plan(LISTED));
     const run = join(folder, 'results', readlinkSync(join(folder, 'results', 'latest')));
-    // The same experiment on a system without the bug.
+    // Replay the same operations and faults on the system without the bug.
     const text = readFileSync(join(run, 'plan.yaml'), 'utf8');
     writeFileSync(join(run, 'plan.yaml'), text.replace('bugs: [ log-not-fsynced ]', 'bugs: []'));
     const never = await faultline('replay', run, '--host', 'process', '--json');

@@ -32,7 +32,7 @@ const HISTORY = ops(`
   105 1         invoke read @n2
   106 1         ok     read [2,2] @n2`);
 
-/** `round` is sometimes like an element, and none. */
+/** Returns a recorded gossip message. Its `round` field can equal an element's value, but is not an element. */
 const message = (ms: number, fate: string, dest: string, value: number, round: number) => {
   const body = { type: 'gossip', round, seen: [value] };
   return JSON.stringify({ sent: ms * 1e6, at: (ms + 1) * 1e6, fate, message: { src: 'n0', dest, body } });

@@ -20,7 +20,7 @@ const HISTORY = ops(`
   101 1      invoke read @n0
   102 1      ok     read 2 @n0`);
 
-/** Each line: ms, from, to, and a body. */
+/** Returns the explanation for these messages, each given as time in ms, sender, receiver and body. */
 async function explained(messages: readonly (readonly [number, string, string, object])[]): Promise<unknown> {
   const file = join(folder, 'history.jsonl');
   writeFileSync(file, HISTORY.map((op) => `${JSON.stringify(op)}\n`).join(''));

@@ -1,4 +1,4 @@
-/** Real packets between two networks and their sandbox, some links of which are shaped. */
+/** Tests the traffic shaper with real packets between two network namespaces. */
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
@@ -23,9 +23,12 @@ const NETWORK = `
     ip -n n$i route add default via 169.254.1.1 src 10.9.0.$i
   done`;
 
-/** Sends numbered packets when it reads an address, and says of each that comes when it was sent and when it came. */
+/**
+ * A program that sends numbered packets to each address that it reads, and prints the send and arrival time of each
+ * packet that it receives.
+ */
 const PROGRAM = `
-  const socket = require('dgram').createSocket({ type: 'udp4', recvBufferSize: 200_000 }); // for 400 packets
+  const socket = require('dgram').createSocket({ type: 'udp4', recvBufferSize: 200_000 }); // the buffer holds 400 packets
   const now = () => performance.timeOrigin + performance.now();
   socket.bind(7000, process.argv[1], () => console.log('[]'));
   socket.on('message', (text) => console.log(JSON.stringify([...JSON.parse(text), now()])));
@@ -72,7 +75,7 @@ describe.runIf(canShape)('packets of a link', () => {
   });
   afterAll(() => sandbox.close());
 
-  /** Sends so many over a link while it is shaped; `isDone` is asked until all have come that will. */
+  /** Sends `count` packets over a shaped link. Polls `isDone` until all packets that will arrive have arrived. */
   async function send(
     { from, to }: Link,
     count: number,
@@ -103,7 +106,7 @@ describe.runIf(canShape)('packets of a link', () => {
     const arrivals = await send(link, 100, { delay: 60, jitter: 20 });
     expect(numbers(arrivals)).toEqual(inOrder(100));
     expect(Math.min(...times(arrivals))).toBeGreaterThanOrEqual(60);
-    // The way back, and every other link, are as fast as ever: some packet takes less.
+    // The reverse link is not delayed: at least one of its packets takes less than the delay.
     const back = await send({ from: link.to, to: link.from }, 100, null);
     expect(Math.min(...times(back))).toBeLessThan(60);
   });

@@ -1,4 +1,7 @@
-/** What every registered host must do with its nodes, from their start to the end of the run. */
+/**
+ * Tests the node lifecycle that every registered host must implement, from the start of the nodes to the end of the
+ * run.
+ */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Op } from '../../../history/op.ts';
 import { childrenOf, isAlive, withArgument } from '../os/testing/proc.ts';

@@ -1,4 +1,4 @@
-/** Clocks and disks of real nodes of raft-kv that the nemesis makes wrong, and what the nodes make of it. */
+/** Tests clock and disk faults on real raft-kv processes, and how the nodes react to them. */
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -13,7 +13,7 @@ async function follower(): Promise<string> {
   return trio.host.nodes[leads.indexOf(false)]!;
 }
 
-/** To what a clock's error is known, ms: it is read between two looks at the true time. */
+/** The precision in ms of a measured clock error, which is read between two readings of the true time. */
 const BLUR = 0.1;
 
 describe('clocks', () => {
@@ -62,7 +62,7 @@ describe('disks', () => {
     await trio.write(1);
     expect(performance.now() - begin).toBeGreaterThanOrEqual(59);
     const during = await Promise.all(trio.host.nodes.map((node) => trio.host.diskCounters!(node)));
-    expect(during.filter(({ slowed }) => slowed > 0).length).toBeGreaterThanOrEqual(2); // a majority
+    expect(during.filter(({ slowed }) => slowed > 0).length).toBeGreaterThanOrEqual(2); // at least a majority of the nodes
     for (const node of trio.host.nodes) await trio.host.trouble!(node, null);
     await trio.write(3);
     const after = (await trio.host.diskCounters!('n1')).syncs;
@@ -112,7 +112,7 @@ describe('disks', () => {
       await trio.invoke({ f: 'put', key: 'k', value: `${round}` });
       await trio.host.trouble!(node, null);
       const seen = trio.host.state(node);
-      await trio.host.status(node); // whatever it was about to do it has done
+      await trio.host.status(node); // once the node responds, it has handled all earlier events
       expect(trio.host.state(node)).toBe(seen);
       if (seen === 'halted') await trio.host.restart(node);
     }
@@ -135,14 +135,14 @@ describe('a flipped bit', () => {
     await expect(trio.host.flip!(node, 0.5)).rejects.toThrow(`${node} is up`);
     await trio.host.crash(node);
     const before = readFileSync(join(trio.directory, node, 'data', 'log'));
-    // `hard-state` comes before `log`, which is all the rest.
+    // The small file `hard-state` sorts before `log`, so the middle of the data is in `log`.
     const place = await trio.host.flip!(node, 0.5);
     expect(place?.file).toBe('log');
     const after = readFileSync(join(trio.directory, node, 'data', 'log'));
     expect([...after].flatMap((byte, offset) => (byte === before[offset] ? [] : [offset]))).toEqual([
       place!.offset,
     ]);
-    await trio.host.restart(node).catch(() => undefined); // whether it rejects depends on how fast the node ends
+    await trio.host.restart(node).catch(() => undefined); // the restart may or may not reject, depending on how soon the node exits
     await expect.poll(() => trio.host.state(node), { timeout: 10_000 }).toBe('halted');
     expect(trio.events).toMatchObject([
       { node, state: 'halted', reason: expect.stringMatching(/^log: .* at byte \d+/) },

@@ -1,6 +1,6 @@
 /**
- * A real node of raft-kv on a damaged data directory: a torn tail is what a crash leaves, and is cut off;
- * anything else is corruption, and the node refuses to serve.
+ * Tests a real raft-kv node on a damaged data directory. A torn last record, as a crash leaves it, is truncated. Any
+ * other damage is corruption, and the node refuses to serve.
  */
 import { appendFileSync, readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,10 +8,10 @@ import { expect, test } from 'vitest';
 import { raftTrio } from './testing/raft-trio.ts';
 
 const trio = raftTrio();
-/** So that a record has others before and after it. */
+/** The number of writes, enough to have records before and after the damaged one. */
 const ENOUGH = 20;
 
-/** The file with the node's entries: its largest. */
+/** Returns the path of the node's log, which is its largest file. */
 function logOf(node: string): string {
   const data = join(trio.directory, node, 'data');
   const files = readdirSync(data).map((name) => join(data, name));
@@ -23,7 +23,7 @@ test('a torn tail is cut off, and the node serves on', async () => {
   await trio.host.crash('n1');
   const log = logOf('n1');
   const whole = statSync(log).size;
-  // The beginning of a record that never got its end: as many bytes as its first one has, less one.
+  // Append a torn record: the first 11 of the 12 bytes of a record header.
   appendFileSync(log, readFileSync(log).subarray(0, 11));
   await trio.host.restart('n1');
   expect(trio.host.state('n1')).toBe('up');
@@ -44,7 +44,7 @@ test('a flipped bit in the middle: the node halts with file and offset, and the 
   const middle = bytes.length >> 1;
   bytes[middle] = bytes[middle]! ^ 0x10;
   writeFileSync(log, bytes);
-  await trio.host.restart('n1').catch(() => undefined); // whether it rejects depends on how fast the node ends
+  await trio.host.restart('n1').catch(() => undefined); // the restart may or may not reject, depending on how soon the node exits
   await expect.poll(() => trio.host.state('n1'), { timeout: 10_000 }).toBe('halted');
   expect(trio.events).toHaveLength(1);
   expect(trio.events[0]).toMatchObject({ node: 'n1', state: 'halted' });

@@ -26,13 +26,13 @@ afterEach(() => rmSync(directory, { recursive: true }));
 const bytes = (text: string) => new TextEncoder().encode(text);
 const onDisk = (file: string) => readFileSync(join(directory, file), 'utf8');
 
-/** Time enough for a write that is not to happen: a sync of another file, begun later. */
+/** Syncs another file, which gives a write that must not happen enough time to happen. */
 async function elsewhere(disk: FileDisk, done: (token: DiskToken) => Promise<DiskCompletion>) {
   disk.append('elsewhere', bytes('x'));
   await done(disk.sync('elsewhere'));
 }
 
-/** A disk in `directory` whose completions can be awaited. */
+/** Opens a disk in `directory` whose completions can be awaited. */
 function open() {
   const completed: DiskCompletion[] = [];
   const waiting = new Map<DiskToken, (completion: DiskCompletion) => void>();
@@ -89,7 +89,7 @@ describe('append and sync', () => {
     const { disk, done, text } = open();
     disk.append('log', bytes('a'));
     const first = disk.sync('log');
-    await new Promise(setImmediate); // the turn's end: the sync runs
+    await new Promise(setImmediate); // the sync starts at the end of this event loop turn
     disk.append('log', bytes('b'));
     await done(first);
     await elsewhere(disk, done);
@@ -281,7 +281,7 @@ describe('in trouble', () => {
     const begin = performance.now();
     disk.append('log', bytes('a'));
     await done(disk.sync('log'));
-    expect(performance.now() - begin).toBeGreaterThanOrEqual(29); // a timer may fire a moment early
+    expect(performance.now() - begin).toBeGreaterThanOrEqual(29); // a timer may fire slightly early
     health.set({ kind: 'slow', delay: 3_600_000 });
     disk.append('log', bytes('b'));
     const token = disk.sync('log');
@@ -291,7 +291,7 @@ describe('in trouble', () => {
     expect(await done(token)).toEqual({ token });
     expect(health.counters).toEqual({ syncs: 2, slowed: 2, failed: 0 });
 
-    /** Time enough for a sync that is not to end yet. */
+    /** Completes a sync on another disk, which gives a sync that must still be pending enough time to finish. */
     async function elsewhereIsWell(): Promise<void> {
       const other = open();
       await elsewhere(other.disk, other.done);
@@ -306,7 +306,7 @@ describe('in trouble', () => {
     await new Promise(setImmediate);
     expect(open().text('meta')).toBe('old');
     health.set(null);
-    await done(late); // or it would write into a folder that is being removed
+    await done(late); // wait for the sync, or it would write into a folder that is being removed
   });
 });
 

@@ -1,4 +1,4 @@
-/** The whole host, from the build, with a small system of its own: real processes, files and sockets. */
+/** Tests the built `process` host with a small test system, using real processes, files and sockets. */
 import { mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -54,7 +54,7 @@ const log = (node: string) =>
     .split('\n')
     .filter((line) => line !== '')
     .map((line): { event: string; data?: { [key: string]: Message } } => JSON.parse(line));
-/** The process of a node: the one whose arguments name its directory. */
+/** Returns the PID of a node, whose arguments contain its directory. */
 const pidOf = (node: string): number =>
   withArgument(`"directory":${JSON.stringify(join(directory, node))}`)[0] ?? NaN;
 
@@ -126,18 +126,19 @@ describe('crash and restart', () => {
     await start();
     for (let i = 1; i <= 5; i++) expect(await ask('n1', ['increment'])).toEqual(reply(i));
     expect(await ask('n1', ['increment-unsynced'])).toEqual(reply(6));
-    // Another file is synced meanwhile: time enough for a write that is not to happen.
+    // Sync another file, which gives the unsynced write time to reach the disk if the host wrongly wrote it.
     expect(await ask('n1', ['replicate', 'x'])).toEqual(reply(1));
     await host.crash('n1');
     expect(host.state('n1')).toBe('down');
-    // The first may go out on the old connection, before its end is seen; then it is in doubt.
+    // Poll, because the first request may be sent on the old connection before its close is noticed, and then has an
+    // unknown outcome.
     await expect.poll(() => ask('n1', ['counts'])).toEqual({ kind: 'not-sent' });
     expect(await host.status('n1')).toBeUndefined();
     await host.restart('n1');
     expect(host.state('n1')).toBe('up');
     expect(await ask('n1', ['counts'])).toEqual(reply({ now: 5, recovered: 5 }));
     expect(await ask('n1', ['increment'])).toEqual(reply(6));
-    expect(events).toEqual([]); // all of requested explicitly
+    expect(events).toEqual([]); // no node exited on its own
   });
 
   test('a torn tail is what the node finds', async () => {
@@ -173,7 +174,7 @@ describe('crash and restart', () => {
     await start();
     await expect(host.restart('n1')).rejects.toThrow('n1 is up');
     await Promise.all(host.nodes.map((node) => host.crash(node)));
-    await host.crash('n1'); // gone is gone
+    await host.crash('n1'); // crashing a node that is down does nothing
     await expect(host.pause('n1')).rejects.toThrow('n1 is down');
     await expect(host.resume('n1')).rejects.toThrow('n1 is down');
     await Promise.all(host.nodes.map((node) => host.restart(node)));
@@ -277,7 +278,7 @@ describe('links', { tags: ['deep'] }, () => {
     await host.cut([{ from: CLIENTS, to: 'n1' }], 'stall');
     expect(await ask('n1', ['increment'], 50)).toEqual({ kind: 'no-answer', why: 'timeout' });
     await host.heal([{ from: CLIENTS, to: 'n1' }]);
-    // It took effect, later: it goes before this one on the same connection.
+    // The timed-out increment took effect after the heal, ahead of this one on the same connection.
     expect(await ask('n1', ['increment'])).toEqual(reply(2));
   });
 
@@ -316,7 +317,7 @@ describe('links', { tags: ['deep'] }, () => {
       await ask('n1', ['relay', 'n2', 3]);
       return performance.now() - from;
     };
-    // On a busy machine one may take that long without a delay, but not all.
+    // Poll for a fast round trip: on a busy machine some are slow even without a delay.
     await expect.poll(relayed, { timeout: 60_000 }).toBeLessThan(80);
   });
 
@@ -331,7 +332,7 @@ describe('links', { tags: ['deep'] }, () => {
       for (let i = 0; i < 16; i++) await ask('n1', ['tell', 'n2', 'x'.repeat(size)]);
       expect(log('n1').at(-1)?.event).toBe('peer-queue-full');
       await host.heal([link]);
-      // In order, so once this answers all that was held has arrived.
+      // Messages stay in order, so once this request is answered, all held messages have arrived.
       await expect.poll(() => ask('n1', ['relay', 'n2', 2], 500), { timeout: 20_000 }).toEqual(reply(2));
       expect(await ask('n1', ['relay', 'n2', 3])).toEqual(reply(3)); // the queue is empty again
       const dropped = Number(
@@ -343,7 +344,7 @@ describe('links', { tags: ['deep'] }, () => {
       expect(dropped).toBeGreaterThan(0);
       expect(sizes.length).toBeGreaterThan(0);
       expect(new Set(sizes)).toEqual(new Set([size]));
-      // Requests to relay that came too early are dropped, too.
+      // Relay requests that arrived too early are counted as dropped too, so the sum may be higher.
       expect(sizes.length + dropped).toBeGreaterThanOrEqual(16);
     },
   );
@@ -412,7 +413,7 @@ describe('marks', { tags: ['deep'] }, () => {
     const also = host.reached('elected', signal);
     const other = new AbortController();
     const never = host.reached('something else', other.signal);
-    await host.status('n2'); // by now it watches, and so it is not a race with the request
+    await host.status('n2'); // the node now watches the mark, so the next request cannot race with the watch
     await ask('n2', ['mark', 'elected']);
     expect(await next).toBe('n2');
     expect(await also).toBe('n2');
@@ -445,7 +446,7 @@ describe.runIf(process.platform === 'linux')('garbage at a node’s port', { tag
     return Buffer.concat(writer.take());
   };
 
-  /** As the node was started with it; its own arguments don't have it. */
+  /** Returns the run's secret from the node's environment, and asserts that the command line does not contain it. */
   const secretOf = (pid: number): string => {
     expect(readFileSync(`/proc/${pid}/cmdline`, 'utf8')).not.toContain('SECRET');
     return /FAULTLINE_RUN_SECRET=([^\0]+)/.exec(readFileSync(`/proc/${pid}/environ`, 'utf8'))![1]!;
@@ -472,7 +473,7 @@ describe.runIf(process.platform === 'linux')('garbage at a node’s port', { tag
     await ask('n1', ['echo', 1]);
     const pending = ask('n1', ['timer', 300]);
     const address = listeningAt(pidOf('n1'))[0]!;
-    expect(address.host).not.toBe('127.0.0.1'); // one of its own
+    expect(address.host).not.toBe('127.0.0.1'); // each node has its own loopback address
     const refused = () => log('n1').filter(({ event }) => event === 'connection-refused').length;
     for (const [index, [name, bytes]] of garbage(secretOf(pidOf('n1'))).entries()) {
       const socket = connect(address);
@@ -483,7 +484,7 @@ describe.runIf(process.platform === 'linux')('garbage at a node’s port', { tag
       await expect.poll(refused, { message: name }).toBe(index + 1);
       expect(await ask('n1', ['relay', 'n2', name]), name).toEqual(reply(name));
     }
-    expect((await pending).kind).toBe('reply'); // on the connection that was there before
+    expect((await pending).kind).toBe('reply'); // the existing connection is unaffected
     expect(events).toEqual([]);
   });
 
@@ -513,7 +514,7 @@ describe.runIf(process.platform === 'linux')('garbage at a node’s port', { tag
 
 describe('start and stop', () => {
   test('a start that fails says why and leaves nothing', async () => {
-    await start({ nodes: ['n1'] }); // for the stop after the test
+    await start({ nodes: ['n1'] }); // start a host, so that the cleanup after the test has one to stop
     await host.stop();
     await expect(start({ system: 'no-such-system' })).rejects.toThrow('no system named "no-such-system"');
     await expect(start({ system: join(directory, 'missing.js') })).rejects.toThrow('missing.js');
@@ -536,7 +537,7 @@ describe('start and stop', () => {
     expect(pids.every((pid) => pid > 1)).toBe(true);
     await host.pause('n1');
     const pending = ask('n1', ['echo', 2]);
-    await ask('n2', ['echo', 3]); // by now it was sent
+    await ask('n2', ['echo', 3]); // the request to n1 has now been sent
     await Promise.allSettled([host.crash('n2'), host.restart('n3'), host.stop(), host.stop()]);
     expect(await pending).toEqual({ kind: 'no-answer', why: 'closed' });
     for (const pid of pids) expect(() => process.kill(pid, 0)).toThrow('ESRCH');

@@ -1,4 +1,4 @@
-/** Nothing outlives the harness, however it ends, with nodes paused at the time. */
+/** Tests that no process outlives the harness, however the harness ends, even if nodes are paused. */
 import { spawn } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -15,10 +15,10 @@ let directory: string;
 beforeEach(() => (directory = mkdtempSync(join(tmpdir(), 'faultline-orphans-'))));
 afterEach(() => rmSync(directory, { recursive: true }));
 
-/** Starts a harness and, when it is ready, notes all it has running and open. */
+/** Starts a harness, waits until it is ready, and records its child processes and open ports. */
 async function doomed(end: string) {
   const harness = spawn(process.execPath, [built('fixtures/doomed-harness.js'), directory, end], {
-    detached: true, // a process group of its own, as in a terminal
+    detached: true, // use a separate process group, as a terminal does
     stdio: ['pipe', 'pipe', 'ignore'],
   });
   const pid = harness.pid!;
@@ -48,7 +48,7 @@ describe.runIf(process.platform === 'linux')('nothing is left within two seconds
   ): Promise<void> => {
     const { harness, pid, children, ports, ended } = await doomed(how);
     expect(alive(children)).toHaveLength(6); // five nodes and the supervisor
-    expect(stillListening(ports)).toHaveLength(5 + 5 * 5); // each node, and the proxy's entrance of each link
+    expect(stillListening(ports)).toHaveLength(5 + 5 * 5); // one port per node, and one proxy port per link
     finish({ pid, tell: () => harness.stdin.write('now\n') });
     await ended;
     await expect.poll(() => [alive(children), stillListening(ports)], { timeout: 2000 }).toEqual([[], []]);
@@ -75,7 +75,7 @@ describe.runIf(process.platform === 'linux')('nothing is left within two seconds
         stdio: 'ignore',
       });
       const ended = new Promise((resolve) => harness.once('exit', resolve));
-      await new Promise((resolve) => setTimeout(resolve, delay)); // not an event: any moment will do
+      await new Promise((resolve) => setTimeout(resolve, delay)); // an arbitrary delay: the test must pass at any point of the startup
       const children = childrenOf(harness.pid!);
       harness.kill('SIGKILL');
       await ended;

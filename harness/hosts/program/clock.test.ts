@@ -1,4 +1,7 @@
-/** Clocks of programs that know nothing of it: their own readings, between two of ours. */
+/**
+ * Tests clock faults on unmodified programs, by comparing each reading of their clock with the true time before and
+ * after it.
+ */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { afterEach, describe, expect, test } from 'vitest';
@@ -14,12 +17,12 @@ afterEach(() => {
   for (const { pid } of started.splice(0)) process.kill(-pid!, 'SIGKILL');
 });
 
-/** A program that prints a line for each that it reads. */
+/** Starts a program that prints its time for each line that it reads. */
 function program(command: string, ...args: string[]) {
   const child = spawn(command, args, { stdio: ['pipe', 'pipe', 'inherit'], detached: true });
   started.push(child);
   const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
-  /** How far what it prints (s) is from our own time, at least and at most, ms. */
+  /** Returns a lower and an upper bound, in ms, on how far the program's clock is ahead of the true time. */
   const error = async (): Promise<readonly [number, number]> => {
     const before = Date.now();
     child.stdin.write('\n');
@@ -29,7 +32,7 @@ function program(command: string, ...args: string[]) {
   return { pid: child.pid!, error };
 }
 
-/** bash reads `gettimeofday` for the one, `time` for the other. */
+/** Starts bash, which reads `gettimeofday` for `$EPOCHREALTIME` and `time` for `$EPOCHSECONDS`. */
 const bash = (print = 'echo $EPOCHREALTIME') => program('bash', '-c', `while read; do ${print}; done`);
 const node = () =>
   program(process.execPath, '-e', 'process.stdin.on("data", () => console.log(Date.now() / 1000))');

@@ -1,4 +1,4 @@
-/** How a program ends that is asked to. */
+/** Tests the graceful shutdown of a program. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

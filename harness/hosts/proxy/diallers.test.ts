@@ -1,4 +1,4 @@
-/** Whose process holds the other end of a connection to a server of this test's own. */
+/** Tests the identification of the process at the other end of a TCP connection. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
@@ -28,7 +28,7 @@ async function accepted(): Promise<Socket> {
 
 const DIAL = 'exec 3<>/dev/tcp/127.0.0.1/$PORT; cat <&3';
 
-/** The shell that runs `script` ends with its connection. */
+/** Runs `script` in a shell that exits when its connection closes. */
 const shell = (script: string, env: NodeJS.ProcessEnv = {}): void =>
   void spawn('bash', ['-c', script], {
     env: { ...process.env, PORT: String(port), ...env },
@@ -56,7 +56,7 @@ test.runIf(isLinux)('a program of a node, one of the clients, and one of neither
   };
   expect(await dialled(DIAL, { OF_NODE: mark })).toBe('n1');
   expect(await dialled(DIAL)).toBe(CLIENTS);
-  // Its parent is gone before it dials, so it is no descendant of a node or of the harness any more.
+  // This process connects only after its parent has exited, so it no longer descends from a node or the harness.
   const orphan = `(while kill -0 $$ 2>/dev/null; do sleep 0.01; done; ${DIAL}) &`;
   expect(await dialled(orphan)).toBe(STRANGER);
 });

@@ -1,4 +1,4 @@
-/** Who may come in at a link's near end, between plain sockets of this test's own. */
+/** Tests which connections the link proxy admits, using plain sockets. */
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { LinkProxy } from './link-proxy.ts';
@@ -10,7 +10,7 @@ const secret = newSecret();
 let proxy: LinkProxy;
 let server: Server;
 let strangers: string[];
-/** What came to node b, in one piece. */
+/** All bytes that node b has received. */
 let arrived: Buffer;
 let sockets: Socket[];
 

@@ -11,7 +11,7 @@ const frames = (...payloads: readonly Payload[]): Buffer => {
   return Buffer.concat(writer.take());
 };
 
-/** `bytes` in pieces that end at these offsets. */
+/** Splits `bytes` at the given offsets. */
 const pieces = (bytes: Buffer, cuts: readonly number[]): Buffer[] => {
   const ends = [...new Set(cuts.map((cut) => cut % (bytes.length + 1)))].sort((a, b) => a - b);
   return [...ends, bytes.length].map((end, i) => bytes.subarray(ends[i - 1] ?? 0, end));
@@ -143,7 +143,7 @@ test.each([
   const read = () => new FrameReader().push(frames(welcome, text, welcome), (frame) => seen.push(frame) > 0);
   expect(read).toThrow(WireError);
   expect(read).toThrow(why);
-  expect(seen).toEqual([{ kind: 'welcome' }, { kind: 'welcome' }]); // the one before it, twice
+  expect(seen).toEqual([{ kind: 'welcome' }, { kind: 'welcome' }]); // the valid frame before the error was delivered, once per call
 });
 
 test('nothing is read after the reader was told to stop', () => {

@@ -49,7 +49,7 @@ test.each([1_000_000, 70_000, 6])('of bytes only the length is kept, in pieces o
   const kept = new KeptMessages();
   const link = kept.add({ from: 'n1', to: 'n2' });
   const [large, ...others] = bodies.map((body) => frames(wire.message(body)));
-  // As the proxy has them: only the first frame is in several pieces.
+  // Pass the frames as the proxy does: only the first frame spans several buffers.
   const pieces = inPieces(large!, size);
   kept.keep(link, 'ok', 0, 0, [...pieces.slice(0, -1), Buffer.concat([pieces.at(-1)!, ...others])]);
   const lengths = bodies.map((body) => {

@@ -1,4 +1,4 @@
-/** The proxy's own thread, from the build, between plain sockets that stand for nodes. */
+/** Tests the built proxy thread, with plain sockets in place of nodes. */
 import { spawn } from 'node:child_process';
 import { connect, createServer } from 'node:net';
 import type { Server, Socket } from 'node:net';
@@ -13,7 +13,7 @@ import { FrameAssembler, FrameWriter, HEADER, frameEnd } from './frames.ts';
 const ab: Link = { from: 'a', to: 'b' };
 const ba: Link = { from: 'b', to: 'a' };
 
-/** One end of a connection: what arrived, and how it ended. */
+/** One end of a connection. Records the received data and how the connection ended. */
 class End {
   readonly frames: string[] = [];
   bytes = 0;
@@ -34,7 +34,7 @@ class End {
     socket.on('error', () => (this.ended = 'reset'));
   }
 
-  /** True when the bytes so far were nothing but whole frames. */
+  /** True if the bytes received so far consist of complete frames. */
   get aligned(): boolean {
     return !this.#assembler.malformed && this.#assembler.held === 0;
   }
@@ -54,7 +54,7 @@ const sizeOf = (...texts: string[]) => frames(...texts).length;
 let proxy: LinkProxy;
 let servers: Server[];
 let ends: End[];
-/** What was accepted at each node, in order. */
+/** The connections that each node has accepted, in order. */
 let accepted: { [node: string]: End[] };
 
 async function listen(node: string): Promise<void> {
@@ -83,7 +83,7 @@ async function dial(from: string, to: string): Promise<End> {
   return end;
 }
 
-/** A connection from a to b over which one frame has gone each way. */
+/** Opens a connection and sends one frame in each direction. */
 async function connected(from = 'a', to = 'b'): Promise<{ near: End; far: End }> {
   const before = accepted[to]!.length;
   const near = await dial(from, to);
@@ -98,7 +98,7 @@ async function connected(from = 'a', to = 'b'): Promise<{ near: End; far: End }>
 const cut = (links: readonly Link[], mode: CutMode) => proxy.ask({ kind: 'cut', links, mode });
 const heal = (links: readonly Link[]) => proxy.ask({ kind: 'heal', links });
 const counters = async (link: Link) => (await proxy.ask({ kind: 'counters', links: [link] }))[0]!;
-/** Until the proxy has read this much more than `before` on a link: from then on it has dealt with it. */
+/** Waits until the proxy has read, and therefore handled, at least `bytes` on the link. */
 const offered = (link: Link, bytes: number) =>
   expect.poll(async () => (await counters(link)).offered).toBeGreaterThanOrEqual(bytes);
 
@@ -184,7 +184,7 @@ describe('a node that is down', () => {
     await cut([ba], 'stall');
     const near = await dial('a', 'b');
     near.send('hello');
-    await connected('a', 'c'); // a later exchange of the same thread is over, and still:
+    await connected('a', 'c'); // once this later exchange is over, the proxy thread has handled the first connection
     expect(near.ended).toBe('no');
     await heal([ba]);
     await expect.poll(() => near.ended).toBe('reset');
@@ -371,7 +371,7 @@ describe('reset', () => {
         await cut([ab], 'reset');
         await heal([ab]);
       }
-      await proxy.stop(); // it would never end
+      await proxy.stop(); // the proxy must stop even with connections in this state
     },
   );
 
@@ -491,7 +491,7 @@ describe('shape', () => {
       await arrived;
       return performance.now() - from;
     };
-    // On a busy machine one may take that long without a delay, but not all.
+    // Poll for a fast round trip: on a busy machine some are slow even without a delay.
     await expect.poll(back, { timeout: 60_000 }).toBeLessThan(60);
   });
 
@@ -547,24 +547,25 @@ describe('single messages', { tags: ['deep'] }, () => {
   const sent = Array.from({ length: 200 }, (_, i) => `${i}`);
 
   test('what chance makes of each message', () => {
-    // For loss, duplicate and reorder, then the jitter, then how long it is held back.
+    // The random numbers for each message decide loss, duplication and reordering, then the jitter, then how long it is
+    // held back.
     const draws = [
       0.05,
       0.9,
-      0.9, // lost
+      0.9, // this message is lost
       0.9,
       0.05,
       0.9,
-      0, // twice
+      0, // this message is duplicated
       0.9,
       0.9,
       0.05,
       0,
-      0.5, // held back
+      0.5, // this message is held back
       0.9,
       0.9,
       0.9,
-      0, // nothing
+      0, // this message is unaffected
     ];
     const link = new DirectedLink('a', 'b', () => draws.shift()!);
     link.setShape({ delay: 5, jitter: 0, loss: 0.1, duplicate: 0.1, reorder: 0.1 });
@@ -601,7 +602,7 @@ describe('single messages', { tags: ['deep'] }, () => {
     near.send(...sent);
     await offered(ab, sizeOf('hello', ...sent));
     const { mangled = 0 } = await counters(ab);
-    // 200 draws at 0.3, five standard deviations to either side; the seed is fixed.
+    // 200 messages at a probability of 0.3, with a margin of five standard deviations. The seed is fixed.
     expect(mangled).toBeGreaterThan(28);
     expect(mangled).toBeLessThan(92);
     await proxy.ask({ kind: 'shape', links: [ab], shape: null });
@@ -637,7 +638,7 @@ describe('single messages', { tags: ['deep'] }, () => {
     const arrived = far.frames.slice(1);
     expect(arrived).not.toEqual(sent);
     expect([...arrived].sort((a, b) => Number(a) - Number(b))).toEqual(sent);
-    // Those that were not held back are in order among themselves.
+    // The messages that were not held back stay in order.
     const { mangled = 0 } = await counters(ab);
     const first = arrived.slice(0, 200 - mangled);
     expect(first).toEqual([...first].sort((a, b) => Number(a) - Number(b)));
@@ -693,7 +694,10 @@ describe('control', { tags: ['deep'] }, () => {
   });
 });
 
-/** Programs tell each other one address of a node, so who dials it is found by whose process it is. */
+/**
+ * Programs share one proxy address per node, so the proxy identifies the sender by the process that owns the
+ * connection.
+ */
 describe('doors', { tags: ['deep'] }, () => {
   const door = '127.99.0.11';
   let port: number;
@@ -711,7 +715,8 @@ describe('doors', { tags: ['deep'] }, () => {
 
   test('bytes pass as they come, and are held where the dialler is cut off', async () => {
     const near = connect({ host: door, port });
-    // How a client of PostgreSQL begins: a length that counts itself, so that as a frame it is never whole.
+    // The first bytes of a PostgreSQL client. Its length field includes itself, so the data would never form a complete
+    // frame.
     near.write(Buffer.from([0, 0, 0, 8, 4, 210, 22, 47]));
     await expect.poll(() => accepted['b']?.[0]?.bytes).toBe(8);
     await cut([clients], 'stall');

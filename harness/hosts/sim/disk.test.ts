@@ -78,7 +78,7 @@ test('operations take effect in the order they were asked for', () => {
   disk.append('log', bytes('!'));
   disk.remove('gone');
   disk.sync('log');
-  queue.run(20); // one after the other
+  queue.run(20); // the two syncs run one after the other
   disk.crash(LOSE_ALL);
   expect(text('log')).toBe('new!');
   disk.remove('log');

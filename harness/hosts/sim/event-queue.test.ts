@@ -55,7 +55,7 @@ test('events happen by time, and by the order in which they were asked for; what
       while (letHappen());
       expect(happened).toEqual(expected);
     }),
-    // To make so many steps fewer takes minutes.
+    // Do not minimize a failure: with this many steps, that takes minutes.
     { numRuns: draws(200), endOnFailure: true },
   );
   expect(tookBack).toBeGreaterThan(1000);

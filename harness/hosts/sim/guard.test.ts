@@ -1,4 +1,4 @@
-/** Each way in which node code could escape a simulation ends the run. */
+/** Tests that every nondeterministic API that node code could use ends the simulation. */
 import { setFlagsFromString } from 'node:v8';
 import { expect, test } from 'vitest';
 import type { Env, Node, System } from '../../../systems/contract.ts';
@@ -34,7 +34,7 @@ test.each(escapes.slice(0, -1))('%s, when the node catches what is thrown', (_, 
     try {
       void code();
     } catch {
-      // as if nothing had been
+      // the node swallows the error
     }
   };
   expect(() => asNode('n1', deaf, undefined)).toThrow(NondeterminismError);
@@ -63,7 +63,7 @@ test('outside of nodes everything is as it was', () => {
   expect(within).toBe(5);
 });
 
-/** A system of one node that does `escape` in its first handler. */
+/** Returns a system whose node calls `escape` in its first handler. */
 function systemThat(escape: (env: Env) => void): System {
   const node = (env: Env): Node => ({
     onStart: () => escape(env),

@@ -1,4 +1,4 @@
-/** What faults do to simulated nodes, seen from the nodes' and the clients' side. */
+/** Tests the effects of faults on simulated nodes, as the nodes and clients see them. */
 import { expect, test } from 'vitest';
 import { CLIENTS } from '../../../nemesis/host.ts';
 import type {
@@ -14,7 +14,7 @@ import type { HostEvent } from '../host.ts';
 import { SimHost } from './index.ts';
 import { QUIET } from './settings.ts';
 
-/** Says what happens to it; echoes requests; its timer repeats each 10 ms; `save` appends and syncs. */
+/** A node that records its events. It echoes requests, has a timer every 10 ms, and appends and syncs on `save`. */
 class Witness implements Node {
   readonly seen: string[] = [];
   readonly #env: Env;
@@ -86,7 +86,7 @@ function rig(nodes = ['n1', 'n2']) {
     return answers;
   };
   const run = (ms: number): void => host.queue.run(ms);
-  /** What the newest life of a node saw. */
+  /** Returns the events that the node has recorded since its last start. */
   const seen = (node = 'n1'): readonly string[] => witnesses.get(node)!.at(-1)!.seen;
   return { host, events, ask, run, seen };
 }
@@ -99,7 +99,7 @@ const toAndFrom = (node: string) => [
 test('requests are answered, messages arrive, timers fire', () => {
   const { ask, run, seen } = rig();
   const answers = ask('tell');
-  expect(answers).toEqual([]); // never before `request` has returned
+  expect(answers).toEqual([]); // the callback never runs before `request` has returned
   run(25);
   expect(answers).toEqual([{ kind: 'reply', body: { echo: 'tell' } }]);
   expect(seen('n2')).toContain('n1: {"hello":"n1"}');

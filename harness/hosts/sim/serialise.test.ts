@@ -42,7 +42,7 @@ test('-0, NaN and undefined go the way of JSON', () => {
 test('no object is shared, however deep', () => {
   fc.assert(
     fc.property(fc.jsonValue(), (value) => {
-      // A copy: were it shared, what is scribbled on would be fast-check's own, and shrinking has no end.
+      // Copy the value, because mutating fast-check's own object would make its shrinking loop forever.
       const sent = structuredClone(value) as Json;
       const { json } = serialise(sent);
       scribble(json);

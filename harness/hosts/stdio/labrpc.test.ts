@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { LabRpc } from './labrpc.ts';
 
-/** The random number is 1, so every delay is the longest. */
+/** Creates the RPC layer with a random source that always returns 1, so every delay is the longest. */
 function setUp(): { readonly lab: LabRpc; readonly failures: string[] } {
   const failures: string[] = [];
   const lab = new LabRpc(

@@ -5,7 +5,7 @@ import { envOf, invoked, mockServer } from '../../../systems/programs/testing/mo
 import { LineAdapter } from './line-client.ts';
 import { LinePool } from './line-pool.ts';
 
-/** Does what the value of each operation says. */
+/** A client program whose behavior is selected by the value of each operation. */
 const OBEDIENT = `
 require('node:readline').createInterface({ input: process.stdin }).on('line', (line) => {
   const { id, f, value, ...rest } = JSON.parse(line);

@@ -1,4 +1,4 @@
-/** What is left on a screen when a run is over, compared with `__screens__/`. */
+/** Compares the screen at the end of a run with the snapshots in `__screens__/`. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -25,7 +25,7 @@ async function verdictOf(name: string, last: string): Promise<RunVerdict> {
   return { ...read.verdict, reproduce };
 }
 
-/** As a terminal breaks lines and scrolls; the cursor waits in the last row. */
+/** Returns what a terminal shows after wrapping and scrolling these lines. The cursor stays in the last row. */
 function screenOf(lines: readonly string[], columns: number, rows: number): readonly string[] {
   const shown = lines.flatMap((line) => {
     const text = stripVTControlCharacters(line);

@@ -1,4 +1,4 @@
-/** Each pass alone: what it takes away, what it keeps, and that what it makes is a plan. */
+/** Tests each shrinking pass alone: what it removes, what it keeps, and that its candidates are valid plans. */
 import { describe, expect, test } from 'vitest';
 import { resolvePlan } from '../../plan/resolve.ts';
 import { catalogue } from '../../plan/test-catalogue.ts';
@@ -22,7 +22,7 @@ const plan = planOf({
   ],
 });
 
-/** The plan that a pass ends with. What it tries must all be plans that could be written to a file. */
+/** Returns the plan that a pass produces. Asserts that every candidate can be saved and loaded as a plan. */
 async function after(pass: Pass, from: Plan, fails: (plan: Plan) => boolean): Promise<Plan> {
   const { attempt, tried } = attempts(fails);
   const result = await pass.shrink(failing(from), attempt);
@@ -96,7 +96,7 @@ describe('operations', () => {
     const left = await after(noGaps, few, () => true);
     expect(left.workload).toMatchObject({ clients: 2, keys: 2 });
     expect(operations(left)).toEqual([operation(0, 0, 'k1'), operation(1, 1, 'k2')]);
-    // Where all ten clients matter, the keys alone.
+    // If the failure needs all ten clients, only the keys are reduced.
     const keysOnly = await after(noGaps, few, (p) => p.workload.clients === 10);
     expect(keysOnly.workload).toMatchObject({ clients: 10, keys: 2 });
   });
@@ -192,7 +192,7 @@ describe('times', () => {
     expect(faults(left)[0]!.until).toBe(operations(left)[1]!.at);
   });
   test('nothing comes before the start, whatever digits a time has', async () => {
-    // As operations are drawn: the third of 1 ms has no end.
+    // Generated operations have times with repeating decimals, such as a third of a millisecond.
     for (const rate of [3, 7, 382.3, 91.7]) {
       const drawn = planOf({
         operations: [5, 6, 9].map((nth) => operation((nth * 1000) / rate, 0, 'k1')),

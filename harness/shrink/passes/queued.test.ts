@@ -1,4 +1,4 @@
-/** On runs of a real seeded bug: what queues up before a crash is left out, and the crash comes sooner. */
+/** Tests on a real seeded bug that operations queued before a crash are removed, and the crash is moved earlier. */
 import { expect, test } from 'vitest';
 import { loadCatalogue, loadPlan, type Plan } from '../../plan/index.ts';
 import { scheduledFault } from '../../plan/index.ts';
@@ -9,7 +9,7 @@ import type { Attempt } from '../failing.ts';
 
 const catalogue = await loadCatalogue();
 
-/** Ten writes one after another, and a crash of all nodes right after the last was acknowledged. */
+/** Returns a plan with ten consecutive writes, and a crash of all nodes right after the last is acknowledged. */
 async function queuedBeforeCrash(): Promise<Plan> {
   const loaded = loadPlan('plans/bugs/raft-kv/log-not-fsynced.yaml', { host: 'sim', seed: 1 }, catalogue);
   if ('problems' in loaded) throw new Error(JSON.stringify(loaded.problems));
@@ -58,6 +58,6 @@ test('operations that a crash waits for are left out, and it comes sooner by the
   };
   const { plan: left } = await fewerQueued.shrink({ plan, run }, attempt);
   expect(left.workload.operations).toHaveLength(1);
-  // Ten took until then.
+  // The crash moves much earlier, because only one of the ten writes remains.
   expect(left.schedule![0]!.at - 2000).toBeLessThan((plan.schedule![0]!.at - 2000) / 4);
 });

@@ -1,4 +1,4 @@
-/** The dashboard on a real pseudo-terminal: what a person sees of events that are always the same. */
+/** Tests the dashboard in a real pseudo-terminal, with fixed sequences of events. */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -29,11 +29,11 @@ function show(
   return terminal;
 }
 
-/** The clock goes on, and pushes what is beside it; all else is as it was told. */
+/** Masks the running clock and progress bar, so that the screen can be compared with a snapshot. */
 const still = (screen: string): string =>
   screen.replace(/[█░]+ +\d+\.\d of/, '<bar and now> of').replace(/ {2,}ok /, '  ok ');
 
-/** It may be typed before Ink is there to read it, and is read then. */
+/** Types keys and waits for the resulting frame. Keys typed before Ink has loaded are buffered. */
 async function press(terminal: Terminal, keys: string, shows: string | RegExp): Promise<string> {
   terminal.type(keys);
   return terminal.frame(shows);
@@ -76,7 +76,7 @@ describe('screens', () => {
       [60, 16, 'a taller terminal shows them'],
     ] as const) {
       terminal.resize(columns, rows);
-      // What was there before is still on a larger screen, in its upper left.
+      // Wait for a frame of the full width, because the old frame stays in the upper left of a larger screen.
       const isFull = (text: string): boolean => text.slice(0, text.indexOf('\n')).length === columns;
       const screen = await terminal.frame((text) => text.includes(shows) && isFull(text));
       await expect(still(screen)).toMatchFileSnapshot(`__screens__/partition-${columns}x${rows}.txt`);
@@ -87,7 +87,7 @@ describe('screens', () => {
   });
 });
 
-/** Everything that a dashboard may tell a terminal: where to write, how it looks, and to change screens. */
+/** The only escape sequences that the dashboard may emit: cursor position, styles and screen modes. */
 const ALLOWED = /\x1b\[(\?(1049|25|7|2026)[hl]|2J|\d+;\d+H|[\d;]*m)/g;
 
 describe('what reaches the terminal', () => {
@@ -102,7 +102,7 @@ describe('what reaches the terminal', () => {
     expect(raw).not.toMatch(/\x1b\[\d*K/);
     const frames = raw.split('\x1b[?2026h').slice(1);
     for (const frame of frames) expect(frame).toContain('\x1b[?2026l');
-    // The terminal is given back as it was.
+    // The terminal is restored at the end.
     expect(raw.lastIndexOf('\x1b[?1049l')).toBeGreaterThan(raw.lastIndexOf('\x1b[?1049h'));
     expect(raw.lastIndexOf('\x1b[?25h')).toBeGreaterThan(raw.lastIndexOf('\x1b[?25l'));
     expect(raw.lastIndexOf('\x1b[?7h')).toBeGreaterThan(raw.lastIndexOf('\x1b[?7l'));
@@ -143,7 +143,7 @@ test(
   'what fails in the dashboard gives the terminal back before it says so',
   { tags: ['deep'] },
   async () => {
-    // A folder whose log can't be read as one: the tail is what fails.
+    // Make the log a directory, so that reading its tail fails.
     mkdirSync(join(folder, 'nodes', 'n1', 'node.log'), { recursive: true });
     const terminal = show('calm');
     await terminal.frame('first operation answered');

@@ -14,7 +14,7 @@ const pictureOf = (scene: Parameters<typeof sceneOf>[0]): Picture =>
   sceneOf(scene, plan, '/run').reduce(pictureAfter, NOTHING_YET);
 const menu = handMenu({ nodes: NODES, leaderRole: 'leader' });
 
-/** What the keys lead to, and what they did on the way. */
+/** Presses the keys in turn, and returns the resulting UI state and the actions that were triggered. */
 function pressed(picture: Picture, keys: readonly string[], from = FIRST_UI): { ui: Ui; actions: Action[] } {
   const actions: Action[] = [];
   let ui = from;

@@ -39,7 +39,7 @@ test.each([
   ['', [0, 1, 2, 3, 4, 5]],
   ['process=3', [0, 1]],
   ['process=nemesis*', [4]],
-  ['key=x', [0, 1, 5]], // a completion without its key has that of its invocation
+  ['key=x', [0, 1, 5]], // a completion without a key inherits that of its invocation
   ['key=x*', [0, 1, 2, 3, 5]],
   ['f=get type=invoke', [2, 5]],
   ['type=info,ok', [1, 3]],
@@ -53,7 +53,7 @@ test.each([
   ['time=13s..', [3, 4, 5]],
   ['time=..1s', [0]],
   ['time=12.5s', [2]],
-  ['time=12', [2, 3]], // a number alone is seconds, and all of its last digit
+  ['time=12', [2, 3]], // a bare number is in seconds, and matches that whole second
   ['time!=2s..', [0]],
   ['fault=partition', [1]],
   ['fault=#2', [4, 5]],

@@ -1,6 +1,6 @@
 /**
- * What comes from a run is data: escape sequences planted in every place that a run has reach neither the
- * terminal nor a pipe, and are shown as what they are.
+ * Tests that escape sequences planted anywhere in a run folder never reach the terminal or a pipe, and are displayed
+ * escaped.
  */
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -13,14 +13,17 @@ import { staleRead, writeRun, type Recorded } from './fixtures/runs.ts';
 
 const program = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
 
-/** Sets the window's title, clears the screen, in eight-bit too, rings, and turns text around. */
+/**
+ * Hostile text: sets the window title, rings the bell, clears the screen, uses an 8-bit control and reverses the text
+ * direction.
+ */
 const PLANT = '\x1b]0;pwned\x07\x1b[2J\x9b31mRED\u202eback\r\n';
-/** The same without what no file may be called. */
+/** The hostile text without the characters that a file name must not contain. */
 const IN_NAMES = '\x1b]0;pwned\x07\x1b[2J\u202eback';
 
 const OTHER = 'results/evil/2026-01-01T000000Z-2';
 
-/** As `printable.ts` shows the beginning of it. */
+/** The start of the hostile text, as `printable.ts` escapes it. */
 const SHOWN = '\\x1b]0;pwned\\x07';
 
 let folder: string;
@@ -55,7 +58,7 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** In keys, values, nodes, errors, functions and the names of faults. */
+/** Plants the hostile text in an op's key, value, node, error and function, and in fault names. */
 function planted({ at, entry }: Recorded): Recorded {
   const { key, value, node, error, f } = entry;
   const isFault = typeof entry.process === 'string';
@@ -77,7 +80,7 @@ function planted({ at, entry }: Recorded): Recorded {
 }
 
 function harmless(text: string): void {
-  // An escape that is not one of ours, an eight-bit control, a mark that turns text around.
+  // No foreign escape sequence, 8-bit control character or bidirectional override may appear.
   expect(text).not.toMatch(/\x1b\]0|\x07(?!$)|[\x80-\x9f]|\u202e/);
   expect(text).not.toContain('\x1b[2J\u202e');
   expect(text).not.toContain('\x1b[2J\x9b');
@@ -113,7 +116,7 @@ test('on the screen, in every view', async () => {
     const copied = /\x1b\]52;c;[A-Za-z0-9+/=]*\x07/;
     expect(terminal.raw()).toMatch(copied);
     harmless(terminal.raw().replace(copied, ''));
-    // Once, when the screen was taken.
+    // The screen is cleared only once, when the inspector opens.
     expect(terminal.raw().split('\x1b[2J')).toHaveLength(2);
     for (const screen of seen) expect(screen).not.toContain('RED\u202e');
     expect(seen.filter((screen) => screen.includes(SHOWN)).length).toBe(seen.length);

@@ -1,4 +1,4 @@
-/** The inspector as a person has it: the built program in a real terminal; screens are compared with those in `screens/`. */
+/** Tests the built inspector in a real terminal. Screens are compared with the snapshots in `screens/`. */
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import { tmpdir } from 'node:os';
@@ -39,7 +39,7 @@ beforeAll(async () => {
   });
   symlinkSync('stale/2026-02-01T120000Z-8', join(folder, 'results', 'latest'));
   mkdirSync(join(folder, 'none'));
-  // Installed by name, as far as this program looks.
+  // Put a `faultline` on PATH, so that printed commands use that name.
   mkdirSync(join(folder, 'bin'));
   writeFileSync(join(folder, 'bin', 'faultline'), '');
 });

@@ -29,7 +29,7 @@ async function loaded(text: string | Buffer): Promise<LineHistory> {
   return history;
 }
 
-/** `count` operations of two ops each, a microsecond apart, values of `size` characters. */
+/** Returns the lines of `count` operations, with ops 1 µs apart and values of `size` characters. */
 function lines(count: number, size = 3): readonly string[] {
   return Array.from({ length: count * 2 }, (_, index) =>
     JSON.stringify({

@@ -1,4 +1,4 @@
-/** The picture of a counterexample: what came before what is all that its places say. */
+/** Tests the timeline of a counterexample, in which positions show only the order of events. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Counterexample, Operation } from '../../report/page/data.ts';

@@ -1,4 +1,4 @@
-/** What a chunkserver makes of a chunk's file that a crash or a bad disk left behind. */
+/** Tests how a chunkserver recovers a chunk's file after a crash or disk corruption. */
 import { describe, expect, test } from 'vitest';
 import { SimDisk } from '../../../harness/hosts/sim/disk.ts';
 import type { DiskToken } from '../../contract.ts';
@@ -7,7 +7,7 @@ import { Chunk } from './chunk.ts';
 
 const FILE = 'chunk-7';
 
-/** A disk on which everything asked for is durable when the turn is over. */
+/** Returns a disk whose pending operations become durable when `flush` is called. */
 function diskWith(onDone: (token: DiskToken) => void): {
   readonly disk: SimDisk;
   readonly flush: () => void;
@@ -30,7 +30,7 @@ function chunkOn(disk: SimDisk, compactAfter = 10_000): Chunk {
   return new Chunk(disk, 7, { size: 1024, strong: true, compactAfter, onCompacted: () => undefined });
 }
 
-/** A chunk with three mutations, two of them committed, all on disk. */
+/** Returns a chunk with three mutations on disk, two of them committed. */
 function written(compactAfter?: number) {
   const { disk, flush } = diskWith((token) => void chunk.file.completed(token));
   const chunk = chunkOn(disk, compactAfter);
@@ -91,7 +91,7 @@ test('a torn write is cut off wherever it is torn, and what was synced before is
     disk.crash(() => ({ operations: 0, torn }));
     const again = chunkOn(disk);
     const found = again.recover(true);
-    // Beyond the mutation only its seal is missing.
+    // Recovery succeeds: after the last complete mutation, only the end-of-sync marker is missing.
     expect(found).toBeDefined();
     expect([3, 4]).toContain(again.last);
     again.commitTo(3);

@@ -1,4 +1,7 @@
-/** Data that is pushed in pieces is there when all of it is, and makes room when there is too much of it. */
+/**
+ * Tests that pushed data becomes available once all its pieces have arrived, and that old data is evicted when the
+ * buffer is full.
+ */
 import { expect, test } from 'vitest';
 import { bytesOf, textOf } from '../bytes.ts';
 import { PushBuffer } from './push-buffer.ts';
@@ -33,7 +36,7 @@ test('what was used least recently goes first, whole or not; what comes never ma
   expect(got(buffer, 'whole')).toBe('abcd');
   expect(put(buffer, 'new', 0, 5, 'vwxyz')).toBe(1);
   expect(got(buffer, 'whole')).toBe('abcd');
-  // Of what had begun and is gone, the rest is not all.
+  // The first piece of this push was evicted, so the remaining piece does not complete it.
   expect(put(buffer, 'begun', 2, 4, 'cd')).toBe(1);
   expect([got(buffer, 'begun'), got(buffer, 'new'), got(buffer, 'whole')]).toEqual([
     undefined,

@@ -20,7 +20,7 @@ function specOf(json: Json, module = ''): JobSpec {
 
 const TEXTS = ['the cat saw the dog\nthe dog\n', 'a cat\n\nno dog here\n'];
 
-/** As workers do it, with maps that read `slice` characters at once. */
+/** Runs a job as the workers do, with maps that read `slice` characters at a time. */
 function distributed(spec: JobSpec, slice: number): SequentialRun {
   const { job, splits, reducers } = spec;
   const maps = Array.from({ length: splits }, (_, split) => {
@@ -122,7 +122,7 @@ test('maps and reduces together give what the sequential run gives, however they
       fc.boolean(),
       (kind, texts, reducers, slice, joins) => {
         const spec = specOf({ ...(kind as object), reducers, texts } as Json);
-        // Without `combine`, and with every value in the output, their order shows.
+        // `joining` has no `combine` and outputs every value, which reveals the order of the values.
         const { map, name } = spec.job;
         const shown = joins ? { ...spec, job: { name, map, reduce: joining } } : spec;
         expect(distributed(shown, slice)).toEqual(sequentialRun(shown, noFile));

@@ -1,6 +1,6 @@
 /**
- * Against the definition of linearizability, on random small histories. A failure shows the seed and the
- * history. `RUNS=1000000 npx vitest run …` for a long run, `SEED=…` for another one.
+ * Compares the `distinct` algorithm with brute force on small random histories. A failure shows the seed and the
+ * history. Set `RUNS=1000000` for a long run, or `SEED` for other cases.
  *
  * @module-tag drawn
  */
@@ -73,8 +73,8 @@ describe.each<Kind>(['fifo', 'lifo', 'bag', 'set'])('%s', (kind) => {
 });
 
 /**
- * What is answered is right; what is valid comes with a linearization that verifies, what is invalid with
- * suspects that are so alone.
+ * Returns an error unless the verdict is right, a valid verdict has a verifiable linearization, and the suspects of an
+ * invalid verdict are invalid on their own.
  */
 function whatIsWrong(
   model: CollectionModel,
@@ -91,7 +91,10 @@ function whatIsWrong(
   return alone && isLinearizable(model, alone) ? `it shows nothing: ${suspects.join()}` : undefined;
 }
 
-/** Intervals that overlap a lot, ties included; a quarter of outcomes is unknown. Elements are ids. */
+/**
+ * Generates a history with heavily overlapping intervals and equal times. A quarter of the outcomes are unknown, and
+ * each operation's id is its element.
+ */
 function anyHistory(kind: Kind, random: Random): CollectionOperation[] {
   return Array.from({ length: random.int(8) }, (_, id) => {
     const f =
@@ -112,7 +115,7 @@ function anyHistory(kind: Kind, random: Random): CollectionOperation[] {
   });
 }
 
-/** Swaps the answers of two observers, or gives one another answer. */
+/** Swaps the results of two operations that observe the collection, or changes the result of one. */
 function changed(history: readonly CollectionOperation[], random: Random): CollectionOperation[] {
   const observers = history.filter(({ input, output }) => output && input.f !== 'insert');
   const victim = observers[random.int(observers.length)];

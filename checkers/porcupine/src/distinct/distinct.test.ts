@@ -7,7 +7,9 @@ import { timeline } from '../testing/timeline.ts';
 import { verifyWitness } from '../verify.ts';
 import { distinct } from './distinct.ts';
 
-/** Of a set also `contains 1 → yes`, and `whole → 1,2` or, of the empty one, `whole → ,`. */
+/**
+ * Parses a drawn history. For sets, also accepts `contains 1 → yes`, `whole → 1,2` and, for the empty set, `whole → ,`.
+ */
 function drawn(drawing: string): CollectionOperation[] {
   return timeline<CollectionInput, CollectionOutput & { value?: unknown }>(drawing).map((operation) => {
     const { input, output } = operation;

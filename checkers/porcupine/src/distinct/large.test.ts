@@ -1,6 +1,6 @@
 /**
- * Histories of the size of real runs: a correct collection's are valid, with a linearization that
- * verifies, and two answers exchanged make them invalid. The limits on time are far above what it takes.
+ * Tests histories as large as those of real runs. A correct collection's history is valid, with a verifiable
+ * linearization, and swapping two results makes it invalid. The time limits are generous.
  */
 import { describe, expect, test } from 'vitest';
 import { Budget } from '../budget.ts';
@@ -53,9 +53,9 @@ describe.each(CASES.filter(([kind]) => kind === 'fifo' || kind === 'lifo'))('%s,
 });
 
 /**
- * Of a queue, the answers of the first two removals, from somewhere on, of elements that went in certainly
- * one after the other and came out so; of a stack, of elements of which one was certainly inside while the
- * other was.
+ * Swaps the results of two removals so that the history becomes invalid. For a queue, picks elements that were
+ * certainly inserted and removed in order. For a stack, picks an element that was certainly present during the other's
+ * whole lifetime.
  */
 function withAnswersExchanged(history: readonly CollectionOperation[], part: number): CollectionOperation[] {
   const inserted = new Map(history.map((operation) => [operation.input.value, operation]));

@@ -1,6 +1,6 @@
 /**
- * The general search against the definition on small histories, and against the just-in-time search on
- * larger ones: the two share neither a search nor what they believe of the model.
+ * Compares the `general` search with brute force on small histories, and with the `jit` search on larger ones. The two
+ * searches share neither code nor assumptions about the model.
  *
  * @module-tag drawn
  */
@@ -21,7 +21,7 @@ import { draws } from '../testing/draws.ts';
 
 const RUNS = draws(60_000);
 
-/** Verdict, witness and progress, against the definition. */
+/** Asserts that the verdict, witness and reported progress agree with brute force. */
 function holds<S, I, O>(model: Model<S, I, O>, history: readonly Operation<I, O>[]): boolean {
   const algorithm = general(model, { operations: history }, new Budget({}));
   const answer = algorithm.run();
@@ -31,7 +31,8 @@ function holds<S, I, O>(model: Model<S, I, O>, history: readonly Operation<I, O>
   const { explained, longest } = algorithm.progress();
   const ends = history.map((operation) => operation.return).filter((end) => end !== Infinity);
   ends.sort((a, b) => a - b);
-  // Linearized operations keep their outcomes; the others that were called by then are open, their outcomes unknown.
+  // Build the prefix: linearized operations keep their outcomes, and the others that were called by then get unknown
+  // outcomes.
   const open = history
     .filter(({ id, call }) => longest.includes(id) || (explained > 0 && call <= ends[explained - 1]!))
     .map((operation): Operation<I, O> => {
@@ -86,7 +87,7 @@ describe('agrees with the just-in-time search', () => {
   });
 });
 
-/** One known read or cas gets another answer. */
+/** Changes the result of one completed read or cas. */
 function changed(history: readonly KvOperation[], random: Random): KvOperation[] {
   const observers = history.filter(({ input, output }) => output && (input.f === 'get' || input.f === 'cas'));
   const victim = observers[random.int(observers.length)];
@@ -127,7 +128,7 @@ test('an operation of unknown outcome may take effect long after its call', () =
     ...busy,
     { id: 9999, process: 'b', input: { f: 'get' }, output: { value: read }, call: end + 1, return: end + 2 },
   ];
-  // One partition: the late operations have no key.
+  // Use a single partition, because the last operations have no key.
   const { partition: _, ...model } = kv();
   const verdictOf = (history: readonly KvOperation[]): unknown => {
     return checkOperations(model, history, { algorithm: 'general', timeout: 30_000 }).verdict;

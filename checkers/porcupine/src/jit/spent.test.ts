@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { Random } from '../testing/random.ts';
 import { NOTHING_SPENT, SpentTable } from './spent.ts';
 
-/** Any class is as good as another; some far from each other. */
+/** Arbitrary class numbers, some of them far apart. */
 const CLASSES = [0, 1, 2, 3, 7, 1000, 90_000];
 
 function counted(steps: readonly number[]): string {

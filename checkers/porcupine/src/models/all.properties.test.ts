@@ -1,5 +1,5 @@
 /**
- * Every model: what it declares against its `step`, and the checker on it against the definition.
+ * For every model, compares its hints with its `step`, and the checker's verdicts with brute force.
  *
  * @module-tag drawn
  */
@@ -19,7 +19,7 @@ import { draws } from '../testing/draws.ts';
 
 const SEED = 20260;
 const HISTORIES = draws(3000);
-/** Models in which the state after a step depends on its answer; each has a test of its own. */
+/** Models in which the state after a step depends on the step's result. Each has its own test. */
 const ANSWER_DECIDES: ReadonlySet<string> = new Set([
   'unordered-queue',
   'fenced-mutex',
@@ -111,7 +111,9 @@ describe.each(Object.keys(models))('%s', (name) => {
   });
 });
 
-/** What so many steps of unknown outcome lead to; each once, unless all paths are wanted. */
+/**
+ * Returns the states that up to `most` steps of unknown outcome lead to. With `once`, each state is listed only once.
+ */
 function reachable(model: Model, inputs: readonly unknown[], most: number, once = true): unknown[] {
   const states: unknown[] = [model.init()];
   let last = states;

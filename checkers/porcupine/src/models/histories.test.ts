@@ -1,4 +1,4 @@
-/** Small histories of each model, drawn, with the verdict. */
+/** Small example histories of each model, drawn as text, with their verdicts. */
 import { describe, expect, test } from 'vitest';
 import { checkOperations } from '../check.ts';
 import type { Operation, Verdict } from '../model.ts';

@@ -1,4 +1,4 @@
-/** What models declare, against what their `step` does. */
+/** Compares the performance hints of the models with the behavior of their `step`. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { ILLEGAL, type Effect, type Illegal, type Model } from '../model.ts';
@@ -53,7 +53,7 @@ describe.each([
   ['register', register() as Model, registerInput],
   ['kv', kv() as Model, kvInput],
 ] as const)('%s', (_, model, input: fc.Arbitrary<unknown>) => {
-  /** A state that the model can be in. */
+  /** Generates a state that the model can reach. */
   const state = fc
     .array(input, { maxLength: 4 })
     .map((inputs) => inputs.reduce<unknown>(force, model.init()));
@@ -95,7 +95,7 @@ describe.each([
   });
 });
 
-/** From states that have a text, a text is appended; from others nothing changes. */
+/** Asserts that an appending update extends a state that has a string, and leaves other states unchanged. */
 function updates<S>(
   model: Model<S>,
   { appends }: Extract<Effect<S>, { kind: 'update' }>,

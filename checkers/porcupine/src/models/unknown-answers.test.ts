@@ -1,6 +1,6 @@
 /**
- * Models of which one state stands for several, against the several: every sequence of steps that one
- * calls legal, so does the other.
+ * Tests the models in which one state represents several possible states. Each must accept exactly the same sequences
+ * of steps as a nondeterministic reference model.
  *
  * @module-tag drawn
  */
@@ -16,7 +16,7 @@ interface Step {
   readonly answer: StepAnswer | undefined;
 }
 
-/** All states that a step may lead to, one for each answer that fits; none where it is illegal. */
+/** Returns all states that a step may lead to, one for each matching result. Returns none if the step is illegal. */
 type Nondeterministic<S> = (state: S, step: Step) => readonly S[];
 
 function sameLanguage<S>(
@@ -74,7 +74,7 @@ describe('of several states', () => {
       readonly holder: string | null;
       readonly last: number;
     }
-    // More than the greatest token in an answer by more than there are steps.
+    // Enough tokens to exceed the greatest returned token by more than the number of steps.
     const tokens = Array.from({ length: 20 }, (_, token) => token);
     const next: Nondeterministic<World> = (world, { input, answer }) => {
       const holder = input.client!;

@@ -1,6 +1,6 @@
 /**
- * The online check against the definition of linearizability, after each event of random small histories;
- * and against the check of whole histories, on larger ones.
+ * Compares the online check with brute force after each event of small random histories, and with the whole-history
+ * check on larger ones.
  *
  * @module-tag drawn
  */
@@ -56,7 +56,7 @@ const ofKv: Draw<KvInput, KvOutput> = {
   },
 };
 
-/** Up to seven operations, five at a time; some are given up, some fail, and some stay open. */
+/** Generates up to seven operations, at most five concurrently. Some time out, some fail, and some stay pending. */
 function randomEvents<I, O>({ input, output }: Draw<I, O>, random: Random): OnlineEvent<I, O>[] {
   const events: OnlineEvent<I, O>[] = [];
   const open: { readonly id: number; readonly input: I }[] = [];
@@ -85,7 +85,7 @@ function randomEvents<I, O>({ input, output }: Draw<I, O>, random: Random): Onli
   return events;
 }
 
-/** What is known after these events: whatever did not return is of unknown outcome, or failed. */
+/** Converts events to operations. An operation that has not returned has failed or has an unknown outcome. */
 function operationsOf<I, O>(events: readonly OnlineEvent<I, O>[]): Operation<I, O>[] {
   const operations = new Map<number, Operation<I, O>>();
   events.forEach((event, at) => {
@@ -100,7 +100,7 @@ function operationsOf<I, O>(events: readonly OnlineEvent<I, O>[]): Operation<I, 
   return [...operations.values()];
 }
 
-/** How many of the histories are invalid. */
+/** Asserts agreement with brute force on random histories, and returns how many of them were invalid. */
 function agrees<S, I, O>(model: Model<S, I, O>, draw: Draw<I, O>, histories: number): number {
   let invalid = 0;
   for (let seed = 0; seed < histories; seed++) {
@@ -142,7 +142,7 @@ describe('after each event of a random history, the verdict is that of the defin
   });
 });
 
-/** Gives one known read or cas the answer of another value, or the opposite answer. */
+/** Gives one completed read another value, or inverts the result of one cas. */
 function mutate(history: readonly KvOperation[], random: Random): KvOperation[] {
   const observers = history.filter(({ input, output }) => output && (input.f === 'get' || input.f === 'cas'));
   const victim = observers[random.int(observers.length)];

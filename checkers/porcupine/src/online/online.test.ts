@@ -16,7 +16,7 @@ const read = (id: number, key = 'x'): RegisterEvent => call(id, { f: 'read', key
 const unknown = (id: number): RegisterEvent => ({ kind: 'unknown', id });
 const fail = (id: number): RegisterEvent => ({ kind: 'fail', id });
 
-/** What each event says. */
+/** Returns the checker's response to each event. */
 function said(events: readonly RegisterEvent[]): string[] {
   const checker = online(register());
   return events.map((event) => {
@@ -25,7 +25,7 @@ function said(events: readonly RegisterEvent[]): string[] {
   });
 }
 
-/** The last event is a violation, and none before it. */
+/** Asserts that the last event is the first violation. */
 function violates(events: readonly RegisterEvent[], operation: number): void {
   expect(said(events)).toEqual([...events.slice(1).map(() => 'ok'), `x: ${operation}`]);
 }
@@ -145,7 +145,7 @@ describe('limits', () => {
     expect(checker.verdict().verdict).toBe('valid');
     checker.push(returns(0, { value: 5 }));
     expect(checker.verdict().keys[0]?.reason?.kind).toBe('late');
-    // Violations are still found.
+    // The checker still finds violations after it has given up on an operation.
     checker.push(read(2000));
     expect(checker.push(returns(2000, { value: 5 }))).toEqual({ key: 'x', operation: 2000 });
   });

@@ -1,6 +1,6 @@
 /**
- * Zones against the just-in-time search, which shares nothing with it but the model, on histories of a
- * few hundred operations: those of a correct store, and some with answers changed.
+ * Compares `zones` with the `jit` search, which shares only the model with it, on histories of a few hundred
+ * operations: those of a correct store, and some with changed results.
  *
  * @module-tag drawn
  */
@@ -17,7 +17,7 @@ import { zones } from './zones.ts';
 import { draws } from '../testing/draws.ts';
 
 const RUNS = Number(process.env['ZONES_RUNS'] ?? draws(300));
-/** For the search, which may explode where zones do not. */
+/** The time limit of the `jit` search, which may take exponential time on histories that are easy for `zones`. */
 const MILLISECONDS = 2000;
 
 const WEIGHTS = {
@@ -68,7 +68,7 @@ function decided(make: MakeAlgorithm, history: readonly KvOperation[]): Answer {
   }
 }
 
-/** Some reads see what others saw, or some cas have the opposite answer. */
+/** Gives some reads the result of another read, or inverts the results of some cas operations. */
 function changed(history: readonly KvOperation[], times: number, random: Random): readonly KvOperation[] {
   const observers = history.filter(({ input, output }) => output && (input.f === 'get' || input.f === 'cas'));
   if (times === 0 || observers.length === 0) return history;

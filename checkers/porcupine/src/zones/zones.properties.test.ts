@@ -1,6 +1,6 @@
 /**
- * Zones against the definition of linearizability, on random small histories: it may not decide, but it
- * may never be wrong.
+ * Compares `zones` with brute force on small random histories. The algorithm may leave a history undecided, but must
+ * never be wrong.
  *
  * @module-tag drawn
  */

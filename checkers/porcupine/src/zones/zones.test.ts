@@ -7,7 +7,10 @@ import { timeline } from '../testing/timeline.ts';
 import { verifyWitness } from '../verify.ts';
 import { zones } from './zones.ts';
 
-/** `valid`, the ids of the suspects, or why it is undecided. */
+/**
+ * A test case. `expected` is `valid`, the ids of the operations that show the violation, or the reason why the history
+ * is undecided.
+ */
 type Row = readonly [name: string, expected: 'valid' | readonly number[] | string, drawing: string];
 
 const REGISTER: readonly Row[] = [
@@ -203,7 +206,8 @@ const REGISTER: readonly Row[] = [
      cas 3 6 → mismatch                   |--|`,
   ],
   [
-    // The second cas can only go along with the write of 1; the third, called after it returned, would not.
+    // The second cas could only take effect together with the write of 1. The third cas is called after the second
+    // returned, so it could not.
     'the same, where of two one after the other the first would come last',
     'a failed cas fits nowhere in this order',
     `write 1              |-----------|

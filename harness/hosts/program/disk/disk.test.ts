@@ -1,4 +1,4 @@
-/** A disk that is really mounted, in namespaces of the test's own, used by programs that know nothing of it. */
+/** Tests a mounted FUSE disk, in the test's own namespaces, with unmodified programs. */
 import {
   existsSync,
   mkdirSync,
@@ -57,7 +57,7 @@ describe.runIf(canMount)('a mounted disk', () => {
       const many =
         'mkdir many; cd many; for i in $(seq 1500); do : > file-$i; done; ls | wc -l; rm *; ls | wc -l';
       expect(await run(many)).toBe('1500\n0\n');
-      // The files lie in the folder itself.
+      // The files are stored in the backing folder.
       expect(readFileSync(`${folder}/d/c`, 'utf8')).toBe('one\n');
     },
   );
@@ -84,7 +84,7 @@ print(open('mapped', 'rb').read()[4095:4100])`;
     expect((await disk.powerOff()).files).toHaveLength(3);
     expect(await fails('cat a')).toContain('Input/output error');
     await disk.powerOn();
-    // No cache of the kernel's may show what is gone.
+    // The kernel's caches must not return data that the power loss removed.
     expect(await run('cat a b c; stat -c %s a b')).toBe('synced6\n0\n');
     await run('printf set-up > c');
     await disk.settle();
@@ -146,7 +146,7 @@ print(open('mapped', 'rb').read()[4095:4100])`;
     await disk.trouble({ kind: 'slow', delay: 60_000 });
     const synced = run('echo x > a; sync a; echo done');
     await expect.poll(async () => (await disk.counters()).slowed).toBe(1);
-    expect(await run('cat a')).toBe('x\n'); // others go on
+    expect(await run('cat a')).toBe('x\n'); // other requests are not blocked by the slow sync
     await disk.trouble(null);
     expect(await synced).toBe('done\n');
     expect(await disk.counters()).toEqual({ syncs: 1, slowed: 1, failed: 0 });
@@ -196,7 +196,7 @@ print(open('mapped', 'rb').read()[4095:4100])`;
     await sandbox.close();
     await expect.poll(() => withArgument(folder).filter(isAlive)).toEqual([]);
     expect(readdirSync(folder)).toEqual(['before']);
-    sandbox = await TestSandbox.open(); // for afterEach
+    sandbox = await TestSandbox.open(); // `afterEach` expects an open sandbox
   });
 });
 

@@ -1,4 +1,7 @@
-/** The disk's files against a plain model of them: what each holds now, and what it held at its last sync. */
+/**
+ * Compares the disk's files with a simple model that tracks each file's current content and its content at the last
+ * sync.
+ */
 import fc from 'fast-check';
 import { mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -13,11 +16,11 @@ afterEach(() => rmSync(root, { recursive: true }));
 
 const owner = { uid: process.getuid!(), gid: process.getgid!() };
 
-/** A file, under all its names. */
+/** The model of one file, shared by all its hard links. */
 interface Modelled {
   now: Buffer;
   durable: Buffer;
-  /** How many syncs were asked for, and the latest of them that succeeded. */
+  /** The number of syncs requested, followed by the number of the latest sync that succeeded. */
   asked: number;
   succeeded: number;
 }
@@ -43,7 +46,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   { weight: 1, arbitrary: fc.record({ do: fc.constantFrom('settle', 'lose') }) },
 );
 
-/** Takes each step with the disk and with the model, and compares them after each power loss. */
+/** Applies each step to the disk and to the model, and compares them after each power loss. */
 function follow(steps: readonly Step[], root: string): void {
   const files = new Files(root);
   const model = new Map<string, Modelled>();
@@ -98,7 +101,7 @@ function follow(steps: readonly Step[], root: string): void {
         });
       });
     } else if (taken.do === 'answer') {
-      // In any order; what is left at the end has failed.
+      // Complete the pending syncs in any order. Those still pending at the end count as failed.
       pending.splice(taken.which, 1).forEach((succeed) => succeed());
     } else if (taken.do === 'rename' || taken.do === 'link') {
       const file = fileOf(taken.name);
