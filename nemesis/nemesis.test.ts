@@ -115,7 +115,7 @@ describe('a fault that waits for a mark', () => {
     const scene = new Scene(6000);
     for (const [at, node] of [
       [500, 'n4'],
-      [1000, 'n1'], // n1 is cut off from incoming messages
+      [1000, 'n1'], // ignored: too soon after the previous fault
       [2000, 'n2'],
     ] as const) {
       void scene.clock.sleep(at).then(() => scene.host.mark('voted', node));

@@ -32,7 +32,7 @@ function program(command: string, ...args: string[]) {
   return { pid: child.pid!, error };
 }
 
-/** Starts bash, which reads `gettimeofday` for `$EPOCHREALTIME` and `time` for `$EPOCHSECONDS`. */
+/** Starts bash, which reads `gettimeofday` for `$EPOCHREALTIME` and `time` for printf's `%(%s)T`. */
 const bash = (print = 'echo $EPOCHREALTIME') => program('bash', '-c', `while read; do ${print}; done`);
 const node = () =>
   program(process.execPath, '-e', 'process.stdin.on("data", () => console.log(Date.now() / 1000))');
