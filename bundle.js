@@ -30,7 +30,7 @@ const inPlace = (base) => ({
 });
 
 /** The lazily imported modules that every `faultline check` needs. */
-const IN_CHECK_SCRIPT = /[\\/]cli[\\/](?:options[\\/]meaning-names|check[\\/]\w+)\.js$/;
+const IN_CHECK_SCRIPT = /[\\/]cli[\\/](?:options[\\/]interpretation-names|check[\\/]\w+)\.js$/;
 
 /** Makes those imports static. Any other lazy import loads its bundle if there is one, and otherwise its module. */
 const lazyImports = {
@@ -96,7 +96,7 @@ const ENTRIES = {
   'proxy-worker': 'dist/harness/hosts/proxy/proxy-worker.js',
   'sandbox-main': 'dist/harness/runner/sandbox-main.js',
   'tracer-main': 'dist/harness/hosts/lockstep/tracer/tracer-main.js',
-  'watch-worker': 'dist/harness/judge/watch-worker.js',
+  'online-worker': 'dist/harness/judge/online-worker.js',
   'seed-worker': 'dist/harness/explore/seed-worker.js',
   'recorded-plan': 'dist/harness/judge/recorded-plan.js',
   // Tests and benchmarks start these programs. They are not published.

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { register } from 'porcupine-ts';
 import { describe, expect, test } from 'vitest';
 import type { Json, Op } from '../history/op.ts';
-import { CHECKER_NAMES, checkersByName, misfits, type CheckerName } from './catalogue.ts';
+import { CHECKER_NAMES, checkersByName, unsupportedFunctions, type CheckerName } from './catalogue.ts';
 import { judge } from './testing/judge.ts';
 import { ops } from './testing/ops.ts';
 import { transcript } from './testing/simulate.ts';
@@ -119,7 +119,7 @@ function wordOf(name: CheckerName): string {
 }
 
 test('what a checker has no word for', () => {
-  expect(misfits('set', ['add', 'read'])).toEqual([]);
-  expect(misfits('set', ['add', 'remove'])).toEqual(['remove']);
-  expect(misfits('sequential', ['anything'])).toEqual([]);
+  expect(unsupportedFunctions('set', ['add', 'read'])).toEqual([]);
+  expect(unsupportedFunctions('set', ['add', 'remove'])).toEqual(['remove']);
+  expect(unsupportedFunctions('sequential', ['anything'])).toEqual([]);
 });

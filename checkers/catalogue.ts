@@ -263,7 +263,7 @@ function needed(model: Model | undefined): Model {
 }
 
 /** Returns the functions of a workload that the checker does not support. */
-export function misfits(name: CheckerName, functions: readonly string[]): readonly string[] {
+export function unsupportedFunctions(name: CheckerName, functions: readonly string[]): readonly string[] {
   const known = checkersByName[name].functions;
   return known === undefined || known === 'any' ? [] : functions.filter((f) => !known.includes(f));
 }

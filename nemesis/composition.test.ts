@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { combineShapes, combineSkews, combineTroubles, errorAt } from './composition.ts';
+import { combineShapes, combineSkews, combineDiskFaults, errorAt } from './composition.ts';
 
 test('delays add up; chances are those of independent events', () => {
   const combined = combineShapes([
@@ -30,7 +30,7 @@ test('however many slow a clock down, it goes on', () => {
 
 test('the worst trouble of a disk wins; slow ones add up', () => {
   const slow = { kind: 'slow', delay: 20 } as const;
-  expect(combineTroubles([slow, { kind: 'slow', delay: 5 }])).toEqual({ kind: 'slow', delay: 25 });
-  expect(combineTroubles([slow, { kind: 'full' }])).toEqual({ kind: 'full' });
-  expect(combineTroubles([{ kind: 'full' }, { kind: 'fail' }, slow])).toEqual({ kind: 'fail' });
+  expect(combineDiskFaults([slow, { kind: 'slow', delay: 5 }])).toEqual({ kind: 'slow', delay: 25 });
+  expect(combineDiskFaults([slow, { kind: 'full' }])).toEqual({ kind: 'full' });
+  expect(combineDiskFaults([{ kind: 'full' }, { kind: 'fail' }, slow])).toEqual({ kind: 'fail' });
 });

@@ -1,5 +1,5 @@
 /** Combines faults of the same kind that several lanes apply to one link, clock or disk. */
-import type { DiskTrouble, Shape, Skew } from './host.ts';
+import type { DiskFault, Shape, Skew } from './host.ts';
 
 /** Minimum clock rate, so that a clock never stops. */
 const SLOWEST = 0.01;
@@ -40,7 +40,7 @@ export function combineSkews(skews: readonly SkewSince[], now: number): SkewSinc
 }
 
 /** Returns the most severe disk fault. If all are `slow`, their delays are added. */
-export function combineTroubles(troubles: readonly DiskTrouble[]): DiskTrouble {
+export function combineDiskFaults(troubles: readonly DiskFault[]): DiskFault {
   const worst = troubles.find(({ kind }) => kind === 'fail') ?? troubles.find(({ kind }) => kind === 'full');
   if (worst !== undefined) return worst;
   const delay = troubles.reduce((sum, trouble) => sum + (trouble.kind === 'slow' ? trouble.delay : 0), 0);

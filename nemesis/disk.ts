@@ -10,7 +10,7 @@ import type { Target, Timing } from './entry.ts';
 import type { NodeId } from '../systems/contract.ts';
 import { effectFields, type Fault } from './fault.ts';
 import { errorText } from './holds.ts';
-import type { DiskCounters, DiskTrouble, NemesisHost, NodeState } from './host.ts';
+import type { DiskCounters, DiskFault, NemesisHost, NodeState } from './host.ts';
 import { hittable, statesOf, targetText } from './node-fault.ts';
 
 /** Default extra delay of a sync on a slow disk, in ms. */
@@ -68,7 +68,7 @@ export const disk: Fault<SlowDiskEntry | FailingDiskEntry, z.infer<typeof effect
   async aim(entry, options) {
     const hit = await hittable(entry.target, ['up', 'paused', 'down'], options);
     if ('skipped' in hit) return hit;
-    const trouble: DiskTrouble =
+    const trouble: DiskFault =
       entry.trouble === 'slow' ? { kind: 'slow', delay: entry.delay } : { kind: entry.trouble };
     const about = `${trouble.kind}${trouble.kind === 'slow' ? ` +${trouble.delay} ms` : ''} ${hit.nodes.join(' ')}`;
     return { effect: { fault: 'disk', about, nodes: hit.nodes, trouble } };

@@ -1,6 +1,6 @@
 /** Types shared by the entries of a plan's `nemesis`: timings, targets and links. */
 import type { NodeId } from '../systems/contract.ts';
-import type { CutMode, DiskTrouble, Losses } from './host.ts';
+import type { CutMode, DiskFault, Losses } from './host.ts';
 import type { Moment } from './moments/moment.ts';
 
 /** A duration in ms, sampled uniformly from [min, max] on each use. Fixed if `min` equals `max`. */
@@ -88,5 +88,5 @@ export type ClockMode = (typeof CLOCK_MODES)[number];
 
 export const LOSSES = ['unsynced', 'torn', 'names', 'pages', 'folders'] as const satisfies readonly Losses[];
 
-/** The kinds of `DiskTrouble`, for parsers. */
-export const TROUBLES = ['slow', 'fail', 'full'] as const satisfies readonly DiskTrouble['kind'][];
+/** The kinds of `DiskFault`, for parsers. */
+export const TROUBLES = ['slow', 'fail', 'full'] as const satisfies readonly DiskFault['kind'][];

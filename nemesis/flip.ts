@@ -50,9 +50,9 @@ export const flip: Fault<FlipEntry, z.infer<typeof effect>> = {
     const hit = await hittable(target, ['up', 'paused', 'down'], options);
     if ('skipped' in hit) return hit;
     const most = minorityOf(host.nodes.length);
-    const nodes = hit.nodes.filter((node) => holds.doom(node, most));
+    const nodes = hit.nodes.filter((node) => holds.markCorrupt(node, most));
     if (nodes.length === 0) {
-      const before = [...holds.doomed].join(', ');
+      const before = [...holds.corrupted].join(', ');
       return {
         skipped:
           most === 0
@@ -67,7 +67,7 @@ export const flip: Fault<FlipEntry, z.infer<typeof effect>> = {
   async start({ nodes, where }, { host, holds }) {
     const { flip } = host;
     if (flip === undefined) throw new Error('this host cannot flip bits');
-    for (const node of nodes) holds.doom(node, host.nodes.length);
+    for (const node of nodes) holds.markCorrupt(node, host.nodes.length);
     const release = await holds.keep(nodes, 'down');
     const places: Record<NodeId, { readonly file: string; readonly offset: number } | null> = {};
     try {

@@ -14,15 +14,15 @@ export interface ManualFaults {
   heal(): void;
 }
 
-export interface ByHand {
+export interface ManualFault {
   readonly entry: NemesisEntry;
   /** Aborts when the fault should be healed. */
   readonly healed: AbortSignal;
 }
 
 /** Passes manual faults to their lane, one at a time. */
-export class HandQueue implements ManualFaults {
-  #current: (ByHand & { readonly heal: AbortController }) | undefined;
+export class ManualFaultQueue implements ManualFaults {
+  #current: (ManualFault & { readonly heal: AbortController }) | undefined;
   #arrived: () => void = () => {};
 
   start(entry: NemesisEntry): boolean {
@@ -38,7 +38,7 @@ export class HandQueue implements ManualFaults {
   }
 
   /** Resolves with the next requested fault, or with undefined if `signal` aborts first. */
-  async next(signal: AbortSignal): Promise<ByHand | undefined> {
+  async next(signal: AbortSignal): Promise<ManualFault | undefined> {
     if (this.#current === undefined && !signal.aborted) {
       await new Promise<void>((resolve) => {
         this.#arrived = () => {

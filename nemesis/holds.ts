@@ -19,8 +19,8 @@
 import { extended } from '../history/extended.ts';
 import type { NodeId } from '../systems/contract.ts';
 import type { Clock } from './clock.ts';
-import { combineShapes, combineSkews, combineTroubles, errorAt, type SkewSince } from './composition.ts';
-import type { CutMode, DiskTrouble, Link, NemesisHost, Shape, Skew } from './host.ts';
+import { combineShapes, combineSkews, combineDiskFaults, errorAt, type SkewSince } from './composition.ts';
+import type { CutMode, DiskFault, Link, NemesisHost, Shape, Skew } from './host.ts';
 import { errorText, SharedHolds, undo, type Release } from './shared-holds.ts';
 
 export type { Release };
@@ -48,7 +48,7 @@ export class Holds {
   readonly #cuts: SharedHolds<Link, CutMode>;
   readonly #shapes: SharedHolds<Link, Shape>;
   readonly #skews: SharedHolds<NodeId, SkewSince>;
-  readonly #troubles: SharedHolds<NodeId, DiskTrouble>;
+  readonly #troubles: SharedHolds<NodeId, DiskFault>;
   readonly #nodes = new Set<NodeHold>();
   /** Nodes that a fault paused or crashed and that are not restored yet. Excludes nodes that ended by themselves. */
   readonly #touched = new Set<NodeId>();
@@ -56,7 +56,7 @@ export class Holds {
   readonly #failing = new Map<NodeId, number>();
   /** Nodes that had not ended when their disk began to fail. If such a node halts, the nemesis must restart it. */
   readonly #excused = new Set<NodeId>();
-  readonly #doomed = new Set<NodeId>();
+  readonly #corrupted = new Set<NodeId>();
   readonly #damaged = new Set<NodeId>();
   /** Nodes whose restart is waiting for them to become ready. */
   readonly #restarting = new Set<NodeId>();
@@ -87,9 +87,9 @@ export class Holds {
       put: (nodes, { offset, rate }) => each(nodes, (node) => this.#setSkew(node, { offset, rate })),
       clear: (nodes) => each(nodes, (node) => this.#setSkew(node, null)),
     });
-    this.#troubles = new SharedHolds<NodeId, DiskTrouble>({
+    this.#troubles = new SharedHolds<NodeId, DiskFault>({
       key: (node) => node,
-      combine: combineTroubles,
+      combine: combineDiskFaults,
       put: (nodes, trouble) => each(nodes, (node) => this.#setTrouble(node, trouble)),
       clear: (nodes) => each(nodes, (node) => this.#setTrouble(node, null)),
     });
@@ -124,7 +124,7 @@ export class Holds {
     return release;
   }
 
-  async trouble(nodes: readonly NodeId[], trouble: DiskTrouble): Promise<Release> {
+  async trouble(nodes: readonly NodeId[], trouble: DiskFault): Promise<Release> {
     if (trouble.kind === 'slow') return this.#troubles.hold(nodes, trouble);
     for (const node of nodes) {
       this.#failing.set(node, (this.#failing.get(node) ?? 0) + 1);
@@ -199,15 +199,15 @@ export class Holds {
   }
 
   /** Marks a node's data as possibly corrupt. Returns false, without marking, if that would exceed `most` nodes. */
-  doom(node: NodeId, most: number): boolean {
-    if (!this.#doomed.has(node) && this.#doomed.size >= most) return false;
-    this.#doomed.add(node);
+  markCorrupt(node: NodeId, most: number): boolean {
+    if (!this.#corrupted.has(node) && this.#corrupted.size >= most) return false;
+    this.#corrupted.add(node);
     return true;
   }
 
   /** Nodes whose data may have been corrupted in this run. */
-  get doomed(): ReadonlySet<NodeId> {
-    return this.#doomed;
+  get corrupted(): ReadonlySet<NodeId> {
+    return this.#corrupted;
   }
 
   /** Marks a node's data as permanently corrupt, so that the node is allowed to halt. */
@@ -311,7 +311,7 @@ export class Holds {
     await this.#host.skew(node, skew);
   }
 
-  async #setTrouble(node: NodeId, trouble: DiskTrouble | null): Promise<void> {
+  async #setTrouble(node: NodeId, trouble: DiskFault | null): Promise<void> {
     if (this.#host.trouble === undefined) throw new Error('this host cannot put disks in trouble');
     await this.#host.trouble(node, trouble);
   }

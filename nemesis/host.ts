@@ -55,7 +55,7 @@ export interface Skew {
  *  - `fail`: every sync and replace fails (EIO) and makes nothing durable.
  *  - `full`: every sync of an append and every replace fails (ENOSPC); existing data stays readable.
  */
-export type DiskTrouble =
+export type DiskFault =
   | { readonly kind: 'slow'; readonly delay: number }
   | { readonly kind: 'fail' }
   | { readonly kind: 'full' };
@@ -87,7 +87,7 @@ export type DataLoss = {
 
 /** Counters of a node's disk since the start of the run; they only grow, over restarts too. */
 export interface DiskCounters {
-  /** Number of requested syncs and replaces. `slowed` and `failed` count those that a `DiskTrouble` affected. */
+  /** Number of requested syncs and replaces. `slowed` and `failed` count those that a `DiskFault` affected. */
   readonly syncs: number;
   readonly slowed: number;
   readonly failed: number;
@@ -157,7 +157,7 @@ export interface NemesisHost {
    * Applies a disk fault, which survives restarts. With `null`, ends the fault and resolves once the node has received
    * all earlier failures, so a node that halts on a failure has halted by then.
    */
-  trouble?(node: NodeId, trouble: DiskTrouble | null): Promise<void>;
+  trouble?(node: NodeId, trouble: DiskFault | null): Promise<void>;
   diskCounters?(node: NodeId): Promise<DiskCounters>;
   /**
    * Flips one bit of a node's durable data. `where`, in [0, 1), is the position in all of the node's files,

@@ -22,7 +22,7 @@ import { tellingLinks, type BrokenLink } from './broken-links.ts';
 import type { Clients } from './clients.ts';
 import type { Clock } from './clock.ts';
 import type { NemesisEntry } from './faults.ts';
-import { HAND, HandQueue, type ManualFaults } from './hand.ts';
+import { HAND, ManualFaultQueue, type ManualFaults } from './hand.ts';
 import { Holds } from './holds.ts';
 import type { NemesisHost } from './host.ts';
 import { Lane, type NemesisRecord } from './lane.ts';
@@ -128,12 +128,12 @@ class Nemesis {
   byHand(): readonly Promise<void>[] {
     const { onHand } = this.setting;
     if (onHand === undefined) return [];
-    const queue = new HandQueue();
+    const queue = new ManualFaultQueue();
     onHand(queue);
     return [this.#follow(queue, this.lane(HAND))];
   }
 
-  async #follow(queue: HandQueue, lane: Lane): Promise<void> {
+  async #follow(queue: ManualFaultQueue, lane: Lane): Promise<void> {
     for (let count = 0; ; count++) {
       const asked = await queue.next(this.signal);
       if (asked === undefined) return;

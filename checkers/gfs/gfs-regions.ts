@@ -23,7 +23,7 @@ import { formatValue } from '../../history/notation.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { identity } from '../identity.ts';
 import { counted, listed, type Listed } from '../listed.ts';
-import { NotUnderstood, Objects, type Judgement, type ObjectJudge } from '../objects/objects.ts';
+import { MalformedOpError, Objects, type Judgement, type ObjectJudge } from '../objects/objects.ts';
 import { STALENESS } from './staleness.ts';
 
 export const REGION_FUNCTIONS = ['read', 'write'] as const;
@@ -96,9 +96,10 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
   invoked(invocation: Op): void {
     if (invocation.f !== 'write') return;
     const { value, index } = invocation;
-    if (value === undefined || value === null) throw new NotUnderstood(invocation, 'expected a value');
+    if (value === undefined || value === null) throw new MalformedOpError(invocation, 'expected a value');
     const name = identity(value);
-    if (this.#writes.has(name)) throw new NotUnderstood(invocation, 'expected a value that is written once');
+    if (this.#writes.has(name))
+      throw new MalformedOpError(invocation, 'expected a value that is written once');
     this.#writes.set(name, { invoked: index, ended: Infinity, failed: false, seen: [] });
   }
 

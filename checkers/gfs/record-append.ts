@@ -16,7 +16,7 @@ import { isList } from '../../history/json.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { identity } from '../identity.ts';
 import { counted, listed, type Listed } from '../listed.ts';
-import { NotUnderstood, Objects, type Judgement, type ObjectJudge } from '../objects/objects.ts';
+import { MalformedOpError, Objects, type Judgement, type ObjectJudge } from '../objects/objects.ts';
 import { STALENESS } from './staleness.ts';
 
 export const RECORD_FUNCTIONS = ['append', 'records'] as const;
@@ -79,10 +79,10 @@ class RecordJudge implements ObjectJudge<RecordDetails> {
   invoked(invocation: Op): void {
     if (invocation.f !== 'append') return;
     const { value: record, index } = invocation;
-    if (record === undefined || record === null) throw new NotUnderstood(invocation, 'expected a record');
+    if (record === undefined || record === null) throw new MalformedOpError(invocation, 'expected a record');
     const name = identity(record);
     if (this.#appends.has(name))
-      throw new NotUnderstood(invocation, 'expected a record that is appended once');
+      throw new MalformedOpError(invocation, 'expected a record that is appended once');
     this.#appends.set(name, { invoked: index, record, open: true, failed: false, seen: [] });
   }
 
@@ -118,7 +118,7 @@ class RecordJudge implements ObjectJudge<RecordDetails> {
       return;
     }
     const { value: offset, time } = completion;
-    if (typeof offset !== 'number') throw new NotUnderstood(completion, 'expected an offset');
+    if (typeof offset !== 'number') throw new MalformedOpError(completion, 'expected an offset');
     const other = this.#byOffset.get(offset);
     if (other) {
       const { invoked, record } = append;
@@ -157,11 +157,11 @@ class RecordJudge implements ObjectJudge<RecordDetails> {
 
 function entriesOf(completion: Op): readonly (readonly [number, Json])[] {
   const { value } = completion;
-  if (!isList(value)) throw new NotUnderstood(completion, 'expected a list of [offset, record]');
+  if (!isList(value)) throw new MalformedOpError(completion, 'expected a list of [offset, record]');
   return value.map((entry) => {
     const [offset, record] = isList(entry) ? entry : [];
     if (typeof offset !== 'number' || record === undefined)
-      throw new NotUnderstood(completion, 'expected a list of [offset, record]');
+      throw new MalformedOpError(completion, 'expected a list of [offset, record]');
     return [offset, record];
   });
 }

@@ -9,7 +9,7 @@ import { memberOf } from '../../history/json.ts';
 import type { Op } from '../../history/op.ts';
 import { breached, type Breach } from '../breaches.ts';
 import { counted } from '../listed.ts';
-import { NotUnderstood } from '../objects/objects.ts';
+import { MalformedOpError } from '../objects/objects.ts';
 import { Pairing } from '../pairing.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { seconds } from '../wording.ts';
@@ -49,7 +49,7 @@ export class Leases implements Checker {
     try {
       this.#take(paired.invocation, op);
     } catch (error) {
-      if (!(error instanceof NotUnderstood)) throw error;
+      if (!(error instanceof MalformedOpError)) throw error;
       this.#problem = error.message;
     }
   }
@@ -88,9 +88,10 @@ export class Leases implements Checker {
   #take(invocation: Op, op: Op): void {
     const { f, key = '', value } = invocation;
     const [holder, ttl] = [memberOf(value, 'holder'), memberOf(value, 'ttl')];
-    if (!LEASE_FUNCTIONS.includes(f)) throw new NotUnderstood(op, `expected ${LEASE_FUNCTIONS.join(', ')}`);
+    if (!LEASE_FUNCTIONS.includes(f))
+      throw new MalformedOpError(op, `expected ${LEASE_FUNCTIONS.join(', ')}`);
     if (typeof holder !== 'string' || (f === 'acquire' && typeof ttl !== 'number'))
-      throw new NotUnderstood(invocation, 'expected { holder, ttl }, with ttl in ms');
+      throw new MalformedOpError(invocation, 'expected { holder, ttl }, with ttl in ms');
     const id = JSON.stringify([key, holder]);
     const held = this.#byHolder.get(id);
     if (f === 'release' && op === invocation && held !== undefined) held.release ??= op;

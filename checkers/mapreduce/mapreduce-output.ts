@@ -10,7 +10,7 @@
 import type { Json, Op } from '../../history/op.ts';
 import { counted } from '../listed.ts';
 import { difference, parseResult, type Result } from './mapreduce-result.ts';
-import { NotUnderstood, Objects, type Judgement, type ObjectJudge } from '../objects/objects.ts';
+import { MalformedOpError, Objects, type Judgement, type ObjectJudge } from '../objects/objects.ts';
 
 export const MAPREDUCE_FUNCTIONS = ['run', 'run-module', 'output', 'sequential'] as const;
 
@@ -64,7 +64,7 @@ class JobJudge implements ObjectJudge<MapReduceDetails> {
     if (completion.type !== 'ok') return;
     const { value } = completion;
     const result = f === 'output' && value === null ? null : parseResult(value);
-    if (result === undefined) throw new NotUnderstood(completion, 'expected the result of a job');
+    if (result === undefined) throw new MalformedOpError(completion, 'expected the result of a job');
     if (f === 'sequential') {
       if (result !== null) this.#expected.set(JSON.stringify(invocation.value), result);
       return;

@@ -8,7 +8,7 @@
  */
 import type { Json, Op } from '../../history/op.ts';
 import { counted, listed, type Listed } from '../listed.ts';
-import { NotUnderstood, Objects, type Judgement, type ObjectJudge } from './objects.ts';
+import { MalformedOpError, Objects, type Judgement, type ObjectJudge } from './objects.ts';
 
 export const BANK_FUNCTIONS = ['transfer', 'read'] as const;
 
@@ -94,11 +94,11 @@ class BankJudge implements ObjectJudge<BankDetails> {
 function totalOf(read: Op): number {
   const { value } = read;
   if (typeof value !== 'object' || value === null || Array.isArray(value)) {
-    throw new NotUnderstood(read, 'expected a map of accounts to balances');
+    throw new MalformedOpError(read, 'expected a map of accounts to balances');
   }
   return Object.values(value).reduce<number>((sum, balance: unknown) => {
     const total = typeof balance === 'number' ? sum + balance : NaN;
-    if (!Number.isSafeInteger(total)) throw new NotUnderstood(read, 'expected balances that are integers');
+    if (!Number.isSafeInteger(total)) throw new MalformedOpError(read, 'expected balances that are integers');
     return total;
   }, 0);
 }

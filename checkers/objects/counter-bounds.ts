@@ -18,7 +18,7 @@
  */
 import type { Op, ProcessId } from '../../history/op.ts';
 import { counted, listed, type Listed } from '../listed.ts';
-import { NotUnderstood, Objects, type Judgement, type ObjectJudge } from './objects.ts';
+import { MalformedOpError, Objects, type Judgement, type ObjectJudge } from './objects.ts';
 
 export const COUNTER_FUNCTIONS = ['add', 'read'] as const;
 
@@ -171,7 +171,7 @@ class Bounds {
 
 function integer(op: Op): number {
   if (typeof op.value === 'number' && Number.isSafeInteger(op.value)) return op.value;
-  throw new NotUnderstood(op, 'expected an integer');
+  throw new MalformedOpError(op, 'expected an integer');
 }
 
 function describe({ completed, value, lower, upper }: ReadBounds, errors: number): string {

@@ -39,10 +39,10 @@ export type ObjectsDetails<Details extends Json = Json> = {
 };
 
 /** An op that the checker cannot interpret, such as a sum that is not a number. */
-export class NotUnderstood extends Error {
+export class MalformedOpError extends Error {
   constructor({ index, f }: Op, expectation: string) {
     super(`op ${index} (line ${index + 1} of the history), ${f}: ${expectation}`);
-    this.name = 'NotUnderstood';
+    this.name = 'MalformedOpError';
   }
 }
 
@@ -55,7 +55,7 @@ export interface ObjectKind {
 
 interface Judged {
   readonly judge: ObjectJudge;
-  misfit: NotUnderstood | undefined;
+  malformed: MalformedOpError | undefined;
 }
 
 export class Objects implements Checker {
@@ -78,7 +78,7 @@ export class Objects implements Checker {
       this.#push(op);
     } catch (error) {
       if (error instanceof MalformedHistoryError) this.#unreadable = `malformed history: ${error.message}`;
-      else if (error instanceof NotUnderstood) this.#unreadable = error.message;
+      else if (error instanceof MalformedOpError) this.#unreadable = error.message;
       else throw error;
     }
   }
@@ -86,9 +86,9 @@ export class Objects implements Checker {
   finish(): CheckResult {
     if (this.#unreadable !== undefined) return this.#result('unknown', this.#unreadable, null);
     if (this.#objects.size === 0) return this.#result('unknown', 'no operation to check', null);
-    const objects = [...this.#objects].map(([key, { judge, misfit }]) => ({
+    const objects = [...this.#objects].map(([key, { judge, malformed }]) => ({
       key,
-      ...(misfit ? notUnderstood(misfit) : judge.finish(this.#finalReads)),
+      ...(malformed ? notUnderstood(malformed) : judge.finish(this.#finalReads)),
     }));
     objects.sort((a, b) => ORDER.indexOf(a.verdict) - ORDER.indexOf(b.verdict));
     const verdict = composeVerdicts(objects.map((object) => object.verdict));
@@ -102,22 +102,22 @@ export class Objects implements Checker {
     if (!paired) return;
     const { invocation } = paired;
     if (!this.#functions.has(invocation.f)) {
-      throw new NotUnderstood(invocation, `expected ${this.#kind.functions.join(', ')}`);
+      throw new MalformedOpError(invocation, `expected ${this.#kind.functions.join(', ')}`);
     }
     const object = this.#of(invocation.key ?? '');
-    if (object.misfit) return;
+    if (object.malformed) return;
     try {
       if (paired.kind === 'invoked') object.judge.invoked(invocation);
       else object.judge.completed(invocation, paired.completion);
     } catch (error) {
-      if (!(error instanceof NotUnderstood)) throw error;
-      object.misfit = error;
+      if (!(error instanceof MalformedOpError)) throw error;
+      object.malformed = error;
     }
   }
 
   #of(key: string): Judged {
     let object = this.#objects.get(key);
-    if (!object) this.#objects.set(key, (object = { judge: this.#kind.judge(), misfit: undefined }));
+    if (!object) this.#objects.set(key, (object = { judge: this.#kind.judge(), malformed: undefined }));
     return object;
   }
 
@@ -128,8 +128,8 @@ export class Objects implements Checker {
 
 const ORDER: readonly Verdict[] = ['invalid', 'unknown', 'valid'];
 
-function notUnderstood(misfit: NotUnderstood): { verdict: Verdict; summary: string; details: null } {
-  return { verdict: 'unknown', summary: misfit.message, details: null };
+function notUnderstood(malformed: MalformedOpError): { verdict: Verdict; summary: string; details: null } {
+  return { verdict: 'unknown', summary: malformed.message, details: null };
 }
 
 /** Returns the summary of the worst object, with the number of other objects that share its verdict. */

@@ -2,7 +2,7 @@
 import { isList } from '../../history/json.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { identity } from '../identity.ts';
-import { NotUnderstood } from './objects.ts';
+import { MalformedOpError } from './objects.ts';
 
 /** An add, with the indices of its ops. */
 interface Add {
@@ -94,15 +94,15 @@ export class Elements<E extends Element> {
     return element;
   }
 
-  /** Returns the element of an add. Throws `NotUnderstood` if the add has no value. */
+  /** Returns the element of an add. Throws `MalformedOpError` if the add has no value. */
   added(invocation: Op): E {
-    if (invocation.value === undefined) throw new NotUnderstood(invocation, 'expected an element');
+    if (invocation.value === undefined) throw new MalformedOpError(invocation, 'expected an element');
     return this.of(invocation.value);
   }
 }
 
-/** Returns the elements of a read. Throws `NotUnderstood` if the result is not an array. */
+/** Returns the elements of a read. Throws `MalformedOpError` if the result is not an array. */
 export function contentOf(read: Op): readonly Json[] {
-  if (!isList(read.value)) throw new NotUnderstood(read, 'expected the list of all elements');
+  if (!isList(read.value)) throw new MalformedOpError(read, 'expected the list of all elements');
   return read.value;
 }

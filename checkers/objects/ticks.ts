@@ -10,7 +10,7 @@
  */
 import type { Op } from '../../history/op.ts';
 import { counted, listed, type Listed } from '../listed.ts';
-import { NotUnderstood, Objects, type Judgement, type ObjectJudge } from './objects.ts';
+import { MalformedOpError, Objects, type Judgement, type ObjectJudge } from './objects.ts';
 
 export const TICKS_FUNCTIONS = ['tick'] as const;
 
@@ -56,7 +56,7 @@ class TicksJudge implements ObjectJudge<TicksDetails> {
     this.#floors.delete(invocation.index);
     if (completion.type !== 'ok') return;
     const { value: time, index } = completion;
-    if (typeof time !== 'number') throw new NotUnderstood(completion, 'expected a time, as a number');
+    if (typeof time !== 'number') throw new MalformedOpError(completion, 'expected a time, as a number');
     this.#acknowledged++;
     if (floor !== undefined && time < floor.time) {
       this.#backwards.push({ before: floor.index, told: floor.time, after: index, then: time });

@@ -23,7 +23,7 @@ import { isList } from '../../history/json.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { identity } from '../identity.ts';
 import { counted, listed, type Listed } from '../listed.ts';
-import { NotUnderstood, Objects, type Judgement, type ObjectJudge } from './objects.ts';
+import { MalformedOpError, Objects, type Judgement, type ObjectJudge } from './objects.ts';
 
 export const QUEUE_FUNCTIONS = ['enqueue', 'dequeue', 'drain'] as const;
 
@@ -112,7 +112,7 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
       else this.#empty = Math.max(this.#empty ?? 0, invocation.index);
       return;
     }
-    if (!isList(value)) throw new NotUnderstood(completion, 'expected the list of drained elements');
+    if (!isList(value)) throw new MalformedOpError(completion, 'expected the list of drained elements');
     for (const element of value) this.#cameOut(element);
     this.#drained = Math.max(this.#drained ?? 0, invocation.index);
   }
@@ -144,7 +144,7 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
   }
 
   #enqueued(invocation: Op): Tally {
-    if (invocation.value === undefined) throw new NotUnderstood(invocation, 'expected an element');
+    if (invocation.value === undefined) throw new MalformedOpError(invocation, 'expected an element');
     return this.#of(invocation.value);
   }
 

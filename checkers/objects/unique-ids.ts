@@ -8,7 +8,7 @@ import { formatValue } from '../../history/notation.ts';
 import type { Json, Op, ProcessId } from '../../history/op.ts';
 import { identity } from '../identity.ts';
 import { counted, listed, type Listed } from '../listed.ts';
-import { NotUnderstood, Objects, type Judgement, type ObjectJudge } from './objects.ts';
+import { MalformedOpError, Objects, type Judgement, type ObjectJudge } from './objects.ts';
 
 export const UNIQUE_IDS_FUNCTIONS = ['generate'] as const;
 
@@ -64,7 +64,7 @@ class UniqueIdsJudge implements ObjectJudge<UniqueIdsDetails> {
   completed(_invocation: Op, completion: Op): void {
     if (completion.type !== 'ok') return;
     const { value: id, index, process, node } = completion;
-    if (id === undefined || id === null) throw new NotUnderstood(completion, 'expected an id');
+    if (id === undefined || id === null) throw new MalformedOpError(completion, 'expected an id');
     this.#acknowledged++;
     this.#range.add(id);
     const name = identity(id);

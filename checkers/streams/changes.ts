@@ -6,7 +6,7 @@ import { isList } from '../../history/json.ts';
 import { formatValue } from '../../history/notation.ts';
 import type { Json, Op } from '../../history/op.ts';
 import type { Breach } from '../breaches.ts';
-import { NotUnderstood } from '../objects/objects.ts';
+import { MalformedOpError } from '../objects/objects.ts';
 import { positionOf, type ChangeEvent } from './items.ts';
 
 type Change = Omit<ChangeEvent, 'position'>;
@@ -52,7 +52,8 @@ export class Changes {
       if (change.value === null) {
         const deletes = this.#unsettledDeletes.get(change.key) ?? new Set();
         this.#unsettledDeletes.set(change.key, deletes.add(write));
-      } else if (this.#puts.has(idOf(change))) throw new NotUnderstood(invocation, 'expected a unique value');
+      } else if (this.#puts.has(idOf(change)))
+        throw new MalformedOpError(invocation, 'expected a unique value');
       else this.#puts.set(idOf(change), write);
     }
     this.#pending.set(write.op, { write, floor: this.highest });
@@ -67,7 +68,7 @@ export class Changes {
     // Deleting a missing key changes nothing.
     if (write.outcome === 'fail' || (invocation.f === 'delete' && completion.value == null)) return;
     const position = positionOf(completion.value);
-    if (position === undefined) throw new NotUnderstood(completion, 'expected a position, as an integer');
+    if (position === undefined) throw new MalformedOpError(completion, 'expected a position, as an integer');
     const other = this.known.get(position);
     if (floor !== undefined && position <= floor.position) {
       const what = `op ${write.op} got position ${position}, although op ${floor.op} had already got ${floor.position}`;
@@ -124,10 +125,10 @@ function changesOf(invocation: Op): readonly Change[] {
   const isPair = (pair: Json): boolean => isList(pair) && typeof pair[0] === 'string' && pair[1] != null;
   if (f === 'batch') {
     if (!isList(value) || value.length === 0 || !value.every(isPair))
-      throw new NotUnderstood(invocation, 'expected a list of [key, value] pairs');
+      throw new MalformedOpError(invocation, 'expected a list of [key, value] pairs');
     return (value as readonly (readonly [string, Json])[]).map(([key, value]) => ({ key, value }));
   }
   if (key === undefined || (f === 'put' && value === null))
-    throw new NotUnderstood(invocation, f === 'put' ? 'expected a key and a value' : 'expected a key');
+    throw new MalformedOpError(invocation, f === 'put' ? 'expected a key and a value' : 'expected a key');
   return [{ key, value: f === 'put' ? value : null }];
 }

@@ -8,7 +8,7 @@ import { memberOf } from '../../history/json.ts';
 import type { Op } from '../../history/op.ts';
 import { breached, type Breach } from '../breaches.ts';
 import { counted } from '../listed.ts';
-import { NotUnderstood } from '../objects/objects.ts';
+import { MalformedOpError } from '../objects/objects.ts';
 import { Pairing } from '../pairing.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { Changes } from './changes.ts';
@@ -46,7 +46,7 @@ export class Watch implements Checker {
       if (paired.kind === 'invoked') this.#invoked(op);
       else this.#completed(paired.invocation, op);
     } catch (error) {
-      if (!(error instanceof NotUnderstood)) throw error;
+      if (!(error instanceof MalformedOpError)) throw error;
       this.#problem = error.message;
     }
   }
@@ -73,7 +73,7 @@ export class Watch implements Checker {
   #invoked(invocation: Op): void {
     const { f, index, value } = invocation;
     if (!WATCH_FUNCTIONS.includes(f))
-      throw new NotUnderstood(invocation, `expected ${WATCH_FUNCTIONS.join(', ')}`);
+      throw new MalformedOpError(invocation, `expected ${WATCH_FUNCTIONS.join(', ')}`);
     if (WRITES.includes(f)) this.#changes.invoked(invocation);
     else if (f === 'trim') this.#trims.set(index, positionOf(value) ?? malformed(invocation, 'a position'));
   }
@@ -138,7 +138,7 @@ export class Watch implements Checker {
 }
 
 function malformed(op: Op, expected: string): never {
-  throw new NotUnderstood(op, `expected ${expected}`);
+  throw new MalformedOpError(op, `expected ${expected}`);
 }
 
 function result(verdict: CheckResult['verdict'], summary: string): CheckResult {

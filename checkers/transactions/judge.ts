@@ -75,7 +75,7 @@ export type Proof = { readonly mayBreakWeaker?: boolean } &
       }
   );
 
-export interface Judged {
+export interface JudgedTransactions {
   /** The violated levels, each with its proof. */
   readonly broken: ReadonlyMap<Level, Proof>;
   readonly undecided: ReadonlySet<Level>;
@@ -130,7 +130,7 @@ const BY_LACKS: readonly (readonly [Level, stronger: Level, kinds: number])[] = 
   ['session-causal', 'session-snapshot-isolation', WRITE_READ | SESSION],
 ];
 
-export function judgeLists(recording: Recording): Judged {
+export function judgeLists(recording: Recording): JudgedTransactions {
   // The common case: a strictly serializable history satisfies every level.
   const level = replayed(recording);
   if (level === 'strict-serializable') return { broken: new Map(), undecided: new Set() };
@@ -140,7 +140,7 @@ export function judgeLists(recording: Recording): Judged {
 /**
  * `likely` is the level that the history probably satisfies. It is checked first, because it implies the weaker levels.
  */
-function judge(recording: Recording, dependencies: Dependencies, likely: Level): Judged {
+function judge(recording: Recording, dependencies: Dependencies, likely: Level): JudgedTransactions {
   const { misreads, lines } = dependencies;
   let sessions: Dependencies | undefined;
   /**

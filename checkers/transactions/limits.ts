@@ -5,7 +5,7 @@ import type { Json } from '../../history/op.ts';
 import { Budget, type Resource, WORK_PER_MS } from '../budget.ts';
 import type { CheckResult } from '../types.ts';
 import { initialValueHint } from './initial-value-hint.ts';
-import { type Judged, judgeLists, type Proof } from './judge.ts';
+import { type JudgedTransactions, judgeLists, type Proof } from './judge.ts';
 import { type Level, LEVELS } from './levels.ts';
 import type { Recording } from './recording.ts';
 import { judgeRegisters } from './registers/judge.ts';
@@ -30,11 +30,11 @@ export interface TransactionOptions {
 }
 
 export interface Checked {
-  readonly judged: Judged;
+  readonly judged: JudgedTransactions;
   /** The recording that the proofs refer to. */
   readonly recording: Recording;
   /** The exact dependencies between the transactions, if reads determine them. */
-  readonly dependencies?: Judged['dependencies'];
+  readonly dependencies?: JudgedTransactions['dependencies'];
   /** Sentences to add to the proofs. */
   readonly notes: readonly string[];
 }
@@ -58,7 +58,7 @@ export function checkLevels(
   const budget = new Budget(
     deadline === undefined ? { work: timeout * WORK_PER_MS, memory } : { deadline, memory },
   );
-  const hints = ({ misreads = [] }: Judged): readonly string[] => {
+  const hints = ({ misreads = [] }: JudgedTransactions): readonly string[] => {
     const hasGarbage = initial === null && misreads.some(({ name }) => name === 'garbage read');
     const hint = hasGarbage ? initialValueHint(recording) : undefined;
     return hint === undefined ? [] : [hint];

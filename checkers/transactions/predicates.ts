@@ -6,7 +6,7 @@
 import { isList } from '../../history/json.ts';
 import type { Json, Op } from '../../history/op.ts';
 import type { Paired } from '../pairing.ts';
-import { keyOf, stepsOf, UnfitTransactions, type RawStep } from './steps.ts';
+import { keyOf, stepsOf, MalformedTransactionError, type RawStep } from './steps.ts';
 
 /** The most reads that selects may be expanded to. */
 const MAX_READS = 20_000_000;
@@ -41,7 +41,7 @@ export class PredicateHistory {
       if (!isInsert) continue;
       const rows = this.#groups.get(group) ?? new Set();
       if (typeof value !== 'number' || rows.has(value))
-        throw new UnfitTransactions(
+        throw new MalformedTransactionError(
           `op ${invocation.index}: each row of ${group} must be a number that is inserted only once`,
         );
       this.#groups.set(group, rows.add(value));
@@ -64,7 +64,7 @@ export class PredicateHistory {
         this.#expand(step, commit !== undefined),
       );
       if ((reads += value.length) > MAX_READS)
-        throw new UnfitTransactions(
+        throw new MalformedTransactionError(
           'the selects match too many rows to check; use more groups with fewer rows',
         );
       open.set(index, value);
@@ -89,13 +89,13 @@ export class PredicateHistory {
     const shapeOf = (op: Op): string =>
       JSON.stringify(parsed(op).map((step) => ({ ...step, value: step.isInsert && step.value })));
     if (shapeOf(invocation) !== shapeOf(completion))
-      throw new UnfitTransactions(
+      throw new MalformedTransactionError(
         `op ${completion.index}: its steps differ from those of op ${invocation.index}, which it completes`,
       );
     for (const { isInsert, value } of parsed(completion)) {
       if (isInsert || value === null || (isList(value) && value.every((row) => typeof row === 'number')))
         continue;
-      throw new UnfitTransactions(
+      throw new MalformedTransactionError(
         `op ${completion.index}: expected a list of row numbers, but found ${JSON.stringify(value)}`,
       );
     }
@@ -142,7 +142,9 @@ function parsed({ index, value }: Op): readonly Step[] {
     if ((name !== 'insert' && name !== 'select') || typeof low !== 'number' || typeof high !== 'number') {
       const expected =
         '["insert", group, row], ["select", group, rows] or ["select", [group, low, high], rows]';
-      throw new UnfitTransactions(`op ${index}: expected ${expected}, but found ${JSON.stringify(step)}`);
+      throw new MalformedTransactionError(
+        `op ${index}: expected ${expected}, but found ${JSON.stringify(step)}`,
+      );
     }
     return { isInsert: name === 'insert', group: keyOf([null, group!]), low, high, value: step[2] ?? null };
   });

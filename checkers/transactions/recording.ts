@@ -9,7 +9,7 @@ import type { Json } from '../../history/op.ts';
 import { identity } from '../identity.ts';
 import { initialValueOf } from './initial-values.ts';
 import { Integers } from './integers.ts';
-import { functionOf, keyOf, type RawStep, stepsOf, UnfitTransactions } from './steps.ts';
+import { functionOf, keyOf, type RawStep, stepsOf, MalformedTransactionError } from './steps.ts';
 
 export const OK = 0;
 export const FAILED = 1;
@@ -170,7 +170,7 @@ export class Recording {
   }
 
   #refuse(transaction: number, op: number): never {
-    throw new UnfitTransactions(
+    throw new MalformedTransactionError(
       `op ${op}: its steps differ from those of op ${this.begins.at(transaction)}, which it completes`,
     );
   }
@@ -184,7 +184,7 @@ export class Recording {
     else if (value === null || isList(value))
       this.reads.push(this.#lengthOf(key, this.#withoutPrefix(reader, key, value ?? [])));
     else {
-      throw new UnfitTransactions(
+      throw new MalformedTransactionError(
         `op ${op}: expected a list from the read of ${name}, but found ${JSON.stringify(value)}`,
       );
     }
@@ -195,7 +195,7 @@ export class Recording {
   #prefixOf(key: number): readonly Json[] {
     const { name, initialValue } = this.keys[key]!;
     if (initialValue === null || isList(initialValue)) return initialValue ?? NO_PREFIX;
-    throw new UnfitTransactions(
+    throw new MalformedTransactionError(
       `${name} is a list, but its initial value (--init) is ${JSON.stringify(initialValue)}`,
     );
   }
@@ -235,7 +235,7 @@ export class Recording {
   #on(what: 'lists' | 'registers', op: number): void {
     this.#holds ??= what;
     if (this.#holds !== what) {
-      throw new UnfitTransactions(
+      throw new MalformedTransactionError(
         `op ${op}: these transactions are on ${this.#holds}, and this one is on ${what}; check them separately`,
       );
     }
@@ -249,7 +249,7 @@ export class Recording {
     const key = this.key(keyOf(step));
     const first = (this.#writtenKeys[key] ??= step[1]!);
     if (typeof first === typeof step[1]) return key;
-    throw new UnfitTransactions(
+    throw new MalformedTransactionError(
       `op ${op}: the key ${formatValue(step[1]!)} appears as ${formatValue(first)} earlier; write each key in one way`,
     );
   }

@@ -10,7 +10,7 @@
 import type { Json } from '../../history/op.ts';
 import { type Budget, withinBudget } from '../budget.ts';
 import { combinations } from './combinations.ts';
-import { type Judged, judgeLists, type Proof } from './judge.ts';
+import { type JudgedTransactions, judgeLists, type Proof } from './judge.ts';
 import { implies, type Level, LEVELS } from './levels.ts';
 import { FAILED, OK, Recording, UNKNOWN } from './recording.ts';
 
@@ -30,7 +30,7 @@ interface Repeated {
 type Assignment = ReadonlyMap<number, readonly number[] | null>;
 
 export interface JudgedLists {
-  readonly judged: Judged;
+  readonly judged: JudgedTransactions;
   /** The recording that the proofs refer to. */
   readonly recording: Recording;
   readonly omitsElements: boolean;
@@ -45,7 +45,10 @@ export function judgeRepeatedElements(original: Recording, budget: Budget, assig
   const likely = repeated.map(
     ({ element, possible, failed }) => [element, [...possible, ...failed]] as const,
   );
-  const judge = (changes: Assignment, within: Budget): { recording: Recording; judged: Judged } => {
+  const judge = (
+    changes: Assignment,
+    within: Budget,
+  ): { recording: Recording; judged: JudgedTransactions } => {
     const recording = rewritten(original, new Map([...likely, ...changes]), within);
     return { recording, judged: judgeLists(recording) };
   };

@@ -7,21 +7,21 @@ import { isList } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
 
 /** The transactions cannot be checked. The message names the op and the reason. */
-export class UnfitTransactions extends Error {}
+export class MalformedTransactionError extends Error {}
 
 /** `[function, key, value]`. Read in place without copying, because there are millions of steps. */
 export type RawStep = readonly Json[];
 
 export function stepsOf(op: number, value: Json | undefined): readonly RawStep[] {
   if (!isList(value))
-    throw new UnfitTransactions(`op ${op}: expected a list of steps, such as [["r","x",null]]`);
+    throw new MalformedTransactionError(`op ${op}: expected a list of steps, such as [["r","x",null]]`);
   // The cast is unchecked here, because `functionOf` validates each step.
   return value as readonly RawStep[];
 }
 
 export function functionOf(op: number, step: RawStep): 'read' | 'append' | 'write' {
   if (!isList(step) || step.length < 2) {
-    throw new UnfitTransactions(
+    throw new MalformedTransactionError(
       `op ${op}: expected a step [function, key, value], but found ${JSON.stringify(step)}`,
     );
   }
@@ -38,11 +38,11 @@ export function functionOf(op: number, step: RawStep): 'read' | 'append' | 'writ
     case 'put':
     case 'set':
       if ((step[2] ?? null) !== null) return 'write';
-      throw new UnfitTransactions(
+      throw new MalformedTransactionError(
         `op ${op}: null is written to ${keyOf(step)}, which reads could not tell from nothing written`,
       );
     default:
-      throw new UnfitTransactions(
+      throw new MalformedTransactionError(
         `op ${op}: expected steps r with append (lists) or w (registers), but found ${name}`,
       );
   }

@@ -18,7 +18,7 @@ import { titleOf } from './explain.ts';
 import { type Level, LEVELS, type RequestedLevel, strongest } from './levels.ts';
 import { type Checked, checkLevels, EXCEEDED, type TransactionOptions } from './limits.ts';
 import { FAILED, Recording, UNKNOWN } from './recording.ts';
-import { UnfitTransactions } from './steps.ts';
+import { MalformedTransactionError } from './steps.ts';
 import { Timings } from './timings.ts';
 import { hasPredicates, PredicateHistory } from './predicates.ts';
 import { decide, levelToJudge, type Decision } from './requested.ts';
@@ -73,7 +73,7 @@ export class Transactions implements Checker {
       else if (this.#unfit === undefined) this.#accept(paired);
     } catch (error) {
       if (error instanceof MalformedHistoryError) this.#malformed = `malformed history: ${error.message}`;
-      else if (error instanceof UnfitTransactions) this.#unfit = error.message;
+      else if (error instanceof MalformedTransactionError) this.#unfit = error.message;
       else throw error;
     }
   }
@@ -155,7 +155,7 @@ export class Transactions implements Checker {
     try {
       if (this.#unfit === undefined) for (const paired of predicates.expanded()) this.#record(paired);
     } catch (error) {
-      if (!(error instanceof UnfitTransactions)) throw error;
+      if (!(error instanceof MalformedTransactionError)) throw error;
       this.#unfit = error.message;
     }
   }

@@ -6,7 +6,7 @@ import type { Value } from 'porcupine-ts';
 import type { RequestedLevel } from '../../checkers/transactions/levels.ts';
 import type { CheckResult } from '../../checkers/types.ts';
 import { HistoryFormatError } from '../../history/reader.ts';
-import { limitsOf, prepare, type CheckRequest } from '../judge/history-question.ts';
+import { limitsOf, prepare, type CheckRequest } from '../judge/prepare.ts';
 import { Judgement } from '../judge/judge.ts';
 import { judgePrepared } from '../judge/judged.ts';
 import { CHECK_MEMORY, CHECK_TIMEOUT_MS } from '../judge/limits.ts';
@@ -24,7 +24,7 @@ export async function judgeTransactions(
   level: RequestedLevel,
   { init, timeout, memory }: IsolationOptions = {},
 ): Promise<Judged> {
-  const wishes: CheckRequest = {
+  const checkRequest: CheckRequest = {
     checker: 'transactions',
     level,
     ...(init !== undefined && { init }),
@@ -34,7 +34,9 @@ export async function judgeTransactions(
     isMemoryDefault: memory === undefined,
   };
   const checks =
-    typeof history === 'string' ? await ofFile(history, wishes) : await ofOps(history, level, wishes);
+    typeof history === 'string'
+      ? await ofFile(history, checkRequest)
+      : await ofOps(history, level, checkRequest);
   const { verdict } = checks.find(({ checker }) => checker === 'transactions')!;
   const told = checks.filter((check) => check.checker === 'transactions');
   const said = { valid: `${level}`, invalid: `not ${level}`, unknown: `unknown whether ${level}` }[verdict];
@@ -45,25 +47,32 @@ export async function judgeTransactions(
 async function ofOps(
   history: Exclude<GivenHistory, string>,
   level: RequestedLevel,
-  wishes: CheckRequest,
+  checkRequest: CheckRequest,
 ): Promise<readonly CheckResult[]> {
   const judgement = new Judgement({
     workload: {},
     checks: ['transactions'],
     require: undefined,
-    timeout: wishes.timeout,
-    limits: limitsOf(wishes, { model: undefined }),
-    linearizable: { memory: wishes.memory, modelOptions: { initial: (wishes.init ?? null) as Value } },
+    timeout: checkRequest.timeout,
+    limits: limitsOf(checkRequest, { model: undefined }),
+    linearizable: {
+      memory: checkRequest.memory,
+      modelOptions: { initial: (checkRequest.init ?? null) as Value },
+    },
     level,
   });
   for (const op of opsOf(history)) judgement.push(op);
   return (await judgement.finish()).checks as readonly CheckResult[];
 }
 
-async function ofFile(path: string, wishes: CheckRequest): Promise<readonly CheckResult[]> {
+async function ofFile(path: string, checkRequest: CheckRequest): Promise<readonly CheckResult[]> {
   const silent = { read: () => {}, checked: () => {}, clear: () => {} };
   try {
-    const { judged } = await judgePrepared(await prepare(path, wishes, false, silent), wishes, silent);
+    const { judged } = await judgePrepared(
+      await prepare(path, checkRequest, false, silent),
+      checkRequest,
+      silent,
+    );
     return judged.checks as readonly CheckResult[];
   } catch (error) {
     if (error instanceof AmbiguousHistoryError || error instanceof HistoryFormatError)

@@ -16,15 +16,15 @@ import { isClientOp, type Op } from '../../history/op.ts';
 import { HistoryFormatError } from '../../history/reader.ts';
 import { workloads } from '../../workloads/index.ts';
 import { Explainer, type Explanation } from '../explain/index.ts';
-import { askedOf } from '../judge/asked.ts';
-import { prepare, type CheckRequest } from '../judge/history-question.ts';
+import { historyJudgeOptions } from '../judge/history-options.ts';
+import { prepare, type CheckRequest } from '../judge/prepare.ts';
 import { Judgement } from '../judge/judge.ts';
 import { judgePrepared } from '../judge/judged.ts';
-import { aboutOf } from '../judge/meaning-words.ts';
+import { aboutOf } from '../judge/interpretation-text.ts';
 import type { FailedCas, Interpretation, NilReads } from '../judge/interpretation.ts';
-import { meaningOf } from '../judge/meaning.ts';
-import { otherChoice, PATIENCE_MS, type OtherChoice } from '../judge/other-choice.ts';
-import { Surveyor } from '../judge/survey.ts';
+import { interpretationOf } from '../judge/interpret.ts';
+import { otherChoice, RECHECK_TIMEOUT_MS, type OtherChoice } from '../judge/other-choice.ts';
+import { HistoryProfiler } from '../judge/history-profile.ts';
 import { Translator } from '../interpret/translator.ts';
 import { AmbiguousHistoryError } from '../interpret/ambiguous-history-error.ts';
 import { checkLines, warningLines } from '../report/terminal/verdict.ts';
@@ -102,19 +102,19 @@ export async function judgeHistory(
 }
 
 async function ofOps(ops: readonly Op[], model: GivenModel, options: LinearizableOptions): Promise<Found> {
-  const surveyor = new Surveyor();
+  const surveyor = new HistoryProfiler();
   for (const op of ops) surveyor.push(op);
-  const survey = surveyor.finish();
+  const profile = surveyor.finish();
   const judged = async (
-    wishes: CheckRequest,
+    checkRequest: CheckRequest,
     explain: boolean,
   ): Promise<Found & { readonly meaning: Interpretation }> => {
-    const meaning = orMistake(() => meaningOf(survey, 'jsonl', undefined, wishes));
+    const meaning = orMistake(() => interpretationOf(profile, 'jsonl', undefined, checkRequest));
     const { reading, ...asked } = orMistake(() =>
-      askedOf(meaning, undefined, wishes.timeout, wishes.ownModel),
+      historyJudgeOptions(meaning, undefined, checkRequest.timeout, checkRequest.ownModel),
     );
     const meant = meantOps(ops, reading?.wording);
-    const linearizable = { ...asked.linearizable, memory: wishes.memory, explain };
+    const linearizable = { ...asked.linearizable, memory: checkRequest.memory, explain };
     const judgement = new Judgement({ ...asked, linearizable });
     for (const op of meant) judgement.push(op);
     const { verdict, checks, ops: operations } = await judgement.finish();
@@ -124,15 +124,15 @@ async function ofOps(ops: readonly Op[], model: GivenModel, options: Linearizabl
     const explanation = explainer?.finish();
     return { verdict, checks: results, explanation, operations, about: aboutOf(meaning), meaning };
   };
-  const wishes = wishesOf(model, options);
-  const found = await judged(wishes, true);
+  const checkRequest = wishesOf(model, options);
+  const found = await judged(checkRequest, true);
   const { verdict, checks } = found;
   const other = await otherChoice(
     found.meaning,
     { verdict, checks: checks as RunVerdict['checks'] },
-    async (said) => {
-      const timeout = Math.min(wishes.timeout, PATIENCE_MS);
-      return (await judged({ ...wishes, ...said, timeout }, false)).verdict;
+    async (userOptions) => {
+      const timeout = Math.min(checkRequest.timeout, RECHECK_TIMEOUT_MS);
+      return (await judged({ ...checkRequest, ...userOptions, timeout }, false)).verdict;
     },
   );
   return { ...found, otherChoice: other };
@@ -161,11 +161,11 @@ async function ofFile(
   options: LinearizableOptions,
 ): Promise<Found> {
   const silent = { read: () => {}, checked: () => {}, clear: () => {} };
-  const wishes = wishesOf(model, options);
+  const checkRequest = wishesOf(model, options);
   try {
     const { prepared, judged, explanation, otherChoice } = await judgePrepared(
-      await prepare(path, wishes, false, silent),
-      wishes,
+      await prepare(path, checkRequest, false, silent),
+      checkRequest,
       silent,
     );
     const { verdict, checks, ops: operations } = judged;
@@ -180,11 +180,11 @@ async function ofFile(
 
 /** Converts the model and options to a check request. Throws `HistoryMistake` if the model name is unknown. */
 function wishesOf(model: GivenModel | undefined, options: LinearizableOptions): CheckRequest {
-  const { timeout = TIMEOUT_MS, memory = MEMORY, keepIn: _, map, init, ...said } = options;
+  const { timeout = TIMEOUT_MS, memory = MEMORY, keepIn: _, map, init, ...userOptions } = options;
   if (typeof model === 'string' && modelNamed(model) === undefined && !Object.hasOwn(workloads, model))
     throw new HistoryMistake(`there is no model ${model}: expected one of ${Object.keys(models).join(', ')}`);
   return {
-    ...said,
+    ...userOptions,
     ...(init !== undefined && { init: givenValue(init, 'init') }),
     checker: 'linearizable',
     timeout,
@@ -208,14 +208,14 @@ function orMistake<T>(decide: () => T): T {
 function messageOf(found: Found, command: string | undefined): string {
   const { verdict, checks, explanation, operations, about, otherChoice: other } = found;
   const told = verdict === 'valid' ? checks : checks.filter((check) => check.verdict !== 'valid');
-  const said =
+  const userOptions =
     verdict === 'invalid'
       ? 'not linearizable'
       : verdict === 'valid'
         ? 'linearizable'
         : 'unknown whether linearizable';
   const lines = [
-    `${said}: ${operations} operations, ${about}`,
+    `${userOptions}: ${operations} operations, ${about}`,
     ...warningLines(checks),
     ...checkLines(verdict, told, explanation),
     ...(other === undefined ? [] : ['', `with ${other.option} it is ${other.verdict}: ${other.why}`]),
@@ -240,10 +240,10 @@ function commandFor(
     ['failed-cas', failedCas],
     ['map', names.length === 0 ? undefined : names.join(',')],
   ];
-  const said = options.flatMap(([name, value]) =>
+  const userOptions = options.flatMap(([name, value]) =>
     value === undefined ? [] : [` --${name} ${shellWord(value)}`],
   );
-  return `faultline check ${shellWord(relative(process.cwd(), path) || '.')}${said.join('')} --checker linearizable`;
+  return `faultline check ${shellWord(relative(process.cwd(), path) || '.')}${userOptions.join('')} --checker linearizable`;
 }
 
 /**

@@ -3,7 +3,7 @@ import { Command, CommanderError } from 'commander';
 import { version } from '../runner/environment.ts';
 import { respectNoColour } from '../words/colours.ts';
 import { EXIT } from './exit-codes.ts';
-import type { MeaningNames } from './options/meaning-options.ts';
+import type { InterpretationNames } from './options/interpretation-options.ts';
 import { stderr, stdout } from './output.ts';
 
 respectNoColour(process.env);
@@ -35,7 +35,7 @@ Exit codes: 0 the verdict is as expected, 1 a violation (or an expected one was 
 130 interrupted, 254 invalid arguments or plan, 255 internal error.`,
     );
 
-type Names = () => Promise<MeaningNames>;
+type Names = () => Promise<InterpretationNames>;
 
 /**
  * The subcommands, in help order. Each `command.ts` declares only arguments and options and imports its
@@ -66,7 +66,7 @@ const COMMANDS: { readonly [name: string]: (names: Names) => Promise<Command> } 
   complete: async () => (await import('./complete/command.ts')).completeCommand(knownFor),
 };
 
-const allNames: Names = async () => (await import('./options/meaning-names.ts')).meaningNames;
+const allNames: Names = async () => (await import('./options/interpretation-names.ts')).interpretationNames;
 const noNames: Names = () => Promise.resolve({ models: [], workloads: [], checkers: [], levels: [] });
 
 /** Builds commands for help and completion only, without loading the choices of their options. */

@@ -1,6 +1,6 @@
 /** An operation on the violated object, with its invocation and completion combined. */
 import { MISMATCH, type Json, type ProcessId } from '../../history/op.ts';
-import type { Happening } from './scene.ts';
+import type { KeyOperation } from './scene.ts';
 
 export interface Act {
   /** Index of the invocation, which identifies the operation in explanations. */
@@ -25,7 +25,7 @@ export interface Act {
   readonly isInProof?: boolean;
 }
 
-export function actOf({ invocation, completion }: Happening): Act {
+export function actOf({ invocation, completion }: KeyOperation): Act {
   const outcome =
     completion === undefined || completion.type === 'info'
       ? 'unknown'

@@ -8,7 +8,7 @@ import type { Json } from '../../history/op.ts';
 import { mayCount, type Act } from './act.ts';
 import { whose, type Finding } from './say.ts';
 import { isSame, shown, textOf } from './value.ts';
-import { makersOf, type Sight, type Versions } from './versions.ts';
+import { makersOf, type ValueObservation, type Versions } from './versions.ts';
 
 /** The operations that bound the interval in which a value was present. */
 interface Lifetime {
@@ -17,7 +17,7 @@ interface Lifetime {
   readonly lastBegun: Act;
 }
 
-export function overlapping({ act: last }: Sight, versions: Versions): Finding | undefined {
+export function overlapping({ act: last }: ValueObservation, versions: Versions): Finding | undefined {
   // The value after an append is not just its argument, so this analysis does not apply.
   if (versions.changes.some(({ act }) => act.f === 'append')) return undefined;
   // Try the operations of the counterexample first, so that the sentences cite the same operations as the table.

@@ -2,7 +2,7 @@
 import type { Json } from '../../history/op.ts';
 import type { About } from './about.ts';
 import type { Act } from './act.ts';
-import type { Sight } from './versions.ts';
+import type { ValueObservation } from './versions.ts';
 
 /** For this long after an acknowledgement, in nanoseconds, another node that lacks the write may only be behind. */
 const REPLICATION_LAG = 1e9;
@@ -11,7 +11,7 @@ export interface MissedWrite {
   readonly write: Act;
   /** The operation that should have seen the write. */
   readonly last: Act;
-  readonly sights: readonly Sight[];
+  readonly sights: readonly ValueObservation[];
   /** Whether a value that was read shows that the write survived. */
   hasWrite(saw: Json): boolean;
   /** Whether a value that was read certainly lacks the write. */

@@ -12,9 +12,9 @@ import { overlapping } from './lifetimes.ts';
 import { lostWriteSentence } from './lost-write.ts';
 import { invokedAt, refused, since, typeHint, who, whose, type Finding } from './say.ts';
 import { isSame, shown, textOf } from './value.ts';
-import { makersOf, seenBy, type Change, type Sight, type Versions } from './versions.ts';
+import { makersOf, seenBy, type Change, type ValueObservation, type Versions } from './versions.ts';
 
-export function sightIn(last: Sight, versions: Versions, about: About): Finding | undefined {
+export function sightIn(last: ValueObservation, versions: Versions, about: About): Finding | undefined {
   return (
     outOfNowhere(last, versions, about) ??
     replaced(last, versions, about) ??
@@ -26,7 +26,7 @@ export function sightIn(last: Sight, versions: Versions, about: About): Finding 
 }
 
 function outOfNowhere(
-  { act: last, saw }: Sight,
+  { act: last, saw }: ValueObservation,
   { changes, initial }: Versions,
   about: About,
 ): Finding | undefined {
@@ -75,7 +75,7 @@ function argument(value: Json): string {
 }
 
 /** Detects that a later write, acknowledged before `last` began, had overwritten the observed value. */
-function replaced(last: Sight, versions: Versions, about: About): Finding | undefined {
+function replaced(last: ValueObservation, versions: Versions, about: About): Finding | undefined {
   const { act, saw } = last;
   const makers = makersOf(saw, versions, act).map((maker) => maker.act);
   const made = endOf(makers);
@@ -125,7 +125,7 @@ function replaced(last: Sight, versions: Versions, about: About): Finding | unde
 function lossOf(
   over: Act,
   later: readonly Change[],
-  last: Sight,
+  last: ValueObservation,
   { sights }: Versions,
   about: About,
 ): string | undefined {
@@ -138,11 +138,11 @@ function lossOf(
 }
 
 /** Detects a value that reappeared: another value was observed after all possible writes of this one had ended. */
-function comeBack({ act: last, saw }: Sight, versions: Versions): Finding | undefined {
+function comeBack({ act: last, saw }: ValueObservation, versions: Versions): Finding | undefined {
   const makers = makersOf(saw, versions, last).map(({ act }) => act);
   const made = endOf(makers);
   const begun = beginnings(versions, last);
-  let first: Sight | undefined;
+  let first: ValueObservation | undefined;
   for (const sight of versions.sights) {
     const { act } = sight;
     if (act === last || !isBefore(act, last) || isSame(sight.saw, saw)) continue;
@@ -200,7 +200,7 @@ function beginnings({ changes, initial }: Versions, last: Act): ReadonlyMap<stri
 }
 
 /** Detects that a compare-and-set had already replaced the observed value, which was present only once. */
-function usedTwice({ act: last, saw }: Sight, versions: Versions): Finding | undefined {
+function usedTwice({ act: last, saw }: ValueObservation, versions: Versions): Finding | undefined {
   if (!isMadeOnce(saw, versions, last)) return undefined;
   const other = versions.sights.find(
     ({ act, saw: found }) =>
@@ -239,7 +239,7 @@ function isMadeOnce(value: Json, versions: Versions, last: Act): boolean {
 }
 
 /** Detects two values that were observed in both orders. */
-function disagreement({ act: last }: Sight, versions: Versions): Finding | undefined {
+function disagreement({ act: last }: ValueObservation, versions: Versions): Finding | undefined {
   // Limit the search to recent observations, because all pairs are compared.
   const some = versions.sights
     .filter(({ act }) => act.end <= last.end)
@@ -258,7 +258,11 @@ function disagreement({ act: last }: Sight, versions: Versions): Finding | undef
 
 const MAX_SIGHTS = 60;
 
-function* pairs(sights: readonly Sight[], first: Json, second: Json): Iterable<readonly [Sight, Sight]> {
+function* pairs(
+  sights: readonly ValueObservation[],
+  first: Json,
+  second: Json,
+): Iterable<readonly [ValueObservation, ValueObservation]> {
   const later = sights.filter(({ saw }) => isSame(saw, second));
   for (const a of sights) {
     if (!isSame(a.saw, first)) continue;
@@ -267,8 +271,11 @@ function* pairs(sights: readonly Sight[], first: Json, second: Json): Iterable<r
   }
 }
 
-function ordersText(one: readonly [Sight, Sight], other: readonly [Sight, Sight]): string {
-  const text = ([a, b]: readonly [Sight, Sight]): string =>
+function ordersText(
+  one: readonly [ValueObservation, ValueObservation],
+  other: readonly [ValueObservation, ValueObservation],
+): string {
+  const text = ([a, b]: readonly [ValueObservation, ValueObservation]): string =>
     `process ${a.act.process} saw ${shown(a.saw)} (op ${a.act.op}) before process ${b.act.process} saw ${shown(b.saw)} (op ${b.act.op})`;
   return `Two contradictory orders were seen: ${text(one)}, and ${text(other)}. Neither value was written more than once.`;
 }

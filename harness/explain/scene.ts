@@ -8,7 +8,7 @@ import { isClientOp, type Json, type Op, type ProcessId } from '../../history/op
 import { textOf } from './value.ts';
 
 /** An operation on the key: its invocation and its completion, if any. */
-export interface Happening {
+export interface KeyOperation {
   readonly invocation: Op;
   completion: Op | undefined;
 }
@@ -21,13 +21,13 @@ export interface Belief {
 }
 
 export class Scene {
-  readonly happenings: Happening[] = [];
+  readonly happenings: KeyOperation[] = [];
   /** Index of the `final-reads` entry, after which the runner reads the final state. */
   finalReads: number | undefined;
   /** Whether Faultline recorded the history. */
   isOurs = false;
   readonly #key: string | undefined;
-  readonly #open = new Map<ProcessId, Happening>();
+  readonly #open = new Map<ProcessId, KeyOperation>();
   readonly #faults = new FaultLog();
   readonly #beliefs = new Map<string, Belief[]>();
   /** Maps each value written to other keys to the first such key. */

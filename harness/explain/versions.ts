@@ -11,14 +11,14 @@ export interface Change {
 }
 
 /** An operation that observed the value `saw`. */
-export interface Sight {
+export interface ValueObservation {
   readonly act: Act;
   readonly saw: Json;
 }
 
 export interface Versions {
   readonly changes: readonly Change[];
-  readonly sights: readonly Sight[];
+  readonly sights: readonly ValueObservation[];
   readonly initial: Json | undefined;
 }
 

@@ -4,12 +4,12 @@ import type { Plan } from '../plan/index.ts';
 import { AHEAD } from './ahead.ts';
 import { explore, type ExploreOptions, type SeedRunner } from './explore.ts';
 import { catalogue, planFrom, SMALL } from './fixtures/plans.ts';
-import type { Judged, SeedOutcome } from './outcome.ts';
+import type { JudgedSeed, SeedOutcome } from './outcome.ts';
 import { spaceOf } from './space.ts';
 
 const space = spaceOf(planFrom(SMALL), catalogue);
 
-const judged = (more: Partial<Judged> = {}): Judged => ({
+const judged = (more: Partial<JudgedSeed> = {}): JudgedSeed => ({
   kind: 'judged',
   verdict: 'valid',
   problems: [],
@@ -19,7 +19,7 @@ const judged = (more: Partial<Judged> = {}): Judged => ({
   events: 100,
   ...more,
 });
-const invalid = (summary: string, checker = 'linearizable'): Judged =>
+const invalid = (summary: string, checker = 'linearizable'): JudgedSeed =>
   judged({ verdict: 'invalid', problems: [{ checker, verdict: 'invalid', summary }] });
 
 interface Ran {
@@ -176,7 +176,7 @@ describe('when it ends', () => {
 
 describe('steering', () => {
   /** Returns an outcome that reaches a rare mark only for certain plan settings, which steering can then learn. */
-  const marked = ({ workload, nemesis, system }: Plan): Judged =>
+  const marked = ({ workload, nemesis, system }: Plan): JudgedSeed =>
     judged({
       marks: {
         leader: 1 + nemesis.length,

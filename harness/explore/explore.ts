@@ -13,7 +13,7 @@ import { Coverage } from './coverage.ts';
 import { Failures } from './failures.ts';
 import { Meetings } from './met.ts';
 import { withoutKnown, type Known } from './known.ts';
-import { folderOf, type Judged, type SeedOutcome } from './outcome.ts';
+import { folderOf, type JudgedSeed, type SeedOutcome } from './outcome.ts';
 import { ProgramSteering } from './program-steering.ts';
 import type { Space } from './space.ts';
 import { Steering } from './steering.ts';
@@ -61,7 +61,7 @@ export interface ExploreOptions {
   /** Called after each finished seed. */
   readonly onSeed?: (progress: Explored) => void;
   /** Called for each seed that ran on another host than its plan's. */
-  readonly onFallback?: (fallback: NonNullable<Judged['fallback']>) => void;
+  readonly onFallback?: (fallback: NonNullable<JudgedSeed['fallback']>) => void;
   /** Saves the plan of a failing seed and returns the file's path. */
   readonly save: (plan: Plan) => string;
   /** Returns the current time in ms. */
@@ -95,7 +95,7 @@ interface Begun {
   outcome: SeedOutcome | undefined;
 }
 
-/** Rejects with `Unexplorable` if a seed has no valid plan. */
+/** Rejects with `UnexplorableError` if a seed has no valid plan. */
 export async function explore(space: Space, options: ExploreOptions): Promise<Explored> {
   const { runner, first, seeds, duration, jobs, steer, keepGoing, now = () => performance.now() } = options;
   const { index, of } = options.shard ?? WHOLE;
@@ -180,7 +180,7 @@ export async function explore(space: Space, options: ExploreOptions): Promise<Ex
   }
 
   /** Returns the outcome without the violations that are known or that the seed's variant expects. */
-  function unexpected({ plan }: Candidate, outcome: Judged): Judged | undefined {
+  function unexpected({ plan }: Candidate, outcome: JudgedSeed): JudgedSeed | undefined {
     if (plan.expect === 'invalid' && space.base.expect === 'valid') return undefined;
     return options.known === undefined ? outcome : withoutKnown(outcome, options.known);
   }

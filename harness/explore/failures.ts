@@ -1,5 +1,5 @@
 /** Groups failing or inconclusive seeds by checker and kind of failure. */
-import type { Judged, Problem, SeedOutcome } from './outcome.ts';
+import type { JudgedSeed, Problem, SeedOutcome } from './outcome.ts';
 import { kindOf } from './signature.ts';
 
 export interface Failure {
@@ -89,7 +89,7 @@ function causeOf(outcome: SeedOutcome): Omit<Problem, 'verdict'> {
   }
 }
 
-function worstOf({ problems, verdict }: Judged): Omit<Problem, 'verdict'> {
+function worstOf({ problems, verdict }: JudgedSeed): Omit<Problem, 'verdict'> {
   return (
     problems.find((problem) => problem.verdict === 'invalid') ??
     problems[0] ?? { checker: 'verdict', summary: verdict }

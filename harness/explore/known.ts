@@ -6,7 +6,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { isSeq, parse, parseDocument, type Document, type YAMLSeq } from 'yaml';
 import { z } from 'zod';
 import { hasVerdict, type FailureGroup } from './failures.ts';
-import type { Judged, Problem } from './outcome.ts';
+import type { JudgedSeed, Problem } from './outcome.ts';
 import { kindOf, signatureOf } from './signature.ts';
 
 const fileSchema = z
@@ -41,7 +41,7 @@ export function addKnown(file: string, groups: readonly FailureGroup[]): number 
 }
 
 /** Returns the outcome without its known violations, or undefined if it has no other violation. */
-export function withoutKnown(outcome: Judged, known: Known): Judged | undefined {
+export function withoutKnown(outcome: JudgedSeed, known: Known): JudgedSeed | undefined {
   const isKnown = ({ checker, kind, summary }: Problem): boolean =>
     known.has(signatureOf({ checker, kind: kind ?? kindOf(summary) }));
   const problems = outcome.problems.filter((problem) => !isKnown(problem));

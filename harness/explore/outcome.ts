@@ -9,7 +9,7 @@ import { observedIn, type Observed } from './observed.ts';
 import { kindOfCheck } from './signature.ts';
 
 export type SeedOutcome =
-  | Judged
+  | JudgedSeed
   /** The run threw or its thread died, so there is no verdict. `isUsers`: the user's own code caused the error. */
   | { readonly kind: 'crashed'; readonly error: string; readonly isUsers?: true; readonly folder?: string }
   /** The run exceeded `limit` ms of wall time, and was ended. */
@@ -17,7 +17,7 @@ export type SeedOutcome =
   /** The run was aborted and is not counted. */
   | { readonly kind: 'aborted' };
 
-export interface Judged {
+export interface JudgedSeed {
   readonly kind: 'judged';
   readonly verdict: Verdict;
   /** The checks that are not valid. */

@@ -6,7 +6,7 @@
 import { stream, subSeed } from '../../nemesis/random.ts';
 import { chance, pick } from '../faults/draw.ts';
 import { aimedPlan, Aims, type Aim } from './aims.ts';
-import type { Judged } from './outcome.ts';
+import type { JudgedSeed } from './outcome.ts';
 import type { Space } from './space.ts';
 import { freshCandidate, validCandidate, type Candidate, type Strategy } from './strategy.ts';
 import { mutate } from './variation.ts';
@@ -44,7 +44,7 @@ export class ProgramSteering implements Strategy {
     return traced(validCandidate(space, seed, (salted) => mutate(space, variation, salted)));
   }
 
-  learn(candidate: Candidate, { observed, marks, verdict }: Judged): void {
+  learn(candidate: Candidate, { observed, marks, verdict }: JudgedSeed): void {
     if (observed === undefined) return;
     const aim = this.#aimed.get(candidate);
     const wasFirst = this.#features.size === 0;

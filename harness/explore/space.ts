@@ -4,7 +4,7 @@
  * election timeout, or leases with faulty clocks, are not bugs in the system.
  */
 import type { FaultName, NemesisEntry } from '../../nemesis/faults.ts';
-import { misfits } from '../../checkers/catalogue.ts';
+import { unsupportedFunctions } from '../../checkers/catalogue.ts';
 import type { Span } from '../../nemesis/entry.ts';
 import type { OptionValue } from '../../systems/contract.ts';
 import type { HostEntry, SystemEntry, WorkloadEntry } from '../fields/catalogue.ts';
@@ -59,15 +59,15 @@ const READ_WEIGHTS: Choice<number> = [1, 3, 10];
 const WEIGHTS: Choice<number> = [0, 0, 1, 3, 10];
 
 /** Thrown if the plan's own faults are impossible in part of the space to explore. */
-export class Unexplorable extends Error {
-  override readonly name = 'Unexplorable';
+export class UnexplorableError extends Error {
+  override readonly name = 'UnexplorableError';
 }
 
 export function systemEntryOf({ system }: Plan, { systems }: Catalogue): SystemEntry {
   return entryOfSystem(system.described ?? system.extension, systems[system.name])!;
 }
 
-/** Builds the parameter space of a plan. Throws `Unexplorable` if the plan's own faults do not fit it. */
+/** Builds the parameter space of a plan. Throws `UnexplorableError` if the plan's own faults do not fit it. */
 export function spaceOf(given: Plan, catalogue: Catalogue, host: Plan['host'] = 'sim'): Space {
   const system = systemEntryOf(given, catalogue);
   const isProgram = system.isProgram === true;
@@ -153,7 +153,7 @@ function checkKept({ nemesis, explore, system, time }: Plan): void {
   const scene = { nodes: least(explore?.nodes, system.nodes), time: least(explore?.time, time) };
   const lane = nemesis.findIndex((entry) => !fits(entry, scene));
   if (lane < 0) return;
-  throw new Unexplorable(
+  throw new UnexplorableError(
     `nemesis.${lane} can't happen with ${scene.nodes} nodes in ${formatDuration(scene.time)}, which explore may draw; set explore.faults to draw faults that fit, or narrow explore.nodes and explore.time`,
   );
 }
@@ -178,7 +178,9 @@ function opsOf(
 ): Space['ops'] {
   const isLeftOpen = isSame(ops, usualWeights(workload, system));
   const more = (f: string): boolean =>
-    isLeftOpen && system.operations.includes(f) && checks.every((check) => misfits(check, [f]).length === 0);
+    isLeftOpen &&
+    system.operations.includes(f) &&
+    checks.every((check) => unsupportedFunctions(check, [f]).length === 0);
   const fitting = Object.keys(workload.functions).filter((f) => (ops[f] ?? 0) > 0 || more(f));
   return Object.fromEntries(
     fitting.map((f) => [f, workload.finalReads.includes(f) ? READ_WEIGHTS : WEIGHTS]),

@@ -9,7 +9,7 @@
 import { stream } from '../../nemesis/random.ts';
 import { pick, chance } from '../faults/draw.ts';
 import type { Space } from './space.ts';
-import type { Judged } from './outcome.ts';
+import type { JudgedSeed } from './outcome.ts';
 import { freshCandidate, validCandidate, type Candidate, type Strategy } from './strategy.ts';
 import { mutate } from './variation.ts';
 
@@ -45,7 +45,7 @@ export class Steering implements Strategy {
   }
 
   /** Records the marks that a seed reached. Must be called in seed order. */
-  learn(candidate: Candidate, { marks }: Judged): void {
+  learn(candidate: Candidate, { marks }: JudgedSeed): void {
     this.#learned++;
     const reached = Object.keys(marks)
       .filter((mark) => marks[mark]! > 0)

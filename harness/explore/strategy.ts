@@ -1,8 +1,8 @@
 /** How an exploration chooses the plan of each seed. */
 import { subSeed } from '../../nemesis/random.ts';
 import type { Plan } from '../plan/index.ts';
-import type { Judged } from './outcome.ts';
-import { Unexplorable, type Space } from './space.ts';
+import type { JudgedSeed } from './outcome.ts';
+import { UnexplorableError, type Space } from './space.ts';
 import { drawVariation, planOf, type Variation } from './variation.ts';
 
 /** The plan of one seed, with what it was generated from. */
@@ -16,7 +16,7 @@ export interface Candidate {
 export interface Strategy {
   candidateFor(seed: number): Candidate;
   /** Called for each seed with a verdict, in seed order. */
-  learn(candidate: Candidate, outcome: Judged): void;
+  learn(candidate: Candidate, outcome: JudgedSeed): void;
 }
 
 /** Number of variations to generate for a seed before giving up on a valid plan. */
@@ -28,13 +28,14 @@ export function freshCandidate(root: Space, seed: number, source = seed): Candid
   return validCandidate(space, seed, (salted) => drawVariation(space, salted === seed ? source : salted));
 }
 
-/** Calls `vary` with `seed`, and again with other numbers while the plan is invalid. Throws `Unexplorable`. */
+/** Calls `vary` with `seed`, and again with other numbers while the plan is invalid. Throws `UnexplorableError`. */
 export function validCandidate(space: Space, seed: number, vary: (seed: number) => Variation): Candidate {
   for (let attempt = 0; ; attempt++) {
     const variation = vary(attempt === 0 ? seed : subSeed(seed, `attempt ${attempt}`));
     const plan = planOf(space, variation, seed);
     const problem = space.whyInvalid?.(plan);
     if (problem === undefined) return { space, variation, plan };
-    if (attempt === ATTEMPTS) throw new Unexplorable(`the explore section gives no valid plan: ${problem}`);
+    if (attempt === ATTEMPTS)
+      throw new UnexplorableError(`the explore section gives no valid plan: ${problem}`);
   }
 }

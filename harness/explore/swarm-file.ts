@@ -1,6 +1,6 @@
 /** Builds the parameter space for exploring a plan that was loaded from a file. */
 import { loadPlan, type Catalogue, type Overrides, type Plan } from '../plan/index.ts';
-import { Unexplorable, type Space } from './space.ts';
+import { UnexplorableError, type Space } from './space.ts';
 import { swarmOf, type SwarmOptions } from './swarm.ts';
 
 /** `overrides` are those with which `plan` was loaded. */
@@ -22,7 +22,7 @@ export function swarmOfFile(
       fixed: set.map((setting) => setting.split('=', 1)[0]!.trim()),
     });
   } catch (error) {
-    if (error instanceof Unexplorable) return { problem: error.message };
+    if (error instanceof UnexplorableError) return { problem: error.message };
     throw error;
   }
 }

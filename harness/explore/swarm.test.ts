@@ -12,7 +12,7 @@ import { withFallback } from './fallback.ts';
 import { catalogue } from './fixtures/plans.ts';
 import { addKnown, readKnown } from './known.ts';
 import { sequencesIn } from './observed.ts';
-import type { Judged, SeedOutcome } from './outcome.ts';
+import type { JudgedSeed, SeedOutcome } from './outcome.ts';
 import { kindOfCheck } from './signature.ts';
 import type { Space } from './space.ts';
 import { freshCandidate } from './strategy.ts';
@@ -45,7 +45,7 @@ const distinct = (values: readonly unknown[]): string[] => [...new Set(values.ma
 const faultsOf = (plans: readonly Plan[]): string[] =>
   distinct(plans.flatMap(({ nemesis }) => nemesis.map(({ fault }) => fault)));
 
-const judged = (more: Partial<Judged> = {}): Judged => ({
+const judged = (more: Partial<JudgedSeed> = {}): JudgedSeed => ({
   kind: 'judged',
   verdict: 'valid',
   problems: [],
@@ -55,7 +55,7 @@ const judged = (more: Partial<Judged> = {}): Judged => ({
   events: 0,
   ...more,
 });
-const invalid = (...kinds: string[]): Judged =>
+const invalid = (...kinds: string[]): JudgedSeed =>
   judged({
     verdict: 'invalid',
     problems: kinds.map((kind) => ({ checker: 'set', verdict: 'invalid', summary: kind, kind })),

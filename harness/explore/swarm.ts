@@ -7,7 +7,7 @@ import { stream, type Random } from '../../nemesis/random.ts';
 import { chance, pick } from '../faults/draw.ts';
 import type { Catalogue, Plan } from '../plan/index.ts';
 import type { Resolved } from '../plan/resolve.ts';
-import { spaceOf, Unexplorable, type Space } from './space.ts';
+import { spaceOf, UnexplorableError, type Space } from './space.ts';
 
 export interface SwarmOptions {
   readonly catalogue: Catalogue;
@@ -31,7 +31,7 @@ export function hasChoices({ explore = {} }: Plan): boolean {
   return (explore.variants ?? explore.subsets ?? explore.nemesis) !== undefined;
 }
 
-/** Returns the parameter space of a plan. Throws `Unexplorable` if a choice never gives a valid plan. */
+/** Returns the parameter space of a plan. Throws `UnexplorableError` if a choice never gives a valid plan. */
 export function swarmOf(plan: Plan, options: SwarmOptions): Space {
   const root = spaceOf(plan, options.catalogue, options.host);
   const { variants = {} } = plan.explore ?? {};
@@ -48,11 +48,11 @@ export function swarmOf(plan: Plan, options: SwarmOptions): Space {
       // An invalid choice is an error only if the user changed nothing, because the user's own settings may rule out
       // some choices.
       else if (Object.keys(pinned).length === 0 && !options.fixed?.length)
-        throw new Unexplorable(full.problem);
+        throw new UnexplorableError(full.problem);
     }
   const spaceFor = (seed: number, isFull = false): Space => {
     const space = swarm.firstValid(seed, pinned, isFull);
-    if ('problem' in space) throw new Unexplorable(space.problem);
+    if ('problem' in space) throw new UnexplorableError(space.problem);
     return space;
   };
   spaceFor(0, true);
@@ -160,7 +160,7 @@ function checkPinned(pinned: Pinned, variants: { readonly [dimension: string]: o
     .map((pair) => pair.join('='))
     .find((one) => !all.includes(one));
   if (wrong !== undefined)
-    throw new Unexplorable(
+    throw new UnexplorableError(
       `--variant ${wrong}: the plan has ${all.length === 0 ? 'no variants' : all.join(', ')}`,
     );
 }

@@ -1,5 +1,5 @@
 /** Running totals of an exploration. */
-import type { Judged, SeedOutcome } from './outcome.ts';
+import type { JudgedSeed, SeedOutcome } from './outcome.ts';
 
 export interface Tally {
   /** Number of finished seeds, with any outcome. */
@@ -29,7 +29,7 @@ export const NOTHING: Tally = {
   events: 0,
 };
 
-export function countedAsKnown(tally: Tally, outcome: Judged): Tally {
+export function countedAsKnown(tally: Tally, outcome: JudgedSeed): Tally {
   return { ...counted(tally, outcome), invalid: tally.invalid, known: (tally.known ?? 0) + 1 };
 }
 

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { formatProblems, stringifyPlan, type Plan } from '../plan/index.ts';
 import { resolvePlan } from '../plan/resolve.ts';
 import { catalogue, planFrom, SMALL } from './fixtures/plans.ts';
-import { spaceOf, Unexplorable } from './space.ts';
+import { spaceOf, UnexplorableError } from './space.ts';
 import { drawVariation, mutate, planOf } from './variation.ts';
 
 const seeds = fc.nat(2 ** 32 - 1);
@@ -171,7 +171,7 @@ describe('what varies', () => {
 
   test('a plan whose faults do not fit what it explores is refused', () => {
     const text = `${BASES['its own faults']}explore: { nodes: [2, 5] }\n`;
-    expect(() => spaceOf(planFrom(text), catalogue)).toThrow(Unexplorable);
+    expect(() => spaceOf(planFrom(text), catalogue)).toThrow(UnexplorableError);
   });
 
   test('one part of a seed does not depend on what another part is drawn from', () => {

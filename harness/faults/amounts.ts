@@ -1,5 +1,5 @@
 /** Validation helpers that detect amounts in a plan that would have no effect. */
-import { own, type Mistake } from '../fields/mistake.ts';
+import { own, type Diagnostic } from '../fields/diagnostic.ts';
 import { parseDuration, parseShare, type Parsed } from '../fields/units.ts';
 import type { ValidationContext } from './definition.ts';
 
@@ -14,11 +14,11 @@ export function checkDrawn(
   { path }: ValidationContext,
   field: string,
   { parse, nothing }: { readonly parse: Parse; readonly nothing: string },
-): Mistake[] {
+): Diagnostic[] {
   const value = own(entry, field);
   const [min, max] = [own(value, 'min') ?? value, own(value, 'max') ?? value].map(parse);
   if (!min || !max || !('value' in min) || !('value' in max)) return [];
-  const wrong = (message: string): Mistake[] => [{ path: [...path, field], at: 'value', message }];
+  const wrong = (message: string): Diagnostic[] => [{ path: [...path, field], at: 'value', message }];
   if (min.value > max.value) return wrong('min is greater than max');
   return min.value === 0 && max.value === 0 ? wrong(nothing) : [];
 }

@@ -3,14 +3,14 @@ import type { LinkSet, Target } from '../../nemesis/entry.ts';
 import type { NemesisEntry } from '../../nemesis/faults.ts';
 import type { NodeId } from '../../systems/contract.ts';
 
-export interface HandChoice {
+export interface ManualFaultChoice {
   readonly label: string;
   readonly entry: NemesisEntry;
 }
 
-export interface HandKind {
+export interface ManualFaultKind {
   readonly label: string;
-  readonly choices: readonly HandChoice[];
+  readonly choices: readonly ManualFaultChoice[];
 }
 
 export interface Offer {
@@ -25,7 +25,7 @@ export const BY_HAND = { kind: 'always' } as const;
 export function forTargets(
   { nodes, leaderRole }: Offer,
   entryOf: (target: Target) => NemesisEntry,
-): readonly HandChoice[] {
+): readonly ManualFaultChoice[] {
   return [
     { label: `the ${leaderRole}`, entry: entryOf('leader') },
     ...nodes.map((node) => ({ label: node, entry: entryOf({ node }) })),
@@ -38,7 +38,7 @@ export function forTargets(
 
 const LINKS = { nodes: 'links between nodes', clients: 'client links', all: 'all links' } as const;
 
-export function forLinks(entryOf: (links: LinkSet) => NemesisEntry): readonly HandChoice[] {
+export function forLinks(entryOf: (links: LinkSet) => NemesisEntry): readonly ManualFaultChoice[] {
   return (['nodes', 'clients', 'all'] as const).map((links) => ({
     label: LINKS[links],
     entry: entryOf(links),

@@ -6,7 +6,7 @@ import { percent } from '../../nemesis/packet.ts';
 import { chance, magnitude, pick, threeDigits } from './draw.ts';
 import { MAX_OFFSET, duration, fields, offset, share } from '../fields/fields.ts';
 import { GROUP_NAME } from '../fields/topology.ts';
-import { own, quoted, type Mistake } from '../fields/mistake.ts';
+import { own, quoted, type Diagnostic } from '../fields/diagnostic.ts';
 import { flat, formatDuration, formatShare, spanOf } from '../fields/units.ts';
 import { milliseconds } from '../words/text.ts';
 import { asDuration, asShare, checkDrawn, isZero } from './amounts.ts';
@@ -164,7 +164,7 @@ const MODES_OF: { readonly [field: string]: readonly string[] } = {
   period: ['strobe'],
 };
 
-function foreignFields(entry: object, around: ValidationContext): readonly Mistake[] {
+function foreignFields(entry: object, around: ValidationContext): readonly Diagnostic[] {
   const mode = String(own(entry, 'mode') ?? defaults.mode);
   if (!CLOCK_MODES.some((known) => known === mode)) return [];
   return Object.entries(MODES_OF).flatMap(([field, modes]) =>
@@ -174,7 +174,7 @@ function foreignFields(entry: object, around: ValidationContext): readonly Mista
   );
 }
 
-function checkSkews(entry: object, { path }: ValidationContext): readonly Mistake[] {
+function checkSkews(entry: object, { path }: ValidationContext): readonly Diagnostic[] {
   const skews = own(entry, 'skews');
   if (typeof skews !== 'object' || skews === null || Array.isArray(skews)) return [];
   const isNone = (skew: unknown): boolean =>

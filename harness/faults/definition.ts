@@ -7,8 +7,8 @@ import type { Timing } from '../../nemesis/entry.ts';
 import type { EffectOf, EntryOf, FaultName } from '../../nemesis/faults.ts';
 import type { Json } from '../../history/op.ts';
 import type { Catalogue } from '../fields/catalogue.ts';
-import type { Mistake, Path } from '../fields/mistake.ts';
-import type { HandKind, Offer } from './by-hand.ts';
+import type { Diagnostic, Path } from '../fields/diagnostic.ts';
+import type { ManualFaultKind, Offer } from './by-hand.ts';
 import type { DrawnFields, Drawing } from './drawing.ts';
 
 /** `Written` is a parsed entry of a plan's `nemesis`, and `Scheduled` a parsed entry of its `schedule`. */
@@ -20,12 +20,12 @@ export interface FaultDefinition<N extends FaultName, Written, Scheduled> {
   /** The inverse of `toEntry`, without the timing fields. */
   toWritten(entry: EntryOf<N>): Omit<Written, 'every' | 'for' | 'after' | 'always' | 'on'>;
   /** Reports fields that conflict or would have no effect. `entry` is the raw user input. */
-  mistakes(entry: object, around: ValidationContext): readonly Mistake[];
+  mistakes(entry: object, around: ValidationContext): readonly Diagnostic[];
 
   /** Schema of an entry in `schedule`, which has no random values. */
   readonly scheduled: Fields<Scheduled>;
   /** Like `mistakes`, for an entry of `schedule`. */
-  scheduledMistakes?(entry: object, around: ValidationContext): readonly Mistake[];
+  scheduledMistakes?(entry: object, around: ValidationContext): readonly Diagnostic[];
   toEffect(scheduled: Omit<Scheduled, 'at' | 'for'>): EffectOf<N>;
   toScheduled(effect: EffectOf<N>): Omit<Scheduled, 'at' | 'for'>;
 
@@ -36,7 +36,7 @@ export interface FaultDefinition<N extends FaultName, Written, Scheduled> {
 
   readonly exploration: Exploration;
   /** Returns the manual faults that the dashboard offers. */
-  byHand(offer: Offer): readonly HandKind[];
+  byHand(offer: Offer): readonly ManualFaultKind[];
 }
 
 type Fields<Parsed> = z.core.$ZodTypeDiscriminable & z.ZodType<Parsed>;

@@ -5,7 +5,7 @@ import { linkSetText } from '../../nemesis/link-sets.ts';
 import { chance, magnitude } from './draw.ts';
 import { duration, fields } from '../fields/fields.ts';
 import { linksField, pairedLinks } from '../fields/links.ts';
-import { own, type Mistake } from '../fields/mistake.ts';
+import { own, type Diagnostic } from '../fields/diagnostic.ts';
 import { formatDuration, nanoseconds } from '../fields/units.ts';
 import { milliseconds, plural } from '../words/text.ts';
 import { asDuration, isZero } from './amounts.ts';
@@ -75,7 +75,7 @@ export const delay: FaultDefinition<'delay', z.output<typeof written>, z.output<
   ],
 };
 
-function checkAmounts(entry: object, { path }: ValidationContext): Mistake[] {
+function checkAmounts(entry: object, { path }: ValidationContext): Diagnostic[] {
   const jitter = own(entry, 'jitter') ?? 0;
   if (!isZero(own(entry, 'delay'), asDuration) || !isZero(jitter, asDuration)) return [];
   const message = 'a delay of 0 without jitter has no effect';

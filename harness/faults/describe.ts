@@ -5,7 +5,7 @@ import type { Span, Timing } from '../../nemesis/entry.ts';
 import type { NemesisEntry } from '../../nemesis/faults.ts';
 import { HAND } from '../../nemesis/index.ts';
 import { definitionOf, faultDefinitions } from './index.ts';
-import { lookup } from '../fields/mistake.ts';
+import { lookup } from '../fields/diagnostic.ts';
 import { milliseconds } from '../words/text.ts';
 import { momentText } from '../../nemesis/moments/moment.ts';
 

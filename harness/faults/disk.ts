@@ -6,7 +6,7 @@ import { TROUBLES } from '../../nemesis/entry.ts';
 import { faults } from '../../nemesis/faults.ts';
 import { magnitude, pick } from './draw.ts';
 import { duration, fields } from '../fields/fields.ts';
-import { own, quoted, type Mistake } from '../fields/mistake.ts';
+import { own, quoted, type Diagnostic } from '../fields/diagnostic.ts';
 import { formatDuration } from '../fields/units.ts';
 import { count, milliseconds } from '../words/text.ts';
 import { BY_HAND, forTargets } from './by-hand.ts';
@@ -22,10 +22,7 @@ const LONGER = `Latency added to each sync on a slow disk. Defaults to ${formatD
 const written = fields({
   fault: faultField('disk'),
   target: target.prefault(defaults.target).describe(WHO),
-  trouble: z
-    .enum(TROUBLES)
-    .prefault(defaults.trouble)
-    .describe(KINDS),
+  trouble: z.enum(TROUBLES).prefault(defaults.trouble).describe(KINDS),
   delay: duration({ positive: true }).optional().describe(LONGER),
   ...timing('disk'),
 });
@@ -102,7 +99,7 @@ function total(disks: { readonly [node: string]: Json }, name: string): number {
   }, 0);
 }
 
-function checkDelay(entry: object, around: ValidationContext): Mistake[] {
+function checkDelay(entry: object, around: ValidationContext): Diagnostic[] {
   const trouble = own(entry, 'trouble') ?? defaults.trouble;
   if (trouble !== 'fail' && trouble !== 'full') return [];
   return belongsTo(entry, around, 'delay', { what: `trouble ${quoted(trouble)}`, only: 'trouble slow' });

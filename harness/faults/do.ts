@@ -1,7 +1,7 @@
 import type { z } from 'zod';
 import { faults } from '../../nemesis/faults.ts';
 import { fields, text } from '../fields/fields.ts';
-import { own, unknownWord, type Mistake } from '../fields/mistake.ts';
+import { own, unknownWord, type Diagnostic } from '../fields/diagnostic.ts';
 import type { ValidationContext, FaultDefinition } from './definition.ts';
 import { faultField, nodes, target, timing, when, WHO } from './fields.ts';
 import { targetWords } from './words.ts';
@@ -39,7 +39,7 @@ export const doing: FaultDefinition<'do', z.output<typeof written>, z.output<typ
   byHand: () => [],
 };
 
-function checkAction(entry: object, { path, actions }: ValidationContext): Mistake[] {
+function checkAction(entry: object, { path, actions }: ValidationContext): Diagnostic[] {
   const run = own(entry, 'run');
   if (typeof run !== 'string' || actions.includes(run)) return [];
   if (actions.length === 0)

@@ -4,7 +4,7 @@ import { NAMED_TARGETS, type NamedTarget, type Target } from '../../nemesis/entr
 import { faults, type FaultName } from '../../nemesis/faults.ts';
 import { NODE_ID, duration, fields, oneOrMore, text } from '../fields/fields.ts';
 import { GROUP_NAME } from '../fields/topology.ts';
-import { own, type Mistake } from '../fields/mistake.ts';
+import { own, type Diagnostic } from '../fields/diagnostic.ts';
 import { formatDuration, type DurationLimits } from '../fields/units.ts';
 import type { ValidationContext } from './definition.ts';
 import { momentFields } from './moment-fields.ts';
@@ -113,7 +113,7 @@ export function belongsTo(
   { path }: ValidationContext,
   field: string,
   { what, only }: { readonly what: string; readonly only: string },
-): Mistake[] {
+): Diagnostic[] {
   if (own(entry, field) === undefined) return [];
   const message = `${what} takes no ${field}`;
   return [{ path: [...path, field], at: 'name', message, expected: `${field} only with ${only}` }];

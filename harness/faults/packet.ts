@@ -6,7 +6,7 @@ import { probabilitiesText } from '../../nemesis/packet.ts';
 import { chance, magnitude, threeDigits } from './draw.ts';
 import { fields, share } from '../fields/fields.ts';
 import { linksField, pairedLinks } from '../fields/links.ts';
-import { own, type Mistake, type Path } from '../fields/mistake.ts';
+import { own, type Diagnostic, type Path } from '../fields/diagnostic.ts';
 import { formatShare } from '../fields/units.ts';
 import { count, plural } from '../words/text.ts';
 import { asShare, isZero } from './amounts.ts';
@@ -113,7 +113,7 @@ export const packet: FaultDefinition<'packet', z.output<typeof written>, z.outpu
   ],
 };
 
-function noEffect(path: Path): Mistake {
+function noEffect(path: Path): Diagnostic {
   const message = 'a packet fault with all probabilities at 0 has no effect';
   return { path, at: 'value', message, expected: 'loss, duplicate or reorder above 0' };
 }

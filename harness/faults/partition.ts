@@ -6,9 +6,9 @@ import { shapes } from '../../nemesis/grudge.ts';
 import { chance, pick } from './draw.ts';
 import { fields } from '../fields/fields.ts';
 import { linksField, pairedLinks } from '../fields/links.ts';
-import { lookup, oneOf, own, quoted, type Mistake } from '../fields/mistake.ts';
+import { lookup, oneOf, own, quoted, type Diagnostic } from '../fields/diagnostic.ts';
 import { count } from '../words/text.ts';
-import { BY_HAND, type HandChoice } from './by-hand.ts';
+import { BY_HAND, type ManualFaultChoice } from './by-hand.ts';
 import type { ValidationContext, FaultDefinition } from './definition.ts';
 import { faultField, target, timing, when } from './fields.ts';
 
@@ -93,7 +93,7 @@ export const partition: FaultDefinition<'partition', z.output<typeof written>, z
   },
   byHand({ nodes, leaderRole }) {
     const cut = { fault: 'partition', direction: 'both', mode: 'stall', timing: BY_HAND } as const;
-    const alone = nodes.map((node): HandChoice => ({
+    const alone = nodes.map((node): ManualFaultChoice => ({
       label: `${node} alone`,
       entry: { ...cut, shape: 'one', target: { node } },
     }));
@@ -114,12 +114,12 @@ export const partition: FaultDefinition<'partition', z.output<typeof written>, z
   },
 };
 
-function checkShape(entry: object, { path, nodes, shapes }: ValidationContext): readonly Mistake[] {
+function checkShape(entry: object, { path, nodes, shapes }: ValidationContext): readonly Diagnostic[] {
   const name = own(entry, 'shape');
   const shape = lookup(shapes, name);
   if (shape === undefined) return [];
-  const mistakes: Mistake[] = [];
-  const wrong = (field: string, at: Mistake['at'], message: string, expected: string): void => {
+  const mistakes: Diagnostic[] = [];
+  const wrong = (field: string, at: Diagnostic['at'], message: string, expected: string): void => {
     mistakes.push({ path: [...path, field], at, message, expected });
   };
   const fitting = (fits: (other: ValidationContext['shapes']['one']) => boolean): string =>

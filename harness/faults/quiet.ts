@@ -1,7 +1,7 @@
 import type { z } from 'zod';
 import { QUIET } from '../../nemesis/quiet.ts';
 import { fields } from '../fields/fields.ts';
-import { own } from '../fields/mistake.ts';
+import { own } from '../fields/diagnostic.ts';
 import type { FaultDefinition } from './definition.ts';
 import { faultField, timing, when } from './fields.ts';
 

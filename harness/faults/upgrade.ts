@@ -2,7 +2,7 @@ import type { z } from 'zod';
 import { memberOf } from '../../history/json.ts';
 import { faults } from '../../nemesis/faults.ts';
 import { fields, text } from '../fields/fields.ts';
-import { own, type Mistake } from '../fields/mistake.ts';
+import { own, type Diagnostic } from '../fields/diagnostic.ts';
 import type { FaultDefinition } from './definition.ts';
 import { faultField, nodes, target, timing, when, WHO } from './fields.ts';
 import { targetWords } from './words.ts';
@@ -24,7 +24,7 @@ export const upgrade: FaultDefinition<'upgrade', z.output<typeof written>, z.out
   written,
   toEntry: ({ fault, to, target }, timing) => ({ fault, to, target, timing }),
   toWritten: ({ timing: _, ...entry }) => entry,
-  mistakes(entry, { path }): Mistake[] {
+  mistakes(entry, { path }): Diagnostic[] {
     if (own(entry, 'always') !== true) return [];
     return [
       {

@@ -3,7 +3,7 @@
  * is ambiguous. Formatting a parsed value yields text that parses to the same value.
  */
 import type { Span } from '../../nemesis/entry.ts';
-import { shown } from './mistake.ts';
+import { shown } from './diagnostic.ts';
 
 export type Parsed =
   | { readonly value: number }

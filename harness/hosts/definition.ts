@@ -92,5 +92,5 @@ export interface BackendOptions {
   /** Ports on which nodes accept connections. Empty if unknown. */
   readonly ports: readonly number[];
   /** Called after closing a connection from outside the run. */
-  readonly onStranger: (node: NodeId) => void;
+  readonly onForeignConnection: (node: NodeId) => void;
 }

@@ -2,9 +2,9 @@
 import { accessSync, constants, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { Executable } from '../../systems/program.ts';
-import { Unprepared } from './prepare.ts';
+import { SetupError } from './prepare.ts';
 
-/** Returns each executable's path by name. Throws `Unprepared` with installation advice if any is missing. */
+/** Returns each executable's path by name. Throws `SetupError` with installation advice if any is missing. */
 export function locate(needs: readonly Executable[], path: string): ReadonlyMap<string, string> {
   const inPath = path.split(':').filter((folder) => folder !== '');
   const { found, missing } = search(needs, (need) => [
@@ -16,7 +16,7 @@ export function locate(needs: readonly Executable[], path: string): ReadonlyMap<
   const names = missing.map(({ name }) => name).join(', ');
   const packages = [...new Set(missing.flatMap((need) => need.package ?? []))].join(' ');
   const subject = `${names} ${missing.length === 1 ? 'is' : 'are'}`;
-  throw new Unprepared(
+  throw new SetupError(
     packages === ''
       ? `${subject} not in PATH; add its folder to PATH, or give its path, such as ./${missing[0]!.name} for a file next to the plan`
       : `${subject} not installed; on Debian or Ubuntu: apt-get install ${packages}`,
@@ -31,7 +31,7 @@ export function locateIn(
   const { found, missing } = search(needs, () => folders);
   if (missing.length === 0) return found;
   const names = missing.map(({ name, aliases = [] }) => [name, ...aliases].join(' or ')).join(', ');
-  throw new Unprepared(
+  throw new SetupError(
     `${folders.at(-1)} has no executable ${names}; expected the folder that holds a release's executables, or its installation prefix`,
   );
 }

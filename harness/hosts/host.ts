@@ -24,7 +24,7 @@ export interface HostOptions {
   readonly marks?: readonly string[];
   readonly onMark?: (mark: string, node: NodeId) => void;
   /** Called after closing a connection from outside this run to `node` or to one of its links. */
-  readonly onStranger?: (node: NodeId) => void;
+  readonly onForeignConnection?: (node: NodeId) => void;
   /**
    * Called with the prefix of the run's keys before anything is written. Only for a system that was already running.
    */
@@ -49,7 +49,7 @@ export interface HostEvent {
 /** Outcome of sending a message. `down` means that the receiver was down. */
 export type Fate = 'ok' | 'cut' | 'lost' | 'down';
 
-export interface SaidMessage {
+export interface ObservedMessage {
   readonly fate: Fate;
   /** Send time, and in `at` the time of delivery or loss. Both are `performance.now()` values. */
   readonly sent: number;
@@ -69,7 +69,7 @@ export interface Host extends NemesisHost {
   /** Returns statistics of the traffic between nodes so far, on hosts that can distinguish messages. */
   traffic?(): Json;
   /** Returns the most recent messages of nodes and clients, on hosts that can only report them at the end. */
-  messages?(): Promise<Iterable<SaidMessage>>;
+  messages?(): Promise<Iterable<ObservedMessage>>;
   /** Stops background loss, duplication, reordering and slowness, on hosts whose network has them. */
   calm?(): void;
   /** Ends every node and everything else the host started; resolves when all of it is gone. Never rejects. */

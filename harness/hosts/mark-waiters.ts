@@ -5,17 +5,17 @@
 import type { NodeId } from '../../systems/contract.ts';
 
 /** One caller's wait for a mark. */
-export interface Watch {
+export interface MarkWait {
   readonly id: number;
   readonly mark: string;
 }
 
 /** Receives the node that reached the mark, or undefined if the wait was aborted. */
 type Callback = (node: NodeId | undefined) => void;
-type OnChange = (change: 'watch' | 'unwatch', watch: Watch) => void;
+type OnChange = (change: 'watch' | 'unwatch', watch: MarkWait) => void;
 
 export class MarkWaiters {
-  readonly #waiters = new Map<number, { readonly watch: Watch; readonly callback: Callback }>();
+  readonly #waiters = new Map<number, { readonly watch: MarkWait; readonly callback: Callback }>();
   readonly #onChange: OnChange | undefined;
   #lastId = 0;
 
@@ -28,7 +28,7 @@ export class MarkWaiters {
     return this.#waiters.size === 0;
   }
 
-  get watches(): readonly Watch[] {
+  get watches(): readonly MarkWait[] {
     return [...this.#waiters.values()].map(({ watch }) => watch);
   }
 

@@ -35,6 +35,6 @@ describe('what is no module is told by its path, and why', () => {
     ['no-reduce.mjs', 'export function map() {}', /no-reduce\.mjs exports no function `reduce/],
   ])('%s', async (name, source, why) => {
     await expect(prepared(name, source)).rejects.toThrow(why);
-    await expect(prepared(name, source)).rejects.toMatchObject({ name: 'Unprepared' });
+    await expect(prepared(name, source)).rejects.toMatchObject({ name: 'SetupError' });
   });
 });

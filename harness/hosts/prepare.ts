@@ -8,17 +8,17 @@ import type { SystemConfig, SystemTraits } from '../../systems/contract.ts';
 import { thrownText } from '../user-error.ts';
 
 /** A setup error: something that the user specified cannot be used, so the run did not start. */
-export class Unprepared extends Error {
-  override readonly name = 'Unprepared';
+export class SetupError extends Error {
+  override readonly name = 'SetupError';
 }
 
-/** Runs the system's `prepare` hook. Rejects with `Unprepared`. */
+/** Runs the system's `prepare` hook. Rejects with `SetupError`. */
 export async function prepareSystem(system: SystemTraits, config: SystemConfig): Promise<void> {
   try {
     await system.prepare?.(config, load);
   } catch (error) {
-    if (error instanceof Unprepared) throw error;
-    throw new Unprepared(`system ${system.name}: ${thrownText(error)}`);
+    if (error instanceof SetupError) throw error;
+    throw new SetupError(`system ${system.name}: ${thrownText(error)}`);
   }
 }
 
@@ -29,10 +29,10 @@ async function load(path: string): Promise<unknown> {
     const code = error instanceof Error && 'code' in error ? error.code : undefined;
     const why = error instanceof Error ? error.message.split('\n')[0]! : String(error);
     if (code === 'ERR_UNKNOWN_FILE_EXTENSION') {
-      throw new Unprepared(
+      throw new SetupError(
         `${path}: Node ${process.versions.node} cannot load this file; TypeScript needs Node 22.18, or has to be compiled to .js first`,
       );
     }
-    throw new Unprepared(`can't load the module ${path}: ${why}`);
+    throw new SetupError(`can't load the module ${path}: ${why}`);
   }
 }

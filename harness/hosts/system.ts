@@ -12,7 +12,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { System } from '../../systems/contract.ts';
 import { isProgram, type AnySystem } from '../../systems/program.ts';
 import { systems } from '../../systems/index.ts';
-import { Unprepared } from './prepare.ts';
+import { SetupError } from './prepare.ts';
 
 /** Index files tried for a folder, in order. */
 const INDEX = ['index.js', 'index.mjs', 'index.ts'];
@@ -66,7 +66,7 @@ export function shownSystem(name: string): string {
 const loaded = new Map<string, AnySystem>();
 
 /**
- * Loads a system. Rejects with `Unprepared`, which explains the failure and how to fix it. The export is not validated
+ * Loads a system. Rejects with `SetupError`, which explains the failure and how to fix it. The export is not validated
  * here, because that happened when the plan was validated (`system-shape.ts`).
  */
 export async function systemNamed(name: string): Promise<AnySystem> {
@@ -75,7 +75,7 @@ export async function systemNamed(name: string): Promise<AnySystem> {
   const known = loaded.get(name);
   if (known !== undefined) return known;
   const entry = Object.hasOwn(systems, name) ? systems[name] : undefined;
-  if (entry === undefined) throw new Unprepared(`there is no system named ${JSON.stringify(name)}`);
+  if (entry === undefined) throw new SetupError(`there is no system named ${JSON.stringify(name)}`);
   const { system } = await entry();
   loaded.set(name, system);
   return system;
@@ -85,29 +85,29 @@ export async function systemNamed(name: string): Promise<AnySystem> {
 export async function nodesNamed(name: string): Promise<System> {
   const system = await systemNamed(name);
   if (!isProgram(system)) return system;
-  throw new Unprepared(`${system.name} is a program of its own, which only host netns can run`);
+  throw new SetupError(`${system.name} is a program of its own, which only host netns can run`);
 }
 
-/** Imports a user's module. Rejects with `Unprepared`, which includes the location of the error. */
+/** Imports a user's module. Rejects with `SetupError`, which includes the location of the error. */
 export async function importedAt(path: string, name: string): Promise<{ readonly [name: string]: unknown }> {
   const file = fileOf(path, name);
   try {
     return (await import(pathToFileURL(file).href)) as { readonly [name: string]: unknown };
   } catch (error) {
-    throw new Unprepared(
+    throw new SetupError(
       `the ${name}'s module ${shownSystem(file)} can't be loaded: ${reasonOf(error, file)}`,
     );
   }
 }
 
-/** Returns the export `name` of a user's module. Rejects with `Unprepared`. */
+/** Returns the export `name` of a user's module. Rejects with `SetupError`. */
 export async function exportedAt(path: string, name: 'system' | 'workload'): Promise<unknown> {
   const module = await importedAt(path, name);
   const shown = shownSystem(fileOf(path, name));
   if (module[name] === undefined) {
     const found = Object.keys(module);
     const example = name === 'system' ? '. "faultline init" creates an example' : '';
-    throw new Unprepared(
+    throw new SetupError(
       `${shown} does not export \`${name}\`; it exports ${found.length > 0 ? found.join(', ') : 'nothing'}${example}`,
     );
   }
@@ -121,7 +121,7 @@ function fileOf(path: string, name: string): string {
   const candidates = isFolder ? INDEX.map((name) => join(path, name)) : tried;
   const found = candidates.find((file) => existsSync(file) && statSync(file).isFile());
   if (found !== undefined) return found;
-  throw new Unprepared(
+  throw new SetupError(
     isFolder
       ? `the ${name}'s folder ${shownSystem(path)} has none of ${INDEX.join(', ')}`
       : `there is no ${name}'s module at ${shownSystem(path)}; a path is taken from the plan's own folder`,

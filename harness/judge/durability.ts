@@ -2,17 +2,21 @@
 import { Durability } from '../../checkers/transactions/durability.ts';
 import type { TransactionsDetails } from '../../checkers/transactions/transactions.ts';
 import { composeVerdicts } from '../../checkers/types.ts';
-import type { Judged } from './judge.ts';
+import type { JudgeResult } from './judge.ts';
 import { readMeant, type Reading } from '../interpret/read-meant.ts';
 
 /** Reads the history a second time if it has final reads, so that other histories are not slowed down. */
-export async function withDurability(judged: Judged, file: string, reading?: Reading): Promise<Judged> {
+export async function withDurability(
+  judged: JudgeResult,
+  file: string,
+  reading?: Reading,
+): Promise<JudgeResult> {
   const [first] = judged.checks;
   const details =
     first?.checker === 'transactions' ? (first.details as Partial<TransactionsDetails> | null) : null;
   if (details?.finalReads == null) return judged;
   const checker = new Durability();
   await readMeant(file, (op) => checker.push(op), reading);
-  const checks = judged.checks.toSpliced(1, 0, checker.finish() as Judged['checks'][number]);
+  const checks = judged.checks.toSpliced(1, 0, checker.finish() as JudgeResult['checks'][number]);
   return { ...judged, checks, verdict: composeVerdicts(checks.map(({ verdict }) => verdict)) };
 }

@@ -8,10 +8,10 @@ import { systemNamed } from '../hosts/system.ts';
 import { explainFile, type Explanation } from '../explain/index.ts';
 import { isClientOp } from '../../history/op.ts';
 import { readOps } from '../../history/reader.ts';
-import type { SeenViolation } from './watch-protocol.ts';
+import type { SeenViolation } from './online-protocol.ts';
 
 /** The timeout of the recheck, in ms. */
-const PATIENCE_MS = 20_000;
+const TIMEOUT_MS = 20_000;
 
 /** Returns undefined if no explanation is available. An invariant violation needs only its description. */
 export async function explainSoFar(
@@ -25,7 +25,7 @@ export async function explainSoFar(
 ): Promise<Explanation | undefined> {
   const { model, system } = asked;
   if (checker !== 'linearizable' || model === undefined) return undefined;
-  const check = new Linearizable(model, { timeout: PATIENCE_MS });
+  const check = new Linearizable(model, { timeout: TIMEOUT_MS });
   // Stop after the violating operation completes, because later ops may contain unrelated violations.
   let isOver = false;
   let process: unknown;

@@ -1,4 +1,4 @@
-/** The options for reading a history, and the interpretation that `meaning.ts` derives from them. */
+/** The options for reading a history, and the interpretation that `interpret.ts` derives from them. */
 import type { Model } from 'porcupine-ts';
 import type { CheckerName } from '../../checkers/catalogue.ts';
 import type { RequestedLevel } from '../../checkers/transactions/levels.ts';

@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { register } from '../../workloads/register.ts';
 import type { Op } from '../../history/op.ts';
-import { judge, type Question } from './judge.ts';
+import { judge, type JudgeOptions } from './judge.ts';
 
 async function verdicts(
-  checks: Question['checks'],
+  checks: JudgeOptions['checks'],
   ops: readonly Omit<Op, 'index' | 'time'>[],
 ): Promise<[string, string][]> {
   const folder = mkdtempSync(join(tmpdir(), 'judge-'));

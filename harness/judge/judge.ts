@@ -33,7 +33,7 @@ import { readMeant, type Reading } from '../interpret/read-meant.ts';
 
 const PARTITION_WORKER = builtModule(import.meta.url, '../../checkers/linearizable/partition-worker');
 
-export interface Question {
+export interface JudgeOptions {
   /** The model defines correct results. `missing` returns the reason why a model could not be loaded. */
   readonly workload: Pick<Workload, 'model' | 'check'> & {
     readonly missing?: (check: CheckerName) => string;
@@ -82,10 +82,10 @@ export interface Supervisor {
   readonly deadline: number | undefined;
   readonly spareMemory: (() => number) | undefined;
   /** Called with the results so far, and the names of the checks that have none yet. */
-  onPartial(judged: Omit<Judged, 'verdict'>, pending: readonly string[]): void;
+  onPartial(judged: Omit<JudgeResult, 'verdict'>, pending: readonly string[]): void;
 }
 
-export interface Judged extends Pick<RunVerdict, 'verdict' | 'ops' | 'checks'> {
+export interface JudgeResult extends Pick<RunVerdict, 'verdict' | 'ops' | 'checks'> {
   /**
    * A truncated last line left by a killed harness. The verdict covers the preceding prefix, which is sound because a
    * prefix of a linearizable history is linearizable.
@@ -97,8 +97,8 @@ export interface Judged extends Pick<RunVerdict, 'verdict' | 'ops' | 'checks'> {
 }
 
 /** Checks a history file. Throws `HistoryFormatError` if the file is not a history. */
-export async function judge(file: string, question: Question): Promise<Judged> {
-  const asked = { logs: () => logsBeside(file), sdkOutputs: () => sdkOutputsBeside(file), ...question };
+export async function judge(file: string, judgeOptions: JudgeOptions): Promise<JudgeResult> {
+  const asked = { logs: () => logsBeside(file), sdkOutputs: () => sdkOutputsBeside(file), ...judgeOptions };
   // Do not check in segments if a witness is requested: it lists every operation, so it cannot be built in bounded
   // memory.
   const maySegment = canSegment(asked.checks, asked.workload.model) && !asked.linearizable?.witness;
@@ -118,11 +118,11 @@ export async function judge(file: string, question: Question): Promise<Judged> {
   return finished(judgement, notes, format, asked);
 }
 
-async function judgeInSegments(file: string, question: Question): Promise<Judged> {
-  const { reading = {}, timeout, isTimeoutDefault = false } = question;
-  const deadline = question.supervisor?.deadline ?? question.limits?.deadline;
+async function judgeInSegments(file: string, judgeOptions: JudgeOptions): Promise<JudgeResult> {
+  const { reading = {}, timeout, isTimeoutDefault = false } = judgeOptions;
+  const deadline = judgeOptions.supervisor?.deadline ?? judgeOptions.limits?.deadline;
   const long = new LongHistory(file, reading, timeout, isTimeoutDefault, deadline);
-  const judgement = new Judgement(question, long);
+  const judgement = new Judgement(judgeOptions, long);
   const notes = new ReadingNotes();
   let isLate = false;
   const format = await long.reread(
@@ -130,7 +130,7 @@ async function judgeInSegments(file: string, question: Question): Promise<Judged
     () => (isLate = long.isLate),
     notes.listeners,
   );
-  const judged = await finished(judgement, notes, format, isLate ? {} : question);
+  const judged = await finished(judgement, notes, format, isLate ? {} : judgeOptions);
   if (!isLate) return judged;
   // The time limit ended reading early, so no check has seen the whole history.
   const seconds = long.timeLimit() / 1000;
@@ -143,8 +143,8 @@ async function finished(
   judgement: Judgement,
   { torn, changes }: ReadingNotes,
   format: FormatName,
-  { supervisor }: Pick<Question, 'supervisor'>,
-): Promise<Judged> {
+  { supervisor }: Pick<JudgeOptions, 'supervisor'>,
+): Promise<JudgeResult> {
   const file = { torn, format, changes };
   const onPartial: OnPartial | undefined =
     supervisor && (({ pending, ...partial }) => supervisor.onPartial({ ...partial, ...file }, pending));
@@ -173,14 +173,14 @@ export class Judgement {
   #endedEarly: boolean;
   #onPartial: OnPartial | undefined;
 
-  constructor(question: Omit<Question, 'reading'>, long?: LongOptions) {
-    this.#endedEarly = question.require !== undefined;
+  constructor(judgeOptions: Omit<JudgeOptions, 'reading'>, long?: LongOptions) {
+    this.#endedEarly = judgeOptions.require !== undefined;
     const onDecided = (result: CheckResult): void => {
       this.#checkers.anticipate(result.checker, result);
       this.#reportPartial();
     };
-    const checkers = checkersFor(question, long, question.supervisor && onDecided);
-    this.#checkers = new CheckerSet(checkers, long ? undefined : question.limits);
+    const checkers = checkersFor(judgeOptions, long, judgeOptions.supervisor && onDecided);
+    this.#checkers = new CheckerSet(checkers, long ? undefined : judgeOptions.limits);
   }
 
   /** Whether a limit was reached, so that reading can stop. */
@@ -234,7 +234,7 @@ function checkersFor(
     level,
     measured = true,
     linearizable,
-  }: Omit<Question, 'reading'>,
+  }: Omit<JudgeOptions, 'reading'>,
   long: LongOptions | undefined,
   onDecided: ((result: CheckResult) => void) | undefined,
 ): Record<string, Checker> {

@@ -5,13 +5,13 @@ import { HistoryFormatError } from '../../history/reader.ts';
 import { explainFile, type Explanation } from '../explain/index.ts';
 import type { Progress } from './check-progress.ts';
 import { withDurability } from './durability.ts';
-import { prepare, type Prepared, type CheckRequest } from './history-question.ts';
-import { judge, type Judged, type Question, type Supervisor } from './judge.ts';
-import { otherChoice, PATIENCE_MS, type OtherChoice } from './other-choice.ts';
+import { prepare, type Prepared, type CheckRequest } from './prepare.ts';
+import { judge, type JudgeResult, type JudgeOptions, type Supervisor } from './judge.ts';
+import { otherChoice, RECHECK_TIMEOUT_MS, type OtherChoice } from './other-choice.ts';
 
 export interface JudgedHistory {
   readonly prepared: Prepared;
-  readonly judged: Judged;
+  readonly judged: JudgeResult;
   readonly explanation: Explanation | undefined;
   readonly otherChoice: OtherChoice | undefined;
 }
@@ -21,53 +21,55 @@ export interface HistorySupervisor extends Omit<Supervisor, 'onPartial'> {
   /** `pending` names the checks that have no result yet. */
   onPartial(
     prepared: Prepared,
-    judged: Omit<Judged, 'verdict'>,
+    judged: Omit<JudgeResult, 'verdict'>,
     pending: readonly string[],
     explanation?: Explanation,
   ): void;
 }
 
 /**
- * Checks a history that `prepare` has interpreted. `wishes` must be the options passed to `prepare`. Throws
+ * Checks a history that `prepare` has interpreted. `checkRequest` must be the options passed to `prepare`. Throws
  * `HistoryFormatError` and `AmbiguousHistoryError`.
  */
 export async function judgePrepared(
   prepared: Prepared,
-  wishes: CheckRequest,
+  checkRequest: CheckRequest,
   progress: Progress,
   supervisor?: HistorySupervisor,
 ): Promise<JudgedHistory> {
-  const supervised = (onPartial: Supervisor['onPartial']): Partial<Question> =>
+  const supervised = (onPartial: Supervisor['onPartial']): Partial<JudgeOptions> =>
     supervisor === undefined ? {} : { limits: undefined, supervisor: { ...supervisor, onPartial } };
-  const question: Question = {
-    ...prepared.question(progress),
+  const judgeOptions: JudgeOptions = {
+    ...prepared.judgeOptions(progress),
     ...supervised((judged, pending) => supervisor?.onPartial(prepared, judged, pending)),
   };
-  const deadline = (supervisor ?? question.limits)?.deadline;
+  const deadline = (supervisor ?? judgeOptions.limits)?.deadline;
   try {
-    const asked = await judge(prepared.history, question);
+    const asked = await judge(prepared.history, judgeOptions);
     // Add the `durability` check only if neither a plan nor `--checker` selects the checks.
-    const isImplied = question.require === undefined && wishes.checker === undefined;
+    const isImplied = judgeOptions.require === undefined && checkRequest.checker === undefined;
     const mayLoseAppends = isImplied && prepared.meaning.transactionsOn === 'lists';
     if (mayLoseAppends) supervisor?.onPartial(prepared, asked, ['durability']);
-    const judged = mayLoseAppends ? await withDurability(asked, prepared.history, question.reading) : asked;
+    const judged = mayLoseAppends
+      ? await withDurability(asked, prepared.history, judgeOptions.reading)
+      : asked;
     if (judged.verdict === 'invalid') supervisor?.onPartial(prepared, judged, []);
     const explanation = await explainFile(
       prepared.history,
       judged.checks as readonly CheckResult[],
-      question.reading,
+      judgeOptions.reading,
     );
-    const other = await otherChoice(prepared.meaning, judged, async (said) => {
+    const other = await otherChoice(prepared.meaning, judged, async (userOptions) => {
       supervisor?.onPartial(prepared, judged, [], explanation);
       const again = {
-        ...wishes,
-        ...said,
-        timeout: timeLeft(Math.min(wishes.timeout, PATIENCE_MS), deadline),
+        ...checkRequest,
+        ...userOptions,
+        timeout: timeLeft(Math.min(checkRequest.timeout, RECHECK_TIMEOUT_MS), deadline),
         isTimeoutDefault: false,
       };
-      const { linearizable, ...asked } = (await prepare(prepared.history, again, false, progress)).question(
-        progress,
-      );
+      const { linearizable, ...asked } = (
+        await prepare(prepared.history, again, false, progress)
+      ).judgeOptions(progress);
       const hinted = await judge(prepared.history, {
         ...asked,
         ...supervised(() => {}),
@@ -80,8 +82,8 @@ export async function judgePrepared(
     // The sampled start may not represent the rest, so retry with an interpretation of the whole history.
     if (!(error instanceof HistoryFormatError) || prepared.isSure) throw error;
     return judgePrepared(
-      await prepare(prepared.history, wishes, true, progress),
-      wishes,
+      await prepare(prepared.history, checkRequest, true, progress),
+      checkRequest,
       progress,
       supervisor,
     );

@@ -9,13 +9,13 @@ import { writeHistory } from '../../bench/check/write-history.ts';
 import type { CheckResult } from '../../checkers/types.ts';
 import { Excerpt } from '../explain/excerpt.ts';
 import { Explainer, explainFile } from '../explain/index.ts';
-import { Judgement, judge, type Question } from './judge.ts';
+import { Judgement, judge, type JudgeOptions } from './judge.ts';
 import { LongHistory } from './long-history.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'long-history-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const question: Question = {
+const judgeOptions: JudgeOptions = {
   workload: { model: kv() as Model },
   checks: ['linearizable'],
   require: undefined,
@@ -43,9 +43,9 @@ test.each([
 ])('%s is explained in segments as it is in memory', async (_, history) => {
   const file = join(folder, 'history.jsonl');
   writeHistory(file, history);
-  const expected = await explainFile(file, (await judge(file, question)).checks as CheckResult[]);
+  const expected = await explainFile(file, (await judge(file, judgeOptions)).checks as CheckResult[]);
   const { reread, timeLimit } = new LongHistory(file, {}, Infinity, false);
-  const judgement = new Judgement(question, { reread, timeLimit, size: 100 });
+  const judgement = new Judgement(judgeOptions, { reread, timeLimit, size: 100 });
   for (const op of history) judgement.push(op);
   const checks = (await judgement.finish()).checks as CheckResult[];
   const excerpt = Excerpt.of(checks, 20)!;

@@ -7,7 +7,7 @@ import type { CounterexampleDetails, LinearizableDetails } from '../../checkers/
 import type { Verdict } from '../../checkers/types.ts';
 import type { Json } from '../../history/op.ts';
 import { shellWord } from '../words/shell-words.ts';
-import type { Judged } from './judge.ts';
+import type { JudgeResult } from './judge.ts';
 import type { Interpretation, UserOptions } from './interpretation.ts';
 
 export interface OtherChoice {
@@ -19,19 +19,19 @@ export interface OtherChoice {
 }
 
 interface Choice {
-  readonly wishes: Partial<UserOptions>;
+  readonly checkRequest: Partial<UserOptions>;
   readonly option: string;
   readonly why: string;
 }
 
 /** The time limit in ms for a recheck that only produces a hint. */
-export const PATIENCE_MS = 10_000;
+export const RECHECK_TIMEOUT_MS = 10_000;
 
-/** `judgeWith` rechecks the history with additional options, within `PATIENCE_MS`. */
+/** `judgeWith` rechecks the history with additional options, within `RECHECK_TIMEOUT_MS`. */
 export async function otherChoice(
   meaning: Interpretation,
-  { verdict, checks }: Pick<Judged, 'verdict' | 'checks'>,
-  judgeWith: (wishes: Partial<UserOptions>) => Promise<Verdict>,
+  { verdict, checks }: Pick<JudgeResult, 'verdict' | 'checks'>,
+  judgeWith: (checkRequest: Partial<UserOptions>) => Promise<Verdict>,
 ): Promise<OtherChoice | undefined> {
   const found = checks.find(({ checker }) => checker === 'linearizable');
   if (found === undefined || found.verdict === 'unknown') return undefined;
@@ -40,8 +40,8 @@ export async function otherChoice(
   const counterexample = details?.keys[0]?.counterexample;
   const choices =
     verdict === 'valid' ? ofValid(meaning) : counterexample ? ofInvalid(meaning, counterexample) : [];
-  for (const { wishes, option, why } of choices) {
-    const other = await judgeWith(wishes);
+  for (const { checkRequest, option, why } of choices) {
+    const other = await judgeWith(checkRequest);
     if (other !== verdict && other !== 'unknown') return { option, verdict: other, why };
   }
   return undefined;
@@ -52,7 +52,7 @@ function ofValid({ nilReads }: Interpretation): readonly Choice[] {
   if (nilReads.value !== 'unknown') return [];
   return [
     {
-      wishes: { nilReads: 'initial' },
+      checkRequest: { nilReads: 'initial' },
       option: '--nil-reads initial',
       why: 'some reads of nil fit only if their results are ignored',
     },
@@ -73,7 +73,7 @@ function ofInvalid(
   const canStart = model !== undefined && ['register', 'cas-register', 'kv'].includes(model.value);
   if (canStart && initial.from === 'default' && held !== undefined && held !== null && !isWritten) {
     choices.push({
-      wishes: { init: held },
+      checkRequest: { init: held },
       option: `--init ${shellWord(formatValue(held))}`,
       why: `if the object held ${formatValue(held)} before the first operation`,
     });
@@ -83,14 +83,14 @@ function ofInvalid(
     known.some(({ f, result }) => (f === 'read' || f === 'get') && result === null)
   ) {
     choices.push({
-      wishes: { nilReads: 'unknown' },
+      checkRequest: { nilReads: 'unknown' },
       option: '--nil-reads unknown',
       why: 'if reads of nil are ignored; by default they mean that the object held nil',
     });
   }
   if (failedCas.value === 'observed' && known.some(({ f, result }) => f === 'cas' && result === false)) {
     choices.push({
-      wishes: { failedCas: 'dropped' },
+      checkRequest: { failedCas: 'dropped' },
       option: '--failed-cas dropped',
       why: 'if a failed cas is ignored; by default it means that the object held another value',
     });

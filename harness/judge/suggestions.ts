@@ -3,7 +3,7 @@ import { CHECKER_NAMES, checkersByName, type CheckerName } from '../../checkers/
 import { wordFor, type FunctionNames } from '../interpret/function-names.ts';
 import { modelsFor } from './models.ts';
 import type { Shape } from '../interpret/shapes.ts';
-import type { Survey } from './survey.ts';
+import type { HistoryProfile } from './history-profile.ts';
 
 /** What a read returns, for the models and checks that share their function names. */
 const READ_SHAPES: { readonly [name: string]: Shape } = {
@@ -18,18 +18,18 @@ const READ_SHAPES: { readonly [name: string]: Shape } = {
 export const WITHOUT_KEYS: readonly CheckerName[] = ['everywhere', 'final-sum'];
 
 /** For example `--model set or --checker set|set-full|everywhere`. Returns undefined if nothing fits. */
-export function fittingOptions(survey: Survey, map: FunctionNames = new Map()): string | undefined {
-  const names = [...survey.functions.keys()].map((f) => map.get(f) ?? f);
-  const read = [...survey.functions]
+export function fittingOptions(profile: HistoryProfile, map: FunctionNames = new Map()): string | undefined {
+  const names = [...profile.functions.keys()].map((f) => map.get(f) ?? f);
+  const read = [...profile.functions]
     .filter(([f]) => wordFor(map.get(f) ?? f, ['read']) !== undefined)
     .flatMap(([, { answered }]) => [...answered].filter((shape) => shape !== 'nothing'));
   const fitsReads = (name: string): boolean =>
     !Object.hasOwn(READ_SHAPES, name) || read.every((shape) => shape === READ_SHAPES[name]);
-  const hasKeys = survey.hasKeys || survey.keysInValues === 'yes';
+  const hasKeys = profile.hasKeys || profile.keysInValues === 'yes';
   const checks = CHECKER_NAMES.filter((check) => {
     const { functions, importedFunctions = [] } = checkersByName[check];
     if (typeof functions !== 'object' || (hasKeys && WITHOUT_KEYS.includes(check))) return false;
-    if (check === 'transactions') return survey.transactions !== 'none' && !survey.hasOtherSteps;
+    if (check === 'transactions') return profile.transactions !== 'none' && !profile.hasOtherSteps;
     if (check === 'watch' && !names.includes('open')) return false;
     if (check === 'lease' && !names.includes('renew')) return false;
     if (check === 'logs' && !names.includes('send') && !names.includes('assign')) return false;
@@ -46,7 +46,10 @@ export function fittingOptions(survey: Survey, map: FunctionNames = new Map()): 
 }
 
 /** Returns the advice for a history whose functions are numeric codes, or undefined if they have names. */
-export function codesAdvice({ functions }: Survey, map: FunctionNames = new Map()): string | undefined {
+export function codesAdvice(
+  { functions }: HistoryProfile,
+  map: FunctionNames = new Map(),
+): string | undefined {
   const codes = [...functions.keys()].filter((f) => /^(?:-?\d+|true|false)$/.test(f) && !map.has(f)).sort();
   if (codes.length === 0) return undefined;
   const example = codes.map((code) => `NAME=${code}`).join(',');

@@ -7,7 +7,7 @@ import { workloads } from '../../workloads/index.ts';
 import type { Interpretation, UserOptions } from './interpretation.ts';
 import { startsWithValue } from './models.ts';
 import { WITHOUT_KEYS } from './suggestions.ts';
-import type { Survey } from './survey.ts';
+import type { HistoryProfile } from './history-profile.ts';
 import { AmbiguousHistoryError } from '../interpret/ambiguous-history-error.ts';
 
 /** Options of `faultline check` that only the check `linearizable` uses. */
@@ -24,12 +24,12 @@ const FORMATS_WITH_OPERATIONS: readonly FormatName[] = ['jsonl', 'json', 'csv'];
 /** Throws `AmbiguousHistoryError` if the user gave an option that no selected check uses. */
 export function refuseUnusedOptions(
   meaning: Interpretation,
-  said: UserOptions & SearchOptions,
+  userOptions: UserOptions & SearchOptions,
   {
-    survey,
+    profile,
     format,
     hasPlan,
-  }: { readonly survey: Survey; readonly format: FormatName; readonly hasPlan: boolean },
+  }: { readonly profile: HistoryProfile; readonly format: FormatName; readonly hasPlan: boolean },
 ): void {
   const { checks } = meaning;
   const name = meaning.model?.value;
@@ -39,46 +39,46 @@ export function refuseUnusedOptions(
     throw new AmbiguousHistoryError(`${option} has no effect here: ${why}`);
   };
   const isTransactional = checks.includes('transactions');
-  if (name === undefined && said.model !== undefined)
+  if (name === undefined && userOptions.model !== undefined)
     refuse('--model', `${subject} uses no model; only linearizable and sequential do`);
-  if (name === undefined && said.workload !== undefined) {
-    const own = workloads[said.workload]?.checks ?? [];
+  if (name === undefined && userOptions.workload !== undefined) {
+    const own = workloads[userOptions.workload]?.checks ?? [];
     if (!checks.some((check) => own.includes(check)))
       refuse('--workload', `${subject} is not one of its checks`);
   }
-  if (said.level !== undefined && !isTransactional)
+  if (userOptions.level !== undefined && !isTransactional)
     refuse('--level', `it applies to the check transactions, not to ${subject}`);
-  if (said.nilReads === 'unknown' && name === undefined)
+  if (userOptions.nilReads === 'unknown' && name === undefined)
     refuse('--nil-reads', `it applies to the checks linearizable and sequential, not to ${subject}`);
   if (
-    said.failedCas !== undefined &&
-    said.ownModel === undefined &&
+    userOptions.failedCas !== undefined &&
+    userOptions.ownModel === undefined &&
     !(model && models[model]?.functions['cas'] !== undefined)
   )
     refuse('--failed-cas', `${subject} has no compare-and-set`);
-  if (said.init !== undefined && said.init !== null && !isTransactional) {
+  if (userOptions.init !== undefined && userOptions.init !== null && !isTransactional) {
     const takesInteger = checks.some((check) => WITH_INTEGER.includes(check));
-    if (takesInteger && !Number.isSafeInteger(said.init))
+    if (takesInteger && !Number.isSafeInteger(userOptions.init))
       throw new AmbiguousHistoryError(`--init: ${subject} starts with an integer`);
     if (!takesInteger && !startsWithValue(name)) refuse('--init', `${subject} has no initial value to set`);
   }
   for (const option of ['algorithm', 'witness', 'counterexample'] as const) {
-    if (said[option] !== undefined && !checks.includes('linearizable'))
+    if (userOptions[option] !== undefined && !checks.includes('linearizable'))
       refuse(`--${option}`, `it applies to the check linearizable, not to ${checks.join(', ')}`);
   }
-  if (said.key !== undefined && said.key !== 'none') {
+  if (userOptions.key !== undefined && userOptions.key !== 'none') {
     if (isTransactional) refuse('--key', 'each step of a transaction names its key');
-    if (said.key !== 'value' && said.key !== 'key' && !survey.hasKeys)
-      refuse('--key', `no op has a field named ${said.key}`);
+    if (userOptions.key !== 'value' && userOptions.key !== 'key' && !profile.hasKeys)
+      refuse('--key', `no op has a field named ${userOptions.key}`);
   }
-  if (said.map !== undefined) {
+  if (userOptions.map !== undefined) {
     if (hasPlan) refuse('--map', "a run's history already has the function names of its plan");
-    const outcome = [...said.map.values()].find((ours) => OUTCOME_ALIASES.has(ours));
+    const outcome = [...userOptions.map.values()].find((ours) => OUTCOME_ALIASES.has(ours));
     if (outcome !== undefined && !FORMATS_WITH_OPERATIONS.includes(format))
       refuse(`--map ${outcome}=…`, 'it applies to records with a start and an end');
   }
   const unkeyed = checks.find((check) => WITHOUT_KEYS.includes(check));
-  if (unkeyed !== undefined && !hasPlan && meaning.hasKeys && said.key !== 'none') {
+  if (unkeyed !== undefined && !hasPlan && meaning.hasKeys && userOptions.key !== 'none') {
     const other = unkeyed === 'everywhere' ? 'set-full' : 'counter';
     throw new AmbiguousHistoryError(
       `the check ${unkeyed} is for a single object, but this history has keys; use --checker ${other}`,

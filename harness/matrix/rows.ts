@@ -1,13 +1,13 @@
 /** Result types of the matrix, the search for every seeded bug. The Markdown table is rendered from them. */
 
 /** Search method: seeds of the bug's own plan, or a swarm (exploration). */
-export type Way = 'plan' | 'swarm';
+export type SearchMethod = 'plan' | 'swarm';
 
 /** Result of searching for one bug with one method. */
 export interface Row {
   readonly system: string;
   readonly bug: string;
-  readonly way: Way;
+  readonly way: SearchMethod;
   readonly host: 'sim' | 'process';
   /** Path of the plan used. Null if there is no plan for this method. */
   readonly plan: string | null;

@@ -8,13 +8,13 @@ import { formatProblems, loadPlan, type Catalogue, type Plan } from '../plan/ind
 import { ExplorationFolder } from '../explore/exploration-folder.ts';
 import { explore } from '../explore/explore.ts';
 import { hasVerdict } from '../explore/failures.ts';
-import type { Judged } from '../explore/outcome.ts';
+import type { JudgedSeed } from '../explore/outcome.ts';
 import { spaceOf } from '../explore/space.ts';
 import type { Threads } from '../explore/threads.ts';
 import { runPlan } from '../runner/run.ts';
 import { subSeed } from '../../nemesis/random.ts';
 import { BadPlan, type Aim } from './agenda.ts';
-import type { Row, Way } from './rows.ts';
+import type { Row, SearchMethod } from './rows.ts';
 
 export interface SearchOptions {
   readonly catalogue: Catalogue;
@@ -38,7 +38,12 @@ export interface SearchOptions {
 type Found = Pick<Row, 'found' | 'seeds' | 'virtual' | 'checkers' | 'summary' | 'saved'>;
 
 /** Runs one search and returns its row of the matrix. */
-export async function look(aim: Aim, way: Way, host: Row['host'], options: SearchOptions): Promise<Row> {
+export async function look(
+  aim: Aim,
+  way: SearchMethod,
+  host: Row['host'],
+  options: SearchOptions,
+): Promise<Row> {
   const { system, bug } = aim;
   const first = subSeed(options.seed, `${system}/${bug}/${way}/${host}`) >>> 0;
   const file = way === 'plan' ? aim.own : aim.swarm;
@@ -117,7 +122,7 @@ async function bySeeds(plan: Plan, first: number, options: SearchOptions): Promi
   const any = AbortSignal.any([signal, stop.signal]);
   let next = 0;
   let [seeds, virtual] = [0, 0];
-  let violation: { readonly plan: Plan; readonly outcome: Judged } | undefined;
+  let violation: { readonly plan: Plan; readonly outcome: JudgedSeed } | undefined;
   const lane = async (): Promise<void> => {
     while (!any.aborted && next < options.seeds && performance.now() < deadline) {
       const candidate = { ...plan, seed: (first + next++) % 2 ** 32 };

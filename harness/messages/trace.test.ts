@@ -6,7 +6,7 @@ import type { Json, Op } from '../../history/op.ts';
 import { loadCatalogue } from '../plan/index.ts';
 import { resolvePlan } from '../plan/resolve.ts';
 import { runPlan } from '../runner/run.ts';
-import { tellingOps } from '../report/telling-ops.ts';
+import { relevantOps } from '../report/relevant-ops.ts';
 import { AskedOps } from './asked.ts';
 import { drawTrace } from './diagram.ts';
 import { isClient } from './recorded.ts';
@@ -112,7 +112,7 @@ async function run(plan: string, ...set: string[]): Promise<{ folder: string; te
   if (!('plan' in resolved)) throw new Error(JSON.stringify(resolved.problems));
   const signal = new AbortController().signal;
   const done = await runPlan(resolved.plan, { out: folder, signal, onEvent: () => {}, reproduce: () => [] });
-  return { folder: done.folder, telling: tellingOps(done.verdict.checks) };
+  return { folder: done.folder, telling: relevantOps(done.verdict.checks) };
 }
 
 const opsOf = (path: string): readonly Op[] =>

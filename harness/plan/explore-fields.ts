@@ -97,4 +97,6 @@ export const exploreSchema = fields({
     .array(text('the name of a bug'), { error: 'a list of bugs' })
     .optional()
     .describe('Seeded bugs that this plan is designed to find. Listing a bug here does not enable it.'),
-}).describe('What `faultline explore` varies from seed to seed. A list is sampled uniformly, and a range log-uniformly. Omitted fields vary within default ranges.');
+}).describe(
+  'What `faultline explore` varies from seed to seed. A list is sampled uniformly, and a range log-uniformly. Omitted fields vary within default ranges.',
+);

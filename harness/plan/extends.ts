@@ -5,7 +5,7 @@
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { dirname, isAbsolute, join } from 'node:path';
 import { isAlias, isMap, isScalar, type Document, type YAMLMap } from 'yaml';
-import { own, quoted } from '../fields/mistake.ts';
+import { own, quoted } from '../fields/diagnostic.ts';
 import { isMapping, movedTo } from './paths.ts';
 import { planNames } from './plan-names.ts';
 import type { PlanProblem } from './problem.ts';

@@ -1,7 +1,7 @@
 /** Converts between the plan fields of a fault and a `NemesisEntry` with all defaults applied. */
 import type { NemesisEntry } from '../../nemesis/faults.ts';
 import { definitionOf, type WrittenEntry } from '../faults/index.ts';
-import { fieldsOf, timingOf } from './meaning-timing.ts';
+import { fieldsOf, timingOf } from './validate/timing.ts';
 
 export function fieldsToEntry(entry: WrittenEntry): NemesisEntry {
   const { among } = entry;

@@ -10,7 +10,7 @@ import { usualHost } from './host-of.ts';
 import { layoutOf } from './node-names.ts';
 import { entryOfSystem, programOf } from './program.ts';
 import { fieldsToEntry } from './fault-fields.ts';
-import { targetingTrigger } from './meaning-moments.ts';
+import { targetingTrigger } from './validate/moments.ts';
 import type { PlanOperation } from './operation-fields.ts';
 import { usualWeights } from './offered.ts';
 import { optionValue } from './option-value.ts';

@@ -4,7 +4,7 @@
  */
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { own } from '../fields/mistake.ts';
+import { own } from '../fields/diagnostic.ts';
 import { basesOf, partIn } from './load.ts';
 import { planNames, YAML, yamlBelow } from './plan-names.ts';
 import { parseYaml, toData } from './source.ts';

@@ -2,7 +2,7 @@
 import { inspect } from 'node:util';
 import type { Invocation } from '../../systems/contract.ts';
 import type { Generator, Workload } from '../../workloads/types.ts';
-import { Unprepared } from '../hosts/prepare.ts';
+import { SetupError } from '../hosts/prepare.ts';
 import { shownSystem } from '../hosts/system.ts';
 import { nonJsonPart } from '../programs/clients/results.ts';
 import { userError } from '../programs/user-code.ts';
@@ -29,7 +29,7 @@ export function guardedWorkload(workload: Workload): Workload {
         result instanceof Promise
           ? 'a Promise'
           : inspect(result, { depth: 1, breakLength: Infinity, maxArrayLength: 5 });
-      throw new Unprepared(`${subject(method)} returned ${shown}: ${problem}`);
+      throw new SetupError(`${subject(method)} returned ${shown}: ${problem}`);
     }) as NonNullable<Owner[Method]>;
   const createGenerator = guard(workload, 'generator', checkGenerator);
   return {

@@ -1,6 +1,6 @@
 /** Selects the default host for a system and tests whether a host can run it. */
 import type { Catalogue, SystemEntry } from '../fields/catalogue.ts';
-import { own } from '../fields/mistake.ts';
+import { own } from '../fields/diagnostic.ts';
 import type { SystemKind } from '../hosts/definition.ts';
 import { hostNamed, HOSTS, hosts as definitions, type HostName } from '../hosts/registry.ts';
 

@@ -7,14 +7,14 @@ import { isSqlSystem } from '../../systems/programs/sql/system.ts';
 import { describesProgram } from '../programs/fields.ts';
 import { workloads } from '../../workloads/index.ts';
 import type { HostDefinition, SystemKind } from '../hosts/definition.ts';
-import { Unprepared } from '../hosts/prepare.ts';
+import { SetupError } from '../hosts/prepare.ts';
 import { HOSTS, hosts as definitions } from '../hosts/registry.ts';
 import { wrongSystem } from '../hosts/system-shape.ts';
 import { isSystemPath, shownSystem, systemNamed } from '../hosts/system.ts';
 import type { Catalogue, HostEntry, ProgramShape, SystemEntry, WorkloadEntry } from '../fields/catalogue.ts';
 import { kindOf } from './host-of.ts';
 import { modulePathIn, partIn, type PlanSource } from './load.ts';
-import { own } from '../fields/mistake.ts';
+import { own } from '../fields/diagnostic.ts';
 import type { Overrides } from './overrides.ts';
 import { entryOf as entryOfWorkload } from './workload-entry.ts';
 import { workloadNamed } from './workload-named.ts';
@@ -114,7 +114,7 @@ async function modulesOf(plans: readonly PlanSource[], overrides: Overrides): Pr
       try {
         known[path] = await load(path);
       } catch (error) {
-        if (!(error instanceof Unprepared)) throw error;
+        if (!(error instanceof SetupError)) throw error;
         unusable[path] = error.message;
       }
     }
@@ -129,7 +129,7 @@ async function systemAt(path: string): Promise<SystemEntry> {
   const system = await systemNamed(path);
   const wrong = wrongSystem(system);
   if (wrong === undefined) return entryOf(system);
-  throw new Unprepared(`${shownSystem(path)} exports an invalid \`system\`: ${wrong}`);
+  throw new SetupError(`${shownSystem(path)} exports an invalid \`system\`: ${wrong}`);
 }
 
 async function workloadAt(path: string): Promise<WorkloadEntry> {
@@ -137,9 +137,9 @@ async function workloadAt(path: string): Promise<WorkloadEntry> {
   try {
     return entryOfWorkload(workload);
   } catch (error) {
-    if (error instanceof Unprepared) throw error;
+    if (error instanceof SetupError) throw error;
     const why = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
-    throw new Unprepared(`the generator of ${shownSystem(path)} can't be used: ${why}`);
+    throw new SetupError(`the generator of ${shownSystem(path)} can't be used: ${why}`);
   }
 }
 

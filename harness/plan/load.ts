@@ -1,7 +1,7 @@
 /** Reads plan files. */
 import { dirname } from 'node:path';
 import type { Catalogue } from '../fields/catalogue.ts';
-import { own } from '../fields/mistake.ts';
+import { own } from '../fields/diagnostic.ts';
 import { absoluteSystem, isSystemPath } from '../hosts/system.ts';
 import { applyBases } from './extends.ts';
 import { applyOverrides, type Overrides } from './overrides.ts';

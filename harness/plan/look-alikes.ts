@@ -3,7 +3,7 @@
  * processor, and merge keys, which YAML 1.2 removed.
  */
 import { isPair, isScalar, visit, type Document, type ParsedNode } from 'yaml';
-import type { SyntaxMistake } from '../fields/mistake.ts';
+import type { SyntaxDiagnostic } from '../fields/diagnostic.ts';
 
 const BLANKS = '\u0085\u00a0\u1680\u2000-\u200d\u2028\u2029\u202f\u205f\u2060\u3000\ufeff';
 const QUOTES = '\u2018-\u201f\u00ab\u00bb';
@@ -16,15 +16,15 @@ const IN_TEXT = new RegExp(
 const AT_START = new RegExp(`^(?:[\\w.-]+:)?([${BLANKS}${QUOTES}${DASHES}])|^[\\w.-]+(\uff1a)`, 'u');
 
 /** Finds the first look-alike character in text that failed to parse, as the likely cause. */
-export function lookAlikeIn(text: string): SyntaxMistake | undefined {
+export function lookAlikeIn(text: string): SyntaxDiagnostic | undefined {
   const found = IN_TEXT.exec(text);
   if (found === null) return undefined;
   return mistakeAt(found.index + found[0].length - 1, (found[2] ?? found[1])!);
 }
 
 /** Finds merge keys, and look-alike characters that the parser accepted as part of a plain scalar. */
-export function lookAlikes(doc: Document, text: string): readonly SyntaxMistake[] {
-  const mistakes: SyntaxMistake[] = [];
+export function lookAlikes(doc: Document, text: string): readonly SyntaxDiagnostic[] {
+  const mistakes: SyntaxDiagnostic[] = [];
   visit(doc as Document<ParsedNode>, (at, node) => {
     if (isPair(node) && isScalar(node.key) && node.key.value === '<<' && node.key.type === 'PLAIN') {
       const [start, end] = node.key.range ?? [0, 0];
@@ -43,7 +43,7 @@ export function lookAlikes(doc: Document, text: string): readonly SyntaxMistake[
   return mistakes;
 }
 
-function mistakeAt(start: number, character: string): SyntaxMistake {
+function mistakeAt(start: number, character: string): SyntaxDiagnostic {
   const code = `U+${character.codePointAt(0)!.toString(16).toUpperCase().padStart(4, '0')}`;
   const [name, plain] = new RegExp(`[${BLANKS}]`, 'u').test(character)
     ? [character === '\u00a0' ? 'a non-breaking space' : 'an invisible character', 'a plain space']

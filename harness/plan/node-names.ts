@@ -2,7 +2,7 @@
 import type { NodeId } from '../../systems/contract.ts';
 import type { SystemEntry } from '../fields/catalogue.ts';
 import { MAX_NODES } from '../fields/fields.ts';
-import { own } from '../fields/mistake.ts';
+import { own } from '../fields/diagnostic.ts';
 import { topologyOf, type Layout, type Topology } from '../fields/topology.ts';
 import { entriesOf } from './placeholders.ts';
 import type { Plan } from './plan.ts';

@@ -1,6 +1,6 @@
 /** Matches the operations of a workload against those that the system's client supports. */
 import type { SystemEntry, WorkloadEntry } from '../fields/catalogue.ts';
-import { lookup, oneOf, own, quoted, type Mistake } from '../fields/mistake.ts';
+import { lookup, oneOf, own, quoted, type Diagnostic } from '../fields/diagnostic.ts';
 
 type Weights = WorkloadEntry['functions'];
 
@@ -29,7 +29,7 @@ export function checkNeeds(
   workload: WorkloadEntry | undefined,
   system: SystemEntry,
   workloads: { readonly [name: string]: WorkloadEntry },
-): Mistake[] {
+): Diagnostic[] {
   const name = own(given, 'name') ?? own(given, 'model');
   if (workload === undefined) return [];
   const fits = (entry: WorkloadEntry): boolean => entry.needs.every((word) => offers(system, word, entry));

@@ -4,7 +4,7 @@
  */
 import { resolve } from 'node:path';
 import { isAlias, isMap, isScalar, isSeq, type Document } from 'yaml';
-import { quoted, shown, type Path } from '../fields/mistake.ts';
+import { quoted, shown, type Path } from '../fields/diagnostic.ts';
 import { parseYaml, toData } from './source.ts';
 
 /** Raw command-line values. A later `set` entry overrides an earlier one; the other fields override `set`. */
@@ -24,7 +24,7 @@ export interface Setting {
   readonly path: Path;
 }
 
-export interface OptionMistake {
+export interface OptionDiagnostic {
   readonly option: string;
   readonly path: Path;
   readonly message: string;
@@ -34,7 +34,7 @@ export interface OptionMistake {
 
 export interface Applied {
   readonly settings: readonly Setting[];
-  readonly mistakes: readonly OptionMistake[];
+  readonly mistakes: readonly OptionDiagnostic[];
 }
 
 const MAX_STEPS = 10;
@@ -42,7 +42,7 @@ const MAX_STEPS = 10;
 /** Modifies `doc` in place. An override that cannot be applied is skipped and returned as an error. */
 export function applyOverrides(doc: Document, { set = [], seed, time, host, bin }: Overrides): Applied {
   const settings: Setting[] = [];
-  const mistakes: OptionMistake[] = [];
+  const mistakes: OptionDiagnostic[] = [];
   const apply = (option: string, path: Path, value: unknown): void => {
     const wrong = put(doc, path, value);
     if (wrong === undefined) settings.push({ option, path });
@@ -61,7 +61,7 @@ export function applyOverrides(doc: Document, { set = [], seed, time, host, bin 
   return { settings, mistakes };
 }
 
-type Wrong = Omit<OptionMistake, 'option' | 'path'>;
+type Wrong = Omit<OptionDiagnostic, 'option' | 'path'>;
 
 function splitSetting(text: string): { readonly path: Path; readonly value: unknown } | Wrong {
   const equals = text.indexOf('=');

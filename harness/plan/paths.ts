@@ -1,7 +1,7 @@
 /** Makes the paths in a raw plan absolute, so that the plan can be used from any directory. */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { own } from '../fields/mistake.ts';
+import { own } from '../fields/diagnostic.ts';
 import { placed } from '../hosts/executables.ts';
 import { absoluteSystem, isSystemPath } from '../hosts/system.ts';
 import { commandLine } from '../programs/command-line.ts';

@@ -10,7 +10,7 @@ import type { Span } from '../../nemesis/entry.ts';
 import type { ScheduledFault } from '../../nemesis/index.ts';
 import type { OptionValue, OptionValues } from '../../systems/contract.ts';
 import type { OwnWorkload } from '../../workloads/own.ts';
-import type { Described } from '../programs/described.ts';
+import type { ProgramSpec } from '../programs/described.ts';
 import type { Extension } from '../programs/extended.ts';
 import type { Layout } from '../fields/topology.ts';
 import type { SimSettings } from '../hosts/sim/settings.ts';
@@ -90,7 +90,7 @@ export interface PlanSystem {
   /** The names of the options that are durations, so that they can be serialized with a unit. */
   readonly durations: readonly string[];
   /** The program definition, if the plan gives a `command`. */
-  readonly described?: Described;
+  readonly described?: ProgramSpec;
   /** The program fields that the plan adds to a named system. */
   readonly extension?: Extension;
   /** The kinds and processes of the nodes, if there are any. `planTopology` expands them. */

@@ -1,13 +1,13 @@
 /** Builds the catalogue entry and the program fields of a `system` section that describes or extends a program. */
 import { operationsOf } from '../programs/clients/index.ts';
-import { DESCRIBED_NODES, type Described } from '../programs/described.ts';
+import { DESCRIBED_NODES, type ProgramSpec } from '../programs/described.ts';
 import type { Extension } from '../programs/extended.ts';
 import { portsOf } from '../programs/ports.ts';
 import { definesClient, describesProgram, programFields, type ClientFields } from '../programs/fields.ts';
 import { maelstromSystem } from '../programs/maelstrom/system.ts';
 import { sqlActionsOf } from '../programs/sql-client.ts';
 import type { ProgramShape, SystemEntry } from '../fields/catalogue.ts';
-import { own } from '../fields/mistake.ts';
+import { own } from '../fields/diagnostic.ts';
 import { layoutOf } from './node-names.ts';
 import { entriesOf } from './placeholders.ts';
 import type { WellFormed } from './schema.ts';
@@ -113,7 +113,7 @@ export function hasProgramFields(system: unknown): boolean {
 export function programOf(
   system: WellFormed['system'],
   name: string,
-): { readonly described?: Described; readonly extension?: Extension } {
+): { readonly described?: ProgramSpec; readonly extension?: Extension } {
   if (!hasProgramFields(system)) return {};
   const fields = Object.keys(programFields).filter((field) => Object.hasOwn(system, field));
   const given = {

@@ -68,7 +68,10 @@ function withoutRepeats(
   const keyOf = ([name, field]: [string, Field]): string => JSON.stringify([name, field]);
   const sectionOf = (entry: [string, Field]): string | undefined => documented.get(keyOf(entry));
   // A reference to a single field would be no shorter than the field.
-  const repeats = groupBy(all.filter((entry) => sectionOf(entry) !== undefined), (entry) => sectionOf(entry)!).filter((group) => group.length > 1);
+  const repeats = groupBy(
+    all.filter((entry) => sectionOf(entry) !== undefined),
+    (entry) => sectionOf(entry)!,
+  ).filter((group) => group.length > 1);
   const references = repeats.map((group) => {
     const section = sectionOf(group[0]!)!;
     const names = group.map(([name]) => `**\`${name}\`**`).join(', ');

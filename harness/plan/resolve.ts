@@ -3,9 +3,9 @@ import { dirname } from 'node:path';
 import type { Catalogue } from '../fields/catalogue.ts';
 import { applyBases } from './extends.ts';
 import { fillIn } from './fill-in.ts';
-import { targetingTriggers } from './meaning-moments.ts';
-import { checkMeaning } from './meaning.ts';
-import { own, type Mistake, type Path, type SyntaxMistake } from '../fields/mistake.ts';
+import { targetingTriggers } from './validate/moments.ts';
+import { checkSemantics } from './validate/index.ts';
+import { own, type Diagnostic, type Path, type SyntaxDiagnostic } from '../fields/diagnostic.ts';
 import { applyOverrides, type Overrides, type Setting } from './overrides.ts';
 import { withAbsolutePaths } from './paths.ts';
 import type { Plan } from './plan.ts';
@@ -37,7 +37,7 @@ export function resolvePlan(
   overrides: Overrides,
   catalogue: Catalogue,
 ): Resolved {
-  const inText = ({ start, end, ...words }: SyntaxMistake): PlanProblem => ({
+  const inText = ({ start, end, ...words }: SyntaxDiagnostic): PlanProblem => ({
     file,
     path: '',
     ...position(text, { start, end }),
@@ -67,7 +67,7 @@ export function resolvePlan(
   const { data, remark } =
     isShortened && !sets('nemesis', 'schedule') ? earlierFaults(written, planned) : { data: written };
   const shape = checkShape(data);
-  const mistakes = firstOfEach([...shape.mistakes, ...checkMeaning(data, catalogue)]);
+  const mistakes = firstOfEach([...shape.mistakes, ...checkSemantics(data, catalogue)]);
   const problems = [
     ...bounded(syntax, inText),
     ...misfits.map(({ path, ...words }) => ({ ...noPlace(file, path), ...words })),
@@ -89,7 +89,7 @@ export function resolvePlan(
 }
 
 function inPlan(
-  mistake: Mistake,
+  mistake: Diagnostic,
   { file, text, doc }: Source,
   bases: readonly Source[],
   settings: readonly Setting[],
@@ -129,7 +129,7 @@ function startsWith(path: Path, start: Path): boolean {
 }
 
 /** Keeps only the first error for each field, since later ones usually have the same cause. */
-function firstOfEach(mistakes: readonly Mistake[]): Mistake[] {
+function firstOfEach(mistakes: readonly Diagnostic[]): Diagnostic[] {
   const seen = new Set<string>();
   return mistakes.filter(({ path }) => {
     const key = JSON.stringify(path);

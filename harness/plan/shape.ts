@@ -9,9 +9,9 @@ import {
   quoted,
   unknownWord,
   wrongValue,
-  type Mistake,
+  type Diagnostic,
   type Path,
-} from '../fields/mistake.ts';
+} from '../fields/diagnostic.ts';
 import { nearest } from '../fields/nearest.ts';
 import { planSchema, type WellFormed } from './schema.ts';
 
@@ -32,7 +32,7 @@ const KINDS: { readonly [field: string]: string } = {
 
 export function checkShape(data: unknown): {
   readonly plan: WellFormed | undefined;
-  readonly mistakes: Mistake[];
+  readonly mistakes: Diagnostic[];
 } {
   const parsed = planSchema.safeParse(data);
   if (parsed.success) return { plan: parsed.data, mistakes: [] };
@@ -62,7 +62,7 @@ function behindUnknownFaults(data: unknown): Issue[] {
   return [...behind('nemesis', writtenSchema), ...behind('schedule', scheduledSchema)];
 }
 
-function mistakesOf(issue: Issue, data: unknown): Mistake[] {
+function mistakesOf(issue: Issue, data: unknown): Diagnostic[] {
   const path = issue.path.map((step) => (typeof step === 'symbol' ? String(step) : step));
   const value = path.reduce<unknown>((at, step) => own(at, step), data);
   switch (issue.code) {
@@ -99,7 +99,7 @@ function under(path: readonly PropertyKey[], issue: Issue): Issue {
   return { ...issue, path: [...path, ...issue.path] };
 }
 
-function unknownField(path: Path, field: string, known: readonly string[]): Mistake {
+function unknownField(path: Path, field: string, known: readonly string[]): Diagnostic {
   return {
     path,
     at: 'name',
@@ -109,7 +109,7 @@ function unknownField(path: Path, field: string, known: readonly string[]): Mist
   };
 }
 
-function notAmong(path: Path, value: unknown, words: readonly string[]): Mistake {
+function notAmong(path: Path, value: unknown, words: readonly string[]): Diagnostic {
   if (value === undefined) return missingField(path, oneOf(words));
   if (typeof value !== 'string') return wrongValue(path, value, oneOf(words));
   const field = String(path.findLast((step) => typeof step === 'string'));

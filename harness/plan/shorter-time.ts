@@ -2,8 +2,8 @@
  * Adapts a plan to a shorter `--time`. The required operation count and the start times of faults are scaled down in
  * proportion. Nemesis durations are kept, because a shorter fault might have no effect.
  */
-import { own } from '../fields/mistake.ts';
-import { firstStart, lengthOf } from './meaning-timing.ts';
+import { own } from '../fields/diagnostic.ts';
+import { firstStart, lengthOf } from './validate/timing.ts';
 import type { Plan } from './plan.ts';
 import { formatDuration, parseDuration } from '../fields/units.ts';
 

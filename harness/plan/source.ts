@@ -19,7 +19,7 @@ import {
   type YAMLError,
 } from 'yaml';
 import { lookAlikeIn, lookAlikes } from './look-alikes.ts';
-import { quoted, type Path, type Place, type SyntaxMistake } from '../fields/mistake.ts';
+import { quoted, type Path, type Place, type SyntaxDiagnostic } from '../fields/diagnostic.ts';
 
 /** The maximum length of a plan, enough to list about 15,000 operations. */
 export const MAX_CHARS = 2 ** 20;
@@ -37,7 +37,7 @@ export interface Source {
 /** Returns the syntax errors, and the document if it is usable. */
 export function parseYaml(text: string): {
   readonly doc?: Document;
-  readonly mistakes: readonly SyntaxMistake[];
+  readonly mistakes: readonly SyntaxDiagnostic[];
 } {
   const whole = { start: 0, end: 0 };
   if (text.length > MAX_CHARS) {
@@ -62,10 +62,10 @@ export function parseYaml(text: string): {
 /** Converts the document to plain data or returns errors. Aliases can make the data shared or cyclic. */
 export function toData(
   doc: Document,
-): { readonly data: unknown } | { readonly mistakes: readonly SyntaxMistake[] } {
+): { readonly data: unknown } | { readonly mistakes: readonly SyntaxDiagnostic[] } {
   const aliases: Alias[] = [];
   visit(doc as Document<ParsedNode>, { Alias: (_, alias) => void aliases.push(alias) });
-  const tooMany = (alias: Alias | undefined): SyntaxMistake => ({
+  const tooMany = (alias: Alias | undefined): SyntaxDiagnostic => ({
     ...(placeOf(alias) ?? { start: 0, end: 0 }),
     message: `aliases expand to more than ${MAX_ALIASES} nodes`,
     hint: 'replace the aliases with their values',
@@ -127,7 +127,7 @@ export function position(text: string, { start, end }: Place) {
   };
 }
 
-function syntaxMistake({ code, message, pos: [start, end] }: YAMLError, text: string): SyntaxMistake {
+function syntaxMistake({ code, message, pos: [start, end] }: YAMLError, text: string): SyntaxDiagnostic {
   const place = { start, end };
   switch (code) {
     case 'DUPLICATE_KEY':

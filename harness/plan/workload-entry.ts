@@ -5,7 +5,7 @@ import { objectTypeOf } from '../../workloads/object-type.ts';
 import { ownWorkload, usualFunctions, type OwnWorkload } from '../../workloads/own.ts';
 import type { Workload } from '../../workloads/types.ts';
 import type { Catalogue, WorkloadEntry } from '../fields/catalogue.ts';
-import { lookup, own } from '../fields/mistake.ts';
+import { lookup, own } from '../fields/diagnostic.ts';
 import type { PlanWorkload } from './plan.ts';
 import { ownFunctionsSchema } from './own-fields.ts';
 

@@ -4,11 +4,11 @@
  */
 import { workloadOf } from '../../workloads/index.ts';
 import type { Workload } from '../../workloads/types.ts';
-import { Unprepared } from '../hosts/prepare.ts';
+import { SetupError } from '../hosts/prepare.ts';
 import { absoluteSystem, exportedAt, isSystemPath, shownSystem } from '../hosts/system.ts';
 import type { PlanWorkload } from './plan.ts';
 
-/** Returns the plan's workload. Rejects with `Unprepared` if a custom module is invalid. */
+/** Returns the plan's workload. Rejects with `SetupError` if a custom module is invalid. */
 export async function workloadNamed({ name, own }: Pick<PlanWorkload, 'name' | 'own'>): Promise<Workload> {
   if (own !== undefined || !isSystemPath(name)) return workloadOf({ name, own });
   const exported = await exportedAt(absoluteSystem(name, process.cwd()), 'workload');
@@ -16,5 +16,5 @@ export async function workloadNamed({ name, own }: Pick<PlanWorkload, 'name' | '
   const { usableWorkload } = await import('./user-workload.ts');
   const workload = usableWorkload(name, exported);
   if (!('wrong' in workload)) return workload;
-  throw new Unprepared(`${shownSystem(name)} exports an invalid \`workload\`: ${workload.wrong}`);
+  throw new SetupError(`${shownSystem(name)} exports an invalid \`workload\`: ${workload.wrong}`);
 }

@@ -12,12 +12,12 @@ const SHELL = /^(env|(ba|da|z)?sh)$/;
 /** Interpreters, which run the user's code but are not part of a release of that code. */
 const INTERPRETER = /^(python[\d.]*|node|deno|bun|java|ruby|perl|php|dotnet|erl|elixir)$/;
 
-export interface Described extends Extension {
+export interface ProgramSpec extends Extension {
   readonly name: string;
 }
 
 /** `args` are added to the command of every node. */
-export function describedSystem(described: Described, args: readonly string[] = []): ProgramSystem {
+export function describedSystem(described: ProgramSpec, args: readonly string[] = []): ProgramSystem {
   const { name, leader = 'leader', kinds } = described;
   const parts = Object.entries(kinds ?? {}).map(([kind, { after = [] }]): [string, Kind] => [
     kind,
@@ -61,7 +61,7 @@ function commandsOf(fields: NodeFields): NodeProgram {
 }
 
 /** Returns the command of every process of every kind. */
-function commandLinesOf(described: Described): readonly (readonly string[])[] {
+function commandLinesOf(described: ProgramSpec): readonly (readonly string[])[] {
   const kinds = described.kinds === undefined ? [undefined] : Object.keys(described.kinds);
   return kinds
     .map((kind) => fieldsOfKind(described, kind))
@@ -72,7 +72,7 @@ function commandLinesOf(described: Described): readonly (readonly string[])[] {
 
 function executablesOf(
   commands: readonly (readonly string[])[],
-  { version, folder }: Described,
+  { version, folder }: ProgramSpec,
 ): readonly Executable[] {
   const nameOf = (words: readonly string[]): string => fillIn(placed(words, folder)[0] ?? '', { folder });
   const asked = version === undefined ? undefined : nameOf(version);

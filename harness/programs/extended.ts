@@ -5,9 +5,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeId } from '../../systems/contract.ts';
 import type { Action, Executable, Program, ProgramEnv, ProgramSystem, RunOn } from '../../systems/program.ts';
 import { errorText } from '../../systems/programs/kit/outcome.ts';
-import { lookup } from '../fields/mistake.ts';
+import { lookup } from '../fields/diagnostic.ts';
 import { needsOf, placed } from '../hosts/executables.ts';
-import { Unprepared } from '../hosts/prepare.ts';
+import { SetupError } from '../hosts/prepare.ts';
 import { operationsOf, prepareClients } from './clients/index.ts';
 import type { CreateClient } from './clients/module-client.ts';
 import { extendedNode, fieldsOfKind, type NodeFields } from './extended-node.ts';
@@ -93,7 +93,7 @@ function checkProbeFiles({ ready, status, setup, files = {}, folder }: NodeField
     // `setup` or `files` may create the command in the data folder, which is the probe's working directory.
     const mayBeMade = setup !== undefined || Object.keys(files).some((file) => path.endsWith(file));
     if (!path.includes('/') || path.includes('{') || mayBeMade || existsSync(resolve(folder, path))) continue;
-    throw new Unprepared(
+    throw new SetupError(
       `the probe command ${path} does not exist; a relative path starts at the plan's folder`,
     );
   }

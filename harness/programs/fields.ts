@@ -4,7 +4,7 @@
  */
 import { z } from 'zod';
 import { MAX_NODES, count, fields, oneOrMore, text } from '../fields/fields.ts';
-import { own } from '../fields/mistake.ts';
+import { own } from '../fields/diagnostic.ts';
 import { TOPOLOGIES } from '../hosts/stdio/topologies.ts';
 import { attachFields } from './attach-fields.ts';
 import { commandLine } from './command-line.ts';

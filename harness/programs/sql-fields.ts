@@ -17,9 +17,11 @@ const statement = z.union([
 ]);
 
 /** One statement, or a list of forms that are each a statement or a list of statements. */
-export const forms = z.union([sql, z.array(z.union([statement, z.array(statement).min(1)])).min(1)], {
-  error: 'an SQL statement, or a list of forms that are each a statement or a list of statements',
-}).meta({ title: 'SQL forms' });
+export const forms = z
+  .union([sql, z.array(z.union([statement, z.array(statement).min(1)])).min(1)], {
+    error: 'an SQL statement, or a list of forms that are each a statement or a list of statements',
+  })
+  .meta({ title: 'SQL forms' });
 
 const step = (what: string) =>
   forms.optional().describe(`SQL forms that ${what}. One is chosen at random for each step.`);
@@ -57,7 +59,9 @@ export const sqlFields = {
     .describe('Built-in SQL forms to use: `basic` (the default), `all`, or names separated by commas.'),
   subset: count(0, 1_000_000_000).optional().describe('Seed of a random subset of `statements`; 0 uses all.'),
   tables: count(1, 16).optional().describe('Number of SQL tables; `{table}` is the number of a key’s table.'),
-  pause: fields({ max: duration({ max: 10_000 }).describe('The longest pause. Most pauses are much shorter.') })
+  pause: fields({
+    max: duration({ max: 10_000 }).describe('The longest pause. Most pauses are much shorter.'),
+  })
     .optional()
     .describe('A random pause before each step of an SQL transaction.'),
   readsOn: z

@@ -4,20 +4,20 @@ import { isProgram } from '../../systems/program.ts';
 import type { Layout } from '../fields/topology.ts';
 import { systemNamed } from '../hosts/system.ts';
 import { withoutServers, withOwnData } from './attached.ts';
-import { describedSystem, type Described } from './described.ts';
+import { describedSystem, type ProgramSpec } from './described.ts';
 import { extendedSystem, type Extension } from './extended.ts';
 import { maelstromSystem } from './maelstrom/system.ts';
 import { withPlanSql } from './sql-client.ts';
 
 interface NamedSystem {
   readonly name: string;
-  readonly described?: Described;
+  readonly described?: ProgramSpec;
   readonly extension?: Extension;
   readonly args?: readonly string[];
   readonly layout?: Layout;
 }
 
-/** Returns the plan's system. Rejects with `Unprepared` if it cannot be loaded. */
+/** Returns the plan's system. Rejects with `SetupError` if it cannot be loaded. */
 export async function systemOf(named: NamedSystem): Promise<SystemTraits> {
   const system = await withFields(named);
   const fields = named.described ?? named.extension;

@@ -3,7 +3,7 @@ import { syncBuiltinESMExports } from 'node:module';
 import { dirname, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { inspect } from 'node:util';
-import { Unprepared } from '../hosts/prepare.ts';
+import { SetupError } from '../hosts/prepare.ts';
 import { isSystemPath, shownSystem } from '../hosts/system.ts';
 import type { ProgramFields } from './fields.ts';
 
@@ -42,7 +42,7 @@ export function userError(subject: string, thrown: unknown): Error {
   const text = thrown instanceof Error ? `${thrown.name}: ${thrown.message}` : inspect(thrown, { depth: 1 });
   const frames = framesOf(thrown).filter(({ file }) => !file.startsWith(OWN_FOLDER));
   const frame = frames.find(({ file }) => !file.includes(`${sep}node_modules${sep}`)) ?? frames[0];
-  return new Unprepared(`${subject} threw ${text}${placeOf(frame)}`);
+  return new SetupError(`${subject} threw ${text}${placeOf(frame)}`);
 }
 
 /** Like `userError`, for an error of unknown origin. Returns the error unchanged if Faultline's own code threw it. */
@@ -66,7 +66,7 @@ export function catchUncaught(subject: string | undefined, onError: (error: unkn
     const caller = framesOf(new Error())[1];
     if (caller?.file.startsWith(OWN_FOLDER)) return exit(code);
     // `caller` is undefined if `process.exit` itself is the callback of a timer or an event.
-    const error = new Unprepared(`${subject} called process.exit(${code ?? ''})${placeOf(caller)}`);
+    const error = new SetupError(`${subject} called process.exit(${code ?? ''})${placeOf(caller)}`);
     onError(error);
     throw error;
   };
@@ -75,7 +75,7 @@ export function catchUncaught(subject: string | undefined, onError: (error: unkn
 }
 
 function isReported(thrown: unknown): thrown is Error {
-  return thrown instanceof Error && ['Unprepared', 'ModelError'].includes(thrown.name);
+  return thrown instanceof Error && ['SetupError', 'ModelError'].includes(thrown.name);
 }
 
 /** Parses the stack frames of an error, innermost first, without Node's internal frames. */

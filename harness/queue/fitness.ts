@@ -8,7 +8,7 @@ import { isPlanName, type Plan } from '../plan/index.ts';
 import { digestOf } from './identity.ts';
 import { movedPlan, type CampaignNotice } from './wire.ts';
 
-export interface Able {
+export interface WorkerAbilities {
   readonly faultline: string;
   /** Folder from which user modules may be run. Undefined if none are allowed. */
   readonly modules: string | undefined;
@@ -19,7 +19,10 @@ export interface Able {
 const ENDINGS = ['', '.js', '.mjs', '.ts'];
 
 /** Returns why the worker cannot serve the campaign, or undefined if it can. */
-export function whyUnfit({ faultline, module, host }: CampaignNotice, able: Able): string | undefined {
+export function whyUnfit(
+  { faultline, module, host }: CampaignNotice,
+  able: WorkerAbilities,
+): string | undefined {
   if (faultline !== able.faultline)
     return `the campaign uses Faultline ${faultline}, but the worker runs ${able.faultline}; install the same version on both`;
   if (startsPrograms(host))
@@ -55,7 +58,7 @@ function placeOf(path: string, modules: string): string | undefined {
 export function fittedPlan(
   plan: Plan,
   { module, host, fallback, project }: CampaignNotice,
-  { modules, programs }: Able,
+  { modules, programs }: WorkerAbilities,
 ): Plan {
   if (
     programs !== undefined &&

@@ -18,7 +18,7 @@ import { nodeNames, type Plan } from '../plan/index.ts';
 import { threadPool } from '../thread-pool.ts';
 import { trialOf } from '../trial/index.ts';
 import { WorkerRegistry, pause } from './worker-registry.ts';
-import { fittedPlan, whyUnfit, type Able } from './fitness.ts';
+import { fittedPlan, whyUnfit, type WorkerAbilities } from './fitness.ts';
 import makeRunFolder, { type FolderTask } from './folder-worker.ts';
 import { packFolder } from './packed-folder.ts';
 import { QueueUnusable, type Server } from './redis.ts';
@@ -40,7 +40,7 @@ export interface WorkerOptions {
   readonly server: Server;
   /** Unique, human-readable worker name: host and process. */
   readonly name: string;
-  readonly able: Able;
+  readonly able: WorkerAbilities;
   readonly threads: number;
   /** Starts the threads for one campaign. Defaults to `seedThreads`. */
   readonly startThreads?: typeof seedThreads;

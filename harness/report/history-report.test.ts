@@ -13,9 +13,14 @@ test('a history of others, with what its user says of it, and nothing that it do
     ['invoke', 'ok'].map((type) => `{:process ${process}, :type :${type}, :f :lock, :value [:door nil]}`),
   );
   writeFileSync(file, lines.join('\n'));
-  const wishes = { timeout: 10_000, memory: 2 ** 28 };
-  await expect(reportOfHistory(file, wishes, [], silent)).rejects.toThrow('--model mutex|');
-  const { html } = await reportOfHistory(file, { ...wishes, model: 'mutex' }, ['--model', 'mutex'], silent);
+  const checkRequest = { timeout: 10_000, memory: 2 ** 28 };
+  await expect(reportOfHistory(file, checkRequest, [], silent)).rejects.toThrow('--model mutex|');
+  const { html } = await reportOfHistory(
+    file,
+    { ...checkRequest, model: 'mutex' },
+    ['--model', 'mutex'],
+    silent,
+  );
   rmSync(folder, { recursive: true });
   expect(html).toContain('lock given twice');
   expect(html).toContain(`locks.edn --model mutex`);

@@ -2,7 +2,7 @@
 import type { CheckResult } from '../../checkers/types.ts';
 import type { Op } from '../../history/op.ts';
 import type { Progress } from '../judge/check-progress.ts';
-import { prepare, type CheckRequest } from '../judge/history-question.ts';
+import { prepare, type CheckRequest } from '../judge/prepare.ts';
 import { judgePrepared } from '../judge/judged.ts';
 import { readMeant } from '../interpret/read-meant.ts';
 import { version } from '../runner/environment.ts';
@@ -23,20 +23,20 @@ export interface HistoryReport {
   readonly html: string;
 }
 
-/** `typed` is `wishes` as command-line options of `check`. Throws `HistoryFormatError` and `AmbiguousHistoryError`. */
+/** `typed` is `checkRequest` as command-line options of `check`. Throws `HistoryFormatError` and `AmbiguousHistoryError`. */
 export async function reportOfHistory(
   path: string,
-  wishes: CheckRequest,
+  checkRequest: CheckRequest,
   typed: readonly string[],
   progress: Progress,
 ): Promise<HistoryReport> {
   const { prepared, judged, explanation } = await judgePrepared(
-    await prepare(path, wishes, false, progress),
-    wishes,
+    await prepare(path, checkRequest, false, progress),
+    checkRequest,
     progress,
   );
   const { history, about } = prepared;
-  const question = prepared.question(progress);
+  const judgeOptions = prepared.judgeOptions(progress);
   const series = new Series();
   const checks = judged.checks as readonly CheckResult[] as RunVerdict['checks'];
   const excerpt = judged.verdict === 'invalid' ? new Excerpt(evidenceOf(checks, explanation)) : undefined;
@@ -44,14 +44,14 @@ export async function reportOfHistory(
     series.push(op);
     excerpt?.push(op);
   };
-  await readMeant(history, push, question.reading);
+  await readMeant(history, push, judgeOptions.reading);
   const html = reportHtml({
     plan: path,
     about: `${plural(judged.ops, 'operation')} · ${about} · Faultline ${version()}`,
     verdict: judged.verdict,
     explanation: explanation ?? null,
     checks: checks.map(({ checker, verdict, summary }) => ({ checker, verdict, summary: cut(summary) })),
-    counterexample: counterexampleOf(checks, question.workload.model) ?? null,
+    counterexample: counterexampleOf(checks, judgeOptions.workload.model) ?? null,
     history: excerpt?.finish() ?? null,
     proofs: drawnProofs(checks),
     diagrams: [],

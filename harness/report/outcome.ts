@@ -50,7 +50,7 @@ export function headlineOf(run: ReportedRun): string {
 }
 
 /** Self-contained description of a failure. */
-export interface Story {
+export interface FailureSummary {
   /** Summaries of the checks that did not pass, and the explanation of the violation. */
   readonly reasons: readonly string[];
   /** The operations that prove the violation, as a plain-text table. */
@@ -60,7 +60,7 @@ export interface Story {
   readonly folder: string | undefined;
 }
 
-export function storyOf({ verdict, failure, folder }: ReportedRun): Story {
+export function storyOf({ verdict, failure, folder }: ReportedRun): FailureSummary {
   if (verdict === undefined) return { reasons: failure?.split('\n') ?? [], proof: [], commands: [], folder };
   const against = (verdict.checks as readonly CheckResult[]).filter((check) => check.verdict !== 'valid');
   const { explanation } = verdict;

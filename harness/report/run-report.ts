@@ -20,7 +20,7 @@ import { logsAround } from './node-logs.ts';
 import type { Counterexample, ReportData } from './page/data.ts';
 import { Series } from './series.ts';
 import { shorterThan } from './shorter.ts';
-import { tellingOps } from './telling-ops.ts';
+import { relevantOps } from './relevant-ops.ts';
 
 /** Time in ms before and after the violation for which logs are included. */
 const LOG_MARGIN = 500;
@@ -43,7 +43,7 @@ async function reportData(folder: RunFolder): Promise<ReportData> {
   const series = new Series();
   const evidence =
     verdict.verdict === 'invalid' ? evidenceOf(verdict.checks, verdict.explanation) : undefined;
-  const relevant = tellingOps(verdict.checks);
+  const relevant = relevantOps(verdict.checks);
   const telling = new AskedOps(
     relevant.length > 0 ? relevant : (evidence?.indexes.slice(0, MAX_DIAGRAMS) ?? []),
   );

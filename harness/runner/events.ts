@@ -7,8 +7,8 @@ import type { Op } from '../../history/op.ts';
 import type { HostEvent } from '../hosts/host.ts';
 import type { Plan } from '../plan/index.ts';
 import type { RunVerdict } from '../store/verdict.ts';
-import type { NodeLook, NodeOnHost } from './statuses.ts';
-import type { SeenViolation, WatchProgress } from '../judge/watch-protocol.ts';
+import type { PolledNode, NodeOnHost } from './statuses.ts';
+import type { SeenViolation, OnlineThreadProgress } from '../judge/online-protocol.ts';
 
 /** A Maelstrom node's stderr, or messages as they are sent or received. */
 export type LogSource = 'stderr' | 'send' | 'recv';
@@ -44,7 +44,7 @@ export type RunEvent =
   /** Online checking has stopped. The history will only be checked after the run. */
   | { readonly kind: 'watch-lost'; readonly reason: string; readonly ms: number }
   /** A node's polled status. This event and the next four are emitted only for a live observer (`RunOptions.live`). */
-  | { readonly kind: 'look'; readonly look: NodeLook; readonly ms: number }
+  | { readonly kind: 'look'; readonly look: PolledNode; readonly ms: number }
   /** Node states according to the host, after a nemesis step. */
   | { readonly kind: 'states'; readonly states: readonly NodeOnHost[]; readonly ms: number }
   /** All links that are cut or shaped now. */
@@ -52,7 +52,7 @@ export type RunEvent =
   /** Progress of the online checker. `recorded` is the number of ops recorded so far. */
   | {
       readonly kind: 'watched';
-      readonly progress: WatchProgress;
+      readonly progress: OnlineThreadProgress;
       readonly recorded: number;
       readonly ms: number;
     }

@@ -33,7 +33,13 @@ import { Load } from './load.ts';
 import { Seconds } from './seconds.ts';
 import { seedOf } from './seeds.ts';
 import { randomOf, subSeed, type Random } from '../../nemesis/random.ts';
-import { ASK_EVERY_MS, keepAsking, recordStatuses, TRACE_EVERY_MS, type NodeLook } from './statuses.ts';
+import {
+  POLL_INTERVAL_MS,
+  pollStatuses,
+  recordStatuses,
+  TRACE_EVERY_MS,
+  type PolledNode,
+} from './statuses.ts';
 import type { Timeline } from '../hosts/timeline.ts';
 import type { StatementLog } from './statement-log.ts';
 
@@ -97,12 +103,16 @@ export async function experiment(
   const start = ms();
   const checksStatuses = plan.checks.includes('invariants');
   const recordsStatuses = checksStatuses || plan.traceStatus === true;
-  const every = checksStatuses || live ? ASK_EVERY_MS : TRACE_EVERY_MS;
+  const every = checksStatuses || live ? POLL_INTERVAL_MS : TRACE_EVERY_MS;
   const over = new AbortController();
-  const onLook = live && ((look: NodeLook) => onEvent({ kind: 'look', look, ms: ms() }));
+  const onLook = live && ((look: PolledNode) => onEvent({ kind: 'look', look, ms: ms() }));
   const asking =
     recordsStatuses || live
-      ? keepAsking(stage, { record: recordsStatuses, every, onLook }, AbortSignal.any([signal, over.signal]))
+      ? pollStatuses(
+          stage,
+          { record: recordsStatuses, every, onLook },
+          AbortSignal.any([signal, over.signal]),
+        )
       : Promise.resolve();
   asking.catch(() => undefined); // awaited below; avoids an unhandled rejection until then
   // Aborted when the user ends the run early from the dashboard.

@@ -3,7 +3,7 @@
  * recorded in the history, so that the judge can account for them.
  */
 import type { NemesisEntry } from '../../nemesis/faults.ts';
-import type { SeenViolation } from '../judge/watch-protocol.ts';
+import type { SeenViolation } from '../judge/online-protocol.ts';
 
 export interface RunHandle {
   /** Stops invoking operations until `resumeWorkload`. Faults and the plan's time limit are not paused. */

@@ -4,7 +4,7 @@ import type { SystemTraits } from '../../systems/contract.ts';
 import { isProgram, type ProgramEnv } from '../../systems/program.ts';
 import { HistoryWriter } from '../../history/writer.ts';
 import type { Host, HostOptions } from '../hosts/host.ts';
-import { prepareSystem, Unprepared } from '../hosts/prepare.ts';
+import { prepareSystem, SetupError } from '../hosts/prepare.ts';
 import { hosts } from '../hosts/registry.ts';
 import { systemOf } from '../programs/system-of.ts';
 import { attributed, catchUncaught, userCodeOf } from '../programs/user-code.ts';
@@ -15,13 +15,13 @@ import { experiment, hostEntry } from './experiment.ts';
 import { LineFile } from './line-file.ts';
 import { watchMachine } from './machine-load.ts';
 import { messageLine } from './message-line.ts';
-import { WatchedRecorder } from './watched-recorder.ts';
+import { OnlineRecorder } from './online-recorder.ts';
 import { RealTime } from './real-time.ts';
 import { recordReached } from './reached.ts';
 import type { Ending, RunOptions } from './running.ts';
 import { seedOf } from './seeds.ts';
-import { Watch } from '../judge/watch.ts';
-import type { SeenViolation } from '../judge/watch-protocol.ts';
+import { OnlineThread } from '../judge/online-thread.ts';
+import type { SeenViolation } from '../judge/online-protocol.ts';
 import { StatementLog } from './statement-log.ts';
 
 type StartHost = (system: SystemTraits, options: HostOptions, plan: Plan) => Promise<Host>;
@@ -43,7 +43,7 @@ export async function realRun(
   };
 
   if (options.task !== undefined && hosts[plan.host].runs === 'running')
-    throw new Unprepared(
+    throw new SetupError(
       'SQL scripts drop and create a fixed schema, so they do not run on a system with `at`',
     );
   const system = await systemOf(plan.system);
@@ -77,10 +77,10 @@ export async function realRun(
   };
   const checks = onlineChecks({ ...asked, model, invariants: system.invariants });
   // In virtual time, checking cannot delay the workload, so the online checks need no separate thread.
-  const history = checks && isVirtual ? new WatchedRecorder(file, checks, onViolation) : file;
+  const history = checks && isVirtual ? new OnlineRecorder(file, checks, onViolation) : file;
   const watch =
     checks && !isVirtual
-      ? new Watch(
+      ? new OnlineThread(
           {
             ...asked,
             file: folder.history,
@@ -123,7 +123,7 @@ export async function realRun(
       onPrograms: (programs) => onEvent({ kind: 'programs', programs }),
       onAttached: (prefix) =>
         history.record({ process: 'host', type: 'info', f: 'attached', value: { prefix } }),
-      onStranger: () => strangers++,
+      onForeignConnection: () => strangers++,
       now: ms,
       onMisfit: (node, what) => {
         history.record({ process: 'host', type: 'info', f: 'node.misfit', node, error: what });

@@ -9,7 +9,7 @@ import { systemOf } from '../programs/system-of.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 import { Judgement } from '../judge/judge.ts';
 import { CHECK_TIMEOUT_MS } from '../judge/limits.ts';
-import { questionOf } from '../judge/plan-question.ts';
+import { planJudgeOptions } from '../judge/plan-options.ts';
 import { confirming } from './confirm.ts';
 import { simulation } from './simulation.ts';
 
@@ -65,7 +65,7 @@ export async function simulate(plan: Plan, options: SimulateOptions = {}): Promi
   });
   const ops = history?.ops ?? [];
   const judgement = new Judgement({
-    ...questionOf(plan, await systemOf(plan.system), await workloadNamed(plan.workload)),
+    ...planJudgeOptions(plan, await systemOf(plan.system), await workloadNamed(plan.workload)),
     timeout: checkTimeout,
     measured,
     linearizable: { explain: explained },

@@ -18,7 +18,7 @@ import type { RunVerdict } from '../store/verdict.ts';
 import { environment, version } from './environment.ts';
 import { confirming, withUnknown } from './confirm.ts';
 import type { Running, RunOptions } from './running.ts';
-import type { SeenViolation } from '../judge/watch-protocol.ts';
+import type { SeenViolation } from '../judge/online-protocol.ts';
 import { withStatements } from './statement-log.ts';
 
 export interface RunOutcome {
@@ -67,10 +67,13 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
   options.onEvent({ kind: 'judging', ops: 0 });
   // Load the judge only after the run, so that loading does not delay the first operation.
   const { judge } = await import('../judge/judge.ts');
-  const { questionOf } = await import('../judge/plan-question.ts');
+  const { planJudgeOptions } = await import('../judge/plan-options.ts');
   const { explainFile } = await import('../explain/index.ts');
   const system = await systemOf(plan.system);
-  const checked = await judge(folder.history, questionOf(plan, system, await workloadNamed(plan.workload)));
+  const checked = await judge(
+    folder.history,
+    planJudgeOptions(plan, system, await workloadNamed(plan.workload)),
+  );
   const {
     torn: _,
     format: __,

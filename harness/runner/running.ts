@@ -4,7 +4,7 @@ import type { Plan } from '../plan/index.ts';
 import type { RunFolder } from '../store/run-folder.ts';
 import type { LogSource, RunEvent } from './events.ts';
 import type { Live } from './live.ts';
-import type { SeenViolation } from '../judge/watch-protocol.ts';
+import type { SeenViolation } from '../judge/online-protocol.ts';
 import type { SqlTask } from '../sql/task.ts';
 
 export interface RunOptions {

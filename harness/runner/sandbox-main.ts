@@ -45,8 +45,8 @@ async function startHost(
       topology: planTopology(plan),
       settings: (described ?? extension)!,
     });
-  const { onStranger = () => undefined } = options;
-  const backend = await start.backend(run, { ports: system.program.ports ?? [], onStranger });
+  const { onForeignConnection = () => undefined } = options;
+  const backend = await start.backend(run, { ports: system.program.ports ?? [], onForeignConnection });
   return startProgramHost(backend, {
     ...options,
     system,

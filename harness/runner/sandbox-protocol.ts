@@ -4,7 +4,7 @@
  */
 import type { NemesisEntry } from '../../nemesis/faults.ts';
 import type { RecordedFault } from '../../nemesis/index.ts';
-import type { SeenViolation } from '../judge/watch-protocol.ts';
+import type { SeenViolation } from '../judge/online-protocol.ts';
 import type { Plan } from '../plan/index.ts';
 import type { SerializedError } from '../rpc.ts';
 import type { LogSource, RunEvent } from './events.ts';

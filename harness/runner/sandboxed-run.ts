@@ -11,7 +11,7 @@ import { LIFELINE, SANDBOX_STDIO, sandboxEnvironment } from '../hosts/sandbox/en
 import { withoutRedirections } from '../hosts/sandbox/environment.ts';
 import { MAX_OUTPUT } from '../hosts/os/output-limit.ts';
 import { hosts } from '../hosts/registry.ts';
-import { Unprepared } from '../hosts/prepare.ts';
+import { SetupError } from '../hosts/prepare.ts';
 import { isSystemPath } from '../hosts/system.ts';
 import { connect, errorFrom, type Peer, type SerializedError } from '../rpc.ts';
 import { describeFailure } from '../words/failure-cause.ts';
@@ -96,11 +96,11 @@ export const inSandbox: Running = async (plan, folder, options) => {
     };
   }
   if (failure !== undefined)
-    throw failure.name === 'Unprepared' ? new Unprepared(failure.message) : errorFrom(failure);
+    throw failure.name === 'SetupError' ? new SetupError(failure.message) : errorFrom(failure);
   if (ending !== undefined) return { ...ending, interrupted: signal.aborted };
   const availability = await hosts[plan.host].available?.();
   if (availability?.available === false)
-    throw new Unprepared(`host ${plan.host} is not available: ${availability.why}`);
+    throw new SetupError(`host ${plan.host} is not available: ${availability.why}`);
   throw new Error(describeFailure(`the sandbox ended unexpectedly (${how})`, output()));
 };
 

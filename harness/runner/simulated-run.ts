@@ -10,7 +10,7 @@ import { LineFile } from './line-file.ts';
 import { messageLine } from './message-line.ts';
 import type { Running } from './running.ts';
 import { simulation } from './simulation.ts';
-import type { SeenViolation } from '../judge/watch-protocol.ts';
+import type { SeenViolation } from '../judge/online-protocol.ts';
 
 /** Size limits of a node's log and of the trace, in characters. */
 const MAX_LOG = 64 * 1024 * 1024;

@@ -16,7 +16,7 @@ import type { RunEvent } from './events.ts';
 import { experiment, hostEntry, longestDuration, type RunContext } from './experiment.ts';
 import { watchRequired } from './reached.ts';
 import { seedOf } from './seeds.ts';
-import { WatchedRecorder } from './watched-recorder.ts';
+import { OnlineRecorder } from './online-recorder.ts';
 
 /** Slack after the longest possible run, ms of virtual time; past it the simulation counts as hung. */
 const MARGIN_MS = 300_000;
@@ -110,7 +110,7 @@ export function watched(
     ? onlineChecks({ checks: plan.checks, model, invariants, isolation: plan.isolation })
     : undefined;
   const history = checks
-    ? new WatchedRecorder(recorder, checks, (violation) => {
+    ? new OnlineRecorder(recorder, checks, (violation) => {
         seen = violation;
         const stops = plan.onViolation === 'stop';
         options.onEvent?.({ kind: 'violation', violation, ms: timeline.now(), stops });

@@ -5,7 +5,7 @@ import type { Op } from '../../history/op.ts';
 import { loadCatalogue, loadPlan, type Plan } from '../plan/index.ts';
 import { resolvePlan } from '../plan/resolve.ts';
 import { simulate } from './run-in-memory.ts';
-import { ASK_EVERY_MS } from './statuses.ts';
+import { POLL_INTERVAL_MS } from './statuses.ts';
 
 const catalogue = await loadCatalogue();
 const PLAN = `
@@ -50,8 +50,8 @@ test('every node is asked all along, also once all is over; one that is paused o
   for (const round of rounds.values())
     expect(round.map(({ node }) => node)).toEqual(['n1', 'n2', 'n3', 'n4', 'n5']);
   const times = [...rounds.keys()].map((ns) => ns / 1e6);
-  expect(times.length).toBeGreaterThan(virtual / ASK_EVERY_MS - 2);
-  for (const [at, time] of times.slice(1, -1).entries()) expect(time - times[at]!).toBe(ASK_EVERY_MS);
+  expect(times.length).toBeGreaterThan(virtual / POLL_INTERVAL_MS - 2);
+  for (const [at, time] of times.slice(1, -1).entries()) expect(time - times[at]!).toBe(POLL_INTERVAL_MS);
   const finalReads = history.findIndex(({ f }) => f === 'final-reads');
   expect(history.findLastIndex(isLook)).toBeGreaterThan(
     history.findLastIndex(({ process }) => typeof process === 'number'),

@@ -12,7 +12,7 @@ import type { Host } from '../hosts/host.ts';
 import type { Timeline } from '../hosts/timeline.ts';
 
 /** Status polling interval in ms. */
-export const ASK_EVERY_MS = 250;
+export const POLL_INTERVAL_MS = 250;
 /** Polling interval in ms if only `traceStatus` needs the statuses. */
 export const TRACE_EVERY_MS = 1000;
 
@@ -23,7 +23,7 @@ export interface NodeOnHost {
 }
 
 /** A node's state and self-reported status. `status` is undefined if the node did not respond. */
-export interface NodeLook extends NodeOnHost {
+export interface PolledNode extends NodeOnHost {
   readonly status: ProgramStatus | undefined;
 }
 
@@ -35,7 +35,7 @@ interface Scene {
 /** Polls all nodes concurrently and records their statuses in node order, not response order. */
 export async function recordStatuses(
   { host, history }: Scene,
-  onLook: (look: NodeLook) => void = () => {},
+  onLook: (look: PolledNode) => void = () => {},
 ): Promise<void> {
   const looks = await Promise.all(host.nodes.map((node) => lookAt(host, node, onLook)));
   for (const { node, status } of looks) {
@@ -47,8 +47,8 @@ export async function recordStatuses(
 async function lookAt(
   host: Scene['host'],
   node: NodeId,
-  onLook: (look: NodeLook) => void,
-): Promise<NodeLook> {
+  onLook: (look: PolledNode) => void,
+): Promise<PolledNode> {
   // Report a node that cannot respond right away, without waiting for the request to time out.
   const state = host.state(node);
   if (state !== 'up') onLook({ node, state, status: undefined });
@@ -58,19 +58,19 @@ async function lookAt(
   return look;
 }
 
-export interface Asking {
+export interface PollOptions {
   /** Whether to record statuses in the history. */
   readonly record: boolean;
-  /** Interval in ms. Defaults to `ASK_EVERY_MS`. */
+  /** Interval in ms. Defaults to `POLL_INTERVAL_MS`. */
   readonly every?: number;
   /** Called for each node as soon as it has responded or failed to respond. */
-  readonly onLook?: ((look: NodeLook) => void) | undefined;
+  readonly onLook?: ((look: PolledNode) => void) | undefined;
 }
 
 /** Polls all nodes in non-overlapping rounds until `signal` aborts. */
-export async function keepAsking(
+export async function pollStatuses(
   scene: Scene & { timeline: Timeline },
-  { record, every = ASK_EVERY_MS, onLook }: Asking,
+  { record, every = POLL_INTERVAL_MS, onLook }: PollOptions,
   signal: AbortSignal,
 ): Promise<void> {
   const { timeline, host } = scene;

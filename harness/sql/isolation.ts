@@ -1,6 +1,6 @@
 /** Tests which anomalies each isolation level allows, with one script per anomaly, as the Hermitage test suite does. */
 import { filled, textOf } from '../../systems/programs/sql/catalogue.ts';
-import { Unprepared } from '../hosts/prepare.ts';
+import { SetupError } from '../hosts/prepare.ts';
 import { answerText } from '../words/statements.ts';
 import { play, type Played, type Server } from './player.ts';
 import type { ScriptStep } from './script.ts';
@@ -213,7 +213,7 @@ function refuseFailures({ dialect }: Server, played: readonly Played<ScriptStep>
       answered === undefined || (error !== undefined && !dialect.conflicts.includes(error.split(':')[0]!)),
   );
   if (failed !== undefined)
-    throw new Unprepared(
+    throw new SetupError(
       `the isolation test cannot continue after \`${failed.text}\`: ${answerText(failed)}`,
     );
 }

@@ -3,7 +3,7 @@
  */
 import type { ProgramEnv } from '../../systems/program.ts';
 import { isSqlSystem } from '../../systems/programs/sql/system.ts';
-import { Unprepared } from '../hosts/prepare.ts';
+import { SetupError } from '../hosts/prepare.ts';
 import { isolationTable, withResult, type LevelRow } from './isolation.ts';
 import { play } from './player.ts';
 import { reproduce, type Evidence, type Reproduction } from './reproducer.ts';
@@ -27,7 +27,7 @@ export async function performTask(
   env: ProgramEnv,
   signal: AbortSignal,
 ): Promise<SqlResults[SqlTask['kind']]> {
-  if (!isSqlSystem(system)) throw new Unprepared('this system has no SQL client');
+  if (!isSqlSystem(system)) throw new SetupError('this system has no SQL client');
   const database = system.sql.database();
   const node = await database.writer(env);
   const server = { dialect: database.dialect, connect: () => database.connect(env, node) };

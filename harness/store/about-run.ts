@@ -6,7 +6,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { memberOf } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
-import { Unprepared } from '../hosts/prepare.ts';
+import { SetupError } from '../hosts/prepare.ts';
 import { isSafeFile } from './run-files.ts';
 
 /** Increment if an older reader would misread the folder. Additions alone do not need a new version. */
@@ -24,11 +24,11 @@ export function aboutText(faultline: string, module: About['module']): string {
   return `${JSON.stringify({ format: FORMAT, faultline, module }, null, 2)}\n`;
 }
 
-/** Throws `Unprepared` if a newer Faultline wrote the run folder in a format that this one cannot read. */
+/** Throws `SetupError` if a newer Faultline wrote the run folder in a format that this one cannot read. */
 export function refuseNewer(folder: string): void {
   const format = aboutOf(folder)?.format ?? FORMAT;
   if (format <= FORMAT) return;
-  throw new Unprepared(
+  throw new SetupError(
     `${folder} was recorded by a newer Faultline: its format is ${format}, and this one reads ${FORMAT}; use that version or a later one`,
   );
 }

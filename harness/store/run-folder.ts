@@ -1,7 +1,7 @@
 /** The layout of a run folder, `<out>/<plan>/<time>-<seed>/`. */
 import { existsSync, mkdirSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
-import { Unprepared } from '../hosts/prepare.ts';
+import { SetupError } from '../hosts/prepare.ts';
 import { ABOUT, refuseNewer } from './about-run.ts';
 import { makeFolder } from './make-folder.ts';
 import { replaceFileAtomically, whyUnsafe } from './run-files.ts';
@@ -117,7 +117,7 @@ export function pointLatest(out: string, path: string): void {
 }
 
 /**
- * Returns the run at `path`, which is its folder or a file in it, or undefined if there is none. Throws `Unprepared` if
+ * Returns the run at `path`, which is its folder or a file in it, or undefined if there is none. Throws `SetupError` if
  * the folder has a newer format or its files are unsafe to read.
  */
 export function findRunFolder(path: string): RunFolder | undefined {
@@ -130,7 +130,7 @@ export function findRunFolder(path: string): RunFolder | undefined {
     for (const file of isRun ? [folder.history, ...records] : []) {
       const why = whyUnsafe(folder.path, file);
       if (why !== undefined)
-        throw new Unprepared(
+        throw new SetupError(
           `${join(candidate, basename(file))} ${why}; a run folder must hold the file itself`,
         );
     }

@@ -3,7 +3,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { basename, delimiter, dirname, join, relative, sep } from 'node:path';
 import { shellWord } from './shell-words.ts';
 
-export const SUBCOMMANDS = `run maelstrom go-test exec check explore worker merge replay inspect report serve repeat shrink
+export const SUBCOMMANDS =
+  `run maelstrom go-test exec check explore worker merge replay inspect report serve repeat shrink
   isolation script validate list schema init doctor complete`.split(/\s+/);
 /** Matches `faultline` before a subcommand. The lookbehind skips commands that were already rewritten. */
 const COMMAND = new RegExp(`(?<!npx )\\bfaultline (?=(?:${SUBCOMMANDS.join('|')})\\b)`, 'g');

@@ -8,7 +8,7 @@ import {
   CLIENTS,
   type CutMode,
   type DiskCounters,
-  type DiskTrouble,
+  type DiskFault,
   type Ending,
   type Link,
   type LinkCounters,
@@ -47,7 +47,7 @@ interface LinkState {
 }
 
 interface DiskState {
-  trouble: DiskTrouble | null;
+  trouble: DiskFault | null;
   /** The time up to which the counters have been updated. */
   counted: number;
   counters: DiskCounters;
@@ -200,7 +200,7 @@ export class MemoryHost implements NemesisHost {
     return skew.offset + (skew.rate - 1) * (this.#clock.now() - skew.since);
   }
 
-  trouble(node: NodeId, trouble: DiskTrouble | null): Promise<void> {
+  trouble(node: NodeId, trouble: DiskFault | null): Promise<void> {
     const set = (): void => {
       this.#count(node);
       this.#disks.get(node)!.trouble = trouble;

@@ -50,21 +50,21 @@ export function factsOfChunks(holdings: Holdings, served: ReadonlyMap<Handle, re
   return { chunks: Object.fromEntries(chunks) };
 }
 
-export type ToldChunk = ChunkFacts & { readonly handle: string };
+export type ReportedChunk = ChunkFacts & { readonly handle: string };
 
 /** Caches the last result, because every invariant parses the same facts. */
-let latest: { readonly facts: Json | undefined; readonly chunks: readonly ToldChunk[] } | undefined;
+let latest: { readonly facts: Json | undefined; readonly chunks: readonly ReportedChunk[] } | undefined;
 
 /** Parses recorded facts, which may come from another Faultline version. Malformed entries are ignored. */
-export function chunksIn(facts: Json | undefined): readonly ToldChunk[] {
+export function chunksIn(facts: Json | undefined): readonly ReportedChunk[] {
   if (latest === undefined || latest.facts !== facts) latest = { facts, chunks: read(facts) };
   return latest.chunks;
 }
 
-function read(facts: Json | undefined): readonly ToldChunk[] {
+function read(facts: Json | undefined): readonly ReportedChunk[] {
   const chunks = memberOf(facts, 'chunks');
   if (!isObject(chunks)) return [];
-  const told: ToldChunk[] = [];
+  const told: ReportedChunk[] = [];
   for (const [handle, chunk] of Object.entries(chunks)) {
     if (!isObject(chunk)) continue;
     const { version, begun, commit, length, whole, leads, served, hash, last } = chunk;

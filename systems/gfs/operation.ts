@@ -35,12 +35,15 @@ export class Operation {
 
   /**
    * Sends a request and calls `then` with the response, or with undefined if none arrives. If `matters` is true, a sent
-   * request without a response sets `doubt`. `patience` is the request timeout in ms.
+   * request without a response sets `doubt`. `requestTimeout` is the request timeout in ms.
    */
   ask(
     node: NodeId,
     body: Message,
-    { matters, patience = this.#attemptTimeout }: { readonly matters: boolean; readonly patience?: number },
+    {
+      matters,
+      requestTimeout = this.#attemptTimeout,
+    }: { readonly matters: boolean; readonly requestTimeout?: number },
     then: (response: Response | undefined) => void,
   ): void {
     const left = this.deadline - this.#env.now();
@@ -48,7 +51,7 @@ export class Operation {
       this.giveUp();
       return;
     }
-    this.#env.request(node, body, Math.min(left, patience), (answer) => {
+    this.#env.request(node, body, Math.min(left, requestTimeout), (answer) => {
       if (this.#isOver) return;
       const response = answer.kind === 'reply' ? parseResponse(answer.body) : undefined;
       if (response === undefined) {

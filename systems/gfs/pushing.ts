@@ -46,14 +46,14 @@ export class Push {
   #missing: number;
   #then: (() => void) | undefined;
 
-  /** `patience` is the request timeout for each piece, in ms. */
+  /** `requestTimeout` is the request timeout for each piece, in ms. */
   constructor(
     operation: Operation,
     lane: Lane,
     target: Target,
     id: string,
     data: Uint8Array,
-    patience: number,
+    requestTimeout: number,
   ) {
     this.#target = target;
     const { primary, replicas } = target;
@@ -63,7 +63,7 @@ export class Push {
       const bytes = data.subarray(offset, offset + PIECE);
       const body = { f: 'push', id, offset, size: data.length, chain, bytes };
       lane.enter(() =>
-        operation.ask(primary, body, { matters: false, patience }, () => {
+        operation.ask(primary, body, { matters: false, requestTimeout }, () => {
           lane.leave();
           // Ignore failures here. The primary detects unresponsive replicas.
           if (--this.#missing === 0) this.#then?.();

@@ -13,7 +13,7 @@ export const MAX_PIECE = 1_048_576;
 export const MAX_ORDERED = 3;
 
 /** Identifies a request and its attempt. Deduplication uses the pair (client, seq). */
-export type Asker = {
+export type Requester = {
   readonly client: ClientId;
   readonly seq: number;
   readonly attempt: number;
@@ -24,7 +24,7 @@ export type NameChange =
   | { readonly f: 'rename' | 'snapshot'; readonly path: string; readonly to: string };
 
 export type MasterRequest =
-  | (NameChange & Asker)
+  | (NameChange & Requester)
   | { readonly f: 'list' }
   | {
       readonly f: 'locate';
@@ -46,7 +46,7 @@ export type ChunkRequest =
       readonly data: Uint8Array;
       readonly chain: readonly NodeId[];
     }
-  | (Asker & {
+  | (Requester & {
       readonly f: 'write' | 'append';
       readonly handle: Handle;
       readonly version: Version;
@@ -168,10 +168,10 @@ export function isMasterRequest(body: Message): body is MasterRequest {
       );
     case 'create':
     case 'delete':
-      return isPath(body.path) && isAsker(body);
+      return isPath(body.path) && isRequester(body);
     case 'rename':
     case 'snapshot':
-      return isPath(body.path) && isPath(body.to) && isAsker(body);
+      return isPath(body.path) && isPath(body.to) && isRequester(body);
     default:
       return false;
   }
@@ -211,7 +211,7 @@ function isArrived(body: Message): body is Exclude<ChunkRequest, Push> | Omit<Pu
         areCounts(body.sizes) &&
         body.sizes.length >= 1 &&
         body.sizes.length <= (body.f === 'append' ? 1 : MAX_ORDERED) &&
-        isAsker(body)
+        isRequester(body)
       );
     case 'read':
       return (
@@ -230,6 +230,6 @@ function isPath(json: Json | undefined): boolean {
   return isText(json, MAX_PATH);
 }
 
-function isAsker(json: { readonly [key: string]: Json }): boolean {
+function isRequester(json: { readonly [key: string]: Json }): boolean {
   return isCount(json.client) && isCount(json.seq) && isCount(json.attempt);
 }

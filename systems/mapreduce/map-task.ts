@@ -6,12 +6,12 @@ import { bucketFile, encode, sumOf } from './files.ts';
 import { MapRun } from './jobs/map-run.ts';
 import type { JobSpec } from './jobs/spec.ts';
 import type { TaskName } from './messages.ts';
-import { ofJob, Repeated, type RunningTask, type Workplace } from './running-task.ts';
+import { ofJob, Repeated, type RunningTask, type TaskContext } from './running-task.ts';
 
 export class MapTask implements RunningTask {
   readonly attempt: number;
   readonly name: TaskName;
-  readonly #place: Workplace;
+  readonly #place: TaskContext;
   readonly #spec: JobSpec;
   readonly #read: (file: string) => string | undefined;
   readonly #report: Repeated;
@@ -19,7 +19,7 @@ export class MapTask implements RunningTask {
   #isReported = false;
 
   constructor(
-    place: Workplace,
+    place: TaskContext,
     { attempt, name, spec }: { attempt: number; name: TaskName; spec: JobSpec },
     read: (file: string) => string | undefined,
   ) {

@@ -10,7 +10,7 @@ import { bucketFile, decode, encode, isSum, joined, pieceAt, sumOf } from './fil
 import { ReduceRun } from './jobs/reduce-run.ts';
 import type { JobSpec } from './jobs/spec.ts';
 import type { Message, Piece, Source, TaskName } from './messages.ts';
-import { ofJob, Repeated, type RunningTask, type Workplace } from './running-task.ts';
+import { ofJob, Repeated, type RunningTask, type TaskContext } from './running-task.ts';
 
 type Stage =
   | { readonly at: 'fetching' }
@@ -21,7 +21,7 @@ type Stage =
 export class ReduceTask implements RunningTask {
   readonly attempt: number;
   readonly name: TaskName;
-  readonly #place: Workplace;
+  readonly #place: TaskContext;
   readonly #spec: JobSpec;
   readonly #sources: readonly Source[];
   /** The files fetched so far, in source order. The next source is the one being fetched. */
@@ -36,7 +36,7 @@ export class ReduceTask implements RunningTask {
   readonly #asked: Repeated;
 
   constructor(
-    place: Workplace,
+    place: TaskContext,
     task: { attempt: number; name: TaskName; spec: JobSpec; sources: readonly Source[] },
   ) {
     this.#place = place;

@@ -20,7 +20,7 @@ export interface RunningTask {
 }
 
 /** The context that a worker provides to its tasks. */
-export interface Workplace {
+export interface TaskContext {
   readonly env: MarkingEnv;
   readonly settings: Settings;
   readonly bugs: Bugs;

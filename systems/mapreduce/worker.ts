@@ -12,13 +12,13 @@ import { MapTask } from './map-task.ts';
 import type { MarkingEnv } from './marks.ts';
 import { parseMessage, type Assign, type Fetch, type Message, type Piece, type Gone } from './messages.ts';
 import { ReduceTask } from './reduce-task.ts';
-import type { RunningTask, Workplace } from './running-task.ts';
+import type { RunningTask, TaskContext } from './running-task.ts';
 import type { Settings } from './settings.ts';
 
 export class Worker implements Node {
   readonly #env: MarkingEnv;
   readonly #settings: Settings;
-  readonly #place: Workplace;
+  readonly #place: TaskContext;
   readonly #life: number;
   /** The highest attempt number that this process has started. */
   #lastAttempt = 0;

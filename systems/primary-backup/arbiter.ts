@@ -8,7 +8,7 @@ import { DurableValue } from '../kit/durable-value.ts';
 import { CorruptFile } from '../kit/json-records.ts';
 import type { Bugs } from './bugs.ts';
 import type { MarkingEnv } from './marks.ts';
-import { parseMessage, type PleaMessage } from './messages.ts';
+import { parseMessage, type ArbiterMessage } from './messages.ts';
 import { FIRST_RECORD, granted, isTurnRecord, type TurnRecord } from './test-and-set.ts';
 
 export class Arbiter implements Node {
@@ -18,7 +18,7 @@ export class Arbiter implements Node {
   #record: TurnRecord = FIRST_RECORD;
   #writing = false;
   /** Unprocessed requests. Only each node's newest is kept, because a node has one request outstanding at a time. */
-  readonly #waiting = new Map<NodeId, PleaMessage>();
+  readonly #waiting = new Map<NodeId, ArbiterMessage>();
 
   constructor(env: MarkingEnv, bugs: Bugs) {
     this.#env = env;
@@ -74,7 +74,7 @@ export class Arbiter implements Node {
     }
   }
 
-  #judge(from: NodeId, plea: PleaMessage): void {
+  #judge(from: NodeId, plea: ArbiterMessage): void {
     const record = granted(this.#record, from, plea);
     if (record === undefined) {
       if (plea.type === 'go-live') this.#env.reached('test-and-set-lost');
@@ -99,7 +99,7 @@ export class Arbiter implements Node {
     this.#durable.whenSaved(set);
   }
 
-  #answer(to: NodeId, { ask }: PleaMessage, isGranted: boolean): void {
+  #answer(to: NodeId, { ask }: ArbiterMessage, isGranted: boolean): void {
     this.#env.send(to, { type: 'verdict', ask, granted: isGranted, record: this.#record });
   }
 }

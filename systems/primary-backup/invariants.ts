@@ -9,7 +9,7 @@
  * position once, so those nodes executed the same earlier entries with the same results.
  */
 import type { Broken, Invariant, NodeSample } from '../contract.ts';
-import { FirstSaid } from '../kit/first-said.ts';
+import { FirstReports } from '../kit/first-reports.ts';
 import { factsIn } from './facts.ts';
 
 class OnePrimaryAnEpoch implements Invariant {
@@ -35,7 +35,7 @@ class OnePrimaryAnEpoch implements Invariant {
 class StatesAgree implements Invariant {
   readonly name = 'states-agree';
   readonly about = 'replicas with the same entry at a position have the same state there';
-  readonly #digests = new FirstSaid<string, number>();
+  readonly #digests = new FirstReports<string, number>();
 
   get compared(): number {
     return this.#digests.compared;

@@ -5,10 +5,10 @@
 import type { Json, Message as Carried, NodeId } from '../contract.ts';
 import { isCount, isList, isObject } from '../../history/json.ts';
 import { entries, type Entry } from './input.ts';
-import { isTurnRecord, type Plea, type TurnRecord } from './test-and-set.ts';
+import { isTurnRecord, type ArbiterCommand, type TurnRecord } from './test-and-set.ts';
 
 /** A request to the arbiter. `ask` is a request ID, unique for the sender, that the reply echoes. */
-export type PleaMessage = Plea & { readonly ask: number };
+export type ArbiterMessage = ArbiterCommand & { readonly ask: number };
 
 export type Verdict = {
   readonly type: 'verdict';
@@ -67,7 +67,7 @@ export type StateAck = {
   readonly installed: boolean;
 };
 
-export type Message = PleaMessage | Verdict | Presence | Willing | LogBatch | Ack | StateChunk | StateAck;
+export type Message = ArbiterMessage | Verdict | Presence | Willing | LogBatch | Ack | StateChunk | StateAck;
 
 /** Size limits, above anything that a correct primary sends. */
 const MAX_ENTRIES = 65_536;

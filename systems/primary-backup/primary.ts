@@ -15,7 +15,7 @@ import type { Input } from './input.ts';
 import type { MarkingEnv } from './marks.ts';
 import type { Ack, StateAck } from './messages.ts';
 import { Output } from './output.ts';
-import type { Question } from './question.ts';
+import type { ArbiterRequest } from './arbiter-request.ts';
 import type { Settings } from './settings.ts';
 import type { Store } from './store.ts';
 import type { TurnRecord } from './test-and-set.ts';
@@ -26,7 +26,7 @@ export interface Parts {
   readonly settings: Settings;
   readonly bugs: Bugs;
   readonly store: Store;
-  readonly question: Question;
+  readonly question: ArbiterRequest;
   /** All nodes except this one and the arbiter. */
   readonly replicas: readonly NodeId[];
 }

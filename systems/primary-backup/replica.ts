@@ -21,7 +21,7 @@ import { Follower } from './follower.ts';
 import type { MarkingEnv } from './marks.ts';
 import { arbiterOf, parseMessage, type Message, type Verdict } from './messages.ts';
 import { Primary, type Parts } from './primary.ts';
-import { Question } from './question.ts';
+import { ArbiterRequest } from './arbiter-request.ts';
 import { parseRequest } from './requests.ts';
 import type { Settings } from './settings.ts';
 import { Silence } from './silence.ts';
@@ -54,7 +54,7 @@ export class Replica implements Node {
     this.#arbiter = arbiterOf([env.id, ...env.peers]);
     const replicas = env.peers.filter((id) => id !== this.#arbiter);
     this.store = new Store(env, settings, bugs);
-    const question = new Question(env, this.#arbiter, settings.failureTimeout / 2);
+    const question = new ArbiterRequest(env, this.#arbiter, settings.failureTimeout / 2);
     this.#parts = { env, settings, bugs, store: this.store, question, replicas };
     this.#silence = new Silence(env, () => this.#askToGoLive(this.store.epoch));
     this.#primary = new Primary(this.#parts, () => this.#suspend());

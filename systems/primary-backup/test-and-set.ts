@@ -21,14 +21,14 @@ export type TurnRecord = {
 
 export const FIRST_RECORD: TurnRecord = { epoch: 0, primary: null, backup: null };
 
-export type Plea =
+export type ArbiterCommand =
   /** Test-and-set: end `epoch` and make the sender the primary of the next, without a backup. */
   | { readonly type: 'go-live'; readonly epoch: number }
   /** Arm the flag: from now on `backup` may take over from the primary of `epoch`. */
   | { readonly type: 'arm'; readonly epoch: number; readonly backup: NodeId };
 
 /** Returns the updated record if the request is granted, or undefined if it is refused. */
-export function granted(record: TurnRecord, from: NodeId, plea: Plea): TurnRecord | undefined {
+export function granted(record: TurnRecord, from: NodeId, plea: ArbiterCommand): TurnRecord | undefined {
   if (plea.epoch !== record.epoch) return undefined;
   switch (plea.type) {
     case 'go-live': {

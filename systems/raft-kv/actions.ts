@@ -4,7 +4,7 @@ import { isObject } from '../../history/json.ts';
 
 /** Timeouts in ms: for a single request, and for the whole search for the leader. */
 const ANSWER = 500;
-const PATIENCE = 2000;
+const TIMEOUT_MS = 2000;
 /** Delay in ms before a retry, while an election or another membership change is in progress. */
 const PAUSE = 20;
 
@@ -15,7 +15,7 @@ export const actions: { readonly [name: string]: NodeAction } = {
 
 function changing(isMember: boolean): NodeAction['run'] {
   return (env, node, done) => {
-    const deadline = env.now() + PATIENCE;
+    const deadline = env.now() + TIMEOUT_MS;
     const ask = (asked: NodeId): void => {
       env.request(asked, { f: 'members', node, isMember }, ANSWER, (answer) => {
         const { ok, refused, why, leader } =

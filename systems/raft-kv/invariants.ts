@@ -13,7 +13,7 @@
  * different one at its index.
  */
 import type { Broken, Invariant, Json, NodeSample } from '../contract.ts';
-import { FirstSaid } from '../kit/first-said.ts';
+import { FirstReports } from '../kit/first-reports.ts';
 import type { Claim } from './commit-chain.ts';
 import { factsIn } from './facts.ts';
 
@@ -40,7 +40,7 @@ class OneLeaderATerm implements Invariant {
 class LogsMatch implements Invariant {
   readonly name = 'logs-match';
   readonly about = 'two logs that share an entry’s index and term are identical up to that entry';
-  readonly #hashes = new FirstSaid<string, number>();
+  readonly #hashes = new FirstReports<string, number>();
 
   get compared(): number {
     return this.#hashes.compared;
@@ -63,7 +63,7 @@ class LogsMatch implements Invariant {
 class CommittedStays implements Invariant {
   readonly name = 'committed-entries-survive';
   readonly about = 'no two nodes commit different entries at the same index';
-  readonly #claims = new FirstSaid<number, Claim>();
+  readonly #claims = new FirstReports<number, Claim>();
 
   get compared(): number {
     return this.#claims.compared;

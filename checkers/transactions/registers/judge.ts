@@ -4,7 +4,7 @@
  * the requested level comes first, and the other levels get what is left.
  */
 import { type Budget, OutOfBudget, type Resource, WORK_PER_MS, withinBudget } from '../../budget.ts';
-import { type Judged, othersLike, type Proof, RULED_OUT } from '../judge.ts';
+import { type JudgedTransactions, othersLike, type Proof, RULED_OUT } from '../judge.ts';
 import { implies, LEVELS, type Level } from '../levels.ts';
 import type { Recording } from '../recording.ts';
 import { decideBySources } from './ambiguous-reads.ts';
@@ -18,7 +18,7 @@ export interface Effort {
   /** How much of the budget the other levels may use: about as much as reading the history took, or all that is left. */
   readonly otherLevels: 'brief' | 'unlimited';
   /** Called as soon as the requested level is decided, if other levels are still open. */
-  readonly onDecided?: ((judged: Judged) => void) | undefined;
+  readonly onDecided?: ((judged: JudgedTransactions) => void) | undefined;
 }
 
 type Decidable = Exclude<Level, 'read-uncommitted'>;
@@ -82,7 +82,7 @@ const BRIEF_PER_STEP = { holding: 60, otherwise: 1500 };
 /** The minimum work per step for an attempt. With less work, an attempt would only build its graph and then give up. */
 const LEAST_PER_STEP = 100;
 
-export function judgeRegisters(recording: Recording, effort: Effort): Judged {
+export function judgeRegisters(recording: Recording, effort: Effort): JudgedTransactions {
   return new RegisterJudge(recording).run(effort);
 }
 
@@ -107,7 +107,7 @@ class RegisterJudge {
     if (!this.#proofs.has('read-uncommitted')) this.#holding.add('read-uncommitted');
   }
 
-  run({ requested, budget, otherLevels, onDecided }: Effort): Judged {
+  run({ requested, budget, otherLevels, onDecided }: Effort): JudgedTransactions {
     if (requested !== 'read-uncommitted') this.#decideRequested(requested, budget);
     const isAnyOpen = (): boolean => OTHERS.some((level) => this.#isOpen(level));
     if (this.#isKnown(requested) && isAnyOpen()) onDecided?.(this.#judged(requested));
@@ -175,7 +175,7 @@ class RegisterJudge {
     return !this.#isKnown(level) && !this.#abandoned.has(level);
   }
 
-  #judged(requested: Level): Judged {
+  #judged(requested: Level): JudgedTransactions {
     const undecided = new Set(LEVELS.filter((level) => !this.#isKnown(level)));
     const broken = new Map<Level, Proof>();
     for (const level of LEVELS) {

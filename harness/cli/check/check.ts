@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import type { CheckResult, Verdict } from '../../../checkers/types.ts';
 import { progressOf, type Progress } from '../../judge/check-progress.ts';
-import type { CheckRequest } from '../../judge/history-question.ts';
+import type { CheckRequest } from '../../judge/prepare.ts';
 import { printableLine } from '../../words/printable.ts';
 import { EXIT, worstExit, type ExitCode } from '../exit-codes.ts';
 import { complain, stderr, stdout } from '../output.ts';
@@ -73,7 +73,7 @@ function checksFor(
   if (options.isTimeoutDefault && options.isMemoryDefault && heap === undefined)
     return new LocalChecks(options, progress);
   const needsAllKeys = options.json === true || options.witness !== undefined;
-  return new SupervisedChecks({ wishes: options, needsAllKeys, heap, progress, onPartial });
+  return new SupervisedChecks({ checkRequest: options, needsAllKeys, heap, progress, onPartial });
 }
 
 /** Returns the verdict on the requested isolation level, if other levels are still being checked. */

@@ -2,21 +2,21 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { CHECK_MEMORY, CHECK_TIMEOUT_MS } from '../../judge/limits.ts';
 import { formatDuration, parseDuration } from '../../fields/units.ts';
-import { withMeaning, type MeaningNames } from '../options/meaning-options.ts';
+import { withInterpretationOptions, type InterpretationNames } from '../options/interpretation-options.ts';
 import type { CheckCliOptions } from './check.ts';
 
 const MEMORY_UNITS: { readonly [unit: string]: number } = { KB: 2 ** 10, MB: 2 ** 20, GB: 2 ** 30 };
 
 const ALGORITHMS = ['auto', 'general', 'jit', 'zones', 'distinct'] as const;
 
-export function checkCommand(names: MeaningNames): Command {
+export function checkCommand(names: InterpretationNames): Command {
   const command = new Command('check')
     .description('check recorded histories for consistency violations')
     .argument(
       '<history...>',
       'run folders or history files: JSON lines, EDN (Jepsen, Knossos, Porcupine) or Jepsen logs, optionally gzipped; the format is detected',
     );
-  return withMeaning(command, names)
+  return withInterpretationOptions(command, names)
     .addOption(
       new Option(
         '--timeout <duration>',
@@ -71,12 +71,12 @@ If a file cannot be parsed, the error gives the position and no file is checked.
 Exit codes: 0 valid, 1 invalid, 2 unknown, 254 invalid arguments or unreadable history.`,
     )
     .action(async (files: string[], options: CheckCliOptions) => {
-      const wishes = {
+      const checkRequest = {
         ...options,
         isTimeoutDefault: command.getOptionValueSource('timeout') === 'default',
         isMemoryDefault: command.getOptionValueSource('memory') === 'default',
       };
-      process.exitCode = await (await import('./check.ts')).check(files, wishes);
+      process.exitCode = await (await import('./check.ts')).check(files, checkRequest);
     });
 }
 

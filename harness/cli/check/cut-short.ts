@@ -1,7 +1,7 @@
 /** Builds the report of a check that was terminated at a limit. */
 import { composeVerdicts } from '../../../checkers/types.ts';
 import { formatDuration } from '../../fields/units.ts';
-import type { CheckRequest } from '../../judge/history-question.ts';
+import type { CheckRequest } from '../../judge/prepare.ts';
 import { count } from '../../words/text.ts';
 import type { PartialReport } from './protocol.ts';
 import type { Report } from './report.ts';
@@ -17,13 +17,13 @@ export interface CutShort {
 export function reportAtLimit(
   history: string,
   { limit, partial, bytes }: CutShort,
-  wishes: CheckRequest,
+  checkRequest: CheckRequest,
 ): Report {
-  const { prepared, explanation, judged, pending = [wishes.checker ?? 'reading'] } = partial ?? {};
+  const { prepared, explanation, judged, pending = [checkRequest.checker ?? 'reading'] } = partial ?? {};
   const name =
     limit === 'timeout'
-      ? `the time limit of ${formatDuration(wishes.timeout)}`
-      : `the memory limit of ${megabytes(wishes.memory)}`;
+      ? `the time limit of ${formatDuration(checkRequest.timeout)}`
+      : `the memory limit of ${megabytes(checkRequest.memory)}`;
   const advice = `allow more with faultline check --${limit}`;
   const read = judged === undefined && bytes >= 2 ** 20 ? `, after reading ${megabytes(bytes)}` : '';
   const summary = `no verdict within ${name}${read}; ${advice}`;

@@ -2,7 +2,7 @@
 import { HistoryFormatError } from '../../../history/reader.ts';
 import { AmbiguousHistoryError } from '../../interpret/ambiguous-history-error.ts';
 import type { Progress } from '../../judge/check-progress.ts';
-import { prepare, type Prepared, type CheckRequest } from '../../judge/history-question.ts';
+import { prepare, type Prepared, type CheckRequest } from '../../judge/prepare.ts';
 import { judgePrepared, type HistorySupervisor } from '../../judge/judged.ts';
 import type { Report } from './report.ts';
 
@@ -19,8 +19,8 @@ export class LocalChecks implements HistoryChecks {
   readonly #progress: Progress;
   readonly #validated = new Map<string, Prepared>();
 
-  constructor(wishes: CheckRequest, progress: Progress) {
-    this.#wishes = wishes;
+  constructor(checkRequest: CheckRequest, progress: Progress) {
+    this.#wishes = checkRequest;
     this.#progress = progress;
   }
 

@@ -1,10 +1,10 @@
 /** The messages between `supervised.ts` and its worker thread, `serve.ts`. */
-import type { CheckRequest } from '../../judge/history-question.ts';
-import type { Judged } from '../../judge/judge.ts';
+import type { CheckRequest } from '../../judge/prepare.ts';
+import type { JudgeResult } from '../../judge/judge.ts';
 import type { Report } from './report.ts';
 
 export interface WorkerSetup {
-  readonly wishes: CheckRequest;
+  readonly checkRequest: CheckRequest;
   /** Whether reports must list every key. The text output shows only the worst key. */
   readonly needsAllKeys: boolean;
 }
@@ -23,7 +23,7 @@ export interface Task {
 /** The results so far, from which the report is built if the worker is terminated at a limit. */
 export interface PartialReport extends Pick<Report, 'prepared' | 'explanation'> {
   /** The check results. Undefined until the whole file has been read and a check has a result. */
-  readonly judged: Omit<Judged, 'verdict'> | undefined;
+  readonly judged: Omit<JudgeResult, 'verdict'> | undefined;
   /** The checks that have no result yet. */
   readonly pending: readonly string[];
 }

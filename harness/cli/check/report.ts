@@ -3,9 +3,9 @@ import chalk from 'chalk';
 import type { KeyDetails, LinearizableDetails } from '../../../checkers/linearizable/linearizable.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import type { Explanation } from '../../explain/index.ts';
-import type { Prepared } from '../../judge/history-question.ts';
-import type { Judged } from '../../judge/judge.ts';
-import { meaningAsJson, sourcesOf } from '../../judge/meaning-words.ts';
+import type { Prepared } from '../../judge/prepare.ts';
+import type { JudgeResult } from '../../judge/judge.ts';
+import { interpretationAsJson, sourcesOf } from '../../judge/interpretation-text.ts';
 import type { OtherChoice } from '../../judge/other-choice.ts';
 import { checkLines, warningLines } from '../../report/terminal/verdict.ts';
 import { printableLine } from '../../words/printable.ts';
@@ -15,14 +15,14 @@ export interface Report {
   /** How the history was interpreted. Undefined if a limit was reached before that. */
   readonly prepared: Pick<Prepared, 'about' | 'meaning' | 'model' | 'initial'> | undefined;
   /** The check results. Their `format` is null if a limit was reached before the end of the file. */
-  readonly judged: Omit<Judged, 'format'> & { readonly format: Judged['format'] | null };
+  readonly judged: Omit<JudgeResult, 'format'> & { readonly format: JudgeResult['format'] | null };
   readonly explanation: Explanation | undefined;
   readonly otherChoice: OtherChoice | undefined;
   /** Says what is missing from a verdict that was reached just before a limit. */
   readonly omitted?: string;
 }
 
-export function keysOf({ checks }: Pick<Judged, 'checks'>): readonly KeyDetails[] {
+export function keysOf({ checks }: Pick<JudgeResult, 'checks'>): readonly KeyDetails[] {
   const found = checks.find(({ checker }) => checker === 'linearizable')?.details;
   // The `linearizable` checker always returns `LinearizableDetails`.
   return (found as unknown as LinearizableDetails | null | undefined)?.keys ?? [];
@@ -41,7 +41,7 @@ export function reportAsJson({
     history,
     model: prepared?.model ?? null,
     initial: prepared?.initial ?? null,
-    meaning: prepared === undefined ? null : meaningAsJson(prepared.meaning),
+    meaning: prepared === undefined ? null : interpretationAsJson(prepared.meaning),
     otherChoice: otherChoice ?? null,
     tornLine: torn?.line ?? null,
     ...rest,

@@ -1,6 +1,6 @@
 /** The worker thread of `supervised.ts`: checks one history per task, and reports partial results as they arise. */
 import { adoptCopy } from '../../../history/once.ts';
-import type { Judged } from '../../judge/judge.ts';
+import type { JudgeResult } from '../../judge/judge.ts';
 import type { HistorySupervisor } from '../../judge/judged.ts';
 import { interpretationOf, isUsageError, LocalChecks } from './local.ts';
 import type { PartialReport, Task, WorkerMessage, WorkerSetup } from './protocol.ts';
@@ -8,11 +8,11 @@ import { keysOf, type Report } from './report.ts';
 
 export function serve(): void {
   const { parentPort, workerData } = process.getBuiltinModule('node:worker_threads');
-  const { wishes, needsAllKeys } = workerData as WorkerSetup;
+  const { checkRequest, needsAllKeys } = workerData as WorkerSetup;
   const post = (message: WorkerMessage): void => parentPort!.postMessage(message);
   const postPartial = (partial: PartialReport): void => post({ kind: 'partial', partial });
   const sendable = needsAllKeys ? <T>(judged: T): T => judged : withoutValidKeys;
-  const checks = new LocalChecks(wishes, {
+  const checks = new LocalChecks(checkRequest, {
     read: (_, bytes) => post({ kind: 'read', bytes }),
     checked: (_, decided, keys) => post({ kind: 'checked', decided, keys }),
     clear: () => {},
@@ -54,7 +54,7 @@ export function serve(): void {
 /**
  * Omits the results of valid keys, except the first key, because copying a million keys between threads takes seconds.
  */
-function withoutValidKeys<T extends Pick<Judged, 'checks'>>(judged: T): T {
+function withoutValidKeys<T extends Pick<JudgeResult, 'checks'>>(judged: T): T {
   const keys = keysOf(judged).filter(({ verdict }, at) => at === 0 || verdict !== 'valid');
   const checks = judged.checks.map((check) =>
     check.checker === 'linearizable' && keys.length > 0

@@ -62,13 +62,15 @@ export class SupervisedChecks implements HistoryChecks {
   }
 
   async #perform(kind: Task['kind'], path: string, spent: number): Promise<Report | undefined> {
-    const { wishes } = this.#options;
+    const { checkRequest } = this.#options;
     const history = historyAt(path);
     const worker = (this.#worker ??= await this.#start());
     // The startup time of the process counts towards the first history's timeout, so that the command ends in time.
-    if (this.#isFirst) spent += Math.min(performance.now(), MOST_START_MS, wishes.timeout / 4);
+    if (this.#isFirst) spent += Math.min(performance.now(), MOST_START_MS, checkRequest.timeout / 4);
     this.#isFirst = false;
-    const deadline = wishes.isTimeoutDefault ? undefined : performance.now() + wishes.timeout - spent;
+    const deadline = checkRequest.isTimeoutDefault
+      ? undefined
+      : performance.now() + checkRequest.timeout - spent;
     const abort = new AbortController();
     const known: Known = { partial: undefined, bytes: 0, lastRead: 0 };
     const work = async (): Promise<Report | undefined> => {
@@ -82,7 +84,7 @@ export class SupervisedChecks implements HistoryChecks {
       const outcome = await Promise.race([work(), this.#limit(deadline ?? Infinity, known, abort.signal)]);
       if (typeof outcome !== 'string') return outcome;
       await this.close();
-      return reportAtLimit(history, { limit: outcome, ...known }, wishes);
+      return reportAtLimit(history, { limit: outcome, ...known }, checkRequest);
     } finally {
       abort.abort();
       worker.removeAllListeners('message').removeAllListeners('error');
@@ -90,11 +92,11 @@ export class SupervisedChecks implements HistoryChecks {
   }
 
   async #start(): Promise<Worker> {
-    const { wishes, needsAllKeys, heap = getHeapStatistics().heap_size_limit / MB } = this.#options;
-    const memory = wishes.isMemoryDefault ? undefined : wishes.memory;
+    const { checkRequest, needsAllKeys, heap = getHeapStatistics().heap_size_limit / MB } = this.#options;
+    const memory = checkRequest.isMemoryDefault ? undefined : checkRequest.memory;
     const { Worker } = process.getBuiltinModule('node:worker_threads');
     const worker = new Worker(builtModule(import.meta.url, 'check-thread'), {
-      workerData: { wishes, needsAllKeys } satisfies WorkerSetup,
+      workerData: { checkRequest, needsAllKeys } satisfies WorkerSetup,
       resourceLimits: {
         // Keep V8's own heap limit far above the user's limit, because V8 may abort the whole process when it reaches
         // its own.
@@ -128,7 +130,7 @@ export class SupervisedChecks implements HistoryChecks {
 
   /** Resolves when a limit is reached. */
   #limit(deadline: number, known: Known, signal: AbortSignal): Promise<CutShort['limit']> {
-    const end = deadline + Math.max(GRACE_MS, GRACE_SHARE * this.#options.wishes.timeout);
+    const end = deadline + Math.max(GRACE_MS, GRACE_SHARE * this.#options.checkRequest.timeout);
     const memory = this.#memory;
     return new Promise((resolve) => {
       const poll = (): void => {

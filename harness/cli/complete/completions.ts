@@ -134,8 +134,8 @@ function forOption({ long, argChoices = [] }: Option): Suggest {
 }
 
 async function optionChoices(option: string): Promise<readonly Suggestion[]> {
-  const { meaningNames } = await import('../options/meaning-names.ts');
-  const { models, workloads, checkers, levels } = meaningNames;
+  const { interpretationNames } = await import('../options/interpretation-names.ts');
+  const { models, workloads, checkers, levels } = interpretationNames;
   const known: { readonly [option: string]: readonly string[] } = {
     '--model': models,
     '--workload': workloads,

@@ -11,7 +11,7 @@ import { placed } from '../../explore/placed.ts';
 import { recordFailures } from '../../explore/record.ts';
 import { reportOf, type ExplorationReport } from '../../explore/report.ts';
 import { whatReaches } from '../../explore/reach.ts';
-import { systemEntryOf, Unexplorable } from '../../explore/space.ts';
+import { systemEntryOf, UnexplorableError } from '../../explore/space.ts';
 import { shownSystem } from '../../hosts/system.ts';
 import { formatProblems, loadPlan, type Catalogue, type Plan } from '../../plan/index.ts';
 import { loadCampaign, type Campaign } from './campaign.ts';
@@ -174,7 +174,7 @@ export async function exploreFile(
     if (!isOver && queue !== undefined) write('to continue, run the same command with --resume');
     return shard === undefined ? exploreExit(report) : shardExit(report, campaign.seeds < shard.index);
   } catch (error) {
-    if (error instanceof Unexplorable) {
+    if (error instanceof UnexplorableError) {
       progress.clear();
       complain(`${file}: ${error.message}`);
       return EXIT.usage;

@@ -7,7 +7,7 @@ import type { ExplorationFolder } from '../../explore/exploration-folder.ts';
 import { Journal } from '../../explore/journal.ts';
 import { isSystemPath, shownSystem } from '../../hosts/system.ts';
 import { formatProblems, loadPlan, type Plan } from '../../plan/index.ts';
-import { Asker } from '../../queue/asker.ts';
+import { QueueClient } from '../../queue/queue-client.ts';
 import { digestOf } from '../../queue/identity.ts';
 import {
   explanationOf,
@@ -81,7 +81,7 @@ export async function queueExecutor(campaign: Campaign, options: QueueExecutorOp
     if (lacking !== undefined) write(`${relative(process.cwd(), saved.folder)}: ${lacking}`);
     return saved;
   };
-  const asker = new Asker({
+  const queueClient = new QueueClient({
     server,
     campaign: {
       id: journal.head.id,
@@ -100,7 +100,7 @@ export async function queueExecutor(campaign: Campaign, options: QueueExecutorOp
   /** Each failing run is fetched once and shared between `explain` and `record`. */
   const fetching = new Map<number, Promise<PackedRun | undefined>>();
   const fetched = (failing: Plan, signal: AbortSignal): Promise<PackedRun | undefined> => {
-    const run = fetching.get(failing.seed) ?? asker.folder('record', failing, signal);
+    const run = fetching.get(failing.seed) ?? queueClient.folder('record', failing, signal);
     fetching.set(failing.seed, run);
     return run;
   };
@@ -109,7 +109,7 @@ export async function queueExecutor(campaign: Campaign, options: QueueExecutorOp
   };
   const explain = (failing: Plan): void => {
     const { seed } = failing;
-    void fetched(failing, asker.broken).then(
+    void fetched(failing, queueClient.broken).then(
       (run) => tell(seed, run && packedVerdict(run)),
       () => undefined, // on failure, `record` fetches the run again and reports the error
     );
@@ -126,7 +126,7 @@ export async function queueExecutor(campaign: Campaign, options: QueueExecutorOp
     const loaded = loadPlan(new RunFolder(path).plan, {}, campaign.catalogue);
     if ('problems' in loaded) throw new Error(formatProblems(loaded.problems));
     const { plan: failing } = loaded;
-    const run = await asker.folder('shrink', failing, signal);
+    const run = await queueClient.folder('shrink', failing, signal);
     if (run === undefined) return false;
     const {
       folder: at,
@@ -147,24 +147,24 @@ export async function queueExecutor(campaign: Campaign, options: QueueExecutorOp
   if (journal.size > 0)
     write(`resuming ${relative(process.cwd(), journal.folder)}: ${plural(journal.size, 'seed')} known`);
   return {
-    runner: journal.recording(asker),
-    trial: asker,
+    runner: journal.recording(queueClient),
+    trial: queueClient,
     jobs: AHEAD,
     lag: trial.cost === 'thread' ? AHEAD : PROCESS_LAG,
-    threads: () => asker.cores,
+    threads: () => queueClient.cores,
     ...(trial.cost === 'thread' && { explain }),
     record,
     shrink: options.isShrunk ? shrink : undefined,
     workerStatus: () =>
       server.silence() >= SILENCE_MS
         ? `Redis at ${server.shown} is not responding`
-        : asker.workers.count === 0
+        : queueClient.workers.count === 0
           ? `no worker: ${howToJoin(queue)}`
-          : `${plural(asker.workers.count, 'worker')} (${plural(asker.workers.cores, 'core')})`,
-    withdraw: () => asker.withdraw(),
-    broken: asker.broken,
+          : `${plural(queueClient.workers.count, 'worker')} (${plural(queueClient.workers.cores, 'core')})`,
+    withdraw: () => queueClient.withdraw(),
+    broken: queueClient.broken,
     close: async (isOver) => {
-      await asker.close(isOver);
+      await queueClient.close(isOver);
       server.close();
     },
   };

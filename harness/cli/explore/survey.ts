@@ -5,7 +5,7 @@
 import { momentText } from '../../../nemesis/moments/moment.ts';
 import type { ExploreOptions, SeedRunner } from '../../explore/explore.ts';
 import { interrupted, momentsIn, momentStrategy } from '../../explore/moments.ts';
-import { Unexplorable } from '../../explore/space.ts';
+import { UnexplorableError } from '../../explore/space.ts';
 import { freshCandidate } from '../../explore/strategy.ts';
 import { printableLine } from '../../words/printable.ts';
 import { plural } from '../../words/text.ts';
@@ -15,7 +15,7 @@ import type { ExploreCliOptions } from './options.ts';
 export type Surveyed = Required<Pick<ExploreOptions, 'strategy' | 'runner' | 'seeds'>>;
 
 /**
- * Runs the plan once and lists the moments that it reached. Throws `Unexplorable` if the plan cannot have faults at
+ * Runs the plan once and lists the moments that it reached. Throws `UnexplorableError` if the plan cannot have faults at
  * moments.
  */
 export async function survey(
@@ -24,12 +24,14 @@ export async function survey(
   { loses = 'unsynced', seeds = Infinity }: ExploreCliOptions,
   { signal, write }: { readonly signal: AbortSignal; readonly write: (line: string) => void },
 ): Promise<Surveyed> {
-  if (!space.isProgram) throw new Unexplorable('--moments needs a program; this system has marks instead');
+  if (!space.isProgram)
+    throw new UnexplorableError('--moments needs a program; this system has marks instead');
   const fresh = freshCandidate(space, written.seed);
   const plan = { ...(written.explore === undefined ? written : fresh.plan), traceFiles: true };
-  if (plan.schedule !== undefined) throw new Unexplorable('--moments needs `nemesis` instead of `schedule`');
+  if (plan.schedule !== undefined)
+    throw new UnexplorableError('--moments needs `nemesis` instead of `schedule`');
   const problem = space.whyInvalid?.(interrupted(plan, { when: 'before', operation: 'sync' }, loses));
-  if (problem !== undefined) throw new Unexplorable(`--moments: ${problem}`);
+  if (problem !== undefined) throw new UnexplorableError(`--moments: ${problem}`);
 
   const outcome = await runner.run(plan, signal);
   const observed = outcome.kind === 'judged' && outcome.verdict !== 'invalid' ? outcome.observed : undefined;

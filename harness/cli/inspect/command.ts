@@ -1,10 +1,10 @@
 /** `faultline inspect [RUN|HISTORY]`: browses runs, interactively on a terminal and as text or JSON otherwise. */
 import { Command } from 'commander';
 import { FILTER_OPTIONS } from './inspect-filter.ts';
-import { withMeaning, type MeaningNames } from '../options/meaning-options.ts';
+import { withInterpretationOptions, type InterpretationNames } from '../options/interpretation-options.ts';
 import type { InspectCliOptions } from './inspect.ts';
 
-export function inspectCommand(names: MeaningNames): Command {
+export function inspectCommand(names: InterpretationNames): Command {
   const command = new Command('inspect')
     .description('browse the verdict, operations, faults and counterexample of a run')
     .argument('[run]', 'run folder, history file or directory of runs; defaults to the list of all runs')
@@ -13,7 +13,7 @@ export function inspectCommand(names: MeaningNames): Command {
     .option('--ops', 'print the operations that match the filters')
     .option('--filter <text>', 'filter expression, as typed after / in the inspector');
   for (const [flags, about] of FILTER_OPTIONS) command.option(flags, about);
-  return withMeaning(command, names, '--keys')
+  return withInterpretationOptions(command, names, '--keys')
     .option('--out <dir>', 'directory that contains the run folders', 'results')
     .option('--json', 'print JSON instead of opening the inspector; one line per operation with --ops')
     .addHelpText(

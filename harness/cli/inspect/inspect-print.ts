@@ -15,7 +15,7 @@ import { compareRuns } from '../../tui/inspect/compare.ts';
 import { comparisonLines } from '../../tui/inspect/compare-lines.ts';
 import { parseFilter } from '../../tui/inspect/filter.ts';
 import { unknownFault } from '../../tui/inspect/matcher.ts';
-import { NothingThereError, type Run } from '../../tui/inspect/run.ts';
+import { NoRunOrHistoryError, type Run } from '../../tui/inspect/run.ts';
 import type { Row } from '../../tui/inspect/rows.ts';
 import { summaryLines } from '../../tui/inspect/summary.ts';
 import { metSpan, verdictSpan } from '../../tui/inspect/words.ts';
@@ -41,7 +41,7 @@ export function printRuns(root: string, json: boolean): void {
     return;
   }
   if (runs.length === 0)
-    throw new NothingThereError(`no runs in ${root}; start one with: faultline run PLAN`);
+    throw new NoRunOrHistoryError(`no runs in ${root}; start one with: faultline run PLAN`);
   for (const run of runs) {
     const folder = `  ${relative(process.cwd(), run.folder)}`;
     if ('problem' in run) {
@@ -112,13 +112,13 @@ export async function printMessages(run: Run, written: string, json: boolean): P
   const statements = statementsBeside(file);
   if (statements !== undefined) return printStatements(run, statements, Number(index), json);
   const messages = messagesBeside(file);
-  if (messages === undefined) throw new NothingThereError(`${run.name} has no messages: ${whyNone(run)}`);
+  if (messages === undefined) throw new NoRunOrHistoryError(`${run.name} has no messages: ${whyNone(run)}`);
   const ops = new AskedOps([Number(index)]);
   await readOps(file, (op) => ops.push(op));
   const [asked] = ops.found;
-  if (asked === undefined) throw new NothingThereError(`${run.name} has no client's op ${index}`);
+  if (asked === undefined) throw new NoRunOrHistoryError(`${run.name} has no client's op ${index}`);
   const way = await traceOf(messages, asked);
-  if (way === undefined) throw new NothingThereError(`no message of op ${index} was kept: ${KEPT_OF}`);
+  if (way === undefined) throw new NoRunOrHistoryError(`no message of op ${index} was kept: ${KEPT_OF}`);
   if (json) {
     stdout.json({ ...asked, ...way, words: [...way.words] });
     return;
@@ -129,7 +129,7 @@ export async function printMessages(run: Run, written: string, json: boolean): P
 
 async function printStatements(run: Run, file: string, index: number, json: boolean): Promise<void> {
   const [record] = await readStatements(file, (other) => other === index);
-  if (record === undefined) throw new NothingThereError(`${run.name} has no statements for op ${index}`);
+  if (record === undefined) throw new NoRunOrHistoryError(`${run.name} has no statements for op ${index}`);
   if (json) return stdout.json(record);
   const { op, end, type, node, session, statements } = record;
   const lines = [

@@ -7,14 +7,14 @@ import type { UserOptions } from '../../judge/interpretation.ts';
 import { openInspector } from '../../tui/inspect/open.ts';
 import type { Pane, PaneHost } from '../../tui/inspect/pane.ts';
 import { ComparePane } from '../../tui/inspect/compare-pane.ts';
-import { NothingThereError, openRun } from '../../tui/inspect/run.ts';
+import { NoRunOrHistoryError, openRun } from '../../tui/inspect/run.ts';
 import { RunPane } from '../../tui/inspect/run-pane.ts';
 import { findRuns } from '../../tui/inspect/runs.ts';
 import { RunsPane } from '../../tui/inspect/runs-pane.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { BadFilterError, filterText, type FilterOptions } from './inspect-filter.ts';
 import { printComparison, printMessages, printOps, printRun, printRuns } from './inspect-print.ts';
-import { typedAgain } from '../options/meaning-options.ts';
+import { asArguments } from '../options/interpretation-options.ts';
 import { stderr, stdout } from '../output.ts';
 
 export interface InspectCliOptions extends FilterOptions, Omit<UserOptions, 'key'> {
@@ -82,8 +82,8 @@ function firstPane(
 
 /** Returns the arguments for `check`. In `inspect`, `--key` is a filter, so `check --key` is spelled `--keys`. */
 function saidBy({ keys, ...options }: Omit<InspectCliOptions, 'out'>): readonly string[] {
-  const { key: _, ...said } = options;
-  return typedAgain({ ...said, ...(keys !== undefined && { key: keys }) });
+  const { key: _, ...userOptions } = options;
+  return asArguments({ ...userOptions, ...(keys !== undefined && { key: keys }) });
 }
 
 /** Defaults to the latest run. */
@@ -102,7 +102,7 @@ function hasScreen(): boolean {
 
 function isUsageError(error: unknown): error is Error {
   return (
-    error instanceof NothingThereError ||
+    error instanceof NoRunOrHistoryError ||
     error instanceof HistoryFormatError ||
     error instanceof BadFilterError ||
     (error instanceof Error && 'syscall' in error)

@@ -3,7 +3,7 @@ import chalk from 'chalk';
 import { relative } from 'node:path';
 import { models } from 'porcupine-ts';
 import { checkersByName } from '../../../checkers/catalogue.ts';
-import { Unprepared } from '../../hosts/prepare.ts';
+import { SetupError } from '../../hosts/prepare.ts';
 import { wrongSystem } from '../../hosts/system-shape.ts';
 import { absoluteSystem, systemNamed } from '../../hosts/system.ts';
 import { bugPlan } from '../../plan/bug-plans.ts';
@@ -61,7 +61,7 @@ async function ownSystem(path: string): Promise<SystemTraits | 'none'> {
     if (wrong === undefined) return system;
     complain(`--system ${path}: ${wrong}`);
   } catch (error) {
-    if (!(error instanceof Unprepared)) throw error;
+    if (!(error instanceof SetupError)) throw error;
     complain(error.message);
   }
   return 'none';

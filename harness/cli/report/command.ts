@@ -1,15 +1,15 @@
 /** `faultline report [RUN|HISTORY]`: writes an HTML report. */
 import { Command } from 'commander';
-import { withMeaning, type MeaningNames } from '../options/meaning-options.ts';
+import { withInterpretationOptions, type InterpretationNames } from '../options/interpretation-options.ts';
 import type { ReportCliOptions } from './report.ts';
 
-export function reportCommand(names: MeaningNames): Command {
+export function reportCommand(names: InterpretationNames): Command {
   const command = new Command('report')
     .description('write a self-contained HTML report of a run or history')
     .argument('[run]', 'run folder, or a history file to check first', 'results/latest')
     .option('--out <file>', 'output file; defaults to report.html in the run folder or next to the history');
   command.option('--open', 'open the report in a browser');
-  return withMeaning(command, names)
+  return withInterpretationOptions(command, names)
     .addHelpText(
       'after',
       `

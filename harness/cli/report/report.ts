@@ -10,7 +10,7 @@ import { reportOfHistory } from '../../report/history-report.ts';
 import { NoRunError, reportOf } from '../../report/run-report.ts';
 import { findRunFolder, RunFolder } from '../../store/run-folder.ts';
 import { EXIT } from '../exit-codes.ts';
-import { typedAgain } from '../options/meaning-options.ts';
+import { asArguments } from '../options/interpretation-options.ts';
 import { openInBrowser } from './open-in-browser.ts';
 import { complain, stderr, stdout } from '../output.ts';
 
@@ -24,7 +24,7 @@ export async function report(run: string, { out, open = false, ...said }: Report
     complain(`no run at ${run}: run a plan first, or name a run's folder or a history`);
     return EXIT.usage;
   }
-  const typed = typedAgain(said);
+  const typed = asArguments(said);
   const folder = run === '-' ? undefined : findRunFolder(run);
   try {
     const file =
@@ -57,7 +57,7 @@ async function ofHistory(
   typed: readonly string[],
 ): Promise<string> {
   const progress = progressOf(stderr);
-  const wishes = {
+  const checkRequest = {
     ...said,
     timeout: CHECK_TIMEOUT_MS,
     isTimeoutDefault: true,
@@ -65,7 +65,7 @@ async function ofHistory(
     memory: CHECK_MEMORY,
   };
   try {
-    const { history, html } = await reportOfHistory(path, wishes, typed, progress);
+    const { history, html } = await reportOfHistory(path, checkRequest, typed, progress);
     const file = out ?? join(path === '-' ? '.' : dirname(history), 'report.html');
     new RunFolder(dirname(file)).write(file, html);
     return file;

@@ -2,7 +2,7 @@
 import { chalkStderr } from 'chalk';
 import { systems } from '../../../systems/index.ts';
 import { isSqlSystem } from '../../../systems/programs/sql/system.ts';
-import { Unprepared } from '../../hosts/prepare.ts';
+import { SetupError } from '../../hosts/prepare.ts';
 import { hosts } from '../../hosts/registry.ts';
 import { findPlans, formatProblems, loadCatalogue, resolvePlan, type Plan } from '../../plan/index.ts';
 import { systemOf } from '../../programs/system-of.ts';
@@ -23,7 +23,7 @@ export interface SqlCliOptions extends OverrideOptions, VerboseOptions {
 export async function planOfDatabase(name: string, options: OverrideOptions): Promise<Plan | undefined> {
   const plan = await (Object.hasOwn(systems, name) ? builtIn(name, options) : ofFile(name, options));
   if (plan === undefined || isSqlSystem(await systemOf(plan.system))) return plan;
-  throw new Unprepared(
+  throw new SetupError(
     `${name} has no SQL client; expected postgres, mysql, galera, or a plan with \`client: { sql: … }\``,
   );
 }
@@ -31,7 +31,7 @@ export async function planOfDatabase(name: string, options: OverrideOptions): Pr
 async function builtIn(name: string, options: OverrideOptions): Promise<Plan | undefined> {
   const { system } = await systems[name]!();
   if (!isSqlSystem(system))
-    throw new Unprepared(`${name} is not an SQL database; expected postgres, mysql or galera`);
+    throw new SetupError(`${name} is not an SQL database; expected postgres, mysql or galera`);
   const source = {
     file: `${name}.yaml`,
     text: `system: { name: ${name}, nodes: 1 }\nworkload: { name: list-append }`,

@@ -5,10 +5,10 @@ import { resolve } from 'node:path';
 import { errorText } from '../../../nemesis/holds.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Address, Credentials } from '../../../systems/program.ts';
-import { Unprepared } from '../prepare.ts';
+import { SetupError } from '../prepare.ts';
 import { ENDPOINT, VARIABLE, type AttachSettings } from './settings.ts';
 
-/** Returns a function that gives the address of a node's port. Throws `Unprepared` if a variable or file is missing. */
+/** Returns a function that gives the address of a node's port. Throws `SetupError` if a variable or file is missing. */
 export function accessOf(settings: AttachSettings): (node: NodeId, port: number) => Address {
   const login = settings.login && credentialsOf(settings.login);
   const tls = settings.tls && certificatesOf(settings.tls, settings.folder);
@@ -33,7 +33,7 @@ function credentialsOf(login: NonNullable<AttachSettings['login']>): Credentials
     const variable = VARIABLE.exec(text)?.[1];
     const value = variable === undefined ? text : process.env[variable];
     if (!value)
-      throw new Unprepared(
+      throw new SetupError(
         `system.login.${field} needs the environment variable ${variable}, which is not set`,
       );
     return [field, value];
@@ -50,7 +50,7 @@ function certificatesOf(
     try {
       return [field, readFileSync(resolve(folder, String(path)), 'utf8')];
     } catch (error) {
-      throw new Unprepared(`cannot read system.tls.${field}: ${errorText(error)}`);
+      throw new SetupError(`cannot read system.tls.${field}: ${errorText(error)}`);
     }
   });
   return { ...Object.fromEntries(contents), ...(name !== undefined && { servername: name }) };

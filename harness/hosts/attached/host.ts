@@ -12,7 +12,7 @@ import type { Host, HostOptions } from '../host.ts';
 import { MarkWaiters } from '../mark-waiters.ts';
 import { uniform } from '../os/random.ts';
 import { setTimer } from '../os/timer.ts';
-import { Unprepared } from '../prepare.ts';
+import { SetupError } from '../prepare.ts';
 import { runCommand } from '../sandbox/run-command.ts';
 import { accessOf, redactorOf } from './access.ts';
 import { CommandFaults } from './command-faults.ts';
@@ -65,7 +65,7 @@ class AttachedHost implements Host {
       onAttached?.(this.#prefix);
       await system.program.prepare?.({ ...this.#env(0), nodes: topology.clientNodes }, this.#runOn, options);
     } catch (error) {
-      throw new Unprepared(this.#redact(errorText(error)));
+      throw new SetupError(this.#redact(errorText(error)));
     }
   }
 

@@ -3,7 +3,7 @@ import type {
   CutMode,
   DataLoss,
   DiskCounters,
-  DiskTrouble,
+  DiskFault,
   Link,
   LinkCounters,
   Losses,
@@ -96,7 +96,7 @@ export interface TracerControl {
   /** Mounts an in-memory copy over a folder. The copy is written back at the end of the run. */
   keepInMemory(folder: string): void;
   addDisk(node: string, folder: string, settings: DiskSettings): void;
-  trouble(node: string, trouble: DiskTrouble | null): void;
+  trouble(node: string, trouble: DiskFault | null): void;
   diskCounters(node: string): DiskCounters;
   settle(node: string): void;
   powerOff(node: string, loses: Losses, seed: number): DataLoss;

@@ -1,8 +1,8 @@
 /** IPC messages between the host and a node's process. */
-import type { DiskCounters, DiskTrouble, Skew } from '../../../nemesis/host.ts';
+import type { DiskCounters, DiskFault, Skew } from '../../../nemesis/host.ts';
 import type { NodeId, NodeStatus, OptionValues } from '../../../systems/contract.ts';
 import type { Address } from '../../../systems/program.ts';
-import type { Watch } from '../mark-waiters.ts';
+import type { MarkWait } from '../mark-waiters.ts';
 import type { NodeEnd } from '../node-lifecycle.ts';
 
 /** Configuration passed to a node's process as one JSON argument. */
@@ -26,12 +26,12 @@ export interface NodeConfig {
 export interface NodeConditions {
   /** `since` is the machine time (`machine-clock.ts`) at which the clock error equalled `offset`. */
   readonly skew: (Skew & { readonly since: number }) | null;
-  readonly trouble: DiskTrouble | null;
+  readonly trouble: DiskFault | null;
 }
 
 export interface NodeStart {
   readonly peers: { readonly [id: NodeId]: Address };
-  readonly watches: readonly Watch[];
+  readonly watches: readonly MarkWait[];
   readonly conditions: NodeConditions;
 }
 
@@ -57,7 +57,7 @@ export interface NodeApi {
     /** Returns the node's report, once the node has started. */
     report(): Promise<NodeReport>;
   };
-  readonly events: { watch(watch: Watch): void; unwatch(watch: Watch): void };
+  readonly events: { watch(watch: MarkWait): void; unwatch(watch: MarkWait): void };
 }
 
 export interface NodeOwner {

@@ -4,7 +4,7 @@
  * A batch is refused within the same event loop turn. So by the time a fault change is handled in a later turn, all
  * failures caused by the previous fault have been reported.
  */
-import type { DiskCounters, DiskTrouble } from '../../../nemesis/host.ts';
+import type { DiskCounters, DiskFault } from '../../../nemesis/host.ts';
 
 export interface Batch {
   /** Number of syncs and replaces in the batch. */
@@ -20,7 +20,7 @@ export class Refused extends Error {
 
 export class DiskHealth {
   readonly #onHit: (counters: DiskCounters) => void;
-  #trouble: DiskTrouble | null = null;
+  #trouble: DiskFault | null = null;
   #counters: DiskCounters = { syncs: 0, slowed: 0, failed: 0 };
   /** Callbacks that wake the batches delayed by a slow disk. */
   readonly #waiting = new Set<() => void>();
@@ -36,7 +36,7 @@ export class DiskHealth {
   }
 
   /** Sets the disk fault. Delayed syncs continue at once if the disk is no longer slow. */
-  set(trouble: DiskTrouble | null): void {
+  set(trouble: DiskFault | null): void {
     this.#trouble = trouble;
     if (trouble?.kind === 'slow') return;
     for (const wake of this.#waiting) wake();
@@ -81,7 +81,7 @@ export class DiskHealth {
 }
 
 /** Returns the error for a refused batch, worded like the operating system's, or undefined. */
-function refusalOf(trouble: DiskTrouble | null, { syncs, grows }: Batch): string | undefined {
+function refusalOf(trouble: DiskFault | null, { syncs, grows }: Batch): string | undefined {
   if (trouble?.kind === 'fail' && (syncs > 0 || grows)) return 'EIO: i/o error, fsync';
   if (trouble?.kind === 'full' && grows) return 'ENOSPC: no space left on device, write';
   return undefined;

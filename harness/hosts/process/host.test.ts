@@ -490,7 +490,7 @@ describe.runIf(process.platform === 'linux')('garbage at a node’s port', { tag
 
   test('what does not know the secret is closed and counted', async () => {
     const strangers: string[] = [];
-    await start({ nodes: ['n1', 'n2'], onStranger: (node) => strangers.push(node) });
+    await start({ nodes: ['n1', 'n2'], onForeignConnection: (node) => strangers.push(node) });
     const socket = connect(listeningAt(pidOf('n1'))[0]!);
     socket.on('error', () => undefined);
     socket.resume();

@@ -7,7 +7,7 @@ import { CLIENTS } from '../../../nemesis/host.ts';
 import type {
   CutMode,
   DiskCounters,
-  DiskTrouble,
+  DiskFault,
   Link,
   LinkCounters,
   NodeState,
@@ -16,7 +16,7 @@ import type {
 } from '../../../nemesis/host.ts';
 import type { ClientEnv, Json, NodeId, NodeStatus } from '../../../systems/contract.ts';
 import { subSeed } from '../../../nemesis/random.ts';
-import type { Host, HostOptions, SaidMessage } from '../host.ts';
+import type { Host, HostOptions, ObservedMessage } from '../host.ts';
 import { act } from '../act.ts';
 import { MarkWaiters } from '../mark-waiters.ts';
 import { absoluteSystem, nodesNamed } from '../system.ts';
@@ -77,7 +77,7 @@ class ProcessHost implements Host {
     this.#secret = secret;
     this.#proxy = new LinkProxy(
       { nodes: options.nodes, seed: subSeed(options.seed, 'proxy'), secret },
-      (node) => options.onStranger?.(node),
+      (node) => options.onForeignConnection?.(node),
     );
     for (const [index, id] of options.nodes.entries()) {
       const node = new ManagedNode({
@@ -97,7 +97,7 @@ class ProcessHost implements Host {
         watches: () => this.#marks.watches,
         publish: (address) => this.#proxy.ask({ kind: 'address', node: id, address }),
         onReached: (watch) => this.#marks.settle(watch, id),
-        onStranger: () => options.onStranger?.(id),
+        onForeignConnection: () => options.onForeignConnection?.(id),
         onEnd: (end) => options.onEvent({ node: id, ...end }),
       });
       this.#nodes.set(id, node);
@@ -144,7 +144,7 @@ class ProcessHost implements Host {
     return this.#proxy.ask({ kind: 'counters', links });
   }
 
-  messages(): Promise<Iterable<SaidMessage>> {
+  messages(): Promise<Iterable<ObservedMessage>> {
     return this.#proxy.messages();
   }
 
@@ -180,7 +180,7 @@ class ProcessHost implements Host {
     return (await this.#node(node).report(ANSWER))?.clockError;
   }
 
-  async trouble(node: NodeId, trouble: DiskTrouble | null): Promise<void> {
+  async trouble(node: NodeId, trouble: DiskFault | null): Promise<void> {
     await this.#node(node).trouble(trouble);
   }
 

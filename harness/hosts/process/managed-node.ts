@@ -1,9 +1,9 @@
 /** One node of host `process`: starts its processes, and keeps its clock and disk faults across restarts. */
-import type { DiskCounters, DiskTrouble, NodeState, Skew } from '../../../nemesis/host.ts';
+import type { DiskCounters, DiskFault, NodeState, Skew } from '../../../nemesis/host.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Address } from '../../../systems/program.ts';
 import { within } from '../../../systems/programs/wire/within.ts';
-import type { Watch } from '../mark-waiters.ts';
+import type { MarkWait } from '../mark-waiters.ts';
 import { NodeLifecycle, type NodeEnd } from '../node-lifecycle.ts';
 import type { NodeConditions, NodeConfig, NodeReport } from './control.ts';
 import { machineTime } from './machine-clock.ts';
@@ -17,11 +17,11 @@ export interface ManagedNodeOptions {
   readonly supervisor: Supervisor;
   /** Returns the addresses that this node uses to reach its peers. */
   readonly peers: () => { readonly [id: NodeId]: Address };
-  readonly watches: () => readonly Watch[];
+  readonly watches: () => readonly MarkWait[];
   /** Sends the node's address to the proxy (null if down). Settles once the change is in effect. */
   readonly publish: (address: Address | null) => Promise<unknown>;
   readonly onReached: (watch: number) => void;
-  readonly onStranger: () => void;
+  readonly onForeignConnection: () => void;
   readonly onEnd: (end: NodeEnd) => void;
 }
 
@@ -52,7 +52,7 @@ export class ManagedNode {
 
   /** Spawns the process and waits until it listens; the node in it is not started yet. */
   async launch(): Promise<Address> {
-    const { config, secret, supervisor, onReached, onStranger } = this.#options;
+    const { config, secret, supervisor, onReached, onForeignConnection } = this.#options;
     const launched = this.#life.start(
       (incarnation, ended) =>
         new NodeProcess({
@@ -62,7 +62,7 @@ export class ManagedNode {
           events: {
             disk: (counters) => void (this.#disk = counters),
             reached: (watches) => watches.forEach((watch) => onReached(watch)),
-            stranger: onStranger,
+            stranger: onForeignConnection,
           },
           onEnd: (end) => {
             this.#forgetProcess();
@@ -97,7 +97,7 @@ export class ManagedNode {
     });
   }
 
-  trouble(trouble: DiskTrouble | null): Promise<void> {
+  trouble(trouble: DiskFault | null): Promise<void> {
     return this.#life.change(() => {
       this.#conditions = { ...this.#conditions, trouble };
       return this.#applyConditions();
@@ -146,7 +146,7 @@ export class ManagedNode {
     return report;
   }
 
-  watch(kind: 'watch' | 'unwatch', watch: Watch): void {
+  watch(kind: 'watch' | 'unwatch', watch: MarkWait): void {
     void this.#life.process?.peer.emit(kind, watch);
   }
 

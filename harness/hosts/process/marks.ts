@@ -2,7 +2,7 @@
  * Counts the marks (named states) that a node reports, and notifies the host the next time that a watched mark is
  * reached.
  */
-import type { Watch } from '../mark-waiters.ts';
+import type { MarkWait } from '../mark-waiters.ts';
 
 export class Marks {
   readonly #counts = new Map<string, number>();
@@ -25,13 +25,13 @@ export class Marks {
     this.#onReached([...watches]);
   }
 
-  watch({ id, mark }: Watch): void {
+  watch({ id, mark }: MarkWait): void {
     const watches = this.#watches.get(mark);
     if (watches === undefined) this.#watches.set(mark, new Set([id]));
     else watches.add(id);
   }
 
-  unwatch({ id, mark }: Watch): void {
+  unwatch({ id, mark }: MarkWait): void {
     const watches = this.#watches.get(mark);
     if (watches?.delete(id) && watches.size === 0) this.#watches.delete(mark);
   }

@@ -61,7 +61,7 @@ async function load(): Promise<NodeRuntime> {
     turn,
     onEnd: end,
     onReached: (watches) => void host?.emit('reached', watches),
-    onStranger: () => void host?.emit('stranger'),
+    onForeignConnection: () => void host?.emit('stranger'),
     onDiskHit: (disk) => void host?.emit('disk', disk),
   });
 }

@@ -19,7 +19,7 @@ import type {
 import { subSeed } from '../../../nemesis/random.ts';
 import type { DiskCounters } from '../../../nemesis/host.ts';
 import type { Address } from '../../../systems/program.ts';
-import type { Watch } from '../mark-waiters.ts';
+import type { MarkWait } from '../mark-waiters.ts';
 import type { NodeConditions, NodeConfig } from './control.ts';
 import { DiskHealth } from './disk-health.ts';
 import { FileDisk } from './disk.ts';
@@ -41,7 +41,7 @@ export interface RuntimeOptions {
   /** Called once when the node halts or fails. The callback must end the process. */
   readonly onEnd: (end: 'halted' | 'failed', reason: string) => void;
   readonly onReached: (watches: readonly number[]) => void;
-  readonly onStranger: () => void;
+  readonly onForeignConnection: () => void;
   /** Called whenever a disk fault delays or fails an operation. */
   readonly onDiskHit: (counters: DiskCounters) => void;
 }
@@ -76,7 +76,7 @@ export class NodeRuntime implements Env {
     this.server = new NodeServer({
       peers: this.peers,
       secret: options.secret,
-      onStranger: options.onStranger,
+      onForeignConnection: options.onForeignConnection,
       turn,
       log,
       onMessage: (from, message) => this.#run((node) => node.onMessage(from, message)),
@@ -85,7 +85,7 @@ export class NodeRuntime implements Env {
   }
 
   /** Creates and starts the node. Returns false if it ended during startup. `addresses` locates each peer. */
-  start(addresses: { readonly [id: NodeId]: Address }, watches: readonly Watch[]): boolean {
+  start(addresses: { readonly [id: NodeId]: Address }, watches: readonly MarkWait[]): boolean {
     const { config, secret, system, log, turn } = this.#options;
     for (const peer of this.peers) {
       const address = addresses[peer];

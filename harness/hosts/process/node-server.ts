@@ -27,7 +27,7 @@ export interface ServerOptions {
   readonly onMessage: (from: NodeId, message: Message) => void;
   readonly onRequest: (request: RequestId, body: Message) => void;
   /** Called after closing a connection that sent something other than a valid hello. */
-  readonly onStranger: () => void;
+  readonly onForeignConnection: () => void;
 }
 
 interface Waiting {
@@ -100,7 +100,7 @@ export class NodeServer {
         if (!(error instanceof wire.WireError)) throw error;
         log.write('connection-refused', { from: connection.from ?? null, why: error.message });
         connection.destroy();
-        if (connection.from === undefined) this.#options.onStranger();
+        if (connection.from === undefined) this.#options.onForeignConnection();
       }
     });
     socket.on('error', () => undefined); // ignore: a 'close' event always follows an error

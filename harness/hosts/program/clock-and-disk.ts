@@ -1,5 +1,5 @@
 /** Injects clock and disk faults into a program, and tracks whether they justify the program exiting. */
-import type { DataLoss, DiskCounters, DiskTrouble, Losses, Skew } from '../../../nemesis/host.ts';
+import type { DataLoss, DiskCounters, DiskFault, Losses, Skew } from '../../../nemesis/host.ts';
 import type { NodeClock, NodeDisk } from './backend.ts';
 import { ProgramClock } from './clock.ts';
 import type { Flipped } from './disk/flip.ts';
@@ -52,7 +52,7 @@ export class ClockAndDisk {
   }
 
   /** Sets the disk fault. Resolves with whether the disk has returned errors since the program started. */
-  async trouble(trouble: DiskTrouble | null): Promise<boolean> {
+  async trouble(trouble: DiskFault | null): Promise<boolean> {
     const disk = this.#needDisk();
     const willFail = trouble !== null && trouble.kind !== 'slow';
     this.#isFailing ||= willFail;

@@ -10,7 +10,7 @@ import {
   type CutMode,
   type DataLoss,
   type DiskCounters,
-  type DiskTrouble,
+  type DiskFault,
   type Ending,
   type Link,
   type LinkCounters,
@@ -26,7 +26,7 @@ import type { ProgramEnv, ProgramSystem, RunOn } from '../../../systems/program.
 import { within } from '../../../systems/programs/wire/within.ts';
 import { topologyOf, type Topology } from '../../fields/topology.ts';
 import type { Host, HostOptions } from '../host.ts';
-import { Unprepared } from '../prepare.ts';
+import { SetupError } from '../prepare.ts';
 import { uniform } from '../os/random.ts';
 import { setTimer } from '../os/timer.ts';
 import type { DiskPlan } from './disk/disk-plan.ts';
@@ -165,7 +165,7 @@ class ProgramHost implements Host {
     const served = { ...env, nodes: this.#topology.clientNodes };
     await prepared(Promise.resolve(program.prepare?.(served, this.#runOn, options)));
     const ended = nodes.find(({ reason }) => reason !== undefined);
-    if (ended !== undefined) throw new Unprepared(`${ended.id} ended at its start: ${ended.reason}`);
+    if (ended !== undefined) throw new SetupError(`${ended.id} ended at its start: ${ended.reason}`);
   }
 
   /** Spreads clients evenly over the nodes that serve them, because a node without a client would go unchecked. */
@@ -253,7 +253,7 @@ class ProgramHost implements Host {
     return this.#node(node).clockAndDisk.clockError();
   }
 
-  trouble(node: NodeId, trouble: DiskTrouble | null): Promise<void> {
+  trouble(node: NodeId, trouble: DiskFault | null): Promise<void> {
     return this.#node(node).trouble(trouble);
   }
 
@@ -367,6 +367,6 @@ async function prepared<T>(part: Promise<T>): Promise<T> {
   try {
     return await part;
   } catch (error) {
-    throw new Unprepared(errorText(error));
+    throw new SetupError(errorText(error));
   }
 }

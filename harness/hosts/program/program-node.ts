@@ -3,12 +3,12 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve, sep } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorText } from '../../../nemesis/holds.ts';
-import type { DataLoss, DiskTrouble, Ending, Losses, NodeState } from '../../../nemesis/host.ts';
+import type { DataLoss, DiskFault, Ending, Losses, NodeState } from '../../../nemesis/host.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Command, NodeProgram, ProgramNode as Described } from '../../../systems/program.ts';
 import type { HostEvent } from '../host.ts';
 import { NodeLifecycle, type NodeEnd } from '../node-lifecycle.ts';
-import { Unprepared } from '../prepare.ts';
+import { SetupError } from '../prepare.ts';
 import { ClockAndDisk } from './clock-and-disk.ts';
 import { ProcessSet, type ProcessHolds } from './process-set.ts';
 import { ProgramProcess, type ProgramProcessOptions } from './program-process.ts';
@@ -115,7 +115,7 @@ export class ProgramNode {
     try {
       await this.program.setup?.(this.about, (command) => this.run(command));
     } catch (error) {
-      throw new Unprepared(`the setup of ${this.id} failed: ${errorText(error)}`);
+      throw new SetupError(`the setup of ${this.id} failed: ${errorText(error)}`);
     }
   }
 
@@ -234,7 +234,7 @@ export class ProgramNode {
   }
 
   /** Sets the disk fault. When clearing one that caused errors, waits up to `HALT_LIMIT` ms for a resulting exit. */
-  async trouble(trouble: DiskTrouble | null): Promise<void> {
+  async trouble(trouble: DiskFault | null): Promise<void> {
     const wasTold = await this.clockAndDisk.trouble(trouble);
     if (trouble !== null || !wasTold) return;
     const late = new AbortController();
@@ -306,7 +306,7 @@ export class ProgramNode {
     for (const [path, text] of Object.entries(files)) {
       const file = resolve(backingFolder, path);
       if (!file.startsWith(backingFolder + sep))
-        throw new Unprepared(`the file ${path} is outside the node's folder`);
+        throw new SetupError(`the file ${path} is outside the node's folder`);
       mkdirSync(dirname(file), { recursive: true });
       writeFileSync(file, text);
     }

@@ -4,7 +4,7 @@ import { errorText } from '../../../nemesis/holds.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { ProgramEnv, ProgramSystem, RunOn } from '../../../systems/program.ts';
 import { outputTail } from '../../words/failure-cause.ts';
-import { Unprepared } from '../prepare.ts';
+import { SetupError } from '../prepare.ts';
 import type { ProgramNode } from './program-node.ts';
 
 /** The default timeout at the start, in ms. Setting up RabbitMQ takes a minute on a busy machine. */
@@ -37,7 +37,7 @@ export class Readiness {
     this.#options = options;
   }
 
-  /** Waits for `nodes`. Rejects with `Unprepared` if any of the `watched` nodes ends or the timeout expires. */
+  /** Waits for `nodes`. Rejects with `SetupError` if any of the `watched` nodes ends or the timeout expires. */
   async atStart(nodes: readonly ProgramNode[], watched = nodes): Promise<void> {
     const { system, env, runOn, signal } = this.#options;
     const programs = [...new Set(nodes.map(({ program }) => program))];
@@ -54,10 +54,10 @@ export class Readiness {
     });
     signal.throwIfAborted();
     const ended = watched.find(({ reason }) => reason !== undefined);
-    if (ended !== undefined) throw new Unprepared(`${ended.id} ended at its start: ${ended.reason}`);
+    if (ended !== undefined) throw new SetupError(`${ended.id} ended at its start: ${ended.reason}`);
     if (problem === undefined) return;
     const output = late.map((node) => `${node.id}: ${outputTail(node.recentOutput) || 'no output'}`);
-    throw new Unprepared(
+    throw new SetupError(
       [`${system.name} did not serve after ${timeout / 1000} s: ${problem}`, ...output].join('\n'),
     );
   }

@@ -5,7 +5,7 @@ import { closeSync, createReadStream, mkdtempSync, openSync, readSync, rmSync, s
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import type { Executable, Program, ProgramVersion } from '../../../systems/program.ts';
-import { Unprepared } from '../prepare.ts';
+import { SetupError } from '../prepare.ts';
 import { sandboxEnvironment } from '../sandbox/enter.ts';
 import { findExecutable, locate, locateIn } from '../executables.ts';
 
@@ -30,7 +30,7 @@ export interface ReleaseChoice {
   readonly program?: string | undefined;
 }
 
-/** Resolves the release that a run starts on, and those that it upgrades to, by folder. Rejects with `Unprepared`. */
+/** Resolves the release that a run starts on, and those that it upgrades to, by folder. Rejects with `SetupError`. */
 export async function releasesOf(
   program: Program,
   choice: {
@@ -45,13 +45,13 @@ export async function releasesOf(
     const release = await releaseOf(program.needs, { bin });
     const [from, to] = [first.version, release.version];
     const reason = from === undefined || to === undefined ? undefined : program.cannotUpgrade?.(from, to);
-    if (reason !== undefined) throw new Unprepared(`cannot upgrade from ${from} to ${to}: ${reason}`);
+    if (reason !== undefined) throw new SetupError(`cannot upgrade from ${from} to ${to}: ${reason}`);
     upgrades.set(bin, release);
   }
   return { first, upgrades };
 }
 
-/** Rejects with `Unprepared` if an executable is missing. */
+/** Rejects with `SetupError` if an executable is missing. */
 export async function releaseOf(needs: readonly Executable[], choice: ReleaseChoice): Promise<Release> {
   const { bin, program } = choice;
   const [first] = needs;
@@ -104,7 +104,7 @@ function foldersOf(bin: string): readonly string[] {
   const isFolder = (path: string): boolean =>
     statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false;
   if (isFolder(bin)) return [join(bin, 'bin'), join(bin, 'sbin'), bin].filter(isFolder);
-  throw new Unprepared(`${bin} is not a folder; expected the folder that holds a release's executables`);
+  throw new SetupError(`${bin} is not a folder; expected the folder that holds a release's executables`);
 }
 
 /** Returns undefined if the file cannot be read, which starting the node reports. */

@@ -14,9 +14,9 @@ export const proxies: HostDefinition = {
   start: {
     driver: 'sandbox',
     launch: async (argv) => ({ argv: (await import('../sandbox/enter.ts')).beside(argv) }),
-    async backend({ nodes, seeds }, { ports, onStranger }) {
+    async backend({ nodes, seeds }, { ports, onForeignConnection }) {
       const { Proxies } = await import('./proxies.ts');
-      return new Proxies({ nodes, seed: seeds.nodes, ports, onStranger });
+      return new Proxies({ nodes, seed: seeds.nodes, ports, onForeignConnection });
     },
   },
 };

@@ -28,7 +28,7 @@ export interface ProxiesOptions {
   /** Ports on which nodes accept connections. */
   readonly ports: readonly number[];
   readonly seed: number;
-  readonly onStranger: (node: NodeId) => void;
+  readonly onForeignConnection: (node: NodeId) => void;
 }
 
 export class Proxies implements Backend {
@@ -44,20 +44,28 @@ export class Proxies implements Backend {
   }
 
   async up(): Promise<void> {
-    const { nodes, ports, seed, onStranger } = this.#options;
+    const { nodes, ports, seed, onForeignConnection } = this.#options;
     if (nodes.length > MAX_PROXIED_NODES)
       throw new Error(`there are addresses for ${MAX_PROXIED_NODES} nodes behind proxies`);
     process.env[RUN_MARK] = this.#run;
     this.#supervisor = new Supervisor();
-    const hosts = nodes.map((node) => [node, { door: this.#door(node), behind: this.#listens(node) }]);
+    const hosts = nodes.map((node) => [
+      node,
+      { proxy: this.#proxyAddress(node), behind: this.#listens(node) },
+    ]);
     const marks = nodes.map((node) => [node, `${NODE_MARK}=${this.#markOf(node)}`]);
     this.#proxy = new LinkProxy(
       {
         nodes,
         seed,
-        doors: { ports, hosts: Object.fromEntries(hosts), marks: Object.fromEntries(marks), watch: WATCH },
+        proxyAddresses: {
+          ports,
+          hosts: Object.fromEntries(hosts),
+          marks: Object.fromEntries(marks),
+          watch: WATCH,
+        },
       },
-      onStranger,
+      onForeignConnection,
     );
     await Promise.all([this.#proxy.ready(), this.#supervisor.ready()]);
   }
@@ -95,14 +103,14 @@ export class Proxies implements Backend {
 
   addresses(node: NodeId): ReturnType<Backend['addresses']> {
     return {
-      at: (other, port) => `${this.#door(other)}:${port}`,
+      at: (other, port) => `${this.#proxyAddress(other)}:${port}`,
       address: this.#listens(node),
-      addressOf: (other) => this.#door(other),
+      addressOf: (other) => this.#proxyAddress(other),
     };
   }
 
   reach(node: NodeId, port: number, by: 'clients' | 'harness'): Address {
-    const host = this.#door(node);
+    const host = this.#proxyAddress(node);
     return by === 'clients' ? { host, port } : { host, port, localAddress: WATCH };
   }
 
@@ -138,7 +146,7 @@ export class Proxies implements Backend {
   }
 
   /** Returns the proxy address through which others reach a node. */
-  #door(node: NodeId): string {
+  #proxyAddress(node: NodeId): string {
     return loopback(MAX_PROXIED_NODES + this.#options.nodes.indexOf(node));
   }
 

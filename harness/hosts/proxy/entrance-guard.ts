@@ -17,12 +17,12 @@ const MAX_SILENT = 64;
 
 export class EntranceGuard {
   readonly #secret: string;
-  readonly #onStranger: () => void;
+  readonly #onForeignConnection: () => void;
   readonly #silent = new Set<Socket>();
 
-  constructor(secret: string, onStranger: () => void) {
+  constructor(secret: string, onForeignConnection: () => void) {
     this.#secret = secret;
-    this.#onStranger = onStranger;
+    this.#onForeignConnection = onForeignConnection;
   }
 
   /** Calls `enter` after a valid hello, with the bytes read so far pushed back onto the socket. */
@@ -46,7 +46,7 @@ export class EntranceGuard {
         return;
       }
       socket.on('error', ignore).destroy();
-      this.#onStranger();
+      this.#onForeignConnection();
     };
     socket.on('data', take).on('end', leave).on('error', ignore).on('close', done);
     this.#silent.add(socket);

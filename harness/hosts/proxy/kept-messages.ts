@@ -3,7 +3,7 @@
  * are only copied during the run and are parsed afterwards.
  */
 import { CLIENTS, type Link } from '../../../nemesis/host.ts';
-import type { Fate, SaidMessage } from '../host.ts';
+import type { Fate, ObservedMessage } from '../host.ts';
 import { frameWithoutBytes, withoutBytes } from './frames.ts';
 import { saidIn } from './wire.ts';
 
@@ -88,7 +88,7 @@ export class KeptMessages {
 }
 
 /** Yields the recorded messages in order of delivery or loss. */
-export function* messagesIn({ halves, links, beginning: theirs }: KeptBytes): Generator<SaidMessage> {
+export function* messagesIn({ halves, links, beginning: theirs }: KeptBytes): Generator<ObservedMessage> {
   const shift = theirs - beginning();
   for (const { buffer, byteOffset, length } of halves) {
     const half = Buffer.from(buffer, byteOffset, length);

@@ -698,23 +698,23 @@ describe('control', { tags: ['deep'] }, () => {
  * Programs share one proxy address per node, so the proxy identifies the sender by the process that owns the
  * connection.
  */
-describe('doors', { tags: ['deep'] }, () => {
-  const door = '127.99.0.11';
+describe('proxy addresses', { tags: ['deep'] }, () => {
+  const front = '127.99.0.11';
   let port: number;
   beforeEach(async () => {
     await proxy.stop();
     port = (servers[1]!.address() as { port: number }).port;
     const behind = '127.0.0.1';
-    const hosts = { a: { door: '127.99.0.10', behind }, b: { door, behind } };
+    const hosts = { a: { proxy: '127.99.0.10', behind }, b: { proxy: front, behind } };
     const marks = { a: 'OF=a', b: 'OF=b' };
-    const doors = { ports: [port], hosts, marks, watch: '127.99.0.99' };
-    proxy = new LinkProxy({ nodes: ['a', 'b'], seed: 1, doors });
+    const proxyAddresses = { ports: [port], hosts, marks, watch: '127.99.0.99' };
+    proxy = new LinkProxy({ nodes: ['a', 'b'], seed: 1, proxyAddresses });
     await proxy.ready();
   });
   const clients: Link = { from: CLIENTS, to: 'b' };
 
   test('bytes pass as they come, and are held where the dialler is cut off', async () => {
-    const near = connect({ host: door, port });
+    const near = connect({ host: front, port });
     // The first bytes of a PostgreSQL client. Its length field includes itself, so the data would never form a complete
     // frame.
     near.write(Buffer.from([0, 0, 0, 8, 4, 210, 22, 47]));
@@ -723,7 +723,7 @@ describe('doors', { tags: ['deep'] }, () => {
     near.write('more');
     await offered(clients, 12);
     expect(accepted['b']?.[0]?.bytes).toBe(8);
-    const watch = connect({ host: door, port, localAddress: '127.99.0.99' });
+    const watch = connect({ host: front, port, localAddress: '127.99.0.99' });
     watch.write('watch');
     await expect.poll(() => accepted['b']?.[1]?.bytes).toBe(5);
     await heal([clients]);
@@ -733,7 +733,7 @@ describe('doors', { tags: ['deep'] }, () => {
   });
 
   test('a node is known by its processes, also by those of a session of their own', async () => {
-    const dial = `require('net').connect(${port}, '${door}').write('from a')`;
+    const dial = `require('net').connect(${port}, '${front}').write('from a')`;
     const started = spawn(process.execPath, ['-e', dial], {
       env: { OF: 'a' },
       stdio: 'ignore',

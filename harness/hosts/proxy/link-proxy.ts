@@ -8,7 +8,7 @@ import type { NodeId } from '../../../systems/contract.ts';
 import type { Address } from '../../../systems/program.ts';
 import { builtModule } from '../../built.ts';
 import { connect, type Peer } from '../../rpc.ts';
-import type { SaidMessage } from '../host.ts';
+import type { ObservedMessage } from '../host.ts';
 import { messagesIn } from './kept-messages.ts';
 import type { Entrance, ProxyApi, ProxyCommand, ProxyOptions, ProxyOwner } from './proxy-protocol.ts';
 
@@ -18,12 +18,12 @@ export class LinkProxy {
   readonly #ready: Promise<void>;
   #entrances: readonly Entrance[] | undefined;
 
-  constructor(options: ProxyOptions, onStranger: (node: NodeId) => void = () => {}) {
+  constructor(options: ProxyOptions, onForeignConnection: (node: NodeId) => void = () => {}) {
     this.#worker = new Worker(builtModule(import.meta.url, 'proxy-worker'), {
       workerData: options,
       execArgv: [],
     });
-    this.#peer = connect<ProxyApi, ProxyOwner>(this.#worker, { events: { stranger: onStranger } });
+    this.#peer = connect<ProxyApi, ProxyOwner>(this.#worker, { events: { stranger: onForeignConnection } });
     this.#worker.on('error', (error) => {
       this.#peer.close(error);
       // A run is meaningless without the proxy, so an error after startup is fatal.
@@ -50,7 +50,7 @@ export class LinkProxy {
   }
 
   /** Returns the most recent messages recorded since the previous call. */
-  async messages(): Promise<Iterable<SaidMessage>> {
+  async messages(): Promise<Iterable<ObservedMessage>> {
     return messagesIn(await this.#peer.call('takeMessages'));
   }
 

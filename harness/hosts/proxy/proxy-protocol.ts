@@ -11,17 +11,17 @@ export interface ProxyOptions {
   /** Secret that connecting peers must present. Omitted if they cannot, which disables the check. */
   readonly secret?: string;
   /** Per-node proxy addresses, used instead of per-link entrances for programs with their own protocols. */
-  readonly doors?: Doors;
+  readonly proxyAddresses?: ProxyAddresses;
 }
 
 /**
  * Proxy addresses for external programs. Programs advertise their addresses to each other, so each node has one address
  * for all peers. Bytes are forwarded as they arrive, without message framing.
  */
-export interface Doors {
+export interface ProxyAddresses {
   readonly ports: readonly number[];
-  /** `door` is the proxy address that others connect to; `behind` is the address the node listens on. */
-  readonly hosts: { readonly [node: NodeId]: { readonly door: string; readonly behind: string } };
+  /** `proxy` is the proxy address that others connect to; `behind` is the address the node listens on. */
+  readonly hosts: { readonly [node: NodeId]: { readonly proxy: string; readonly behind: string } };
   /** Source address of the harness's own probes. Connections from this address bypass all cuts. */
   readonly watch: string;
   /** Environment entry (`NAME=value`) that identifies each node's processes. */

@@ -12,7 +12,7 @@ import type { Address } from '../../../systems/program.ts';
 import { DirectedLink } from './directed-link.ts';
 import { EntranceGuard } from './entrance-guard.ts';
 import { Diallers, STRANGER } from './diallers.ts';
-import type { Doors, Entrance, ProxyCommand, ProxyOptions } from './proxy-protocol.ts';
+import type { ProxyAddresses, Entrance, ProxyCommand, ProxyOptions } from './proxy-protocol.ts';
 import { KeptMessages, type KeptBytes } from './kept-messages.ts';
 import { ProxiedConnection } from './proxied-connection.ts';
 import { uniform } from '../os/random.ts';
@@ -27,20 +27,23 @@ const MAX_HELD = 256;
 export class Switchboard {
   readonly #nodes: readonly NodeId[];
   readonly #secret: string | undefined;
-  readonly #doors: Doors | undefined;
+  readonly #proxyAddresses: ProxyAddresses | undefined;
   readonly #diallers: Diallers | undefined;
-  readonly #onStranger: (node: NodeId) => void;
+  readonly #onForeignConnection: (node: NodeId) => void;
   readonly #links = new Map<Endpoint, Map<Endpoint, DirectedLink>>();
   readonly #addresses = new Map<NodeId, Address>();
   /** Stalled connects of each link. */
   readonly #held = new Map<DirectedLink, Set<ProxiedConnection>>();
   readonly #messages = new KeptMessages();
 
-  constructor({ nodes, seed, secret, doors }: ProxyOptions, onStranger: (node: NodeId) => void) {
+  constructor(
+    { nodes, seed, secret, proxyAddresses }: ProxyOptions,
+    onForeignConnection: (node: NodeId) => void,
+  ) {
     this.#secret = secret;
-    this.#doors = doors;
-    this.#diallers = doors && new Diallers(doors.marks);
-    this.#onStranger = onStranger;
+    this.#proxyAddresses = proxyAddresses;
+    this.#diallers = proxyAddresses && new Diallers(proxyAddresses.marks);
+    this.#onForeignConnection = onForeignConnection;
     this.#nodes = nodes;
     const ends = [...nodes, CLIENTS];
     for (const from of ends) {
@@ -54,7 +57,7 @@ export class Switchboard {
               to,
               uniform(subSeed(seed, `link/${from}/${to}`)),
               // Traffic of external programs is unframed, so no messages are recorded.
-              doors === undefined ? this.#messages : undefined,
+              proxyAddresses === undefined ? this.#messages : undefined,
             ),
           );
       }
@@ -69,8 +72,8 @@ export class Switchboard {
 
   /** Starts listening on every per-link entrance, or on every per-node proxy address. */
   async listen(): Promise<readonly Entrance[]> {
-    if (this.#doors !== undefined) {
-      const { ports } = this.#doors;
+    if (this.#proxyAddresses !== undefined) {
+      const { ports } = this.#proxyAddresses;
       await Promise.all(this.#nodes.flatMap((node) => ports.map((port) => this.#openDoor(node, port))));
       return [];
     }
@@ -122,7 +125,7 @@ export class Switchboard {
     const guard =
       this.#secret === undefined
         ? undefined
-        : new EntranceGuard(this.#secret, () => this.#onStranger(link.to as NodeId));
+        : new EntranceGuard(this.#secret, () => this.#onForeignConnection(link.to as NodeId));
     const server = createServer({ allowHalfOpen: true, noDelay: true }, (near) => {
       if (guard === undefined) enter(near);
       else guard.admit(near, () => enter(near));
@@ -133,14 +136,14 @@ export class Switchboard {
 
   /** Opens the proxy listener that all peers and clients use for one port of a node. */
   async #openDoor(node: NodeId, port: number): Promise<void> {
-    const { hosts, watch } = this.#doors!;
-    const { door, behind } = hosts[node]!;
+    const { hosts, watch } = this.#proxyAddresses!;
+    const { proxy, behind } = hosts[node]!;
     const free = (from: Endpoint, to: Endpoint): DirectedLink => new DirectedLink(from, to, () => 0);
     const server = createServer({ allowHalfOpen: true, noDelay: true }, (near) => {
       const from = this.#diallers?.whoDialled(near);
       if (from === undefined || from === STRANGER) {
         near.on('error', () => undefined).destroy();
-        if (from === STRANGER) this.#onStranger(node);
+        if (from === STRANGER) this.#onForeignConnection(node);
         return;
       }
       // A node's connections to itself and the harness's own probes use no link, so they bypass all cuts.
@@ -150,7 +153,7 @@ export class Switchboard {
       this.#enter(new ProxiedConnection(near, { link, reverse }, () => ({ host: behind, port }), true), link);
     });
     server.maxConnections = MAX_AT_DOOR;
-    await listening(server, { host: door, port });
+    await listening(server, { host: proxy, port });
   }
 
   #enter(passage: ProxiedConnection, link: DirectedLink): void {

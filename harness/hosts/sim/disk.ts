@@ -6,7 +6,7 @@
  * The disk is independent of the node: operations become durable while the node is paused, and disk faults persist
  * across restarts.
  */
-import type { DiskCounters, DiskTrouble } from '../../../nemesis/host.ts';
+import type { DiskCounters, DiskFault } from '../../../nemesis/host.ts';
 import type { Disk, DiskCompletion, DiskToken } from '../../../systems/contract.ts';
 import { Bytes } from './bytes.ts';
 
@@ -49,7 +49,7 @@ export class SimDisk implements Disk {
   readonly #options: DiskOptions;
   readonly #files = new Map<string, File>();
   #tokens = 0;
-  #trouble: DiskTrouble | undefined;
+  #trouble: DiskFault | undefined;
   #counters = { syncs: 0, slowed: 0, failed: 0 };
 
   constructor(options: DiskOptions) {
@@ -60,7 +60,7 @@ export class SimDisk implements Disk {
     return { ...this.#counters };
   }
 
-  set trouble(trouble: DiskTrouble | undefined) {
+  set trouble(trouble: DiskFault | undefined) {
     this.#trouble = trouble;
   }
 

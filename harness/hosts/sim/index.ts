@@ -6,7 +6,7 @@ import {
   CLIENTS,
   type CutMode,
   type DiskCounters,
-  type DiskTrouble,
+  type DiskFault,
   type Link,
   type LinkCounters,
   type NodeState,
@@ -63,14 +63,14 @@ export type FateListener = (
 ) => void;
 
 /** Route from one node to another. */
-interface Way {
+interface Route {
   readonly link: LinkState;
   readonly from: NodeId;
   readonly to: SimNode;
 }
 
 const onMessage = (node: Node, from: NodeId, message: Message): void => node.onMessage(from, message);
-const arrive = (json: Message, { from, to }: Way): void => to.toNode(onMessage, from, json);
+const arrive = (json: Message, { from, to }: Route): void => to.toNode(onMessage, from, json);
 
 export class SimHost implements Host {
   readonly nodes: readonly NodeId[];
@@ -102,7 +102,7 @@ export class SimHost implements Host {
       };
     }
     this.#crashes = drawsOf(seeds.disks, 'crashes', trace);
-    const allWays = new Map(nodes.map((id) => [id, new Map<NodeId, Way>()]));
+    const allWays = new Map(nodes.map((id) => [id, new Map<NodeId, Route>()]));
     for (const [id, ways] of allWays) {
       const disk = drawsOf(seeds.disks, id, trace);
       const peers = nodes.filter((peer) => peer !== id).sort();
@@ -236,7 +236,7 @@ export class SimHost implements Host {
     return asked.state === 'up' ? asked.now() - this.queue.now : undefined;
   }
 
-  async trouble(node: NodeId, trouble: DiskTrouble | null): Promise<void> {
+  async trouble(node: NodeId, trouble: DiskFault | null): Promise<void> {
     this.at(node).disk.trouble = trouble ?? undefined;
   }
 
@@ -269,7 +269,7 @@ export class SimHost implements Host {
     torn: Math.floor(this.#crashes('torn bytes') * nextAppend),
   });
 
-  #send(ways: ReadonlyMap<NodeId, Way>, to: NodeId, message: Message): void {
+  #send(ways: ReadonlyMap<NodeId, Route>, to: NodeId, message: Message): void {
     const way = ways.get(to);
     if (way === undefined) throw new Error(`no peer is named ${JSON.stringify(to)}`);
     this.network.send(way.link, serialise(message), false, arrive, way);

@@ -11,7 +11,7 @@ import type { ClientEnv, Json, NodeId, ProgramStatus } from '../../../systems/co
 import type { Command } from '../../../systems/program.ts';
 import { describeFailure } from '../../words/failure-cause.ts';
 import type { Host, HostOptions } from '../host.ts';
-import { Unprepared } from '../prepare.ts';
+import { SetupError } from '../prepare.ts';
 import { EndOfTurn } from '../os/end-of-turn.ts';
 import { uniform } from '../os/random.ts';
 import { Supervisor } from '../os/supervisor.ts';
@@ -281,12 +281,12 @@ class StdioHost implements Host {
       answer === undefined
         ? `did not answer \`init\` within ${INIT_LIMIT / 1000} s (is stdout flushed after each message?)`
         : `answered \`init\` with ${jsonText(answer)}, not with {"type":"init_ok",…}`;
-    throw new Unprepared(describeFailure(`${id} ${how}`, this.#node(id).recentLines));
+    throw new SetupError(describeFailure(`${id} ${how}`, this.#node(id).recentLines));
   }
 
   #checkAlive(id: NodeId): void {
     const failure = this.#failures.get(id);
-    if (failure !== undefined) throw new Unprepared(`${id} ended at its start: ${failure}`);
+    if (failure !== undefined) throw new SetupError(`${id} ended at its start: ${failure}`);
   }
 
   /** Sends the topology. */

@@ -7,7 +7,7 @@
  */
 import { setImmediate as turn, setTimeout as sleep } from 'node:timers/promises';
 import { milliseconds } from '../../words/text.ts';
-import { Unprepared } from '../prepare.ts';
+import { SetupError } from '../prepare.ts';
 import { EventQueue } from '../sim/event-queue.ts';
 import { VirtualTimeline } from '../sim/timeline.ts';
 import type { Message } from './message.ts';
@@ -25,7 +25,7 @@ interface Heard {
 }
 
 /** Maximum time to wait for busy workers, in ms. */
-const PATIENCE = 10_000;
+const TIMEOUT_MS = 10_000;
 /** Real-time limit of a run: `least` ms plus `times` the elapsed virtual time. */
 const SLOW = { least: 60_000, times: 20 } as const;
 /**
@@ -87,7 +87,7 @@ export class Lockstep {
       if (end.reached) return work;
       const took = performance.now() - start;
       if (took > SLOW.least + SLOW.times * this.queue.now)
-        throw new Unprepared(tooSlow(this.queue.now, took));
+        throw new SetupError(tooSlow(this.queue.now, took));
       const ahead = this.#ahead;
       if (ahead > 0) {
         await this.#wait(ahead);
@@ -108,7 +108,7 @@ export class Lockstep {
       await turn();
     }
     if (this.#woken.size === 0 && this.#heard.length === 0) return;
-    const deadline = performance.now() + PATIENCE;
+    const deadline = performance.now() + TIMEOUT_MS;
     for (const worker of this.#woken) while (!(await worker.isAtRest()) && performance.now() < deadline);
     this.#woken.clear();
     for (let known = -1; known < this.#heard.length;) {

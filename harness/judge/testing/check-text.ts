@@ -6,7 +6,7 @@ import type { CheckResult } from '../../../checkers/types.ts';
 import { HistoryFormatError } from '../../../history/reader.ts';
 import { checkLines } from '../../report/terminal/verdict.ts';
 import { failureIn } from '../failed-check.ts';
-import { prepare, type CheckRequest } from '../history-question.ts';
+import { prepare, type CheckRequest } from '../prepare.ts';
 import { judgePrepared } from '../judged.ts';
 import { AmbiguousHistoryError } from '../../interpret/ambiguous-history-error.ts';
 
@@ -23,15 +23,15 @@ export async function checkText(text: string, { map, ...options }: TextOptions =
   const file = join(folder, 'history');
   writeFileSync(file, `${text.trim().replace(/^ +/gm, '')}\n`);
   const names = map?.split(',').map((pair) => pair.split('=').reverse() as [string, string]);
-  const wishes: CheckRequest = {
+  const checkRequest: CheckRequest = {
     timeout: 10_000,
     memory: 2 ** 28,
     ...options,
     ...(names && { map: new Map(names) }),
   };
   try {
-    const prepared = await prepare(file, wishes, false, SILENT);
-    const { judged, explanation, otherChoice } = await judgePrepared(prepared, wishes, SILENT);
+    const prepared = await prepare(file, checkRequest, false, SILENT);
+    const { judged, explanation, otherChoice } = await judgePrepared(prepared, checkRequest, SILENT);
     const checks = judged.checks as readonly CheckResult[];
     const crash = failureIn(checks);
     if (crash !== undefined) throw crash;

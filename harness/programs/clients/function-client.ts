@@ -12,7 +12,7 @@ import {
   isRead,
   type Outcome,
 } from '../../../systems/programs/kit/outcome.ts';
-import { Unprepared } from '../../hosts/prepare.ts';
+import { SetupError } from '../../hosts/prepare.ts';
 import { userError } from '../user-code.ts';
 import { hasNoResult, nonJsonPart } from './results.ts';
 
@@ -154,7 +154,7 @@ export class FunctionAdapter implements Adapter {
   }
 
   #malformed(problem: string): Outcome {
-    this.#env.abort?.(new Unprepared(`${this.#subject}: ${problem}`));
+    this.#env.abort?.(new SetupError(`${this.#subject}: ${problem}`));
     return { kind: 'error', error: problem };
   }
 }

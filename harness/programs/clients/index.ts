@@ -19,7 +19,7 @@ export function operationsOf(client: ClientFields | undefined): readonly string[
 }
 
 /**
- * Returns the factory for a plan's clients. Paths are relative to `folder`. Rejects with `Unprepared` if the module or
+ * Returns the factory for a plan's clients. Paths are relative to `folder`. Rejects with `SetupError` if the module or
  * program cannot be used.
  */
 export async function prepareClients(client: ClientFields, folder: string): Promise<CreateClient> {

@@ -93,7 +93,7 @@ test.each([
 ])('a program that %s ends the run before any operation', async (_, script, message) => {
   const { newClient, aborted } = runOf(['sh', '-c', script], false, 4);
   newClient();
-  expect(await aborted).toMatch(/^Unprepared: the client program/);
+  expect(await aborted).toMatch(/^SetupError: the client program/);
   expect(await aborted).toMatch(message);
 });
 

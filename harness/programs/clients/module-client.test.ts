@@ -86,7 +86,7 @@ test.each([
   ['put', withInvoke("invoke: (op, ms, done) => done({ type: 'ok', value: [1n] })"), /contains a bigint/],
 ])('%s by `%s` is reported as a mistake in the module', async (f, source, message) => {
   await expect(perform(source, { f })).rejects.toMatchObject({
-    name: 'Unprepared',
+    name: 'SetupError',
     message: expect.stringMatching(message),
   });
 });

@@ -5,7 +5,7 @@ import type { ProgramEnv } from '../../../systems/program.ts';
 import { clientOf } from '../../../systems/programs/kit/client.ts';
 import { errorText } from '../../../systems/programs/kit/outcome.ts';
 import { within } from '../../../systems/programs/wire/within.ts';
-import { Unprepared } from '../../hosts/prepare.ts';
+import { SetupError } from '../../hosts/prepare.ts';
 import { importedAt, shownSystem } from '../../hosts/system.ts';
 import { userError } from '../user-code.ts';
 import { FunctionAdapter, type ClientOptions } from './function-client.ts';
@@ -17,7 +17,7 @@ type Exports = { readonly [name: string]: unknown };
 const IMPORT_TIMEOUT_S = 30;
 
 /**
- * Returns the module's client factory. Rejects with `Unprepared` if the module cannot be loaded or lacks one of
+ * Returns the module's client factory. Rejects with `SetupError` if the module cannot be loaded or lacks one of
  * `operations`.
  */
 export async function loadClientModule(
@@ -28,7 +28,7 @@ export async function loadClientModule(
   const subject = `the client module ${shownSystem(path)}`;
   const named = await within(IMPORT_TIMEOUT_S * 1000, importedAt(path, 'client'));
   if (named === undefined)
-    throw new Unprepared(`${subject} did not finish loading within ${IMPORT_TIMEOUT_S} s`);
+    throw new SetupError(`${subject} did not finish loading within ${IMPORT_TIMEOUT_S} s`);
   // The default export covers CommonJS modules, and `delete`, which cannot name a function.
   const module: Exports = { ...(named['default'] as Exports | undefined), ...named };
   const { createClient } = module;
@@ -42,7 +42,7 @@ export async function loadClientModule(
   if (missing.length === 0)
     return (env) => clientOf(env, new FunctionAdapter(env as ProgramEnv, module, subject, options));
   const found = Object.keys(module).filter((name) => name !== 'default');
-  throw new Unprepared(
+  throw new SetupError(
     `${subject} exports neither \`createClient\` nor a function for ${missing.join(', ')}; it exports ${found.join(', ') || 'nothing'}`,
   );
 }
@@ -59,7 +59,7 @@ function guarded(subject: string, env: ClientEnv, create: () => unknown): Client
   const client = call('createClient', create) as Partial<Client> | null | undefined;
   if (typeof client?.invoke !== 'function') {
     const hint = client instanceof Promise ? '; createClient must not be async' : '';
-    throw new Unprepared(`createClient() of ${subject} returned no object with invoke() and close()${hint}`);
+    throw new SetupError(`createClient() of ${subject} returned no object with invoke() and close()${hint}`);
   }
   return {
     invoke(invocation, timeout, done) {
@@ -72,7 +72,7 @@ function guarded(subject: string, env: ClientEnv, create: () => unknown): Client
           maxArrayLength: 5,
           maxStringLength: 80,
         });
-        env.abort?.(new Unprepared(`${subject} completed ${invocation.f} with ${answer}: ${problem}`));
+        env.abort?.(new SetupError(`${subject} completed ${invocation.f} with ${answer}: ${problem}`));
       };
       const returned: unknown = call('invoke', () => client.invoke!(invocation, timeout, complete));
       if (!(returned instanceof Promise)) return;

@@ -4,8 +4,8 @@ import { relative } from 'node:path';
 import type { SystemTraits } from '../../../systems/contract.ts';
 import type { Command } from '../../../systems/program.ts';
 import { sandboxEnvironment } from '../../hosts/sandbox/enter.ts';
-import { Unprepared } from '../../hosts/prepare.ts';
-import type { Described } from '../described.ts';
+import { SetupError } from '../../hosts/prepare.ts';
+import type { ProgramSpec } from '../described.ts';
 import { locate, needsOf, placed } from '../../hosts/executables.ts';
 import { CLERK_OPERATIONS, clerkClient } from './clerk-client.ts';
 import { MaelstromClient } from './client.ts';
@@ -14,7 +14,7 @@ import { REQUESTS } from './requests.ts';
 
 const MAX_NODES = 1000;
 
-export function maelstromSystem(described: Described): SystemTraits {
+export function maelstromSystem(described: ProgramSpec): SystemTraits {
   const isLab = described.protocol === 'labrpc';
   return {
     name: described.name,
@@ -37,21 +37,21 @@ export function maelstromSystem(described: Described): SystemTraits {
 }
 
 /** Returns the command that starts each node, on any host. */
-export function commandOf({ command = [], folder, env = {} }: Described): Command {
+export function commandOf({ command = [], folder, env = {} }: ProgramSpec): Command {
   return { argv: placed(command, folder), env };
 }
 
-/** Throws `Unprepared` with advice if the file cannot be executed. */
+/** Throws `SetupError` with advice if the file cannot be executed. */
 function checkExecutable(path: string): void {
   const shown = relative(process.cwd(), path);
   const name = shown.startsWith('..') ? path : `./${shown}`;
   const stat = statSync(path, { throwIfNoEntry: false });
-  if (stat === undefined) throw new Unprepared(`there is no program ${name}`);
-  if (stat.isDirectory()) throw new Unprepared(`${name} is a folder, not a program`);
+  if (stat === undefined) throw new SetupError(`there is no program ${name}`);
+  if (stat.isDirectory()) throw new SetupError(`${name} is a folder, not a program`);
   try {
     accessSync(path, constants.X_OK);
   } catch {
-    throw new Unprepared(`${name} is not executable: chmod +x ${name}`);
+    throw new SetupError(`${name} is not executable: chmod +x ${name}`);
   }
   const fd = openSync(path, 'r');
   const start = Buffer.alloc(256);
@@ -62,10 +62,10 @@ function checkExecutable(path: string): void {
   if (!/^[\t-~]{1,4}$/.test(text.slice(0, 4))) return;
   const [, interpreter] = /^#! *(\S+)/.exec(text) ?? [];
   if (interpreter === undefined) {
-    throw new Unprepared(`${name} has no interpreter line, such as #!/usr/bin/env python3`);
+    throw new SetupError(`${name} has no interpreter line, such as #!/usr/bin/env python3`);
   }
   if (!existsSync(interpreter)) {
-    throw new Unprepared(
+    throw new SetupError(
       `${name} needs the interpreter ${interpreter} from its first line, which was not found`,
     );
   }

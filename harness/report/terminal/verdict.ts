@@ -16,7 +16,7 @@ import { ENDLESS, roomOf, wrapped, type Room } from './room.ts';
 import { printable } from '../../words/printable.ts';
 import { shellWord } from '../../words/shell-words.ts';
 import { repeatsProof } from '../proofs.ts';
-import { tellingOps } from '../telling-ops.ts';
+import { relevantOps } from '../relevant-ops.ts';
 import { stuckLines } from './stuck.ts';
 import { transactionLines } from './transactions.ts';
 import { count, elided } from '../../words/text.ts';
@@ -118,7 +118,7 @@ export function warningLines(checks: readonly CheckResult[], room = ENDLESS): re
 
 /** Returns the command that shows the messages of the most relevant operation, if messages were recorded. */
 function messagesLine({ verdict, checks }: RunVerdict, path: string): readonly string[] {
-  const [telling] = verdict === 'invalid' ? tellingOps(checks) : [];
+  const [telling] = verdict === 'invalid' ? relevantOps(checks) : [];
   const folder = new RunFolder(path);
   if (telling === undefined || !existsSync(folder.messages)) return [];
   const here = shellWord(relative(process.cwd(), path) || '.');

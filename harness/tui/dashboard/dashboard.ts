@@ -9,8 +9,8 @@ import type { Size, View } from '../screen.ts';
 import type { KeyName } from '../keys.ts';
 import type { Line } from '../spans.ts';
 import { frameOf, type Frame } from './frame.ts';
-import type { HandKind } from '../../faults/by-hand.ts';
-import { handMenu } from './hand-menu.ts';
+import type { ManualFaultKind } from '../../faults/by-hand.ts';
+import { faultMenu } from './fault-menu.ts';
 import { LogTail } from './log-tail.ts';
 import { NOTHING_YET, pictureAfter, type Picture } from './picture.ts';
 import { FIRST_UI, press, uiAfter, type Action, type Decision, type Ui } from './ui.ts';
@@ -31,7 +31,7 @@ export class Dashboard implements View {
   readonly #options: DashboardOptions;
   #picture: Picture = NOTHING_YET;
   #ui: Ui = FIRST_UI;
-  #menu: readonly HandKind[] = [];
+  #menu: readonly ManualFaultKind[] = [];
   #frame: Pick<Frame, 'length' | 'height'> = { length: 0, height: 0 };
   #tail: LogTail | undefined;
   #handle: RunHandle | undefined;
@@ -128,9 +128,9 @@ export class Dashboard implements View {
   #started({ folder, nodes, plan }: Extract<RunEvent, { kind: 'started' }>): void {
     this.#start = performance.now();
     this.#tail = new LogTail(folder);
-    this.#menu = handMenu({ nodes, leaderRole: 'leader' });
+    this.#menu = faultMenu({ nodes, leaderRole: 'leader' });
     void systemOf(plan.system).then(
-      ({ leaderRole }) => (this.#menu = handMenu({ nodes, leaderRole })),
+      ({ leaderRole }) => (this.#menu = faultMenu({ nodes, leaderRole })),
       () => {}, // the run itself reports this error
     );
   }

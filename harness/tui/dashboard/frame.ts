@@ -4,7 +4,7 @@ import { topOf, type Scroll } from '../scroll.ts';
 import { beside, line, span, type Line, widthOf } from '../spans.ts';
 import { chartLines } from './charts.ts';
 import { checkLines, checksLine } from './checks-panel.ts';
-import type { HandKind } from '../../faults/by-hand.ts';
+import type { ManualFaultKind } from '../../faults/by-hand.ts';
 import { headerLines, type Place } from './header.ts';
 import { helpLines } from './help.ts';
 import { linkMatrix } from './link-matrix.ts';
@@ -19,7 +19,7 @@ import { violationLines } from './violation-panel.ts';
 export interface Scene extends Place {
   readonly picture: Picture;
   readonly ui: Ui;
-  readonly menu: readonly HandKind[];
+  readonly menu: readonly ManualFaultKind[];
   /** The selected node's log, and the start of the run as a Unix time in ms. */
   readonly log: readonly string[];
   readonly epoch: number;

@@ -1,11 +1,11 @@
 /** Renders the menu of manual faults. */
 import { span, type Line } from '../spans.ts';
-import type { HandKind } from '../../faults/by-hand.ts';
+import type { ManualFaultKind } from '../../faults/by-hand.ts';
 import type { Overlay } from './ui.ts';
 
 export function menuLines(
   { of, cursor }: Extract<Overlay, { kind: 'menu' }>,
-  kinds: readonly HandKind[],
+  kinds: readonly ManualFaultKind[],
 ): readonly Line[] {
   const kind = of === undefined ? undefined : kinds[of];
   const labels = (kind?.choices ?? kinds).map(({ label }) => label);
@@ -17,6 +17,9 @@ export function menuLines(
   });
 }
 
-export function menuTitle({ of }: Extract<Overlay, { kind: 'menu' }>, kinds: readonly HandKind[]): string {
+export function menuTitle(
+  { of }: Extract<Overlay, { kind: 'menu' }>,
+  kinds: readonly ManualFaultKind[],
+): string {
   return of === undefined ? 'Start a fault by hand' : kinds[of]!.label;
 }

@@ -10,7 +10,7 @@ import type { NodeId, ProgramStatus } from '../../../systems/contract.ts';
 import type { Explanation } from '../../explain/index.ts';
 import type { Plan } from '../../plan/index.ts';
 import type { RunEvent, Second } from '../../runner/events.ts';
-import type { SeenViolation, WatchProgress } from '../../judge/watch-protocol.ts';
+import type { SeenViolation, OnlineThreadProgress } from '../../judge/online-protocol.ts';
 import { withFault, type FaultView } from './fault-views.ts';
 
 /** Limits on the per-second samples and timeline lines that are kept. */
@@ -60,7 +60,7 @@ export interface Picture {
   readonly faults: readonly FaultView[];
   readonly timeline: readonly TimelineLine[];
   readonly paused: boolean;
-  readonly watched: (WatchProgress & { readonly recorded: number }) | undefined;
+  readonly watched: (OnlineThreadProgress & { readonly recorded: number }) | undefined;
   readonly watchLost: string | undefined;
   readonly violation: Violation | undefined;
   readonly explanation: Explanation | undefined;

@@ -1,6 +1,6 @@
 import { beforeAll, expect, test } from 'vitest';
 import type { Plan } from '../../plan/index.ts';
-import { handMenu } from './hand-menu.ts';
+import { faultMenu } from './fault-menu.ts';
 import { NODES, sceneOf, stagedPlan } from './fixtures/scenes.ts';
 import { NOTHING_YET, pictureAfter, type Picture } from './picture.ts';
 import { FIRST_UI, press, uiAfter, type Action, type Ui } from './ui.ts';
@@ -12,7 +12,7 @@ beforeAll(async () => {
 
 const pictureOf = (scene: Parameters<typeof sceneOf>[0]): Picture =>
   sceneOf(scene, plan, '/run').reduce(pictureAfter, NOTHING_YET);
-const menu = handMenu({ nodes: NODES, leaderRole: 'leader' });
+const menu = faultMenu({ nodes: NODES, leaderRole: 'leader' });
 
 /** Presses the keys in turn, and returns the resulting UI state and the actions that were triggered. */
 function pressed(picture: Picture, keys: readonly string[], from = FIRST_UI): { ui: Ui; actions: Action[] } {

@@ -5,7 +5,7 @@
 import type { NemesisEntry } from '../../../nemesis/faults.ts';
 import type { KeyName } from '../keys.ts';
 import { FOLLOW, scrolled, TOP, type Scroll } from '../scroll.ts';
-import type { HandKind } from '../../faults/by-hand.ts';
+import type { ManualFaultKind } from '../../faults/by-hand.ts';
 import { faultByHand, type Picture } from './picture.ts';
 
 const TABS = ['faults', 'log', 'checks', 'violation'] as const;
@@ -49,7 +49,7 @@ export type Action =
 /** What is on the screen when a key is pressed. */
 export interface Seen {
   readonly picture: Picture;
-  readonly menu: readonly HandKind[];
+  readonly menu: readonly ManualFaultKind[];
   /** The total and visible line counts of the scrollable panel. */
   readonly length: number;
   readonly height: number;

@@ -21,7 +21,7 @@ import { LoadedHistory } from './loaded-history.ts';
 import type { Window } from './windows.ts';
 
 /** Thrown if a path is neither a run nor a history. */
-export class NothingThereError extends Error {
+export class NoRunOrHistoryError extends Error {
   override readonly name = 'NothingThereError';
 }
 
@@ -169,11 +169,11 @@ const OF_A_RUN = [
 
 /**
  * Opens a run folder or history. If `said` has arguments for `check`, the recorded verdict is ignored. Throws
- * `NothingThereError` or a file system error.
+ * `NoRunOrHistoryError` or a file system error.
  */
 export function openRun(path: string, said: readonly string[] = []): Run {
   if (path !== '-' && !existsSync(path))
-    throw new NothingThereError(`no run at ${path}: run a plan first, or name a run's folder or a history`);
+    throw new NoRunOrHistoryError(`no run at ${path}: run a plan first, or name a run's folder or a history`);
   const isFolder = path !== '-' && statSync(path).isDirectory();
   const folder = isFolder || OF_A_RUN.includes(basename(path)) ? findRunFolder(path) : undefined;
   if (folder !== undefined)
@@ -182,7 +182,7 @@ export function openRun(path: string, said: readonly string[] = []): Run {
     return new Run(path, undefined, historyOf(historyAt(path)), said);
   } catch (error) {
     if (!(error instanceof NoHistoryError)) throw error;
-    throw new NothingThereError(
+    throw new NoRunOrHistoryError(
       `${path} is not a run: expected a folder with history.jsonl, or a history file`,
     );
   }

@@ -9,7 +9,7 @@
 import type { RequestId } from '../../contract.ts';
 import type { MarkingEnv } from '../marks.ts';
 import type { Handle } from '../messages.ts';
-import type { Asker, NameChange, Refusal, Response } from '../requests.ts';
+import type { Requester, NameChange, Refusal, Response } from '../requests.ts';
 import type { Settings } from '../settings.ts';
 import type { Leases } from './leases.ts';
 import type { Ledger } from './ledger.ts';
@@ -19,7 +19,7 @@ interface Asked {
   /** The request of the latest attempt, which receives the response. */
   request: RequestId;
   attempt: number;
-  readonly change: NameChange & Asker;
+  readonly change: NameChange & Requester;
 }
 
 /** The limit on changes waiting for leases. Further changes are refused. */
@@ -40,7 +40,7 @@ export class Names {
     this.#leases = leases;
   }
 
-  onRequest(request: RequestId, change: NameChange & Asker): void {
+  onRequest(request: RequestId, change: NameChange & Requester): void {
     const { client, seq, attempt } = change;
     const same = this.#waiting.find((asked) => asked.change.client === client && asked.change.seq === seq);
     if (same !== undefined) {
@@ -77,7 +77,7 @@ export class Names {
   }
 
   /** Returns the chunks that must have no lease before the change can be applied. */
-  #neededBy(change: NameChange & Asker): readonly Handle[] {
+  #neededBy(change: NameChange & Requester): readonly Handle[] {
     const { f, path } = change;
     if (f === 'create' || this.#outcomeOf(change) !== 'ok') return [];
     if (!this.#settings.strong && f !== 'snapshot') return [];

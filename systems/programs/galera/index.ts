@@ -19,7 +19,7 @@ import {
 /** The `wsrep_sync_wait` bits for reads, updates and inserts. */
 const ALL_STATEMENTS = 7;
 /** Probe timeout in ms, generous for slow machines. */
-const PATIENCE = 3000;
+const TIMEOUT_MS = 3000;
 const PROVIDER = '/usr/lib/galera/libgalera_smm.so';
 
 /**
@@ -147,7 +147,7 @@ function settingsOf({ id, nodes, address, addressOf, data, options }: ProgramNod
 }
 
 async function variablesOf(env: ProgramEnv, node: NodeId): Promise<ReadonlyMap<unknown, unknown>> {
-  const { rows = [] } = await once(mysql, env, node, mysql.login, [`show status like 'wsrep%'`], PATIENCE);
+  const { rows = [] } = await once(mysql, env, node, mysql.login, [`show status like 'wsrep%'`], TIMEOUT_MS);
   return new Map(rows.map((row) => [row['Variable_name'], row['Value']]));
 }
 

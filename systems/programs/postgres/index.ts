@@ -24,7 +24,7 @@ const POSTGRES_PORT = 5432;
 const USER = 'faultline';
 const LOGIN = { port: POSTGRES_PORT, user: USER, database: 'postgres' };
 /** Probe timeout in ms, generous for slow machines. */
-const PATIENCE = 3000;
+const TIMEOUT_MS = 3000;
 /** Debian's binary directories for each version, newest first so that the newest installed version is used. */
 const FOLDERS = [18, 17, 16, 15, 14, 13, 12, 11, 10, 9.6, 9.5].map(
   (version) => `/usr/lib/postgresql/${version}/bin`,
@@ -141,7 +141,7 @@ export const system = withSqlClient(server, {
 });
 
 async function rowsOf(env: ProgramEnv, node: NodeId, text: string): Promise<readonly Row[]> {
-  return (await once(postgres, env, node, LOGIN, [text], PATIENCE)).rows ?? [];
+  return (await once(postgres, env, node, LOGIN, [text], TIMEOUT_MS)).rows ?? [];
 }
 
 /** Returns the server settings. They go on the command line so that standbys do not copy the primary's settings. */

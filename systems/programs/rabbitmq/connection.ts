@@ -7,13 +7,13 @@ export const AMQP_PORT = 5672;
 /** Heartbeat interval in seconds. The broker drops a connection that is silent for two intervals. */
 const HEARTBEAT = 2;
 /** Socket timeout during the connection handshake, in ms. */
-const PATIENCE = 3000;
+const TIMEOUT_MS = 3000;
 
 /** Connects to a node. Rejects if the connection fails. */
 export async function connected(env: ProgramEnv, node: NodeId): Promise<AmqpConnection> {
   const { host, port, ...from } = env.reach(node, AMQP_PORT);
   const where = { hostname: host, port, heartbeat: HEARTBEAT };
-  const connection = await amqp().connect(where, { ...from, timeout: PATIENCE, noDelay: true });
+  const connection = await amqp().connect(where, { ...from, timeout: TIMEOUT_MS, noDelay: true });
   connection.on('error', () => undefined); // `close` follows
   return connection;
 }

@@ -22,7 +22,7 @@ import { passage } from './fifo.ts';
 import { lifetimes, type Lifetime } from './lifetime.ts';
 import { coverOf, Occupied } from './occupied.ts';
 import type { Reading, Span } from './reading.ts';
-import { sequence, type Glimpse } from './sequence.ts';
+import { sequence, type EmptyObservation } from './sequence.ts';
 
 export function queue(reading: Reading, budget: Budget): Answer {
   const passed = passage(lifetimes(reading.stays, reading.takes), budget);
@@ -36,7 +36,7 @@ export function bag(reading: Reading): Answer {
 
 function glimpsed(order: readonly Lifetime[], reading: Reading, isQueue: boolean): Answer {
   const occupied = new Occupied(order);
-  const glimpses: Glimpse[] = [];
+  const glimpses: EmptyObservation[] = [];
   for (const empty of reading.empties) {
     const at = occupied.freeFrom(empty.call);
     if (at > empty.return) return invalid(reading, coverOf(order, empty.call, empty.return), empty);

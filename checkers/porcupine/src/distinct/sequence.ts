@@ -11,7 +11,7 @@ import type { Lifetime } from './lifetime.ts';
 import type { Span } from './reading.ts';
 
 /** An operation that saw the collection empty, and the time assigned to the operation. */
-export interface Glimpse {
+export interface EmptyObservation {
   readonly empty: Span;
   readonly at: number;
 }
@@ -33,7 +33,7 @@ interface Placed extends Moment {
  */
 export function sequence(
   lifetimes: readonly Lifetime[],
-  glimpses: readonly Glimpse[],
+  glimpses: readonly EmptyObservation[],
   others: readonly Span[],
   isQueue: boolean,
 ): number[] {

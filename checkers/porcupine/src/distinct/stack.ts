@@ -15,7 +15,7 @@ import { lifetime, type Lifetime } from './lifetime.ts';
 import { nest, type Move } from './nesting.ts';
 import { coverOf, Occupied } from './occupied.ts';
 import type { Reading, Span, Stay } from './reading.ts';
-import { merge, type Glimpse, type Moment } from './sequence.ts';
+import { merge, type EmptyObservation, type Moment } from './sequence.ts';
 
 /** Maximum number of guesses. */
 const ATTEMPTS = 20;
@@ -73,7 +73,7 @@ function hastened(left: readonly Deadline[], reading: Reading, suspects: Readonl
 function stacked(stays: readonly Stay[], { empties, others }: Reading, budget: Budget): Answer {
   const lifetimes = stays.map(lifetime);
   const occupied = new Occupied(lifetimes);
-  const glimpses: Glimpse[] = [];
+  const glimpses: EmptyObservation[] = [];
   for (const empty of empties) {
     const at = occupied.freeFrom(empty.call);
     if (at > empty.return) return invalid(coverOf(lifetimes, empty.call, empty.return), empty);
@@ -110,7 +110,7 @@ function inAndOut({ insert, remove, removeFrom }: Lifetime): Span[] {
  * Merges the operations that saw the stack empty into the pushes and pops. At equal times, such an operation comes
  * after pops and before pushes.
  */
-function withGlimpses(moves: readonly Move[], glimpses: readonly Glimpse[]): Moment[] {
+function withGlimpses(moves: readonly Move[], glimpses: readonly EmptyObservation[]): Moment[] {
   const waiting = [...glimpses].sort((a, b) => a.at - b.at);
   const moments: Moment[] = [];
   let next = 0;

@@ -11,7 +11,7 @@ import { LANE, PASS, TAKE } from './position.ts';
 import type { Choices } from './search.ts';
 import { has, lowest } from './lanes.ts';
 
-export interface Way {
+export interface Linearization {
   /** Positions of the operations, in linearization order. */
   readonly order: Int32Array;
   /** The state after the last operation. */
@@ -19,7 +19,7 @@ export interface Way {
 }
 
 /** Replays `choices`. The result covers only as much of the history as the choices do. */
-export function linearize(problem: Problem, choices: Choices): Way {
+export function linearize(problem: Problem, choices: Choices): Linearization {
   return new Walk(problem).follow(choices);
 }
 
@@ -64,7 +64,7 @@ class Walk {
     this.#unusedBefore = new Int32Array(classOf.length).fill(NONE);
   }
 
-  follow(choices: Choices): Way {
+  follow(choices: Choices): Linearization {
     const { events, laneOf } = this.#problem;
     let made = 0;
     for (let e = 0; e < events.length; e++) {

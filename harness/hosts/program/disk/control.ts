@@ -1,12 +1,12 @@
 /** IPC requests from the harness to a disk process. Each is answered on completion. */
-import type { DataLoss, DiskCounters, DiskTrouble, Losses } from '../../../../nemesis/host.ts';
+import type { DataLoss, DiskCounters, DiskFault, Losses } from '../../../../nemesis/host.ts';
 import type { FileTrace } from '../../../../nemesis/moments/file-trace.ts';
 import type { FileOperation, Moment } from '../../../../nemesis/moments/moment.ts';
 import type { Flipped } from './flip.ts';
 
 export interface DiskCalls {
   /** Sets the disk fault. Responds once all earlier failures have been returned to the program. */
-  trouble(trouble: DiskTrouble | null): void;
+  trouble(trouble: DiskFault | null): void;
   counters(): DiskCounters;
   /** Makes all current data durable. Used at the end of setup. */
   settle(): void;

@@ -5,7 +5,7 @@
 import { closeSync, openSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { errorText } from '../../../../nemesis/holds.ts';
-import type { DataLoss, DiskCounters, DiskTrouble, Losses } from '../../../../nemesis/host.ts';
+import type { DataLoss, DiskCounters, DiskFault, Losses } from '../../../../nemesis/host.ts';
 import type { FileTrace } from '../../../../nemesis/moments/file-trace.ts';
 import type { FileOperation, Moment } from '../../../../nemesis/moments/moment.ts';
 import { builtModule } from '../../../built.ts';
@@ -70,7 +70,7 @@ export class Disk {
   }
 
   /** Sets the disk fault. Resolves when all earlier failures have been returned to the program. */
-  async trouble(trouble: DiskTrouble | null): Promise<void> {
+  async trouble(trouble: DiskFault | null): Promise<void> {
     await this.#helper.call('trouble', trouble);
   }
 

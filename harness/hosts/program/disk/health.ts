@@ -2,12 +2,12 @@
  * Disk fault injection. Every sync and write passes through here and is executed, delayed or refused. Syncs and
  * failures are counted.
  */
-import type { DiskCounters, DiskTrouble } from '../../../../nemesis/host.ts';
+import type { DiskCounters, DiskFault } from '../../../../nemesis/host.ts';
 import { SystemError, failure } from './errno.ts';
 import { REAL_TIME, type DiskTime } from './time.ts';
 
 export class Health {
-  #trouble: DiskTrouble | null = null;
+  #trouble: DiskFault | null = null;
   #counters: DiskCounters = { syncs: 0, slowed: 0, failed: 0 };
   /** Callbacks that wake delayed syncs. */
   readonly #waiting = new Set<(isLost: boolean) => void>();
@@ -30,7 +30,7 @@ export class Health {
   }
 
   /** Sets the disk fault. Delayed syncs complete at once if the disk is no longer slow. */
-  set(trouble: DiskTrouble | null): void {
+  set(trouble: DiskFault | null): void {
     this.#trouble = trouble;
     if (trouble?.kind !== 'slow') this.#wake(false);
   }

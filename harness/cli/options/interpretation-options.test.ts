@@ -1,0 +1,34 @@
+import { Command } from 'commander';
+import { expect, test } from 'vitest';
+import { interpretationNames } from './interpretation-names.ts';
+import { asArguments, withInterpretationOptions } from './interpretation-options.ts';
+
+test('all that can be said of a history is said again to the next command', () => {
+  const typed = [
+    '--model',
+    'set',
+    '--key',
+    'value',
+    '--init',
+    '{"x":"a b"}',
+    '--nil-reads',
+    'unknown',
+    '--map',
+    'add=publish,read=look',
+    '--failed-cas',
+    'dropped',
+    '--level',
+    'snapshot-isolation',
+  ];
+  const command = withInterpretationOptions(new Command(), interpretationNames).parse(typed, {
+    from: 'user',
+  });
+  const again = withInterpretationOptions(new Command(), interpretationNames).parse(
+    [...asArguments(command.opts())],
+    {
+      from: 'user',
+    },
+  );
+  expect(command.opts()).toMatchObject({ model: 'set', init: { x: 'a b' }, failedCas: 'dropped' });
+  expect(again.opts()).toEqual(command.opts());
+});

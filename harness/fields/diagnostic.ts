@@ -1,0 +1,84 @@
+/** A plan error without a source position, and helpers for building error messages. */
+import { printableLine } from '../words/printable.ts';
+import { nearest } from './nearest.ts';
+
+/** A location in a plan: field names and list indexes. */
+export type Path = readonly (string | number)[];
+
+export interface Diagnostic {
+  readonly path: Path;
+  /** Whether the error points at the field's name or its value. */
+  readonly at: 'name' | 'value';
+  readonly message: string;
+  readonly expected?: string;
+  readonly hint?: string;
+}
+
+const MAX_SHOWN = 60;
+
+/** Wraps text in backticks, truncating it if it is long. */
+export function quoted(text: string): string {
+  const line = printableLine(text);
+  return `\`${line.length > MAX_SHOWN ? `${line.slice(0, MAX_SHOWN)}…` : line}\``;
+}
+
+/** Describes a value for the "found …" part of an error message. */
+export function shown(value: unknown): string {
+  if (value === null || value === undefined) return 'nothing';
+  if (typeof value === 'string') return value.trim() === '' ? 'an empty string' : quoted(value);
+  if (Array.isArray(value)) return value.length === 0 ? 'an empty list' : 'a list';
+  if (typeof value === 'object') return 'a mapping';
+  return `${typeof value === 'number' ? 'the number ' : ''}${String(value)}`;
+}
+
+export function oneOf(words: readonly string[]): string {
+  return words.length === 1 ? words[0]! : `one of ${words.join(', ')}`;
+}
+
+export function didYouMean(word: string, candidates: readonly string[]): { hint?: string } {
+  const found = nearest(word, candidates);
+  return found === undefined ? {} : { hint: `did you mean \`${found}\`?` };
+}
+
+/** Returns an "unknown X" error with a suggestion. `what` is the kind of name, such as "shape" or "bug". */
+export function unknownWord(path: Path, what: string, word: string, known: readonly string[]): Diagnostic {
+  return {
+    path,
+    at: 'value',
+    message: `unknown ${what} ${quoted(word)}`,
+    expected: known.length === 0 ? `nothing: there is no ${what} here` : oneOf(known),
+    ...didYouMean(word, known),
+  };
+}
+
+export function wrongValue(path: Path, value: unknown, expected: string, hint?: string): Diagnostic {
+  const message = `expected ${expected}, found ${shown(value)}`;
+  return { path, at: 'value', message, expected, ...(hint !== undefined && { hint }) };
+}
+
+export function missingField(path: Path, expected: string): Diagnostic {
+  return { path, at: 'name', message: `missing field \`${path.at(-1)}\``, expected };
+}
+
+/** Returns an own property of `value`, or undefined if `value` is not an object or only inherits the property. */
+export function own(value: unknown, key: string | number): unknown {
+  return typeof value === 'object' && value !== null && Object.hasOwn(value, key)
+    ? (value as Record<string | number, unknown>)[key]
+    : undefined;
+}
+
+/** Looks up `name` in a table, ignoring inherited properties. */
+export function lookup<T>(table: { readonly [name: string]: T }, name: unknown): T | undefined {
+  return typeof name === 'string' && Object.hasOwn(table, name) ? table[name] : undefined;
+}
+
+/** A range of offsets in the source text; `end` is exclusive. */
+export interface Place {
+  readonly start: number;
+  readonly end: number;
+}
+
+export interface SyntaxDiagnostic extends Place {
+  readonly message: string;
+  readonly hint?: string;
+}

@@ -1,0 +1,24 @@
+import { expect, test } from 'vitest';
+import { HeapMonitor } from './heap-monitor.ts';
+
+test('a history that memory does not hold is refused, garbage is not counted', () => {
+  let [live, garbage, collected] = [0, 0, 0];
+  const room = new HeapMonitor({
+    limit: 100 * 2 ** 20,
+    used: () => (live + garbage) * 2 ** 20,
+    collect() {
+      collected++;
+      garbage = 0;
+    },
+  });
+  garbage = 90;
+  room.check('some.jsonl', 2 ** 20);
+  expect(collected).toBe(1);
+  live = 40;
+  room.check('some.jsonl', 2 ** 21);
+  expect(collected).toBe(1);
+  live = 55;
+  expect(() => room.check('some.jsonl', 2 ** 30)).toThrow(
+    /some.jsonl: exceeded Node’s heap limit of 100 MB after reading 1,024 MB.*--max-old-space-size=200/,
+  );
+});

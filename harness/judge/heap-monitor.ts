@@ -1,0 +1,53 @@
+/** Rejects a history that does not fit in memory, before Node aborts with an unhelpful out-of-memory error. */
+import { getHeapStatistics, setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+import { count } from '../words/text.ts';
+import { AmbiguousHistoryError } from '../interpret/ambiguous-history-error.ts';
+
+export interface Heap {
+  /** The heap limit in bytes. */
+  readonly limit: number;
+  /** Bytes in use, including garbage. */
+  used(): number;
+  /** Runs the garbage collector. */
+  collect(): void;
+}
+
+/** The fraction of the heap that reading a history may fill. Checking needs about the same amount in addition. */
+const MOST = 0.5;
+/** Garbage collection takes a second or two, so it is repeated only after usage grows by this share of the heap. */
+const STEP = 0.05;
+
+/** Monitors heap usage while a history is read. */
+export class HeapMonitor {
+  readonly #heap: Heap;
+  #next = MOST;
+
+  constructor(heap: Heap = NODE) {
+    this.#heap = heap;
+  }
+
+  /** Throws `AmbiguousHistoryError` if too little heap is left. */
+  check(history: string, bytes: number): void {
+    const { limit } = this.#heap;
+    if (this.#heap.used() < this.#next * limit) return;
+    this.#heap.collect();
+    const share = this.#heap.used() / limit;
+    if (share >= MOST) {
+      const [megabytes, wanted] = [limit / 2 ** 20, (2 * limit) / 2 ** 20].map(Math.round);
+      throw new AmbiguousHistoryError(
+        `${history}: exceeded Node’s heap limit of ${count(megabytes!)} MB after reading ${count(Math.round(bytes / 2 ** 20))} MB; raise the limit (NODE_OPTIONS=--max-old-space-size=${wanted}), or check fewer keys at a time`,
+      );
+    }
+    this.#next = Math.max(MOST, share + STEP);
+  }
+}
+
+const NODE: Heap = {
+  limit: getHeapStatistics().heap_size_limit,
+  used: () => getHeapStatistics().used_heap_size,
+  collect() {
+    setFlagsFromString('--expose-gc');
+    (runInNewContext('gc') as () => void)();
+  },
+};

@@ -1,0 +1,114 @@
+/** Builds the check options from the interpretation of a history. */
+import { extended } from '../../history/extended.ts';
+import type { Model, ModelOptions, Value } from 'porcupine-ts';
+import { modelNamed } from '../../checkers/linearizable/models.ts';
+import { MISMATCH, type Op } from '../../history/op.ts';
+import { KEY_MEMBER } from '../../history/reader.ts';
+import { workloads } from '../../workloads/index.ts';
+import type { SystemInvariants } from '../../checkers/invariants/invariants.ts';
+import type { Plan } from '../plan/index.ts';
+import { asAddition, conversionFor } from './edn-words.ts';
+import type { JudgeOptions } from './judge.ts';
+import { goalsOf, requirementsOf } from './plan-options.ts';
+import type { FailedCas, Interpretation } from './interpretation.ts';
+import { MODELS, unfit } from './models.ts';
+import type { Wording } from '../interpret/translator.ts';
+import { AmbiguousHistoryError } from '../interpret/ambiguous-history-error.ts';
+
+/** `own` is a user-supplied model. `invariants` are those of the plan's system, if checked. Throws `AmbiguousHistoryError`. */
+export function historyJudgeOptions(
+  meaning: Interpretation,
+  plan: Plan | undefined,
+  timeout: number,
+  own?: Model,
+  invariants?: SystemInvariants,
+): JudgeOptions & { readonly linearizable: { readonly modelOptions: ModelOptions } } {
+  const { checks, keys, initial, nilReads } = meaning;
+  const modelOptions: ModelOptions = {
+    ...(initial.value !== null && { initial: initial.value as Value }),
+    ...(nilReads.value === 'unknown' && { nullReads: 'unknown' }),
+  };
+  const model = own ?? (meaning.model && modelOf(meaning.model.value, modelOptions));
+  if (meaning.model !== undefined && meaning.model.from !== 'plan' && model === undefined) {
+    const own = workloads[meaning.model.value]?.checks[0];
+    throw new AmbiguousHistoryError(
+      `the workload ${meaning.model.value} has no model for the check ${checks[0]}; use --checker ${own}`,
+    );
+  }
+  return {
+    workload: { ...(model && { model }) },
+    invariants,
+    checks,
+    require: plan && requirementsOf(plan),
+    ...(plan && { goals: goalsOf(plan), logPattern: plan.logPattern, durableAfter: plan.durableAfter }),
+    timeout,
+    ...(meaning.level && { level: meaning.level.value }),
+    linearizable: { modelOptions },
+    reading: {
+      aliases: meaning.aliases,
+      key: keys.value.from === 'member' || keys.value.from === 'nowhere' ? keys.value : KEY_MEMBER,
+      // A history that Faultline recorded already uses the function names that its checks expect.
+      wording:
+        plan !== undefined && meaning.model === undefined ? undefined : wordingOf(meaning, own !== undefined),
+    },
+  };
+}
+
+function wordingOf(
+  {
+    checks,
+    model,
+    keys,
+    failedCas,
+    functions,
+    hasLateArguments,
+    readsHaveValues,
+    hasAmounts,
+  }: Interpretation,
+  isOwn: boolean,
+): Wording {
+  const name = model?.value ?? checks[0]!;
+  const isAddition = model === undefined ? name === 'counter' : hasAmounts;
+  const words = isAddition
+    ? asAddition
+    : (conversionFor(name) ?? (readsHaveValues ? withoutArgument : undefined));
+  const cas = failedCasOf(failedCas.value);
+  return {
+    functions: functions.value.size > 0 ? functions.value : undefined,
+    keys:
+      keys.value.from === 'value' ? 'in values' : keys.value.from === 'steps' ? 'in steps' : 'as they are',
+    hasLateArguments,
+    words: words && cas ? (op) => words(cas(op)) : (words ?? cas),
+    problemOf: !isOwn && model !== undefined && Object.hasOwn(MODELS, name) ? unfit(name) : undefined,
+  };
+}
+
+/** Removes the value from a register read's invocation, where it is the result filled in afterwards. */
+function withoutArgument(op: Op): Op {
+  if (op.type !== 'invoke' || op.value === undefined || (op.f !== 'read' && op.f !== 'get')) return op;
+  const { value: _, ...rest } = op;
+  return rest;
+}
+
+/** Returns the conversion that applies `--failed-cas`, if one is needed. */
+function failedCasOf(failedCas: FailedCas): ((op: Op) => Op) | undefined {
+  const isFailedCas = ({ type, f }: Op): boolean => type === 'fail' && f === 'cas';
+  switch (failedCas) {
+    case 'mismatch':
+      return undefined;
+    case 'observed': // only a cas that failed without an error counts as a mismatch
+      return (op) => (isFailedCas(op) && op.error === undefined ? extended(op, { error: MISMATCH }) : op);
+    case 'dropped':
+      return (op) => (isFailedCas(op) && op.error === MISMATCH ? { ...op, error: 'dropped' } : op);
+  }
+}
+
+/** Returns the model called `name`, or else the model of the workload called `name`. */
+function modelOf(name: string, options: ModelOptions): Model | undefined {
+  try {
+    return modelNamed(name, options) ?? workloads[name]?.model;
+  } catch (error) {
+    if (error instanceof TypeError) throw new AmbiguousHistoryError(`--init: ${error.message}`);
+    throw error;
+  }
+}

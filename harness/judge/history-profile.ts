@@ -1,0 +1,125 @@
+/** Profiles the operations of a history, as input to its interpretation. */
+import { isList } from '../../history/json.ts';
+import { isClientOp, type Json, type Op, type ProcessId } from '../../history/op.ts';
+import { asksForArgument, wordFor } from '../interpret/function-names.ts';
+import { stepsOf } from '../../history/steps.ts';
+import { keyedCas, pairOf, shapeOf, type Shape } from '../interpret/shapes.ts';
+
+/** The argument shapes (`asked`) and result shapes (`answered`) of a function. */
+export interface Use {
+  readonly asked: ReadonlySet<Shape>;
+  /** The shapes of `ok` values that differ from the invocation's value. */
+  readonly answered: ReadonlySet<Shape>;
+}
+
+export interface HistoryProfile {
+  readonly functions: ReadonlyMap<string, Use>;
+  /** The functions that returned a number other than their argument. */
+  readonly returnNumbers: ReadonlySet<string>;
+  /** Whether any op has a key field. */
+  readonly hasKeys: boolean;
+  /** Whether values are `[key value]`. `perhaps`: all are pairs, but nothing shows that the first element is a key. */
+  readonly keysInValues: 'yes' | 'perhaps' | 'no';
+  /** Whether any operation without an argument returned nil. */
+  readonly hasNilAnswers: boolean;
+  /** `single` means that every transaction is one read or one write. */
+  readonly transactions: 'none' | 'single' | 'many';
+  /** Whether any transaction appends to a list. */
+  readonly hasAppends: boolean;
+  /** Whether any transaction has a step other than read, write or append, unless the history has selects. */
+  readonly hasOtherSteps: boolean;
+}
+
+export class HistoryProfiler {
+  readonly #functions = new Map<string, { asked: Set<Shape>; answered: Set<Shape> }>();
+  readonly #open = new Map<ProcessId, Op>();
+  readonly #returnNumbers = new Set<string>();
+  #hasKeys = false;
+  #pairs = true;
+  /**
+   * Evidence on whether values contain keys. `#telling`: an invocation looks like `[key nil]` or a keyed cas. `#odd`: a
+   * pair appears as a result or as an unneeded argument. `#empty`: an invocation has no value.
+   */
+  #telling = false;
+  #odd = false;
+  #empty = false;
+  #transactions: HistoryProfile['transactions'] = 'none';
+  #hasAppends = false;
+  #hasOtherSteps = false;
+  #hasSelects = false;
+  #hasNilAnswers = false;
+  /** The number of client ops so far. */
+  ops = 0;
+
+  push(op: Op): void {
+    if (!isClientOp(op)) return;
+    this.ops++;
+    this.#hasKeys ||= op.key !== undefined;
+    const { type, process, value } = op;
+    const steps = stepsOf(value);
+    this.#hasAppends ||= steps?.some((step) => step.f === 'append') ?? false;
+    this.#hasOtherSteps ||= steps?.some((step) => step.f === 'other') ?? false;
+    this.#hasSelects ||= steps?.some((step) => step.f === 'select') ?? false;
+    if (steps !== undefined && this.#transactions !== 'many')
+      this.#transactions = steps.length === 1 && ['read', 'write'].includes(steps[0]!.f) ? 'single' : 'many';
+    const use = this.#use(op.f);
+    if (type === 'invoke') {
+      this.#open.set(process, op);
+      use.asked.add(shapeOf(value));
+      this.#lookForKey(op);
+      return;
+    }
+    const asked = this.#open.get(process)?.value;
+    if (type !== 'ok') return;
+    this.#hasNilAnswers ||= value === null && (asked ?? null) === null;
+    if (isSame(asked, value)) return;
+    if (typeof (pairOf(value)?.[1] ?? value) === 'number') this.#returnNumbers.add(op.f);
+    use.answered.add(shapeOf(value));
+    if (pairOf(value) !== undefined) this.#odd = true;
+    else if (value !== undefined && value !== null) this.#pairs = false;
+  }
+
+  finish(): HistoryProfile {
+    return {
+      functions: this.#functions,
+      returnNumbers: this.#returnNumbers,
+      hasKeys: this.#hasKeys,
+      keysInValues: this.#keysInValues(),
+      transactions: this.#transactions,
+      hasAppends: this.#hasAppends,
+      hasOtherSteps: this.#hasOtherSteps && !this.#hasSelects,
+      hasNilAnswers: this.#hasNilAnswers,
+    };
+  }
+
+  #keysInValues(): HistoryProfile['keysInValues'] {
+    if (!this.#pairs || this.#hasKeys || this.#transactions !== 'none') return 'no';
+    if (this.#telling && !this.#empty) return 'yes';
+    return this.#odd || this.#telling ? 'perhaps' : 'no';
+  }
+
+  #use(f: string): { readonly asked: Set<Shape>; readonly answered: Set<Shape> } {
+    let use = this.#functions.get(f);
+    if (use === undefined) this.#functions.set(f, (use = { asked: new Set(), answered: new Set() }));
+    return use;
+  }
+
+  /** A keyed read is invoked with `[key nil]`, and a keyed cas with `[key [expected new]]`. */
+  #lookForKey({ f, value }: Op): void {
+    const pair = pairOf(value);
+    const isCas = wordFor(f, ['cas']) !== undefined;
+    if (isCas && keyedCas(value) !== undefined) this.#telling = true;
+    else if (pair === undefined) {
+      if (value === undefined || value === null) this.#empty = true;
+      else this.#pairs = false;
+    } else if (isCas && !isList(pair[1])) this.#pairs = false;
+    else if (isCas || pair[1] === null) this.#telling = true;
+    else if (!asksForArgument(f)) this.#odd = true;
+  }
+}
+
+function isSame(a: Json | undefined, b: Json | undefined): boolean {
+  return (
+    a === b || (typeof a === 'object' && typeof b === 'object' && JSON.stringify(a) === JSON.stringify(b))
+  );
+}

@@ -1,0 +1,431 @@
+/**
+ * Tests the interpretation of third-party histories through the real reader and checker: the verdict, or the option
+ * that the user is asked for.
+ */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { HistoryFormatError } from '../../history/reader.ts';
+import { prepare, type CheckRequest } from './prepare.ts';
+import { judgePrepared } from './judged.ts';
+import { AmbiguousHistoryError } from '../interpret/ambiguous-history-error.ts';
+
+let folder: string;
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'faultline-meaning-'));
+});
+afterEach(() => rmSync(folder, { recursive: true }));
+
+const silent = { read: () => {}, checked: () => {}, clear: () => {} };
+
+/** `[process, type, f, value]`, with the value as its format writes it. */
+type Line = readonly [process: number, type: 'invoke' | 'ok' | 'fail' | 'info', f: string, value?: string];
+const FORMATS: { readonly [name: string]: (line: Line, index: number) => string } = {
+  edn: ([process, type, f, value = 'nil'], index) =>
+    `{:index ${index}, :process ${process}, :type :${type}, :f :${f}, :value ${value}}`,
+  log: ([process, type, f, value = 'nil']) => `INFO  jepsen.util - ${process}\t:${type}\t:${f}\t${value}`,
+  json: ([process, type, f, value], index) =>
+    `{"index":${index},"time":${index},"process":${process},"type":"${type}","f":"${f}"${value === undefined ? '' : `,"value":${value}`}}`,
+};
+
+async function verdictOf(
+  format: string,
+  lines: readonly Line[],
+  said: Partial<CheckRequest> = {},
+): Promise<string> {
+  const file = join(folder, 'history');
+  writeFileSync(file, `${lines.map((line, index) => FORMATS[format]!(line, index)).join('\n')}\n`);
+  const checkRequest: CheckRequest = { timeout: 10_000, memory: 2 ** 28, ...said };
+  try {
+    const { judged, prepared, otherChoice } = await judgePrepared(
+      await prepare(file, checkRequest, false, silent),
+      checkRequest,
+      silent,
+    );
+    return [judged.verdict, prepared.about, ...(otherChoice ? [otherChoice.option] : [])].join(' | ');
+  } catch (error) {
+    if (error instanceof AmbiguousHistoryError || error instanceof HistoryFormatError)
+      return `refused: ${error.message}`;
+    throw error;
+  }
+}
+
+/** Returns the two ops of an operation that overlaps no other. */
+const done = (process: number, f: string, asked?: string, answered = asked): readonly Line[] => [
+  [process, 'invoke', f, asked],
+  [process, 'ok', f, answered],
+];
+
+describe('the model', () => {
+  test.each<[string, string, readonly Line[], Partial<CheckRequest>, RegExp]>([
+    [
+      'get and set',
+      'json',
+      [...done(0, 'set', '1'), ...done(1, 'get', undefined, '1')],
+      {},
+      /^valid .*register/,
+    ],
+    ['r and w', 'edn', [...done(0, 'w', '1'), ...done(1, 'r', 'nil', '2')], {}, /^invalid .*register/],
+    ['locks', 'edn', done(0, 'acquire'), {}, /refused.*--model mutex\|owned-mutex/],
+    [
+      'locks of another name',
+      'log',
+      [...done(0, 'lock'), ...done(1, 'lock')],
+      { model: 'mutex' },
+      /^invalid .*lock is acquire/,
+    ],
+    ['a queue', 'json', done(0, 'enqueue', '1'), {}, /refused.*--model fifo-queue/],
+    [
+      'a set or a counter',
+      'edn',
+      [...done(0, 'add', '1'), ...done(1, 'read', 'nil', '[1]')],
+      {},
+      /refused.*--model set or --checker set\|/,
+    ],
+    [
+      'rows written one by one',
+      'json',
+      [...done(0, 'write', '1'), ...done(0, 'write', '2'), ...done(1, 'read', undefined, '[1,2]')],
+      {},
+      /refused.*--model set/,
+    ],
+    [
+      'the same, as maps',
+      'edn',
+      [...done(0, 'write', '1'), ...done(1, 'read', 'nil', '{:a 1}')],
+      {},
+      /refused/,
+    ],
+    [
+      'lists in a register',
+      'json',
+      [...done(0, 'write', '[1,2,3]'), ...done(1, 'read', undefined, '[1,2,3]')],
+      {},
+      /^valid .*register/,
+    ],
+    [
+      'a name that only the user knows',
+      'edn',
+      [...done(0, 'shout', '1'), ...done(1, 'look', 'nil', '#{}')],
+      {
+        model: 'set',
+        map: new Map([
+          ['shout', 'add'],
+          ['look', 'read'],
+        ]),
+      },
+      /^invalid .*shout is add, look is read/,
+    ],
+    [
+      'a name that the model does not have',
+      'edn',
+      done(0, 'shout', '1'),
+      { model: 'set', map: new Map([['shout', 'put']]) },
+      /refused: .*set has no function put/,
+    ],
+    [
+      'the one that is left',
+      'json',
+      [...done(0, 'publish', '1'), ...done(1, 'read', undefined, '[]')],
+      { checker: 'set-full' },
+      /^invalid .*publish is add/,
+    ],
+    [
+      'functions of no set',
+      'json',
+      [...done(0, 'up'), ...done(1, 'down')],
+      { checker: 'set-full' },
+      /refused: .*--map add=up/,
+    ],
+  ])('%s', async (_, format, lines, said, expected) => {
+    expect(await verdictOf(format, lines, said)).toMatch(expected);
+  });
+});
+
+describe('transactions', () => {
+  test.each<[string, readonly Line[], Partial<CheckRequest>, RegExp]>([
+    [
+      'of one step are operations of a register',
+      [...done(0, 'txn', '[[:w :x 1]]'), ...done(1, 'txn', '[[:r :x nil]]', '[[:r :x 1]]')],
+      {},
+      /^valid .*register/,
+    ],
+    ['a key each', [...done(0, 'txn', '[[:w :x 1]]'), ...done(1, 'txn', '[[:r :y nil]]')], {}, /^valid/],
+    [
+      'an outcome without its steps',
+      [
+        [0, 'invoke', 'txn', '[[:w 1 1]]'],
+        [0, 'info', 'txn', 'nil'],
+        ...done(1, 'txn', '[[:r 1 nil]]', '[[:r 1 1]]'),
+      ],
+      {},
+      /^valid/,
+    ],
+    ['appends', done(0, 'txn', '[[:append :x 1]]'), {}, /^valid.*transactions on lists/],
+    ['several reads', done(0, 'txn', '[[:r :x nil] [:r :y nil]]'), {}, /^valid.*transactions on registers/],
+    ['of counters', done(0, 'txn', '[[:inc :x 1] [:r :y nil]]'), {}, /refused.*their steps are r and append/],
+    [
+      'of one step, as a level asks for',
+      done(0, 'txn', '[[:w :x 1]]'),
+      { level: 'serializable' },
+      /^valid.*transactions on registers, expected to be serializable/,
+    ],
+    [
+      'several reads, as the user says',
+      [
+        ...done(0, 'txn', '[[:w :x 1] [:w :y 2]]'),
+        ...done(1, 'txn', '[[:r :x nil] [:r :y nil]]', '[[:r :x 1] [:r :y nil]]'),
+      ],
+      { model: 'multi-register' },
+      /^invalid/,
+    ],
+    [
+      'what keywords held at first',
+      done(1, 'txn', '[[:r :x nil] [:r :y nil]]', '[[:r :x 5] [:r :y nil]]'),
+      { model: 'multi-register', init: { x: 5 } },
+      /^valid/,
+    ],
+    ['the same of one step', done(1, 'txn', '[[:r :x nil]]', '[[:r :x 5]]'), { init: { x: 5 } }, /^valid/],
+  ])('%s', async (_, lines, said, expected) => {
+    expect(await verdictOf('edn', lines, said)).toMatch(expected);
+  });
+});
+
+describe('keys', () => {
+  const pairs = (open: string, nil: string): readonly Line[] => [
+    ...done(0, 'write', `["x"${open}1]`),
+    ...done(0, 'write', `["y"${open}2]`),
+    ...done(1, 'read', `["x"${open}${nil}]`, `["x"${open}1]`),
+  ];
+  test.each([
+    ['edn', pairs(' ', 'nil')],
+    ['log', pairs(' ', 'nil')],
+    ['json', pairs(',', 'null')],
+  ])('in values, in %s', async (format, lines) => {
+    expect(await verdictOf(format, lines)).toMatch(/^valid .*keys from values/);
+  });
+
+  test.each<[string, string, readonly Line[], Partial<CheckRequest>, RegExp]>([
+    [
+      'of locks',
+      'json',
+      [...done(0, 'acquire', '["a",null]'), ...done(1, 'acquire', '["b",null]')],
+      { model: 'mutex' },
+      /^valid/,
+    ],
+    [
+      'of sets',
+      'edn',
+      [...done(0, 'add', '[:a 1]'), ...done(1, 'read', '[:b nil]', '[:b #{}]')],
+      { model: 'set' },
+      /^valid/,
+    ],
+    [
+      'a lock that is named by its value',
+      'json',
+      [...done(0, 'acquire', '"a"'), ...done(1, 'acquire', '"b"')],
+      { model: 'mutex' },
+      /refused.*--key value.*--key none/,
+    ],
+    [
+      'the same, said',
+      'json',
+      [...done(0, 'acquire', '"a"'), ...done(1, 'acquire', '"b"')],
+      { model: 'mutex', key: 'value' },
+      /^valid/,
+    ],
+    [
+      'said only by the answer',
+      'json',
+      [
+        ...done(0, 'write', '["x",1]'),
+        ...done(0, 'write', '["y",2]'),
+        ...done(1, 'read', undefined, '["x",1]'),
+      ],
+      {},
+      /refused.*--key value/,
+    ],
+    [
+      'the same, told',
+      'json',
+      [
+        ...done(0, 'write', '["x",1]'),
+        ...done(0, 'write', '["y",2]'),
+        ...done(1, 'read', undefined, '["x",1]'),
+      ],
+      { key: 'value' },
+      /^valid/,
+    ],
+    [
+      'pairs of one object',
+      'json',
+      [...done(0, 'write', '["x",1]'), ...done(1, 'read', undefined, '["x",1]')],
+      { key: 'none' },
+      /^valid .*one object/,
+    ],
+  ])('%s', async (_, format, lines, said, expected) => {
+    expect(await verdictOf(format, lines, said)).toMatch(expected);
+  });
+});
+
+describe('first values, nil and answers', () => {
+  const lost = [...done(0, 'write', '1'), ...done(1, 'read')];
+  test.each<[string, string, readonly Line[], Partial<CheckRequest>, RegExp]>([
+    ['nil after a write', 'edn', lost, {}, /^invalid .*--nil-reads unknown$/],
+    [
+      'the same where nil says nothing',
+      'edn',
+      lost,
+      { nilReads: 'unknown' },
+      /^valid .*--nil-reads initial$/,
+    ],
+    ['what it held before', 'edn', done(1, 'read', 'nil', '5'), {}, /^invalid .*--init 5$/],
+    ['a cas that expects it', 'edn', done(1, 'cas', '[5 6]'), {}, /^invalid .*--init 5$/],
+    [
+      'a stale read, which no first value explains',
+      'edn',
+      [...done(0, 'write', '1'), ...done(0, 'write', '2'), ...done(1, 'read', 'nil', '1')],
+      {},
+      /^invalid [^-]*$/,
+    ],
+    [
+      'an argument that the client chose',
+      'edn',
+      [...done(0, 'write', 'nil', '4'), ...done(1, 'read', 'nil', '4')],
+      {},
+      /^valid/,
+    ],
+    [
+      'the same without its value',
+      'json',
+      [
+        [0, 'invoke', 'write'],
+        [0, 'ok', 'write'],
+      ],
+      {},
+      /refused.*expected a value for write/,
+    ],
+    [
+      'one that never was known',
+      'edn',
+      [
+        ...done(0, 'write', 'nil', '4'),
+        [1, 'invoke', 'write'],
+        [1, 'info', 'write'],
+        ...done(2, 'read', 'nil', '7'),
+      ],
+      {},
+      /refused.*expected the value of this write/,
+    ],
+    [
+      'a cas that answers false',
+      'json',
+      [...done(0, 'write', '1'), ...done(0, 'cas', '[3,2]', 'false'), ...done(1, 'read', undefined, '1')],
+      {},
+      /^valid/,
+    ],
+    [
+      'one that answers true and could not',
+      'json',
+      [...done(0, 'write', '1'), ...done(0, 'cas', '[3,2]', 'true')],
+      {},
+      /^invalid/,
+    ],
+    [
+      'one that answers a number',
+      'json',
+      [...done(0, 'write', '1'), ...done(0, 'cas', '[3,2]', '3')],
+      {},
+      /refused.*expected true or false from cas/,
+    ],
+    [
+      'a lock that was refused',
+      'json',
+      [...done(0, 'acquire'), ...done(1, 'acquire', undefined, 'false')],
+      { model: 'mutex' },
+      /^valid/,
+    ],
+    ['a write that answers false', 'json', done(0, 'write', '1', 'false'), {}, /refused.*returned false/],
+    [
+      'a write of false',
+      'json',
+      [...done(0, 'write', 'false'), ...done(1, 'read', undefined, 'false')],
+      {},
+      /^valid/,
+    ],
+  ])('%s', async (_, format, lines, said, expected) => {
+    expect(await verdictOf(format, lines, said)).toMatch(expected);
+  });
+});
+
+test.each<[string, string, readonly Line[], Partial<CheckRequest>, RegExp]>([
+  [
+    'a read that names its key',
+    'edn',
+    [...done(0, 'put', '[:x 1]'), ...done(1, 'get', ':x', '1')],
+    {},
+    /refused/,
+  ],
+  [
+    'reads invoked with their answers, as Knossos fills them in',
+    'edn',
+    [...done(0, 'write', '3'), ...done(1, 'read', '3')],
+    {},
+    /^valid .*register/,
+  ],
+  [
+    'a name that is nowhere',
+    'edn',
+    done(0, 'add', '1'),
+    { model: 'set', map: new Map([['ad', 'add']]) },
+    /no function ad;/,
+  ],
+  [
+    'steps of a key-value store',
+    'edn',
+    [...done(0, 'txn', '[[:w :x 1]]'), ...done(1, 'txn', '[[:r :x nil]]', '[[:r :x 2]]')],
+    { model: 'kv' },
+    /^invalid/,
+  ],
+])('%s', async (_, format, lines, said, expected) => {
+  expect(await verdictOf(format, lines, said)).toMatch(expected);
+});
+
+test.each(['k', 'lock', 'accountId', 'file-name'])(
+  'a member that may be the key is named: %s',
+  async (name) => {
+    const file = join(folder, 'history.edn');
+    writeFileSync(file, `{:process 0, :type :invoke, :f :put, :${name} "a", :value 1}\n`);
+    const checkRequest: CheckRequest = { timeout: 1000, memory: 2 ** 28 };
+    await expect(prepare(file, checkRequest, false, silent)).rejects.toThrow(
+      new RegExp(`"${name}".*--key ${name}`),
+    );
+  },
+);
+
+test('what only the end of a long history shows is found all the same', async () => {
+  const writes = Array.from({ length: 600 }, (_, n) => done(0, 'add', String(n))).flat();
+  const all = `[${Array.from({ length: 599 }, (_, n) => n).join(',')}]`;
+  const lines = [...writes, ...done(1, 'read', undefined, all)];
+  expect(await verdictOf('json', lines)).toMatch(/refused.*--model set or --checker set\|/);
+  expect(await verdictOf('json', lines, { model: 'set' })).toMatch(/^invalid/);
+});
+
+test('a plan that cannot be read does not lose its checks', async () => {
+  writeFileSync(join(folder, 'plan.yaml'), 'name: x\nnonsense: 1\n');
+  const line = FORMATS['json']!;
+  writeFileSync(join(folder, 'history.jsonl'), `${done(0, 'write', '1').map(line).join('\n')}\n`);
+  const checkRequest: CheckRequest = { timeout: 1000, memory: 2 ** 28 };
+  await expect(prepare(folder, checkRequest, false, silent)).rejects.toThrow(/--checker and --model/);
+  const said: CheckRequest = { ...checkRequest, checker: 'linearizable', model: 'register' };
+  expect((await prepare(folder, said, false, silent)).model).toBe('register');
+});
+
+test('a workload of transactions is judged as such', async () => {
+  const lines: readonly Line[] = [
+    [0, 'invoke', 'txn', '[[:append :x 1] [:r :y nil]]'],
+    [0, 'ok', 'txn', '[[:append :x 1] [:r :y []]]'],
+  ];
+  expect(await verdictOf('edn', lines, { workload: 'list-append' })).toBe(await verdictOf('edn', lines));
+});

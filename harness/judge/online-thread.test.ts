@@ -1,0 +1,161 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import type { CheckerName } from '../../checkers/catalogue.ts';
+import { simulate } from '../../checkers/transactions/testing/store.ts';
+import type { Entry } from '../../history/recorder.ts';
+import { HistoryWriter } from '../../history/writer.ts';
+import type { Explanation } from '../explain/index.ts';
+import type { SeenViolation, OnlineThreadProgress } from './online-protocol.ts';
+import { OnlineThread } from './online-thread.ts';
+
+let folder: string;
+beforeEach(() => (folder = mkdtempSync(join(tmpdir(), 'watch-'))));
+afterEach(() => rmSync(folder, { recursive: true }));
+
+/** Appends these entries to a history, and returns what the online checker reports. */
+async function watched(
+  workload: string,
+  entries: readonly Entry[],
+  checks: readonly CheckerName[] = ['linearizable'],
+): Promise<{ violation: SeenViolation } | { failure: string }> {
+  const file = join(folder, 'history.jsonl');
+  let watch: OnlineThread | undefined;
+  let clock = 0;
+  const history = new HistoryWriter(
+    file,
+    () => clock++,
+    (error) => {
+      throw error;
+    },
+    (bytes) => watch?.grown(bytes),
+  );
+  try {
+    return await new Promise((resolve, reject) => {
+      watch = new OnlineThread(
+        { file, workload: { name: workload }, system: 'raft-kv', checks },
+        {
+          onViolation: (violation) => resolve({ violation }),
+          onLost: (reason) => reject(new Error(reason)),
+          onFailure: ({ message }) => resolve({ failure: message }),
+        },
+      );
+      for (const entry of entries) history.record(entry);
+    });
+  } finally {
+    history.close();
+    await watch?.close();
+  }
+}
+
+const put = (type: 'invoke' | 'ok', value: string): Entry => {
+  return { process: 0, type, f: 'put', key: 'k', value };
+};
+const get = (type: 'invoke' | 'ok', value?: string): Entry => ({
+  process: 1,
+  type,
+  f: 'get',
+  key: 'k',
+  value,
+});
+
+test('a violation shows while the history is still being written', async () => {
+  const rounds = Array.from({ length: 100 }, (_, i) => String(i)).flatMap((value) => [
+    put('invoke', value),
+    put('ok', value),
+    get('invoke'),
+    get('ok', value === '10' ? '8' : value),
+  ]);
+  expect(await watched('kv', rounds)).toEqual({
+    violation: { checker: 'linearizable', key: 'k', index: 42, description: 'get k → "8"' },
+  });
+});
+
+test('a watch that breaks says so', async () => {
+  expect(await watched('kv', [put('ok', 'never invoked')])).toEqual({
+    failure: expect.stringContaining('completes an operation that it did not invoke') as string,
+  });
+});
+
+test('a broken invariant shows as well, where the plan asks for it', async () => {
+  const leads = (node: string): Entry => ({
+    process: 'host',
+    type: 'info',
+    f: 'node.status',
+    node,
+    value: {
+      state: 'up',
+      role: 'leader',
+      term: 3,
+      leader: node,
+      logEnd: 0,
+      commit: 0,
+      applied: 0,
+      facts: { led: [3] },
+    },
+  });
+  const entries = [put('invoke', '1'), leads('n1'), put('ok', '1'), leads('n2')];
+  const violation = {
+    checker: 'invariants',
+    key: '',
+    index: 3,
+    description: 'one-leader-a-term: n1 and n2 both led term 3',
+  };
+  expect(await watched('kv', entries, ['linearizable', 'invariants'])).toEqual({ violation });
+});
+
+test('with `tells` it reports how far it has come, and why a violation is one', async () => {
+  const file = join(folder, 'history.jsonl');
+  const entries = ['a', 'b', 'c'].flatMap((value, round) => [
+    put('invoke', value),
+    put('ok', value),
+    { ...get('invoke'), key: 'other' },
+    { ...get('ok'), key: 'other', value: null },
+    ...(round === 2 ? [get('invoke'), get('ok', 'a')] : []),
+  ]);
+  const progress: OnlineThreadProgress[] = [];
+  let watch: OnlineThread | undefined;
+  let clock = 0;
+  const history = new HistoryWriter(
+    file,
+    () => 1e6 * clock++,
+    (error) => {
+      throw error;
+    },
+    (bytes) => watch?.grown(bytes),
+  );
+  const explanation = await new Promise<Explanation>((resolve, reject) => {
+    watch = new OnlineThread(
+      { file, workload: { name: 'kv' }, system: 'raft-kv', checks: ['linearizable'], tells: true },
+      {
+        onViolation: () => {},
+        onLost: (reason) => reject(new Error(reason)),
+        onFailure: reject,
+        onProgress: (told) => progress.push(told),
+        onExplained: resolve,
+      },
+    );
+    for (const entry of entries) history.record(entry);
+  });
+  history.close();
+  await watch?.close();
+  expect(progress.at(-1)).toEqual({ op: 13, keys: 2, explained: 1, undecided: 0 });
+  expect(explanation.pattern).toBe('stale read');
+  expect(explanation.sentences.join(' ')).toContain('read "a"');
+});
+
+test('transactions that break their level, with the proof in words', async () => {
+  const entries = simulate({
+    transactions: 1000,
+    on: 'lists',
+    isolation: 'read-committed',
+    hot: 3,
+  }).map(({ process, type, f, value }): Entry => ({ process, type, f, value }));
+  const found = await watched('list-append', entries, ['transactions']);
+  const { violation } = found as { violation: SeenViolation };
+  expect(violation.description).toMatch(/: the transactions are not strict-serializable$/);
+  expect(violation.explanation!.sentences[0]).toMatch(/T1/);
+  expect(violation.explanation!.sentences.at(-1)).toMatch(/^T\d+, process \d+ \(op \d+ – \d+, .*\): /);
+  expect(violation.explanation!.sentences.length).toBeGreaterThan(1);
+});

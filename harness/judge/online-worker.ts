@@ -1,0 +1,64 @@
+/** The worker thread of `online-thread.ts`. Reads newly appended ops and checks them one by one. */
+import { existsSync } from 'node:fs';
+import { parentPort, workerData } from 'node:worker_threads';
+import { onlineChecks } from '../../checkers/online-checks.ts';
+import { AppendedLines, type Appended } from '../../history/history-file.ts';
+import type { Op } from '../../history/op.ts';
+import { systemNamed } from '../hosts/system.ts';
+import { workloadNamed } from '../plan/workload-named.ts';
+import { connect } from '../rpc.ts';
+import { explainSoFar } from './explain-so-far.ts';
+import type {
+  SeenViolation,
+  OnlineThreadApi,
+  OnlineThreadOptions,
+  OnlineThreadOwner,
+} from './online-protocol.ts';
+
+/** The interval between progress messages, in ms. */
+const TELL_EVERY = 200;
+
+if (parentPort === null) throw new Error('the online checker must run in a worker thread');
+const {
+  file,
+  workload,
+  system,
+  checks,
+  isolation,
+  tells = false,
+  leaderRole,
+} = workerData as OnlineThreadOptions;
+const { model } = await workloadNamed(workload);
+const invariants = checks.includes('invariants') ? (await systemNamed(system)).invariants : undefined;
+const checker = onlineChecks({ checks, model, invariants, isolation });
+if (checker === undefined) throw new Error('this plan has no check that can run online');
+const history = new AppendedLines(file);
+let found = false;
+let told = -Infinity;
+
+const grown = (appended: Appended): void => {
+  if (found) return;
+  for (const line of history.read(appended)) {
+    // This process wrote the line in full, so it needs no validation.
+    const violation = checker.push(JSON.parse(line) as Op);
+    if (violation === undefined) continue;
+    found = true;
+    void run.emit('violation', violation);
+    if (tells) void explain(violation);
+    break;
+  }
+  if (!tells || (!found && performance.now() - told < TELL_EVERY)) return;
+  told = performance.now();
+  void run.emit('progress', checker.progress());
+};
+const run = connect<OnlineThreadOwner, OnlineThreadApi>(parentPort, { events: { grown } });
+
+/** Checking stops at the first violation, so the thread is free to compute an explanation. */
+async function explain(violation: SeenViolation): Promise<void> {
+  // If the plain file is gone, the history was compressed and is too long to check in memory. The verdict explains the
+  // violation after the run.
+  if (violation.explanation === undefined && !existsSync(file)) return;
+  const explanation =
+    violation.explanation ?? (await explainSoFar(file, violation, { model, system, leaderRole }));
+  if (explanation !== undefined) void run.emit('explained', explanation);
+}

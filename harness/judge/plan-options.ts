@@ -1,0 +1,59 @@
+/** Derives the options for checking a run's history from its plan. */
+import type { Goals } from '../../checkers/run/goals.ts';
+import type { Requirements } from '../../checkers/run/non-vacuity.ts';
+import type { SystemTraits } from '../../systems/contract.ts';
+import type { Workload } from '../../workloads/types.ts';
+import type { Plan } from '../plan/index.ts';
+import { hosts, runsPrograms } from '../hosts/registry.ts';
+import { planTopology } from '../plan/node-names.ts';
+import type { JudgeOptions } from './judge.ts';
+import { CHECK_TIMEOUT_MS } from './limits.ts';
+
+/** `system` and `workload` must be the ones that the plan names. */
+export function planJudgeOptions(
+  plan: Plan,
+  system: Pick<SystemTraits, 'name' | 'invariants'>,
+  workload: Workload,
+): JudgeOptions {
+  const goals = goalsOf(plan);
+  return {
+    workload,
+    invariants: { system: system.name, invariants: system.invariants ?? [] },
+    checks: plan.checks,
+    require: requirementsOf(plan),
+    ...(goals && { goals }),
+    expect: plan.expect,
+    logPattern: plan.logPattern,
+    durableAfter: plan.durableAfter,
+    ...(plan.isolation && { level: plan.isolation }),
+    timeout: plan.checkTimeout ?? CHECK_TIMEOUT_MS,
+    isTimeoutDefault: plan.checkTimeout === undefined,
+  };
+}
+
+/** The minimum that a run of this plan must show to be valid. */
+export function requirementsOf(plan: Plan): Requirements {
+  const { require, workload } = plan;
+  return {
+    okOps: require.okOps,
+    faults: (plan.schedule ?? plan.nemesis).length,
+    ...(require.faults && { lanes: require.faults }),
+    ...(require.marks && { marks: require.marks }),
+    workload: {
+      isScripted: workload.operations !== undefined,
+      operations: workload.operations?.length ?? (workload.rate * plan.time) / 1000,
+      ...((runsPrograms(plan.host) || hosts[plan.host].runs === 'running') && {
+        nodes: planTopology(plan).clientNodes,
+      }),
+    },
+  };
+}
+
+/**
+ * Returns the plan's goals for messages, latency and availability. Maelstrom runs report these measurements even if the
+ * plan sets no limit.
+ */
+export function goalsOf({ host, require: { messagesPerOp, stable, availability } }: Plan): Goals | undefined {
+  const isAsked = [messagesPerOp, stable, availability].some((goal) => goal !== undefined);
+  return isAsked || hosts[host].runs === 'maelstrom' ? { messagesPerOp, stable, availability } : undefined;
+}

@@ -1,0 +1,208 @@
+/**
+ * Prepares the check of a history file: samples its ops, reads the plan next to it, and lets `interpret.ts` interpret
+ * both.
+ */
+import { existsSync } from 'node:fs';
+import type { SystemInvariants } from '../../checkers/invariants/invariants.ts';
+import { historyAt } from '../../history/find.ts';
+import type { Json } from '../../history/op.ts';
+import { FORMATS, readOps, type FormatName } from '../../history/reader.ts';
+import type { Plan } from '../plan/index.ts';
+import { findRunFolder } from '../store/run-folder.ts';
+import { historyJudgeOptions } from './history-options.ts';
+import type { Progress } from './check-progress.ts';
+import type { JudgeOptions } from './judge.ts';
+import { aboutOf } from './interpretation-text.ts';
+import type { Interpretation, UserOptions } from './interpretation.ts';
+import { keySourceOf, interpretationOf } from './interpret.ts';
+import { readMeant } from '../interpret/read-meant.ts';
+import { HeapMonitor } from './heap-monitor.ts';
+import { HistoryProfiler, type HistoryProfile } from './history-profile.ts';
+import { AmbiguousHistoryError } from '../interpret/ambiguous-history-error.ts';
+
+/** The user's options. */
+export interface CheckRequest extends UserOptions {
+  /** The check timeout in ms. */
+  readonly timeout: number;
+  /** True if the user chose no timeout. */
+  readonly isTimeoutDefault?: boolean;
+  /** The memory limit in bytes. */
+  readonly memory: number;
+  /** True if the user chose no memory limit. The default limit applies only to linearizability searches. */
+  readonly isMemoryDefault?: boolean;
+  readonly algorithm?: NonNullable<JudgeOptions['linearizable']>['algorithm'];
+  /** The path of the witness file. */
+  readonly witness?: string;
+}
+
+export interface Prepared {
+  /** The path of the history file. */
+  readonly history: string;
+  readonly meaning: Interpretation;
+  readonly model: string;
+  readonly initial: Json;
+  /** A description of the format, model and keys. */
+  readonly about: string;
+  /** Whether the interpretation is based on all ops, not a sample. */
+  readonly isSure: boolean;
+  judgeOptions(progress: Progress): JudgeOptions;
+}
+
+/** The minimum number of client ops sampled to interpret a history. */
+const SURVEYED = 1000;
+
+/** Samples the start of the history. With `whole`, reads and validates all of it. */
+export async function prepare(
+  path: string,
+  checkRequest: CheckRequest,
+  whole: boolean,
+  progress: Progress,
+): Promise<Prepared> {
+  const history = historyAt(path);
+  const plan = await planBeside(history, checkRequest);
+  const found = await understood(history, plan, checkRequest, whole, progress);
+  const { format, meaning } = found;
+  const invariants = meaning.checks.includes('invariants') ? await invariantsOf(history, plan) : undefined;
+  const about = historyJudgeOptions(meaning, plan, checkRequest.timeout, checkRequest.ownModel, invariants);
+  const needsModule =
+    meaning.model?.from === 'plan' || (meaning.model === undefined && meaning.checks.includes('workload'));
+  const module = meaning.model?.value ?? plan?.workload.name;
+  const asked = needsModule && module !== undefined ? await withoutModules(about, history, module) : about;
+  if (whole) await readMeant(history, () => {}, asked.reading);
+  const { memory, witness, algorithm } = checkRequest;
+  const room = new HeapMonitor();
+  return {
+    history,
+    meaning,
+    model: meaning.model?.value ?? 'register',
+    initial: meaning.initial.value,
+    about: `${FORMATS[format]}, ${aboutOf(meaning)}`,
+    isSure: found.isWhole,
+    judgeOptions: (progress) => ({
+      ...asked,
+      isTimeoutDefault: checkRequest.isTimeoutDefault === true,
+      limits: limitsOf(checkRequest, meaning),
+      linearizable: {
+        ...asked.linearizable,
+        memory,
+        witness: witness !== undefined,
+        ...(algorithm !== undefined && { algorithm }),
+        onProgress: (decided, keys) => progress.checked(history, decided, keys),
+      },
+      reading: {
+        ...asked.reading,
+        onProgress: (bytes) => {
+          progress.read(history, bytes);
+          room.check(history, bytes);
+          return undefined;
+        },
+      },
+    }),
+  };
+}
+
+/** Returns the limits that the user set, starting now. With a model, `memory` limits the search of each key instead. */
+export function limitsOf(
+  { timeout, isTimeoutDefault, memory, isMemoryDefault }: CheckRequest,
+  { model }: Pick<Interpretation, 'model'>,
+): JudgeOptions['limits'] {
+  if (isTimeoutDefault && isMemoryDefault) return undefined;
+  return {
+    deadline: isTimeoutDefault ? undefined : performance.now() + timeout,
+    memory: isMemoryDefault || model !== undefined ? undefined : memory,
+  };
+}
+
+interface Understood {
+  readonly format: FormatName;
+  readonly meaning: Interpretation;
+  readonly isWhole: boolean;
+}
+
+/** Interprets the history from a sample, and falls back to the whole file if the sample is ambiguous. */
+async function understood(
+  history: string,
+  plan: Plan | undefined,
+  checkRequest: CheckRequest,
+  whole: boolean,
+  progress: Progress,
+): Promise<Understood> {
+  const { format, profile, isWhole } = await surveyOf(history, checkRequest, whole, progress);
+  const isEnough = isWhole || plan !== undefined || hasAnswers(profile);
+  try {
+    if (isEnough) return { format, isWhole, meaning: interpretationOf(profile, format, plan, checkRequest) };
+  } catch (error) {
+    if (!(error instanceof AmbiguousHistoryError)) throw error;
+    if (isWhole) throw new AmbiguousHistoryError(`${history}: ${error.message}`);
+  }
+  return understood(history, plan, checkRequest, true, progress);
+}
+
+function hasAnswers({ functions }: HistoryProfile): boolean {
+  return [...functions.values()].some(({ answered }) => answered.size > 0);
+}
+
+async function surveyOf(
+  history: string,
+  { key, map }: CheckRequest,
+  whole: boolean,
+  progress: Progress,
+): Promise<{ readonly format: FormatName; readonly profile: HistoryProfile; readonly isWhole: boolean }> {
+  const surveyor = new HistoryProfiler();
+  let isWhole = true;
+  const format = await readOps(history, (op) => surveyor.push(op), {
+    ...(key !== undefined && key !== 'value' && { key: keySourceOf(key) }),
+    aliases: map,
+    onProgress: (bytes) => {
+      progress.read(history, bytes);
+      if (whole || surveyor.ops < SURVEYED) return undefined;
+      isWhole = false;
+      return 'stop';
+    },
+  });
+  return { format, profile: surveyor.finish(), isWhole };
+}
+
+/** Imported lazily: most histories have no plan, and loading the plan code would slow down small checks. */
+const recordedPlan = () => import('./recorded-plan.ts');
+
+/** Skips the checks that need the model of a user's workload module, which is not loaded. */
+async function withoutModules<T extends JudgeOptions>(
+  asked: T,
+  history: string,
+  workload: string,
+): Promise<T> {
+  const { isSystemPath, notCheckedAgain } = await recordedPlan();
+  const folder = findRunFolder(history);
+  if (!isSystemPath(workload) || folder === undefined) return asked;
+  return { ...asked, workload: { missing: (check) => notCheckedAgain(check, workload, folder.verdict) } };
+}
+
+async function invariantsOf(history: string, plan: Plan | undefined): Promise<SystemInvariants> {
+  const folder = findRunFolder(history);
+  if (plan === undefined || folder === undefined) {
+    throw new AmbiguousHistoryError(
+      `${history}: checking invariants requires the run’s plan; pass a run folder`,
+    );
+  }
+  const { invariantsBeside } = await recordedPlan();
+  return invariantsBeside(plan, folder.verdict);
+}
+
+/**
+ * Returns the plan in the history's run folder, if any. Throws `AmbiguousHistoryError` if the plan is unreadable,
+ * because it may require more checks than the history suggests.
+ */
+async function planBeside(
+  history: string,
+  { checker, model, workload }: CheckRequest,
+): Promise<Plan | undefined> {
+  const folder = findRunFolder(history);
+  if (folder === undefined || !existsSync(folder.plan)) return undefined;
+  const loaded = await (await recordedPlan()).readPlan(folder.plan);
+  if ('plan' in loaded) return loaded.plan;
+  if (checker !== undefined && (model ?? workload) !== undefined) return undefined;
+  throw new AmbiguousHistoryError(
+    `cannot read the plan next to ${history}; fix it, or pass both --checker and --model\n${loaded.problems}`,
+  );
+}

@@ -1,0 +1,173 @@
+/** Validates a plan for a system that is already running (`system.at`). */
+import type { SystemEntry } from '../../fields/catalogue.ts';
+import { own, quoted, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
+import { COMMAND_FAULTS } from '../../hosts/attached/settings.ts';
+import { definesClient, describesProgram, FUNCTIONS } from '../../programs/fields.ts';
+import { optionValue } from '../option-value.ts';
+import { checkPlaceholders, entriesOf } from '../placeholders.ts';
+
+const ONLY_WITH_AT = ['login', 'tls', 'faults'];
+const FOR_STARTING =
+  'command processes kinds names args program bin files setup stop user version ports marks protocol'.split(
+    ' ',
+  );
+
+const mistake = (path: Path, message: string, hint?: string): Diagnostic[] => [
+  { path, at: 'name', message, ...(hint !== undefined && { hint }) },
+];
+
+/** `named` is the entry of the system that the plan names, without the plan's fields. */
+export function checkAttached(data: unknown, named: SystemEntry | undefined): Diagnostic[] {
+  const system = own(data, 'system');
+  const given = (fields: readonly string[]): string[] =>
+    fields.filter((field) => own(system, field) !== undefined);
+  if (own(system, 'at') === undefined)
+    return given(ONLY_WITH_AT).flatMap((field) =>
+      mistake(
+        ['system', field],
+        `${quoted(field)} applies only to a running system`,
+        'add `at`, or remove this field',
+      ),
+    );
+  return [
+    ...(entriesOf(own(system, 'at')).length === 0 ? mistake(['system', 'at'], '`at` names no node') : []),
+    ...given(FOR_STARTING).flatMap((field) =>
+      mistake(
+        ['system', field],
+        `${quoted(field)} has no effect on a running system`,
+        'remove this field, or `at`',
+      ),
+    ),
+    ...(own(own(system, 'ready'), 'log') === undefined
+      ? []
+      : mistake(['system', 'ready', 'log'], 'the output of a running system is not visible')),
+    ...(describesProgram(system) || named === undefined ? [] : checkNamed(system, named)),
+    ...checkLogin(system),
+    ...checkRequests(own(system, 'client')),
+    ...checkFaults(data, describesProgram(system)),
+  ];
+}
+
+function checkNamed(system: unknown, { attach, nodes, options }: SystemEntry): Diagnostic[] {
+  if (attach === undefined)
+    return mistake(
+      ['system', 'at'],
+      `system ${quoted(String(own(system, 'name')))} cannot connect to running nodes`,
+      'remove `name`, and describe the client with `client`',
+    );
+  const count = entriesOf(own(system, 'at')).length;
+  const ineffective = entriesOf(own(system, 'options')).filter(([name, value]) => {
+    const spec = Object.hasOwn(options, name) ? options[name] : undefined;
+    // Accept an option that has its default value, because the plan in a run folder lists every option.
+    return (
+      spec !== undefined &&
+      !attach.options.includes(name) &&
+      optionValue(value as string, spec) !== spec.default
+    );
+  });
+  return [
+    ...(count > nodes.max
+      ? mistake(['system', 'at'], `\`at\` has ${count} nodes, but this system has at most ${nodes.max}`)
+      : []),
+    ...ineffective.flatMap(([name]) =>
+      mistake(
+        ['system', 'options', name],
+        `option ${quoted(name)} configures the servers, so it has no effect on a running system`,
+      ),
+    ),
+  ];
+}
+
+function checkLogin(system: unknown): Diagnostic[] {
+  const [login, client, tls] = [own(system, 'login'), own(system, 'client'), own(system, 'tls')];
+  const has = (field: string): boolean => own(login, field) !== undefined;
+  const at = (field: string): Path => ['system', 'login', field];
+  return [
+    ...(own(client, 'password') === undefined
+      ? []
+      : mistake(
+          ['system', 'client', 'password'],
+          'this password would be saved with each run',
+          'use `system.login`',
+        )),
+    ...(has('token') && has('password') ? mistake(at('token'), 'give either `token` or `password`') : []),
+    ...(has('token') && !definesClient(client)
+      ? mistake(at('token'), 'this client logs in with `user` and `password`')
+      : []),
+    ...(has('header') && !has('token') ? mistake(at('header'), '`header` needs `token`') : []),
+    ...((has('password') || has('token') || tls !== undefined) && own(client, 'program') !== undefined
+      ? mistake(
+          ['system', tls === undefined ? 'login' : 'tls'],
+          'a client program receives only the host of each node',
+          'let the program read its own settings from the environment',
+        )
+      : []),
+    ...((own(tls, 'cert') === undefined) !== (own(tls, 'key') === undefined)
+      ? mistake(['system', 'tls'], '`cert` and `key` must be given together')
+      : []),
+  ];
+}
+
+/** Rejects HTTP requests that omit the key. The key has a per-run prefix, which keeps the data of runs separate. */
+function checkRequests(client: unknown): Diagnostic[] {
+  if (own(client, 'http') === undefined) return [];
+  const requests = [
+    ...FUNCTIONS.map((name) => [[name], own(client, name)] as const),
+    ...entriesOf(own(client, 'requests')).map(([name, request]) => [['requests', name], request] as const),
+  ];
+  const hasKey = (value: unknown): boolean => JSON.stringify(value ?? null).includes('{key}');
+  return requests
+    .filter(([, request]) => request !== undefined && !hasKey(request) && !hasKey(own(client, 'headers')))
+    .flatMap(([path]) =>
+      mistake(
+        ['system', 'client', ...path],
+        'this request has no `{key}`, so it would use the data of earlier runs',
+        "`{key}` starts with the run's prefix; for an operation without a key, it is the prefix alone",
+      ),
+    );
+}
+
+function checkFaults(data: unknown, isDescribed: boolean): Diagnostic[] {
+  const system = own(data, 'system');
+  const hasProbe =
+    !isDescribed ||
+    [own(system, 'ready'), own(system, 'status'), own(own(system, 'client'), 'http')].some(
+      (probe) => probe !== undefined,
+    );
+  return COMMAND_FAULTS.flatMap((fault) => {
+    const commands = own(own(system, 'faults'), fault);
+    const path = ['system', 'faults', fault];
+    if (commands === undefined)
+      return usesOf(fault, data).flatMap((use) =>
+        mistake(
+          use,
+          `a running system needs commands for fault ${quoted(fault)}`,
+          `add \`system.faults.${fault}\` with \`start\` and \`stop\``,
+        ),
+      );
+    const isOfLinks = fault === 'partition';
+    const words = [...(isOfLinks ? ['from', 'to', 'fromHost', 'toHost'] : ['node', 'host']), 'folder'];
+    const isBlind = own(commands, 'seen') === undefined && (isOfLinks || !hasProbe);
+    return [
+      ...checkPlaceholders(path, commands, words),
+      ...(isBlind
+        ? mistake(
+            path,
+            'nothing shows whether this fault takes effect',
+            isOfLinks ? 'add `seen`' : 'add `seen`, or `ready` or `status` to the system',
+          )
+        : []),
+    ];
+  });
+}
+
+function usesOf(fault: string, data: unknown): readonly Path[] {
+  return ['nemesis', 'schedule'].flatMap((field) => {
+    const entries = own(data, field);
+    return Array.isArray(entries)
+      ? entries.flatMap((entry: unknown, index) =>
+          own(entry, 'fault') === fault ? [[field, index, 'fault']] : [],
+        )
+      : [];
+  });
+}

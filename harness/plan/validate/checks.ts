@@ -1,0 +1,68 @@
+/**
+ * Validates the plan's checks against the workload's operations and model and the system's invariants. A check that
+ * does not apply would make every run `unknown`.
+ */
+import { checkersByName, unsupportedFunctions } from '../../../checkers/catalogue.ts';
+import type { SystemEntry, WorkloadEntry } from '../../fields/catalogue.ts';
+import { oneOf, own, quoted, type Diagnostic } from '../../fields/diagnostic.ts';
+import { invokedBy } from '../offered.ts';
+import { CHECKS, type CheckName } from '../plan.ts';
+
+export function checkChecks(
+  checks: unknown,
+  workload: unknown,
+  { functions, hasModel, check: ownCheck }: WorkloadEntry,
+  system: SystemEntry | undefined,
+): Diagnostic[] {
+  if (!Array.isArray(checks)) return [];
+  const invoked = invokedBy(workload, functions);
+  const unfit = (check: CheckName): Pick<Diagnostic, 'message' | 'hint'> | undefined => {
+    const words = checkersByName[check].functions;
+    if (check === 'invariants' && system?.hasInvariants === false) {
+      const message = `check ${quoted(check)} does not apply: this system has no invariants`;
+      return {
+        message,
+        hint: '`faultline list invariants` shows the built-in ones; a custom system exports its own as `invariants`',
+      };
+    }
+    if (check === 'workload' && ownCheck === undefined)
+      return { message: `check ${quoted(check)} does not apply: this workload has no \`check\` function` };
+    if (words === undefined && !hasModel)
+      return { message: `check ${quoted(check)} needs a model, and this workload has none` };
+    const unknown = unsupportedFunctions(check, invoked);
+    if (unknown.length === 0 || !Array.isArray(words)) return undefined;
+    const message = `check ${quoted(check)} does not support this workload's ${unknown.map(quoted).join(', ')}`;
+    return { message, hint: `the check supports ${words.map(quoted).join(', ')}` };
+  };
+  const nameOf = (check: unknown): unknown =>
+    own(check, 'transactions') === undefined ? check : 'transactions';
+  const fitting = CHECKS.filter((check) => unfit(check) === undefined);
+  return checks.flatMap((given: unknown, index) => {
+    const check = CHECKS.find((known) => known === nameOf(given));
+    const problem = check && unfit(check);
+    return problem ? [{ path: ['checks', index], at: 'value', expected: oneOf(fitting), ...problem }] : [];
+  });
+}
+
+/** Rejects a `durableAfter` that no check would use. */
+export function checkDurableAfter(data: unknown, workload: WorkloadEntry | undefined): Diagnostic[] {
+  const checks = own(data, 'checks') ?? workload?.checks;
+  if (own(data, 'durableAfter') === undefined || !Array.isArray(checks)) return [];
+  if (checks.includes('set') || checks.includes('set-full')) return [];
+  const message = '`durableAfter` applies only to the checks `set` and `set-full`';
+  return [{ path: ['durableAfter'], at: 'name', message, hint: 'use the workload `set`' }];
+}
+
+/** Rejects a plan in which `isolation` and `{ transactions: … }` name different levels. */
+export function checkLevels(data: unknown): Diagnostic[] {
+  const checks = own(data, 'checks');
+  const said = (Array.isArray(checks) ? checks : []).map((check: unknown) => own(check, 'transactions'));
+  const first = own(data, 'isolation') ?? said.find((level) => level !== undefined);
+  return said.flatMap((level, index): Diagnostic[] => {
+    if (level === undefined || level === first) return [];
+    const message = `the isolation level is already set to ${quoted(String(first))} elsewhere in this plan`;
+    return [
+      { path: ['checks', index, 'transactions'], at: 'value', message, hint: 'set the level only once' },
+    ];
+  });
+}

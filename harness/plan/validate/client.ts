@@ -1,0 +1,175 @@
+/** Validates `system.client`: every field must apply to the kind of client, and Node must accept every request. */
+import { validateHeaderName, validateHeaderValue } from 'node:http';
+import { statusesOf } from '../../programs/clients/http-response.ts';
+import { FUNCTIONS } from '../../programs/fields.ts';
+import { REQUEST_WORDS } from '../../programs/template-vars.ts';
+import { own, quoted, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
+import { checkPlaceholders, entriesOf } from '../placeholders.ts';
+import { dialectOf } from '../../programs/sql-client.ts';
+import { sqlFields } from '../../programs/sql-fields.ts';
+import { checkSqlClient } from './sql.ts';
+
+const PATH = ['system', 'client'];
+/** The kinds of client. Exactly one must be given. */
+const KINDS = ['http', 'module', 'program', 'sql'];
+/** The kinds of client to which a field applies. */
+const APPLIES_TO: { readonly [field: string]: readonly string[] } = {
+  ...Object.fromEntries([...FUNCTIONS, 'requests', 'refused', 'headers'].map((field) => [field, ['http']])),
+  ...Object.fromEntries(Object.keys(sqlFields).map((field) => [field, ['sql']])),
+  append: ['http', 'sql'],
+  clients: ['program'],
+  options: ['module', 'program'],
+};
+
+export function checkClient(client: unknown): Diagnostic[] {
+  if (client === undefined) {
+    const message = 'missing field `client`, which defines how to send requests to the program';
+    return [
+      {
+        path: PATH,
+        at: 'name',
+        message,
+        expected: 'client: { http: … }, { module: … }, { program: … } or { sql: … }',
+      },
+    ];
+  }
+  if (typeof client !== 'object' || client === null || Array.isArray(client)) return [];
+  const kinds = KINDS.filter((kind) => own(client, kind) !== undefined);
+  const [kind] = kinds;
+  if (kind === undefined || kinds.length > 1) {
+    const message =
+      kind === undefined
+        ? 'the client has no `http`, `module`, `program` or `sql`'
+        : `${kinds.map(quoted).join(' and ')} are mutually exclusive`;
+    return [{ path: PATH, at: 'value', message, expected: 'one of http, module, program, sql' }];
+  }
+  const foreign = Object.entries(APPLIES_TO)
+    .filter(([field, kinds]) => own(client, field) !== undefined && !kinds.includes(kind))
+    .map(([field, kinds]): Diagnostic => {
+      const message = `${quoted(field)} applies only to a client with ${kinds.map(quoted).join(' or ')}`;
+      return { path: [...PATH, field], at: 'name', message, hint: 'remove this field' };
+    });
+  if (kind === 'sql') return [...foreign, ...checkSqlClient(client, dialectOf(client))];
+  if (kind === 'http') return [...foreign, ...checkHttpClient(client)];
+  const mistakes = [...foreign, ...checkClientCommand(own(client, 'program'))];
+  if (own(client, 'operations') !== undefined) return mistakes;
+  const message = 'missing field `operations`, which lists the operations that this client supports';
+  return [
+    ...mistakes,
+    { path: [...PATH, 'operations'], at: 'name', message, expected: 'a list such as [get, put, cas]' },
+  ];
+}
+
+/** Rejects node placeholders in the command of a client program, because one client process serves several nodes. */
+function checkClientCommand(command: unknown): Diagnostic[] {
+  const word = /(?<!\{)\{(node|number|ip|host|data)\}/.exec([command].flat().join(' '))?.[0];
+  if (word === undefined) return [];
+  const message = `${quoted(word)} is not replaced in the command of a client program`;
+  return [
+    { path: [...PATH, 'program'], at: 'value', message, hint: 'each request has `node` and `address`' },
+  ];
+}
+
+function checkHttpClient(client: unknown): Diagnostic[] {
+  const direct = FUNCTIONS.filter((name) => own(client, name) !== undefined) as readonly string[];
+  const others = entriesOf(own(client, 'requests'));
+  const listed = own(client, 'operations');
+  return [
+    ...checkHeaders([...PATH, 'headers'], own(client, 'headers')),
+    ...direct.flatMap((name) => checkRequest([...PATH, name], own(client, name))),
+    ...others.flatMap(([name, request]): Diagnostic[] => {
+      const path = [...PATH, 'requests', name];
+      if (!direct.includes(name)) return checkRequest(path, request);
+      return [{ path, at: 'name', message: `${quoted(name)} is defined twice`, hint: 'keep one of them' }];
+    }),
+    ...(Array.isArray(listed) ? listed : []).flatMap((name: unknown, index): Diagnostic[] => {
+      if (direct.includes(String(name)) || others.some(([other]) => other === name)) return [];
+      const message = `no request is defined for ${quoted(String(name))}`;
+      return [
+        {
+          path: [...PATH, 'operations', index],
+          at: 'value',
+          message,
+          hint: 'define one, or remove `operations`',
+        },
+      ];
+    }),
+  ];
+}
+
+function checkRequest(path: Path, request: unknown): Diagnostic[] {
+  if (typeof request === 'string' || Array.isArray(request))
+    return [{ path, at: 'value', message: 'expected a request, such as `{ do: POST /{key}, ok: 200 }`' }];
+  const mistakes = [
+    ...['do', 'body', 'json', 'headers'].flatMap((field) =>
+      checkPlaceholders([...path, field], own(request, field), REQUEST_WORDS),
+    ),
+    ...checkRequestLine([...path, 'do'], own(request, 'do')),
+    ...checkHeaders([...path, 'headers'], own(request, 'headers')),
+  ];
+  if (own(request, 'body') !== undefined && own(request, 'json') !== undefined)
+    mistakes.push({
+      path: [...path, 'json'],
+      at: 'name',
+      message: '`body` and `json` are mutually exclusive',
+    });
+  const meanings = new Map<number, string>();
+  for (const field of ['ok', 'mismatch', 'refused']) {
+    for (const status of new Set(statusesOf(own(request, field)))) {
+      const earlier = meanings.get(status);
+      meanings.set(status, field);
+      if (earlier === undefined || Number.isNaN(status)) continue;
+      const message = `status ${status} is already listed under ${quoted(earlier)}`;
+      const hint = `if the body tells them apart, select the flag: \`ok: { ${status}: json.succeeded }\``;
+      mistakes.push({ path: [...path, field], at: 'value', message, hint });
+    }
+  }
+  return mistakes;
+}
+
+/** Checks `GET /path` or `GET :8080/path`. */
+export function checkRequestLine(path: Path, line: unknown): Diagnostic[] {
+  const [, port, target = ''] = /^[A-Z]+ (?::(\d+))?(\/\S*)$/.exec(String(line)) ?? [];
+  if (port !== undefined && (Number(port) < 1 || Number(port) > 65_535))
+    return [
+      { path, at: 'value', message: `${port} is not a valid port`, expected: 'a port from 1 to 65535' },
+    ];
+  const character = /[^\u0021-\u00ff]/u.exec(target)?.[0];
+  if (character === undefined) return [];
+  const message = `a request path cannot contain ${JSON.stringify(character)}`;
+  return [
+    {
+      path,
+      at: 'value',
+      message,
+      hint: `write it as ${encodeURIComponent(Buffer.from(character).toString())}`,
+    },
+  ];
+}
+
+function checkHeaders(path: Path, headers: unknown): Diagnostic[] {
+  return entriesOf(headers).flatMap(([name, value]): Diagnostic[] => {
+    const place = [...path, name];
+    if (throws(() => validateHeaderName(name)))
+      return [{ path: place, at: 'name', message: `${JSON.stringify(name)} is not a valid header name` }];
+    if (name.toLowerCase() === 'trailer')
+      return [
+        { path: place, at: 'name', message: 'requests cannot have trailers', hint: 'remove this header' },
+      ];
+    const character = [...String(value)].find((one) => throws(() => validateHeaderValue(name, one)));
+    if (character === undefined) return [];
+    const message = `the value of header ${quoted(name)} cannot contain ${JSON.stringify(character)}`;
+    const hint =
+      character === '\n' && 'a YAML block ends with a line break unless it starts with `|-` or `>-`';
+    return [{ path: place, at: 'value', message, ...(hint && { hint }) }];
+  });
+}
+
+function throws(run: () => void): boolean {
+  try {
+    run();
+    return false;
+  } catch {
+    return true;
+  }
+}

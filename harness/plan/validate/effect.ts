@@ -1,0 +1,64 @@
+/** Rejects settings that a system would accept but ignore or misread, given the rest of the plan. */
+import type { OptionValues } from '../../../systems/contract.ts';
+import type { SystemEntry, WorkloadEntry } from '../../fields/catalogue.ts';
+import { oneOf, own, quoted, type Diagnostic } from '../../fields/diagnostic.ts';
+import { wordsOf } from '../offered.ts';
+import { parseDuration } from '../../fields/units.ts';
+
+const DEFAULT_OP_TIMEOUT = 1000;
+
+export function checkEffect(data: unknown, system: SystemEntry, workload: WorkloadEntry): Diagnostic[] {
+  const operations = wordsOf(own(data, 'workload'), workload);
+  return [
+    ...checkObject(own(data, 'workload'), system, workload, operations),
+    ...checkOptions(data, system, operations),
+  ];
+}
+
+/** Checks that the client supports the workload's object type, which determines the meaning of `add` and `read`. */
+function checkObject(
+  given: unknown,
+  { objects = {}, operations: offered }: SystemEntry,
+  { object, needs }: WorkloadEntry,
+  operations: readonly string[],
+): Diagnostic[] {
+  // Skip this check if the client lacks one of the workload's operations, which is reported elsewhere.
+  if (!needs.every((f) => offered.includes(f)) && own(given, 'ops') === undefined) return [];
+  const f = operations.find((one) => Object.hasOwn(objects, one) && !objects[one]!.includes(object ?? ''));
+  if (f === undefined) return [];
+  const path = ['workload', own(given, 'name') === undefined ? 'model' : 'name'];
+  if (object !== undefined) {
+    const message = `this system's client has no ${quoted(f)} for an object of type ${quoted(object)}`;
+    return [{ path, at: 'value', message, expected: `an object type that is ${oneOf(objects[f]!)}` }];
+  }
+  const message = `the workload does not say which type of object ${quoted(f)} applies to`;
+  return [{ path, at: 'value', message, hint: `give the workload an \`object\`: ${oneOf(objects[f]!)}` }];
+}
+
+function checkOptions(data: unknown, system: SystemEntry, operations: readonly string[]): Diagnostic[] {
+  if (system.ineffectiveOptions === undefined) return [];
+  const given = own(own(data, 'system'), 'options');
+  const options = Object.fromEntries(
+    Object.entries(system.options).map(([name, spec]) => {
+      const value = own(given, name);
+      return [name, (spec.kind === 'duration' ? milliseconds(value) : value) ?? spec.default];
+    }),
+  ) as OptionValues;
+  const reasons = system.ineffectiveOptions({
+    options,
+    operations,
+    nodes: Number(own(own(data, 'system'), 'nodes') ?? system.nodes.default),
+    opTimeout: milliseconds(own(own(data, 'workload'), 'opTimeout')) ?? DEFAULT_OP_TIMEOUT,
+  });
+  // Never reject a default value, because the plan saved in a run folder lists every option.
+  return Object.entries(reasons).flatMap(([name, reason]): Diagnostic[] => {
+    if (reason === false || options[name] === system.options[name]?.default) return [];
+    const message = `${quoted(`${name}: ${String(own(given, name))}`)} would have no effect: ${reason}`;
+    return [{ path: ['system', 'options', name], at: 'value', message, hint: 'remove this option' }];
+  });
+}
+
+function milliseconds(value: unknown): number | undefined {
+  const parsed = parseDuration(value, { min: 0, max: Infinity });
+  return 'value' in parsed ? parsed.value : undefined;
+}

@@ -1,0 +1,165 @@
+/**
+ * Validates the `explore` section and mark names against the system, the workload and the host. Works on the raw
+ * plan and skips values that schema validation has already rejected.
+ */
+import type { Catalogue, SystemEntry, WorkloadEntry } from '../../fields/catalogue.ts';
+import {
+  lookup,
+  oneOf,
+  own,
+  quoted,
+  unknownWord,
+  wrongValue,
+  type Diagnostic,
+  type Path,
+} from '../../fields/diagnostic.ts';
+import { hostOf } from '../host-of.ts';
+import { parseDuration, parseRate } from '../../fields/units.ts';
+
+/** Validates one value of a system option. */
+type CheckOption = (path: Path, value: unknown, spec: SystemEntry['options'][string]) => Diagnostic[];
+
+export function checkExplore(
+  data: unknown,
+  system: SystemEntry | undefined,
+  workload: WorkloadEntry | undefined,
+  catalogue: Catalogue,
+  checkOption: CheckOption,
+): Diagnostic[] {
+  const explore = own(data, 'explore');
+  return [
+    ...checkRanges(explore),
+    ...(system ? checkNodes(own(explore, 'nodes'), system) : []),
+    ...(system ? checkOptions(own(explore, 'options'), system, checkOption) : []),
+    ...(workload ? checkOps(own(explore, 'ops'), workload) : []),
+    ...checkFaults(own(explore, 'faults'), exploredHost(data, system, catalogue), catalogue),
+    ...(system ? checkFinds(own(explore, 'finds'), system) : []),
+    ...(system ? checkMarks(['explore', 'triggers'], own(explore, 'triggers'), system) : []),
+    ...(system ? checkMarks(['require', 'marks'], own(own(data, 'require'), 'marks'), system) : []),
+  ];
+}
+
+/** One raw value from a list or range, with its path in the plan. */
+interface Held {
+  readonly path: Path;
+  readonly value: unknown;
+}
+
+function heldBy(path: Path, choice: unknown): readonly Held[] {
+  if (choice === undefined || choice === null) return [];
+  if (Array.isArray(choice))
+    return choice.map((value: unknown, index) => ({ path: [...path, index], value }));
+  if (typeof choice !== 'object') return [{ path, value: choice }];
+  return ['min', 'max'].flatMap((end) => {
+    const value = own(choice, end);
+    return value === undefined ? [] : [{ path: [...path, end], value }];
+  });
+}
+
+/** The `explore` fields whose entries are each a list or range. */
+const MAPPINGS = ['options', 'ops', 'sim'];
+
+/** Checks that every range is finite and has min <= max. */
+function checkRanges(explore: unknown): Diagnostic[] {
+  return entriesOf(explore).flatMap(([field, choice]) =>
+    MAPPINGS.includes(field)
+      ? entriesOf(choice).flatMap(([name, inner]) => checkRange(['explore', field, name], inner))
+      : checkRange(['explore', field], choice),
+  );
+}
+
+function checkRange(path: Path, choice: unknown): Diagnostic[] {
+  const [min, max] = [magnitude(own(choice, 'min')), magnitude(own(choice, 'max'))];
+  if (min === Infinity || max === Infinity) {
+    const hint = 'use a list instead: [500/s, max]';
+    return [
+      { path, at: 'value', message: 'a range must be finite, so it cannot include the rate `max`', hint },
+    ];
+  }
+  if (min === undefined || max === undefined || min <= max) return [];
+  return [{ path, at: 'value', message: 'min is greater than max', hint: 'swap them' }];
+}
+
+function magnitude(value: unknown): number | undefined {
+  if (typeof value === 'number') return value;
+  for (const parsed of [parseDuration(value), parseRate(value)]) if ('value' in parsed) return parsed.value;
+  return undefined;
+}
+
+function checkNodes(choice: unknown, { nodes: { min, max } }: SystemEntry): Diagnostic[] {
+  return heldBy(['explore', 'nodes'], choice).flatMap(({ path, value }) =>
+    typeof value === 'number' && Number.isInteger(value) && value >= 1 && (value < min || value > max)
+      ? [wrongValue(path, value, `${min} to ${max} nodes for this system`)]
+      : [],
+  );
+}
+
+function checkOptions(choices: unknown, { options }: SystemEntry, checkOption: CheckOption): Diagnostic[] {
+  return entriesOf(choices).flatMap(([option, choice]) => {
+    const path = ['explore', 'options', option];
+    const spec = lookup(options, option);
+    if (spec === undefined)
+      return [{ ...unknownWord(path, 'option', option, Object.keys(options)), at: 'name' as const }];
+    if (spec.kind === 'flag' && own(choice, 'min') !== undefined)
+      return [wrongValue(path, choice, 'true, false, or [true, false]')];
+    if (spec.kind === 'choice' && own(choice, 'min') !== undefined)
+      return [wrongValue(path, choice, `${oneOf(spec.values)}, or a list of them`)];
+    if (spec.kind === 'text' && own(choice, 'min') !== undefined)
+      return [wrongValue(path, choice, 'a string or a list of strings')];
+    return heldBy(path, choice).flatMap((held) => checkOption(held.path, held.value, spec));
+  });
+}
+
+function checkOps(choices: unknown, { functions }: WorkloadEntry): Diagnostic[] {
+  const known = Object.keys(functions);
+  const named = entriesOf(choices);
+  const unknown = named.flatMap(([f]) =>
+    known.includes(f)
+      ? []
+      : [{ ...unknownWord(['explore', 'ops', f], 'function', f, known), at: 'name' as const }],
+  );
+  const never = ([f, choice]: [string, unknown]): boolean =>
+    known.includes(f) && heldBy([], choice).every(({ value }) => value === 0);
+  if (unknown.length > 0 || named.length === 0 || !named.every(never)) return unknown;
+  const message = 'no operation ever has a weight above 0';
+  return [{ path: ['explore', 'ops'], at: 'value', message, expected: `a weight for ${oneOf(known)}` }];
+}
+
+/** A system that can be simulated is explored on `sim`, regardless of the plan's `host`. */
+function exploredHost(data: unknown, system: SystemEntry | undefined, { hosts }: Catalogue): string {
+  return system?.isProgram === true ? String(hostOf(data, system, hosts)) : 'sim';
+}
+
+function checkFaults(named: unknown, name: string, { hosts }: Catalogue): Diagnostic[] {
+  const host = lookup(hosts, name);
+  if (!Array.isArray(named) || !host?.available) return [];
+  return named.flatMap((fault: unknown, index) => {
+    if (typeof fault !== 'string' || host.faults.some((known) => known === fault)) return [];
+    const message = `host ${quoted(name)} does not support fault ${quoted(fault)}`;
+    return [{ path: ['explore', 'faults', index], at: 'value', message, expected: oneOf(host.faults) }];
+  });
+}
+
+function checkFinds(finds: unknown, { bugs }: SystemEntry): Diagnostic[] {
+  if (!Array.isArray(finds)) return [];
+  return finds.flatMap((bug: unknown, index) =>
+    typeof bug !== 'string' || bug === '' || lookup(bugs, bug) !== undefined
+      ? []
+      : [unknownWord(['explore', 'finds', index], 'bug', bug, Object.keys(bugs))],
+  );
+}
+
+/** Checks mark names against those that the system declares. If the system declares none, any name is accepted. */
+function checkMarks(path: Path, marks: unknown, system: SystemEntry): Diagnostic[] {
+  const known = Object.keys(system.marks ?? {});
+  if (!Array.isArray(marks) || known.length === 0) return [];
+  return marks.flatMap((mark: unknown, index) =>
+    typeof mark !== 'string' || mark === '' || known.includes(mark)
+      ? []
+      : [unknownWord([...path, index], 'mark', mark, known)],
+  );
+}
+
+function entriesOf(value: unknown): [string, unknown][] {
+  return typeof value === 'object' && value !== null && !Array.isArray(value) ? Object.entries(value) : [];
+}

@@ -1,0 +1,276 @@
+/**
+ * The second validation pass: checks names against the catalogue and fields against each other. It works on the raw
+ * plan and skips values that the schema rejected, so that one error does not hide another.
+ */
+import { models } from 'porcupine-ts';
+import { needsValues, ownWorkload } from '../../../workloads/own.ts';
+import { hostNamed, runsPrograms } from '../../hosts/registry.ts';
+import { isSystemPath } from '../../hosts/system.ts';
+import type { Catalogue, SystemEntry, WorkloadEntry } from '../../fields/catalogue.ts';
+import { checkAttached } from './attached.ts';
+import { checkChecks, checkDurableAfter, checkLevels } from './checks.ts';
+import { checkEffect } from './effect.ts';
+import { checkExplore } from './explore.ts';
+import { checkSeesFiles } from './moments.ts';
+import { checkNemesis, settingOf } from './nemesis.ts';
+import { checkOperations } from './operations.ts';
+import { checkSchedule } from './schedule.ts';
+import { checkMaelstrom } from './maelstrom.ts';
+import { checkProgram } from './program.ts';
+import {
+  lookup,
+  missingField,
+  oneOf,
+  own,
+  quoted,
+  unknownWord,
+  wrongValue,
+  type Diagnostic,
+  type Path,
+} from '../../fields/diagnostic.ts';
+import { nearest } from '../../fields/nearest.ts';
+import { hostOf, runsOn } from '../host-of.ts';
+import { checkNeeds } from '../offered.ts';
+import { entryOfSystem } from '../program.ts';
+import { describesProgram } from '../../programs/fields.ts';
+import { parseDuration } from '../../fields/units.ts';
+import { describedIn, entryOf } from '../workload-entry.ts';
+import type { OptionSpec } from '../../../systems/contract.ts';
+
+export function checkSemantics(data: unknown, catalogue: Catalogue): Diagnostic[] {
+  const [system, workload] = [own(data, 'system'), own(data, 'workload')];
+  const [systemName, workloadName] = [own(system, 'name'), own(workload, 'name')];
+  const knownSystem = entryOfSystem(system, meant(catalogue.systems, systemName));
+  const described = describedIn(workload);
+  const knownWorkload = described
+    ? entryOf(ownWorkload(described))
+    : meant(catalogue.workloads, workloadName);
+  return [
+    ...(describesProgram(system) ? [] : checkSystemName(system, catalogue)),
+    ...checkProgram(system, knownSystem),
+    ...checkAttached(data, meant(catalogue.systems, systemName)),
+    ...checkWorkloadName(workload, catalogue),
+    ...(knownSystem ? checkSystem(system, knownSystem) : []),
+    ...(knownWorkload ? checkOps(own(workload, 'ops'), knownWorkload) : []),
+    ...(knownSystem ? checkNeeds(workload, knownWorkload, knownSystem, catalogue.workloads) : []),
+    ...(knownWorkload ? checkChecks(own(data, 'checks'), workload, knownWorkload, knownSystem) : []),
+    ...(knownSystem && knownWorkload && !catalogue.isToRead
+      ? checkEffect(data, knownSystem, knownWorkload)
+      : []),
+    ...checkLevels(data),
+    ...checkDurableAfter(data, knownWorkload),
+    ...checkHost(hostOf(data, knownSystem, catalogue.hosts), knownSystem, catalogue),
+    ...checkNodeLimit(
+      own(system, 'nodes') ?? knownSystem?.nodes.default,
+      hostOf(data, knownSystem, catalogue.hosts),
+      catalogue,
+    ),
+    ...checkNemesis(data, knownSystem, catalogue),
+    ...checkExplore(data, knownSystem, knownWorkload, catalogue, checkOption),
+    ...checkSchedule(data, knownSystem, catalogue),
+    ...(own(data, 'traceFiles') === true
+      ? checkSeesFiles(['traceFiles'], settingOf(data, knownSystem, catalogue))
+      : []),
+    ...checkOperations(data, knownWorkload),
+    ...checkMaelstrom(data),
+  ];
+}
+
+/** Looks up `name`, falling back to the closest match so that validation can continue after a typo. */
+function meant<T>(table: { readonly [name: string]: T }, name: unknown): T | undefined {
+  if (typeof name !== 'string') return undefined;
+  return lookup(table, name) ?? lookup(table, nearest(name, Object.keys(table)));
+}
+
+function checkSystemName(system: unknown, catalogue: Catalogue): Diagnostic[] {
+  const path = ['system', 'name'];
+  const name = own(system, 'name');
+  if (name === undefined && typeof system === 'object' && system !== null && !Array.isArray(system)) {
+    return [missingField(path, 'the name of a system')];
+  }
+  if (typeof name !== 'string' || !isSystemPath(name)) {
+    return checkName(path, 'system', name, catalogue.systems).map((mistake) => ({
+      hint: 'refer to a custom system by its path, such as ./my-system',
+      ...mistake,
+    }));
+  }
+  return checkModule(path, name, catalogue.systems, catalogue);
+}
+
+/** Checks that the custom module at the absolute path `name` was loaded. */
+function checkModule(
+  path: Path,
+  name: string,
+  loaded: { readonly [path: string]: unknown },
+  { unusable = {}, isToRead = false }: Catalogue,
+): Diagnostic[] {
+  const message = lookup(unusable, name);
+  if (message !== undefined) return [{ path, at: 'value', message }];
+  if (isToRead || lookup(loaded, name) !== undefined) return [];
+  return [{ path, at: 'value', message: `the module ${quoted(name)} was not loaded` }];
+}
+
+function checkName(
+  path: Path,
+  what: string,
+  name: unknown,
+  table: { readonly [name: string]: unknown },
+): Diagnostic[] {
+  if (typeof name !== 'string' || lookup(table, name) !== undefined) return [];
+  return [unknownWord(path, what, name, Object.keys(table))];
+}
+
+/** A workload must have either `name` or `model`, but not both. */
+function checkWorkloadName(workload: unknown, catalogue: Catalogue): Diagnostic[] {
+  const [name, model, functions] = ['name', 'model', 'functions'].map((field) => own(workload, field));
+  if (model !== undefined) {
+    const both = '`name` and `model` are mutually exclusive: a named workload already has a model';
+    return [
+      ...(name === undefined
+        ? []
+        : [{ path: ['workload', 'name'], at: 'name' as const, message: both, hint: 'keep one of them' }]),
+      ...checkFunctions(String(model), functions),
+    ];
+  }
+  if (functions !== undefined)
+    return [
+      missingField(['workload', 'model'], 'the model for these operations: one of `faultline list models`'),
+    ];
+  const isMapping = typeof workload === 'object' && workload !== null && !Array.isArray(workload);
+  if (name === undefined && isMapping) return [missingField(['workload', 'name'], 'the name of a workload')];
+  const path = ['workload', 'name'];
+  return typeof name === 'string' && isSystemPath(name)
+    ? checkModule(path, name, catalogue.workloads, catalogue)
+    : checkName(path, 'workload', name, catalogue.workloads);
+}
+
+function checkFunctions(model: string, functions: unknown): Diagnostic[] {
+  const entry = lookup(models, model);
+  if (entry === undefined) return [unknownWord(['workload', 'model'], 'model', model, Object.keys(models))];
+  const known = Object.keys(entry.functions);
+  return entriesOf(functions).flatMap(([f, given]): Diagnostic[] => {
+    const path = ['workload', 'functions', f];
+    if (!known.includes(f)) return [unknownName(path, 'function', f, known)];
+    if (own(given, 'value') !== undefined || !needsValues(model, f)) return [];
+    return [missingField([...path, 'value'], `the operation's argument: ${entry.functions[f]}`)];
+  });
+}
+
+function checkSystem(data: unknown, system: SystemEntry): Diagnostic[] {
+  const mistakes: Diagnostic[] = [];
+  const nodes = own(data, 'nodes');
+  const { min, max } = system.nodes;
+  if (typeof nodes === 'number' && (nodes < min || nodes > max)) {
+    mistakes.push(
+      wrongValue(
+        ['system', 'nodes'],
+        nodes,
+        min === max ? `exactly ${min} nodes for this system` : `${min} to ${max} nodes for this system`,
+      ),
+    );
+  }
+  const bugs = own(data, 'bugs');
+  if (Array.isArray(bugs)) mistakes.push(...checkBugs(bugs, system));
+  const options = own(data, 'options');
+  for (const [option, value] of entriesOf(options)) {
+    const path = ['system', 'options', option];
+    const spec = lookup(system.options, option);
+    if (spec === undefined) mistakes.push(unknownName(path, 'option', option, Object.keys(system.options)));
+    else mistakes.push(...checkOption(path, value, spec));
+  }
+  return mistakes;
+}
+
+function checkBugs(bugs: readonly unknown[], system: SystemEntry): Diagnostic[] {
+  return bugs.flatMap((bug, index) => {
+    const path = ['system', 'bugs', index];
+    if (typeof bug !== 'string') return [];
+    if (lookup(system.bugs, bug) === undefined)
+      return [unknownWord(path, 'bug', bug, Object.keys(system.bugs))];
+    if (bugs.indexOf(bug) === index) return [];
+    return [{ path, at: 'value', message: `${quoted(bug)} is listed twice`, hint: 'keep one of them' }];
+  });
+}
+
+function checkOption(path: Path, value: unknown, spec: OptionSpec): Diagnostic[] {
+  switch (spec.kind) {
+    case 'duration': {
+      const parsed = parseDuration(value, spec);
+      return 'value' in parsed ? [] : [wrongValue(path, value, parsed.expected, parsed.hint)];
+    }
+    case 'count': {
+      if (Number.isInteger(value) && Number(value) >= spec.min && Number(value) <= spec.max) return [];
+      return [wrongValue(path, value, `an integer from ${spec.min} to ${spec.max}`)];
+    }
+    case 'flag':
+      return typeof value === 'boolean' ? [] : [wrongValue(path, value, 'true or false')];
+    case 'choice':
+      if (typeof value === 'string') {
+        return spec.values.includes(value) ? [] : [unknownWord(path, 'value', value, spec.values)];
+      }
+      return [wrongValue(path, value, oneOf(spec.values))];
+    case 'text':
+      return typeof value === 'string' ? [] : [wrongValue(path, value, 'a string')];
+  }
+}
+
+function checkOps(ops: unknown, { functions }: WorkloadEntry): Diagnostic[] {
+  const known = Object.keys(functions);
+  const weights = entriesOf(ops);
+  const mistakes = weights.flatMap(([f]) =>
+    known.includes(f) ? [] : [unknownName(['workload', 'ops', f], 'function', f, known)],
+  );
+  const isMapping = typeof ops === 'object' && ops !== null && !Array.isArray(ops);
+  if (isMapping && weights.every(([, weight]) => weight === 0)) {
+    const message = 'no operation has a weight above 0';
+    mistakes.push({
+      path: ['workload', 'ops'],
+      at: 'value',
+      message,
+      expected: `a weight for ${oneOf(known)}`,
+    });
+  }
+  return mistakes;
+}
+
+function checkHost(name: unknown, system: SystemEntry | undefined, { hosts }: Catalogue): Diagnostic[] {
+  const host = lookup(hosts, name);
+  if (host === undefined) return [];
+  const runs = (other: string): boolean => system === undefined || runsOn(system, other);
+  const there = Object.entries(hosts).flatMap(([other, { available }]) =>
+    available && runs(other) ? [other] : [],
+  );
+  if (!runs(String(name))) {
+    const why = system?.isRunning
+      ? 'it is already running'
+      : hostNamed(String(name))?.runs === 'running'
+        ? 'the plan has no `system.at`'
+        : system?.protocol
+          ? 'its nodes communicate over stdin and stdout'
+          : !system?.isProgram
+            ? 'the host runs only external programs'
+            : runsPrograms(String(name))
+              ? 'the ports of its nodes are unknown; set `ports`'
+              : 'an external program needs real time and its own network';
+    const message = `host ${quoted(String(name))} cannot run this system: ${why}`;
+    return [{ path: ['host'], at: 'value', message, expected: oneOf(there) }];
+  }
+  if (host.available) return [];
+  const message = `host ${quoted(String(name))} is not available: ${host.why}; available hosts: ${there.join(', ')}`;
+  return [{ path: ['host'], at: 'value', message, expected: oneOf(there) }];
+}
+
+function checkNodeLimit(nodes: unknown, name: unknown, { hosts }: Catalogue): Diagnostic[] {
+  const host = lookup(hosts, name);
+  const max = host?.available ? host.maxNodes : undefined;
+  if (max === undefined || typeof nodes !== 'number' || nodes <= max) return [];
+  return [wrongValue(['system', 'nodes'], nodes, `at most ${max} nodes on host ${quoted(String(name))}`)];
+}
+
+function unknownName(path: Path, what: string, name: string, known: readonly string[]): Diagnostic {
+  return { ...unknownWord(path, what, name, known), at: 'name' };
+}
+
+function entriesOf(value: unknown): [string, unknown][] {
+  return typeof value === 'object' && value !== null && !Array.isArray(value) ? Object.entries(value) : [];
+}

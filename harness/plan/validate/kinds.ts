@@ -1,0 +1,183 @@
+/** Validates the kinds, processes and node names of a program, and the fields of `system` that refer to them. */
+import { NAMED_TARGETS } from '../../../nemesis/entry.ts';
+import { CLIENTS } from '../../../nemesis/host.ts';
+import type { SystemEntry } from '../../fields/catalogue.ts';
+import {
+  lookup,
+  missingField,
+  own,
+  quoted,
+  unknownWord,
+  wrongValue,
+  type Diagnostic,
+  type Path,
+} from '../../fields/diagnostic.ts';
+import type { Topology } from '../../fields/topology.ts';
+import { DESCRIBED_NODES } from '../../programs/described.ts';
+import { describesProgram } from '../../programs/fields.ts';
+import { rawTopology } from '../node-names.ts';
+import { entriesOf } from '../placeholders.ts';
+
+const KINDS = ['system', 'kinds'];
+/** Words that already mean something where a node, kind or process can be named. */
+const RESERVED: readonly string[] = [...NAMED_TARGETS, CLIENTS, 'others'];
+
+export function checkKinds(system: unknown, known: SystemEntry): Diagnostic[] {
+  const topology = rawTopology(system, known);
+  if (topology === undefined) return [];
+  const given = own(system, 'kinds');
+  const kinds = entriesOf(given);
+  const isDescribed = describesProgram(system);
+  if (given !== undefined && known.shape?.kinds === undefined) {
+    const message = isDescribed ? 'expected at least one kind' : 'this system has only one kind of node';
+    return [{ path: KINDS, at: 'name', message, hint: 'remove this field, or give each kind a `command`' }];
+  }
+  return [
+    ...checkPart(['system'], system),
+    ...kinds.flatMap(([name, kind]) => [
+      ...checkPart([...KINDS, name], kind),
+      ...(isDescribed ? checkOwnKind(name, kind, system) : checkNamedKind(name, kind, known)),
+    ]),
+    ...checkTotals(system, topology),
+    ...checkNames(system, topology),
+    ...checkReferences(system, topology),
+  ];
+}
+
+/** Validates the fields that the system and a kind have in common. */
+function checkPart(path: Path, part: unknown): Diagnostic[] {
+  const [names, nodes, processes] = ['names', 'nodes', 'processes'].map((field) => own(part, field));
+  const mistakes = entriesOf(processes).flatMap(([name]) =>
+    checkFree([...path, 'processes', name], name, 'name'),
+  );
+  const wrong = (field: string, message: string): void =>
+    void mistakes.push({ path: [...path, field], at: 'name', message });
+  if (processes !== undefined && own(part, 'command') !== undefined)
+    wrong('processes', '`command` and `processes` are mutually exclusive');
+  if (processes !== undefined && entriesOf(processes).length === 0)
+    wrong('processes', 'expected at least one process');
+  if (Array.isArray(names) && typeof nodes === 'number' && nodes !== names.length)
+    wrong('nodes', `there are ${names.length} names for ${nodes} nodes`);
+  return mistakes;
+}
+
+function checkOwnKind(name: string, kind: unknown, system: unknown): Diagnostic[] {
+  const path = [...KINDS, name];
+  const kinds = own(system, 'kinds');
+  const names = entriesOf(kinds).map(([other]) => other);
+  const afterOf = (other: string): readonly string[] =>
+    [own(own(kinds, other), 'after') ?? []].flat().map(String);
+  const earlier = new Set(afterOf(name));
+  for (const other of earlier) for (const next of afterOf(other)) earlier.add(next);
+  const hasCommand = [kind, system].some(
+    (part) => (own(part, 'command') ?? own(part, 'processes')) !== undefined,
+  );
+  const cycle: Diagnostic = {
+    path: [...path, 'after'],
+    at: 'value',
+    message: `kind ${quoted(name)} would wait for itself`,
+  };
+  return [
+    ...checkFree(path, name, 'name'),
+    ...(hasCommand
+      ? []
+      : [missingField([...path, 'command'], 'the command that starts a node of this kind')]),
+    ...afterOf(name).flatMap((other) =>
+      names.includes(other) ? [] : [unknownWord([...path, 'after'], 'kind', other, names)],
+    ),
+    ...(earlier.has(name) ? [cycle] : []),
+  ];
+}
+
+function checkNamedKind(name: string, kind: unknown, { shape }: SystemEntry): Diagnostic[] {
+  const path = [...KINDS, name];
+  const limits = lookup(shape?.kinds ?? {}, name)?.nodes;
+  if (limits === undefined)
+    return [{ ...unknownWord(path, 'kind', name, Object.keys(shape?.kinds ?? {})), at: 'name' }];
+  if (own(kind, 'after') !== undefined)
+    return [{ path: [...path, 'after'], at: 'name', message: 'the named system defines the start order' }];
+  const names = own(kind, 'names');
+  const [field, count] = Array.isArray(names) ? ['names', names.length] : ['nodes', own(kind, 'nodes')];
+  if (typeof count !== 'number' || (count >= limits.min && count <= limits.max)) return [];
+  return [wrongValue([...path, field], count, `${limits.min} to ${limits.max} nodes of this kind`)];
+}
+
+function checkTotals(system: unknown, { nodes, kinds }: Topology): Diagnostic[] {
+  const [first] = Object.keys(kinds);
+  if (first === undefined) return [];
+  if (nodes.length > DESCRIBED_NODES.max)
+    return [
+      {
+        path: KINDS,
+        at: 'name',
+        message: `the kinds have ${nodes.length} nodes; the limit is ${DESCRIBED_NODES.max}`,
+      },
+    ];
+  return ['nodes', 'names']
+    .filter((field) => own(system, field) !== undefined)
+    .map((field) => ({
+      path: ['system', field],
+      at: 'name',
+      message: `a system with kinds takes ${quoted(field)} for each kind`,
+      hint: `set system.kinds.${first}.${field} instead`,
+    }));
+}
+
+/** Node names must be unique, also as host names, which ignore case. */
+function checkNames(system: unknown, { nodes, kinds }: Topology): Diagnostic[] {
+  const taken = [...nodes, ...Object.keys(kinds)].map((name) => name.toLowerCase());
+  const parts = Object.keys(kinds).length === 0 ? [[undefined, nodes] as const] : Object.entries(kinds);
+  return parts.flatMap(([kind, members]) => {
+    const path = kind === undefined ? ['system'] : [...KINDS, kind];
+    const isNamed = own(kind === undefined ? system : own(own(system, 'kinds'), kind), 'names') !== undefined;
+    if (kind === undefined && !isNamed) return [];
+    return members.flatMap((node, index): Diagnostic[] => {
+      const place = isNamed ? [...path, 'names', index] : path;
+      const isTwice = taken.indexOf(node.toLowerCase()) !== taken.lastIndexOf(node.toLowerCase());
+      if (!isTwice) return checkFree(place, node, 'value');
+      return [
+        {
+          path: place,
+          at: isNamed ? 'value' : 'name',
+          message: `${quoted(node)} names more than one node or kind`,
+        },
+      ];
+    });
+  });
+}
+
+function checkFree(path: Path, name: string, at: Diagnostic['at']): Diagnostic[] {
+  if (!RESERVED.includes(name) && name !== 'localhost') return [];
+  return [{ path, at, message: `the name ${quoted(name)} is reserved`, hint: 'choose another name' }];
+}
+
+function checkReferences(system: unknown, { nodes, kinds }: Topology): Diagnostic[] {
+  const places = [...Object.keys(kinds), ...nodes];
+  const check = (path: Path, value: unknown, what: string, known: readonly string[]): Diagnostic[] =>
+    [value]
+      .flat()
+      .flatMap((name) =>
+        typeof name !== 'string' || known.includes(name) ? [] : [unknownWord(path, what, name, known)],
+      );
+  const prepare = own(system, 'prepare');
+  return [
+    ...check(['system', 'client', 'to'], own(own(system, 'client'), 'to'), 'node or kind', places),
+    ...[prepare]
+      .flat()
+      .flatMap((step, index) =>
+        check(
+          ['system', 'prepare', ...(Array.isArray(prepare) ? [index] : []), 'on'],
+          own(step, 'on'),
+          'node or kind',
+          places,
+        ),
+      ),
+    ...entriesOf(own(system, 'lists')).flatMap(([name, list]) =>
+      check(['system', 'lists', name, 'of'], own(list, 'of'), 'set of nodes', [
+        'all',
+        'others',
+        ...Object.keys(kinds),
+      ]),
+    ),
+  ];
+}

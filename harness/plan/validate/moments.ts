@@ -1,0 +1,90 @@
+/**
+ * Validates the `on` field of faults that start at a *moment* (a file operation or a reply), and applies the default
+ * target of such faults.
+ */
+import { faults } from '../../../nemesis/faults.ts';
+import type { Catalogue } from '../../fields/catalogue.ts';
+import type { Topology } from '../../fields/topology.ts';
+import { lookup, own, quoted, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
+import { nodeRange } from '../node-names.ts';
+
+interface Setting {
+  readonly catalogue: Catalogue;
+  readonly host: string;
+  readonly topology: Topology | undefined;
+}
+
+const isMapping = (value: unknown): value is object =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
+
+/** Validates the `on` field of the raw entry at `path`, if that field is a moment. */
+export function checkMoment(path: Path, entry: object, setting: Setting): Diagnostic[] {
+  const moment = own(entry, 'on');
+  if (!isMapping(moment)) return [];
+  const has = (field: string): boolean => own(moment, field) !== undefined;
+  const wrong = (field: string, message: string, hint: string): Diagnostic => ({
+    path: [...path, 'on', field],
+    at: 'name',
+    message,
+    hint,
+  });
+  if (has('before') && has('after'))
+    return [wrong('after', '`before` and `after` are mutually exclusive', 'keep one of them')];
+  const operation = own(moment, 'before') ?? own(moment, 'after');
+  if (operation === undefined) {
+    const hint = "for example, on: { before: sync, file: '*.wal' }";
+    return [{ path: [...path, 'on'], at: 'value', message: 'a moment needs `before` or `after`', hint }];
+  }
+  const isReply = operation === 'reply';
+  const unused = isReply ? ['file', 'to', 'following'] : operation === 'rename' ? [] : ['to'];
+  const mistakes = unused
+    .filter(has)
+    .map((field) => wrong(field, `${quoted(String(operation))} takes no \`${field}\``, 'remove this field'));
+  for (const field of ['file', 'to']) {
+    if (!/^(\/|\{data\})/.test(String(own(moment, field)))) continue;
+    mistakes.push(wrong(field, 'a file pattern is relative to the data folder', "for example, 'wal/*.log'"));
+  }
+  const node = own(moment, 'node');
+  const nodes = setting.topology?.nodes;
+  if (typeof node === 'string' && nodes !== undefined && !nodes.includes(node)) {
+    const expected = nodeRange(nodes);
+    mistakes.push({
+      path: [...path, 'on', 'node'],
+      at: 'value',
+      message: `no node ${quoted(node)}`,
+      expected,
+    });
+  }
+  return isReply ? mistakes : [...mistakes, ...checkSeesFiles([...path, 'on'], setting)];
+}
+
+/** Reports a host that cannot observe file operations. Only hosts that support power losses can observe them. */
+export function checkSeesFiles(path: Path, { host, catalogue }: Setting): Diagnostic[] {
+  const able = Object.entries(catalogue.hosts).flatMap(([name, entry]) =>
+    entry.available && entry.faults.includes('power-loss') ? [name] : [],
+  );
+  // An unavailable host is reported separately.
+  if (able.includes(host) || lookup(catalogue.hosts, host)?.available !== true) return [];
+  const hint =
+    able.length > 0
+      ? `file operations are visible for programs on: ${able.join(', ')}`
+      : 'no host on this machine supports this; see `faultline doctor`';
+  return [{ path, at: 'value', message: `host ${quoted(host)} cannot see file operations`, hint }];
+}
+
+/** Applies `targetingTrigger` to each entry of a raw plan's `nemesis`. */
+export function targetingTriggers(data: unknown): unknown {
+  const entries = own(data, 'nemesis');
+  return Array.isArray(entries) ? { ...(data as object), nemesis: entries.map(targetingTrigger) } : data;
+}
+
+/** Defaults `target` to `trigger` in a raw entry that waits for a moment and accepts a target. */
+export function targetingTrigger(entry: unknown): unknown {
+  if (!isMapping(own(entry, 'on')) || own(entry, 'target') !== undefined) return entry;
+  const fault = own(entry, 'fault');
+  const hasTarget =
+    fault === 'partition'
+      ? ['one', 'clients'].includes(String(own(entry, 'shape') ?? 'one'))
+      : own(lookup(faults, fault)?.defaults, 'target') !== undefined;
+  return hasTarget ? { ...(entry as object), target: 'trigger' } : entry;
+}

@@ -1,0 +1,104 @@
+/** Validates faults against the host and the system. Timing is validated separately. */
+import { MODES } from '../../../nemesis/entry.ts';
+import type { ValidationContext } from '../../faults/definition.ts';
+import { faultDefinitions } from '../../faults/index.ts';
+import type { Catalogue, HostEntry, SystemEntry } from '../../fields/catalogue.ts';
+import { hostNamed, runsPrograms } from '../../hosts/registry.ts';
+import { checkMoment } from './moments.ts';
+import { checkTiming } from './timing.ts';
+import { lookup, oneOf, own, quoted, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
+import { candidatesOf, checkAmong, checkTarget, type TargetSetting } from './targets.ts';
+import { hostOf } from '../host-of.ts';
+import { rawTopology } from '../node-names.ts';
+import { meantFault } from '../shape.ts';
+
+export interface Setting extends TargetSetting {
+  readonly catalogue: Catalogue;
+  readonly host: string;
+  /** The actions available to the `do` fault; undefined if unknown. */
+  readonly actions: readonly string[] | undefined;
+}
+
+export function checkNemesis(
+  data: unknown,
+  system: SystemEntry | undefined,
+  catalogue: Catalogue,
+): Diagnostic[] {
+  const entries = own(data, 'nemesis');
+  if (!Array.isArray(entries)) return [];
+  const setting = settingOf(data, system, catalogue);
+  return entries.flatMap((entry: unknown, index) => {
+    const fault = meantFault(entry);
+    const path = ['nemesis', index];
+    if (typeof entry !== 'object' || entry === null || fault === undefined) return [];
+    return [
+      ...checkHostCan(path, fault, entry, setting),
+      ...(lookup(faultDefinitions, fault)?.mistakes(entry, aroundOf(path, entry, setting)) ?? []),
+      ...checkAmong(path, fault, entry, setting),
+      // Do not validate the target of a `stall` against the nodes, because it names clients.
+      ...(fault === 'stall' ? [] : checkTarget(path, fault, entry, setting)),
+      ...checkMoment(path, entry, setting),
+      ...checkTiming(path, fault, entry, own(data, 'time')),
+    ];
+  });
+}
+
+export function settingOf(data: unknown, system: SystemEntry | undefined, catalogue: Catalogue): Setting {
+  return {
+    catalogue,
+    topology: rawTopology(own(data, 'system'), system),
+    host: String(hostOf(data, system, catalogue.hosts)),
+    roles: system?.roles,
+    actions: system?.actions,
+    isSilent: system?.isProgram === true && system.roles?.length === 0,
+  };
+}
+
+type Able = Extract<HostEntry, { available: true }>;
+
+export function checkHostCan(
+  path: Path,
+  fault: string,
+  entry: object,
+  { host, catalogue }: Setting,
+): Diagnostic[] {
+  const mode = own(entry, 'mode');
+  return [
+    ...checkWith('fault', fault, ({ faults }) => faults),
+    ...(MODES.some((known) => known === mode) ? checkWith('mode', String(mode), ({ modes }) => modes) : []),
+  ];
+
+  function checkWith(field: string, word: string, offered: (host: Able) => readonly string[]): Diagnostic[] {
+    const here = lookup(catalogue.hosts, host);
+    // An unavailable host is reported separately.
+    if (!here?.available || offered(here).includes(word)) return [];
+    const isForProgram = runsPrograms(host) || hostNamed(host)?.runs === 'running';
+    const others = Object.entries(catalogue.hosts).filter(([name]) => !isForProgram || runsPrograms(name));
+    const able = others.flatMap(([name, other]) =>
+      other.available && offered(other).includes(word) ? [name] : [],
+    );
+    const missing = others.flatMap(([name, { why }]) =>
+      isForProgram && why !== undefined ? [`host ${name} is not available: ${why}`] : [],
+    );
+    return [
+      {
+        path: [...path, field],
+        at: 'value',
+        message: `host ${quoted(host)} does not support ${field} ${quoted(word)}`,
+        expected: oneOf(offered(here)),
+        hint:
+          able.length > 0
+            ? `supported by: ${able.join(', ')}`
+            : ['no host on this machine supports it', ...missing].join('; '),
+      },
+    ];
+  }
+}
+
+export function aroundOf(
+  path: Path,
+  entry: object,
+  { topology, actions = [], catalogue: { shapes } }: Setting,
+): ValidationContext {
+  return { path, nodes: topology && candidatesOf(entry, topology).length, shapes, actions };
+}

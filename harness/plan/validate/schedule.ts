@@ -1,0 +1,73 @@
+/** Validates `schedule` against the duration of the run, the nodes and the host. */
+import { faultDefinitions } from '../../faults/index.ts';
+import { CLIENTS } from '../../../nemesis/host.ts';
+import { endsOf } from '../../fields/links.ts';
+import type { Topology } from '../../fields/topology.ts';
+import { checkProcesses } from './targets.ts';
+import { checkMoment } from './moments.ts';
+import { aroundOf, checkHostCan, settingOf } from './nemesis.ts';
+import { nodeRange } from '../node-names.ts';
+import { lookup, own, quoted, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
+import { meantFault } from '../shape.ts';
+import { checkInTime } from './timing.ts';
+import type { Catalogue, SystemEntry } from '../../fields/catalogue.ts';
+
+export function checkSchedule(
+  data: unknown,
+  system: SystemEntry | undefined,
+  catalogue: Catalogue,
+): Diagnostic[] {
+  const schedule = own(data, 'schedule');
+  if (schedule === undefined) return [];
+  const mistakes: Diagnostic[] = [];
+  if (own(data, 'nemesis') !== undefined) {
+    mistakes.push({
+      path: ['schedule'],
+      at: 'name',
+      message: '`nemesis` and `schedule` are mutually exclusive: one generates faults, the other lists them',
+      hint: 'keep one of them',
+    });
+  }
+  if (!Array.isArray(schedule)) return mistakes;
+  const setting = settingOf(data, system, catalogue);
+  for (const [index, entry] of schedule.entries()) {
+    const path = ['schedule', index];
+    const fault = meantFault(entry);
+    if (typeof entry !== 'object' || entry === null) continue;
+    if (fault !== undefined) mistakes.push(...checkHostCan(path, fault, entry, setting));
+    // Skip the check for faults without effect in a recorded run, which must still open and replay.
+    const face = catalogue.isToRead || catalogue.isReplay ? undefined : lookup(faultDefinitions, fault);
+    mistakes.push(...(face?.scheduledMistakes?.(entry, aroundOf(path, entry, setting)) ?? []));
+    if (setting.topology) mistakes.push(...checkNodes(path, fault ?? '', entry, setting.topology));
+    mistakes.push(...checkMoment(path, entry, setting));
+    mistakes.push(...checkInTime(path, entry, own(data, 'time')));
+  }
+  return mistakes;
+}
+
+/** Reports unknown nodes in `nodes`, `links` and `skews`. */
+function checkNodes(path: Path, fault: string, entry: object, { nodes, groups }: Topology): Diagnostic[] {
+  const skews = own(entry, 'skews');
+  const skewed = typeof skews === 'object' && skews !== null ? Object.keys(skews) : [];
+  const inSkews = skewed.map((node) => ['skews', node, node] as const);
+  const inLists = ['nodes', 'links'].flatMap((field) => {
+    const named = own(entry, field);
+    return Array.isArray(named) ? named.map((text: unknown, index) => [field, index, text] as const) : [];
+  });
+  return [...inLists, ...inSkews].flatMap(([field, index, text]) => {
+    const ends = typeof text !== 'string' ? [] : field === 'links' ? (endsOf(text) ?? []) : [text];
+    const isNode = (end: string): boolean =>
+      groups.get(end)?.[0] === end || (field === 'links' && end === CLIENTS);
+    const missing = ends.find((end) => !isNode(end));
+    if (missing === undefined) return checkProcesses([...path, field, index], fault, String(text), ends);
+    const expected = nodeRange(nodes);
+    return [
+      {
+        path: [...path, field, index],
+        at: 'value' as const,
+        message: `no node ${quoted(missing)}`,
+        expected,
+      },
+    ];
+  });
+}

@@ -1,0 +1,126 @@
+/** Validates the nodes that a fault names in `target` and `among`. */
+import { isProcessId, nodeOf } from '../../../nemesis/among.ts';
+import { NAMED_TARGETS, NODES_FOR_TARGET } from '../../../nemesis/entry.ts';
+import { faults } from '../../../nemesis/faults.ts';
+import { NODE_ID, ROLE } from '../../fields/fields.ts';
+import { lookup, own, quoted, unknownWord, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
+import { GROUP_NAME, type Topology } from '../../fields/topology.ts';
+import { nodeRange } from '../node-names.ts';
+
+export interface TargetSetting {
+  /** Undefined if the system is unknown. */
+  readonly topology: Topology | undefined;
+  /** The system's roles; undefined if unknown. */
+  readonly roles: readonly string[] | undefined;
+  /** True if nodes do not report their roles, so that no fault can target the leader. */
+  readonly isSilent: boolean;
+}
+
+/** Targets that can be resolved only if the program reports its role. */
+const LEADING = ['leader', 'followers'];
+
+/** Returns the nodes or processes from which a raw entry chooses. */
+export function candidatesOf(entry: object, { nodes, groups }: Topology): readonly string[] {
+  const members = [own(entry, 'among') ?? []].flat().flatMap((name) => groups.get(String(name)) ?? []);
+  return members.length === 0 ? nodes : [...new Set(members)];
+}
+
+export function checkAmong(
+  path: Path,
+  fault: string,
+  entry: object,
+  { topology }: TargetSetting,
+): Diagnostic[] {
+  const among = own(entry, 'among');
+  if (among === undefined || topology === undefined) return [];
+  const place = [...path, 'among'];
+  if (lookup(faults, fault)?.hitsNoNodes)
+    return [
+      {
+        path: place,
+        at: 'name',
+        message: `fault ${quoted(fault)} affects no nodes`,
+        hint: 'remove this field',
+      },
+    ];
+  return [among].flat().flatMap((name) => {
+    if (typeof name !== 'string') return [];
+    const members = topology.groups.get(name);
+    if (members !== undefined) return checkProcesses(place, fault, name, members);
+    return [unknownWord(place, 'node, kind or process', name, namesOf(topology))];
+  });
+}
+
+export function checkTarget(path: Path, fault: string, entry: object, setting: TargetSetting): Diagnostic[] {
+  const { topology, roles, isSilent } = setting;
+  const target = own(entry, 'shape') === 'isolate-leader' ? 'leader' : own(entry, 'target');
+  if (typeof target !== 'string' || !GROUP_NAME.test(target)) return [];
+  const place = [...path, 'target'];
+  const wrong = (message: string, rest: { expected?: string; hint?: string } = {}): Diagnostic[] => [
+    { path: place, at: 'value', message, ...rest },
+  ];
+  const isNamed = NAMED_TARGETS.some((name) => name === target);
+  const candidates = topology && candidatesOf(entry, topology);
+  const members = isNamed ? undefined : topology?.groups.get(target);
+  if (members !== undefined) {
+    const isCandidate = (member: string): boolean =>
+      candidates!.includes(member) || candidates!.includes(nodeOf(member));
+    if (members.some(isCandidate)) return checkProcesses(place, fault, target, members);
+    return wrong(`target ${quoted(target)} is not in \`among\``);
+  }
+  const isRole = !isNamed && ROLE.test(target);
+  const hasGroups = topology !== undefined && topology.groups.size > topology.nodes.length;
+  if (isSilent && ((isRole && !hasGroups) || LEADING.includes(target))) {
+    const field = own(entry, 'target') === undefined ? 'shape' : 'target';
+    const message = `cannot find the ${quoted(target)} target: the plan does not define how to query a node's role`;
+    return [{ path: [...path, field], at: 'value', message, hint: 'add `status` to the system' }];
+  }
+  if (target === 'trigger' && own(entry, 'on') === undefined) {
+    return wrong('target `trigger` is the node that reached a mark, but this fault has no `on` mark', {
+      hint: 'name the mark with `on`, or choose another target',
+    });
+  }
+  if (NODE_ID.test(target)) {
+    if (topology === undefined) return [];
+    const expected = `${nodeRange(topology.nodes)}, or one of ${NAMED_TARGETS.join(', ')}`;
+    return wrong(`no node ${quoted(target)}`, { expected });
+  }
+  if (!isNamed) {
+    if (isRole && (roles === undefined || roles.includes(target))) return [];
+    // `leader` is both a role and a named target, hence the Set.
+    const names =
+      topology === undefined || (!hasGroups && topology.nodes[0] === 'n1') ? ['n1'] : namesOf(topology);
+    return [
+      unknownWord(place, 'target', target, [...new Set([...NAMED_TARGETS, ...(roles ?? []), ...names])]),
+    ];
+  }
+  const needs = lookup(NODES_FOR_TARGET, target) ?? 1;
+  if (candidates === undefined || candidates.length >= needs) return [];
+  const owner = own(entry, 'among') === undefined ? 'this system' : '`among`';
+  return wrong(`target ${quoted(target)} needs at least ${needs} nodes; ${owner} has ${candidates.length}`);
+}
+
+/** Reports processes in a fault that acts on whole nodes. */
+export function checkProcesses(
+  path: Path,
+  fault: string,
+  name: string,
+  members: readonly string[],
+): Diagnostic[] {
+  if (!members.some(isProcessId) || lookup(faults, fault)?.canHitProcess) return [];
+  const able = Object.values(faults).flatMap((other) => (other.canHitProcess ? [other.name] : []));
+  const message = `${quoted(name)} is a process, but fault ${quoted(fault)} affects whole nodes`;
+  return [
+    {
+      path,
+      at: 'value',
+      message,
+      hint: `use ${able.join(', ')}, or run the process on nodes of its own kind`,
+    },
+  ];
+}
+
+/** Returns the names to suggest, without the processes of single nodes. */
+function namesOf({ nodes, groups }: Topology): readonly string[] {
+  return [...groups.keys()].filter((name) => !isProcessId(name) || !nodes.includes(nodeOf(name)));
+}

@@ -1,0 +1,117 @@
+/** Validates the timing fields of a fault and applies their defaults. */
+import type { Span, Timing } from '../../../nemesis/entry.ts';
+import { faults } from '../../../nemesis/faults.ts';
+import { lookup, own, quoted, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
+import type { WrittenEntry } from '../../faults/index.ts';
+import { momentOf, writtenMoment } from '../../faults/moment-fields.ts';
+import { DEFAULTS } from '../schema.ts';
+import { flat, formatDuration, parseDuration, spanOf } from '../../fields/units.ts';
+
+/** Returns the timing of a validated entry, using the fault's defaults for omitted fields. */
+export function timingOf(entry: WrittenEntry): Timing {
+  if (entry.always) return { kind: 'always' };
+  const { every, for: lasts } = faults[entry.fault].defaults;
+  const spans = { every: spanOf(entry.every ?? every), for: spanOf(entry.for ?? lasts) };
+  if (entry.on !== undefined) {
+    const rest = { ...spans, ...(entry.after !== undefined && { after: entry.after }) };
+    return typeof entry.on === 'string'
+      ? { kind: 'mark', mark: entry.on, ...rest }
+      : { kind: 'moment', moment: momentOf(entry.on), ...rest };
+  }
+  return { kind: 'clock', ...spans, after: entry.after };
+}
+
+/** The inverse of `timingOf`. */
+export function fieldsOf(timing: Timing): Pick<WrittenEntry, 'every' | 'for' | 'after' | 'always' | 'on'> {
+  if (timing.kind === 'always') return { always: true };
+  const spans = { every: flat(timing.every), for: flat(timing.for) };
+  const after = timing.after !== undefined && { after: timing.after };
+  if (timing.kind === 'clock') return { ...spans, ...after };
+  return { on: timing.kind === 'mark' ? timing.mark : writtenMoment(timing.moment), ...spans, ...after };
+}
+
+/**
+ * Validates the timing of a raw `entry`. `fault` is its type, with typos corrected; `time` is the plan's raw duration.
+ */
+export function checkTiming(path: Path, fault: string, entry: object, time: unknown): Diagnostic[] {
+  const mistakes: Diagnostic[] = [];
+  const has = (field: string): boolean => own(entry, field) !== undefined;
+  const wrong = (field: string, at: Diagnostic['at'], message: string, hint?: string): void => {
+    mistakes.push({ path: [...path, field], at, message, ...(hint !== undefined && { hint }) });
+  };
+  for (const field of ['every', 'for']) {
+    const span = read(own(entry, field));
+    if (span && span.min > span.max) {
+      wrong(
+        field,
+        'value',
+        `min is longer than max: ${formatDuration(span.min)}, ${formatDuration(span.max)}`,
+      );
+    }
+  }
+  if (own(entry, 'always') === true) {
+    for (const field of ['every', 'for', 'after', 'on'].filter(has)) {
+      wrong(
+        field,
+        'name',
+        `${quoted(field)} and \`always: true\` are mutually exclusive`,
+        'keep one of them',
+      );
+    }
+    return mistakes;
+  }
+  if (has('on')) return mistakes;
+  const defaults = lookup(faults, fault)?.defaults;
+  const every = has('every') ? read(own(entry, 'every')) : defaults && spanOf(defaults.every);
+  const lasts = has('for') ? read(own(entry, 'for')) : defaults && spanOf(defaults.for);
+  if (every && lasts && every.min > 0 && lasts.max >= every.min) {
+    const field = has('for') ? 'for' : 'every';
+    const told = (name: string, length: number): string =>
+      `\`${name}\` is ${formatDuration(length)}${has(name) ? '' : ' by default'}`;
+    const message = `the fault must end before it starts again, but ${told('for', lasts.max)} and ${told('every', every.min)}`;
+    const hint = `make \`for\` shorter than ${formatDuration(every.min)}, or \`every\` longer than ${formatDuration(lasts.max)}`;
+    wrong(field, 'value', message, hint);
+  }
+  const first = firstStart(entry, fault);
+  const end = read(time ?? DEFAULTS.time)?.min;
+  if (first !== undefined && end !== undefined && first >= end) {
+    const field = has('after') || !has('every') ? 'after' : 'every';
+    const message = `this fault never happens: it would first start at ${formatDuration(first)}, and the run ends at ${formatDuration(end)}`;
+    wrong(field, 'value', message, `set \`after\` to less than ${formatDuration(end)}`);
+  }
+  return mistakes;
+}
+
+/** Returns when a raw entry first starts, in ms, or undefined if it is not time-based or is invalid. */
+export function firstStart(entry: unknown, fault = own(entry, 'fault')): number | undefined {
+  if (own(entry, 'always') === true || own(entry, 'on') !== undefined) return undefined;
+  const usual = lookup(faults, fault)?.defaults.every;
+  const first = own(entry, 'after') ?? own(entry, 'every');
+  return first === undefined ? usual && spanOf(usual).min : read(first)?.min;
+}
+
+/** Parses a raw duration to ms, or returns undefined if it is invalid. */
+export function lengthOf(value: unknown): number | undefined {
+  return read(value)?.min;
+}
+
+/** Checks that an entry with `at` and an optional `for` fits within the plan's raw `time`. */
+export function checkInTime(path: Path, entry: unknown, time: unknown): Diagnostic[] {
+  const [at, lasts] = [read(own(entry, 'at'))?.min, read(own(entry, 'for') ?? 0)?.min];
+  const end = read(time ?? DEFAULTS.time)?.min;
+  if (at === undefined || end === undefined) return [];
+  const wrong = (field: string, message: string): Diagnostic[] => [
+    { path: [...path, field], at: 'value', message, hint: 'make `time` longer' },
+  ];
+  if (at >= end) return wrong('at', `this entry starts after the run ends at ${formatDuration(end)}`);
+  if (lasts === undefined || at + lasts <= end) return [];
+  return wrong('for', `this entry lasts beyond the end of the run at ${formatDuration(end)}`);
+}
+
+/** Parses a raw duration or range. Returns undefined for values that schema validation rejects anyway. */
+function read(value: unknown): Span | undefined {
+  const [min, max] = [own(value, 'min') ?? value, own(value, 'max') ?? value].map((end) =>
+    parseDuration(end),
+  );
+  return min && max && 'value' in min && 'value' in max ? { min: min.value, max: max.value } : undefined;
+}

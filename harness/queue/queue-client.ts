@@ -1,0 +1,287 @@
+/**
+ * Queue client: submits seeds to BullMQ in batches and returns each seed's outcome once.
+ *
+ * BullMQ reassigns a batch if its worker disappears, so a batch may run twice. The first result for a pending batch is
+ * used. A Redis server with an append-only log can lose its last second of writes, so missing batches are resubmitted.
+ */
+import type { Job, Queue } from 'bullmq';
+import { createHash } from 'node:crypto';
+import { setMaxListeners } from 'node:events';
+import type { SeedRunner } from '../explore/explore.ts';
+import type { SeedOutcome } from '../explore/outcome.ts';
+import { unlessAborted } from '../grace.ts';
+import type { Plan } from '../plan/index.ts';
+import { trialOf } from '../trial/index.ts';
+import { WorkerRegistry, pause } from './worker-registry.ts';
+import { QueueUnusable, reasonOf, type Server } from './redis.ts';
+import {
+  BATCH,
+  packedPlan,
+  queueOf,
+  type CampaignNotice,
+  type PackedRun,
+  type Result,
+  type SeedResult,
+  type Work,
+  type WorkerNotice,
+} from './wire.ts';
+
+export interface QueueClientOptions {
+  readonly server: Server;
+  readonly campaign: CampaignNotice;
+  /** Called when a worker refuses the campaign. */
+  readonly onRefusal: (worker: string, why: string) => void;
+  /** Saves the packed folder of a run on processes that was not valid, and returns its local path. */
+  readonly onRun: (plan: Plan, run: PackedRun) => string;
+}
+
+/** Polling interval for finished jobs, far shorter than a batch takes. */
+const LOOK_MS = 50;
+/** Interval at which to verify that a pending job still exists. */
+const ASK_MS = 5000;
+/** How long to retry adding a job while the server is full or busy. */
+const FULL_MS = 15_000;
+
+type Answer = Result | Error | { readonly kind: 'aborted' };
+
+interface Out {
+  readonly work: Work;
+  readonly first: boolean;
+  asked: number;
+  isWithdrawn?: boolean;
+  readonly settle: (result: Answer) => void;
+}
+
+interface Waiting {
+  readonly plan: Plan;
+  readonly signal: AbortSignal;
+  readonly done: (outcome: SeedOutcome) => void;
+}
+
+export class QueueClient implements SeedRunner {
+  readonly #options: QueueClientOptions;
+  readonly #queue: Queue;
+  readonly #board: WorkerRegistry<WorkerNotice>;
+  readonly #end = new AbortController();
+  readonly #broken = new AbortController();
+  readonly #out = new Map<string, Out>();
+  readonly #refused = new Set<string>();
+  readonly #loops: readonly Promise<void>[];
+  #waiting: Waiting[] = [];
+  #workers = 0;
+  #cores = 0;
+  #most = 0;
+
+  constructor(options: QueueClientOptions) {
+    this.#options = options;
+    const { server, campaign } = options;
+    this.#queue = new server.bull.Queue(queueOf(campaign.id), {
+      connection: server.client,
+      skipVersionCheck: true,
+      // Keep finished jobs in Redis until their results are fetched.
+      defaultJobOptions: { removeOnComplete: false, removeOnFail: false, attempts: 3 },
+    });
+    this.#queue.on('error', () => undefined); // ignore: the queue's commands reject with the same errors
+    server.lost.addEventListener('abort', () => this.#break(server.lost.reason), { once: true });
+    this.#board = new WorkerRegistry(server.client, 'workers');
+    const notices = new WorkerRegistry<CampaignNotice>(server.client, 'campaigns');
+    this.#loops = [
+      notices.keep(campaign.id, () => campaign, this.#end.signal),
+      this.#fetchAnswers(),
+      this.#lookForWorkers(),
+    ];
+  }
+
+  /** Aborts, with the reason, when the queue becomes unusable. */
+  get broken(): AbortSignal {
+    return this.#broken.signal;
+  }
+
+  /** Peak number of worker cores serving the campaign. */
+  get cores(): number {
+    return this.#most;
+  }
+
+  /** Number of workers and cores currently serving the campaign. */
+  get workers(): { readonly count: number; readonly cores: number } {
+    return { count: this.#workers, cores: this.#cores };
+  }
+
+  run(plan: Plan, signal: AbortSignal): Promise<SeedOutcome> {
+    if (signal.aborted) return Promise.resolve({ kind: 'aborted' });
+    return new Promise((resolve) => {
+      const done = (outcome: SeedOutcome): void => {
+        signal.removeEventListener('abort', abort);
+        resolve(outcome);
+      };
+      const abort = (): void => done({ kind: 'aborted' });
+      setMaxListeners(0, signal); // lift the limit: each pending seed adds a listener
+      signal.addEventListener('abort', abort, { once: true });
+      if (this.#waiting.push({ plan, signal, done }) === 1) setImmediate(() => this.#send());
+    });
+  }
+
+  /** Has a worker record or shrink a plan. Returns the run folder, or undefined if none was produced. */
+  async folder(kind: 'record' | 'shrink', plan: Plan, signal: AbortSignal): Promise<PackedRun | undefined> {
+    const request = this.#ask(`${kind}-${plan.name}-${plan.seed}`, { kind, plan: packedPlan(plan) }, true);
+    const result = await unlessAborted(request, AbortSignal.any([signal, this.broken]));
+    if (result instanceof Error) throw result;
+    return result?.kind === 'run' ? result.run : undefined;
+  }
+
+  /** Cancels the seeds requested so far, except those that a worker is running or has finished. */
+  withdraw(): void {
+    for (const out of this.#out.values()) out.isWithdrawn = out.work.kind === 'seeds';
+  }
+
+  /** If `isOver`, deletes the queue from Redis. Otherwise keeps it for a resume. */
+  async close(isOver: boolean): Promise<void> {
+    this.#end.abort();
+    if (this.#broken.signal.aborted) return;
+    const { lost } = this.#options.server;
+    await unlessAborted(Promise.all(this.#loops), lost);
+    if (isOver) await unlessAborted(this.#queue.obliterate({ force: true }), lost).catch(() => undefined);
+  }
+
+  #send(): void {
+    const waiting = this.#waiting;
+    this.#waiting = [];
+    const size = trialOf(this.#options.campaign).cost === 'thread' ? BATCH : 1;
+    for (let at = 0; at < waiting.length; at += size) void this.#sendBatch(waiting.slice(at, at + size));
+  }
+
+  async #sendBatch(batch: readonly Waiting[]): Promise<void> {
+    const plans = batch.map(({ plan }) => packedPlan(plan));
+    // Derive the id from the plans, so that a resumed campaign reuses a job that may already have finished.
+    const id = createHash('sha256').update(plans.join()).digest('hex').slice(0, 16);
+    const answer = this.#ask(`seeds-${id}`, { kind: 'seeds', plans });
+    const out = this.#out.get(`seeds-${id}`)!;
+    // Withdraw an aborted batch of runs on processes, which would occupy a worker for many seconds and delay shrinking.
+    if (trialOf(this.#options.campaign).cost === 'processes')
+      batch[0]!.signal.addEventListener('abort', () => (out.isWithdrawn = true), { once: true });
+    const result = await answer;
+    for (const [at, { plan, signal, done }] of batch.entries())
+      if (!signal.aborted) done(this.#taken(plan, result, at));
+  }
+
+  #taken(plan: Plan, result: Answer, at: number): SeedOutcome {
+    if (result instanceof Error) return { kind: 'crashed', error: result.message };
+    if (result.kind === 'aborted') return result;
+    const one: SeedResult | undefined = result.kind === 'seeds' ? result.results[at] : undefined;
+    if (one === undefined) return { kind: 'crashed', error: 'a worker gave no answer for this seed' };
+    const { outcome, run } = one;
+    if (outcome.kind !== 'judged' && outcome.kind !== 'crashed') return outcome;
+    // Drop `folder`, which is a path on the worker's machine.
+    const { folder: _, ...rest } = outcome;
+    return run === undefined ? rest : { ...rest, folder: this.#options.onRun(plan, run) };
+  }
+
+  #ask(id: string, work: Work, first = false): Promise<Answer> {
+    return new Promise((settle) => {
+      this.#out.set(id, { work, first, settle, asked: performance.now() });
+      void this.#add(id, work, first);
+    });
+  }
+
+  /** Adds a job. Has no effect if the job already exists. */
+  async #add(jobId: string, work: Work, lifo: boolean): Promise<void> {
+    const begin = performance.now();
+    while (!this.#end.signal.aborted) {
+      try {
+        await this.#queue.add(work.kind, work, { jobId, lifo });
+        return;
+      } catch (error) {
+        const isFull = /OOM|MISCONF|LOADING|BUSY/.test(String(error));
+        if (!isFull || performance.now() - begin > FULL_MS) return this.#break(error);
+        await pause(1000, this.#end.signal);
+      }
+    }
+  }
+
+  async #fetchAnswers(): Promise<void> {
+    const { signal } = this.#end;
+    while (!signal.aborted) {
+      try {
+        const done = await this.#queue.getRanges(['completed', 'failed'], 0, -1, true);
+        // Fetch only the awaited results. After --resume, the seeds of other results may still be requested.
+        const awaited = done.filter((id) => this.#out.has(id));
+        if ((await Promise.all(awaited.map((id) => this.#fetch(id)))).includes(true)) continue;
+        await this.#removeWithdrawn();
+        await this.#askWhere();
+      } catch (error) {
+        if (!signal.aborted && !/LOADING|BUSY|Connection is closed/.test(String(error))) this.#break(error);
+      }
+      await pause(LOOK_MS, signal);
+    }
+  }
+
+  /** Fetches a job's result. Returns false if the result is missing because the server lost it in a restart. */
+  async #fetch(id: string): Promise<boolean> {
+    const job = (await this.#queue.getJob(id)) as Job<Work, Result | null> | undefined;
+    if (job?.finishedOn === undefined) return false;
+    const out = this.#out.get(id);
+    this.#out.delete(id);
+    // BullMQ keeps the reason of a failed attempt even when a later one succeeds.
+    out?.settle(job.returnvalue ?? new Error(`a worker failed: ${job.failedReason}`));
+    // Remove the job only after its result is in the journal, from which a resume reads it.
+    await new Promise((resolve) => setImmediate(resolve));
+    await job.remove();
+    return true;
+  }
+
+  /**
+   * Removes the cancelled jobs that no worker is running. Removes the newest first, so that the seeds that do run are
+   * consecutive.
+   */
+  async #removeWithdrawn(): Promise<void> {
+    for (const [id, out] of [...this.#out].reverse()) {
+      if (!out.isWithdrawn) continue;
+      const state = await this.#queue.getJobState(id);
+      // Without any live worker, an active job is abandoned: only workers detect stalled jobs.
+      const isUnattended = state === 'waiting' || (state === 'active' && this.#workers === 0);
+      // `remove` returns 0 if a worker has locked the job in the meantime.
+      if (!isUnattended || (await this.#queue.remove(id)) === 0) continue;
+      this.#out.delete(id);
+      out.settle({ kind: 'aborted' });
+    }
+  }
+
+  /** Resubmits pending jobs that the server has lost. */
+  async #askWhere(): Promise<void> {
+    const now = performance.now();
+    for (const [id, out] of this.#out) {
+      if (now - out.asked < ASK_MS) continue;
+      out.asked = now;
+      if ((await this.#queue.getJobState(id)) === 'unknown' && this.#out.has(id))
+        await this.#add(id, out.work, out.first);
+    }
+  }
+
+  async #lookForWorkers(): Promise<void> {
+    const { campaign, onRefusal } = this.#options;
+    while (!this.#end.signal.aborted) {
+      try {
+        const all = [...(await this.#board.read()).values()];
+        const serving = all.filter(({ serves }) => serves.includes(campaign.id));
+        this.#workers = serving.length;
+        this.#cores = serving.reduce((sum, { cores }) => sum + cores, 0);
+        this.#most = Math.max(this.#most, this.#cores);
+        for (const { name, refuses } of all) {
+          const why = refuses[campaign.id];
+          if (why === undefined || this.#refused.has(name)) continue;
+          this.#refused.add(name);
+          onRefusal(name, why);
+        }
+      } catch {
+        // `#fetchAnswers` reports the error.
+      }
+      await pause(1000, this.#end.signal);
+    }
+  }
+
+  #break(error: unknown): void {
+    if (this.#end.signal.aborted) return;
+    const { shown } = this.#options.server;
+    this.#broken.abort(error instanceof QueueUnusable ? error : new QueueUnusable(reasonOf(error, shown)));
+  }
+}

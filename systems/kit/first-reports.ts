@@ -1,0 +1,40 @@
+/**
+ * Records the first value reported for each key (such as a log position or an epoch) and the reporting node, for
+ * comparison with later reports. Memory is bounded: the oldest keys are evicted, and a later report for an evicted key
+ * counts as the first.
+ */
+
+/** More keys than are reported in a one-hour run at 1,000 log positions per second. */
+const MAX_REMEMBERED = 1_000_000;
+
+export interface Reported<T> {
+  readonly node: string;
+  readonly value: T;
+}
+
+export class FirstReports<Key, T> {
+  readonly #first = new Map<Key, Reported<T>>();
+  #compared = 0;
+
+  /** Number of times that one node's report was compared with another node's. */
+  get compared(): number {
+    return this.#compared;
+  }
+
+  /** Returns the first report for `key` from any node. If there is none, records this one and returns undefined. */
+  say(key: Key, node: string, value: T): Reported<T> | undefined {
+    const first = this.#first.get(key);
+    if (first !== undefined) {
+      if (first.node !== node) this.#compared++;
+      return first;
+    }
+    this.#first.set(key, { node, value });
+    if (this.#first.size > MAX_REMEMBERED) {
+      for (const oldest of this.#first.keys()) {
+        this.#first.delete(oldest);
+        break;
+      }
+    }
+    return undefined;
+  }
+}

@@ -1,0 +1,60 @@
+/**
+ * A request to the arbiter, retried until it is answered or cancelled. Only one is outstanding at a time. Each has a
+ * unique ID, so a late reply cannot be mistaken for the reply to another request.
+ */
+import type { Env, NodeId, TimerId } from '../contract.ts';
+import type { Verdict } from './messages.ts';
+import type { ArbiterCommand } from './test-and-set.ts';
+
+export class ArbiterRequest {
+  readonly #env: Env;
+  readonly #arbiter: NodeId;
+  readonly #interval: number;
+  #open: { readonly plea: ArbiterCommand; readonly ask: number } | undefined;
+  #timer: TimerId | undefined;
+
+  constructor(env: Env, arbiter: NodeId, interval: number) {
+    this.#env = env;
+    this.#arbiter = arbiter;
+    this.#interval = interval;
+  }
+
+  /** The outstanding request, if any. */
+  get plea(): ArbiterCommand | undefined {
+    return this.#open?.plea;
+  }
+
+  ask(plea: ArbiterCommand): void {
+    // A random ID from a wide range avoids collisions with requests from before a restart.
+    this.#open = { plea, ask: Math.floor(this.#env.random('question') * 2 ** 48) };
+    this.#send();
+  }
+
+  close(): void {
+    this.#open = undefined;
+    if (this.#timer !== undefined) this.#env.cancelTimer(this.#timer);
+    this.#timer = undefined;
+  }
+
+  /** Closes and returns the request that the verdict answers. Returns undefined for a stale verdict. */
+  answered({ ask }: Verdict): ArbiterCommand | undefined {
+    const plea = this.#open?.ask === ask ? this.#open.plea : undefined;
+    if (plea !== undefined) this.close();
+    return plea;
+  }
+
+  /** Handles a timer. Returns whether it was the retry timer. */
+  onTimer(timer: TimerId): boolean {
+    if (timer !== this.#timer) return false;
+    this.#timer = undefined;
+    this.#send();
+    return true;
+  }
+
+  #send(): void {
+    if (this.#open === undefined) return;
+    this.#env.send(this.#arbiter, { ...this.#open.plea, ask: this.#open.ask });
+    if (this.#timer !== undefined) this.#env.cancelTimer(this.#timer);
+    this.#timer = this.#env.setTimer(this.#interval);
+  }
+}
