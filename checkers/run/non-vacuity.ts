@@ -7,7 +7,8 @@
  *  - every nemesis entry (or one of them, with `lanes: 'some'`) had an active fault while the workload was running;
  *  - every active fault was observed to take effect and none failed to start. Skipped faults (no leader to target,
  *    for example) and idle faults (a slow disk that nothing used) do not count as active;
- *  - some node reached every required mark.
+ *  - some node reached every required mark;
+ *  - the host kept control of every node until the end.
  *
  * `details`: `NonVacuityDetails`.
  */
@@ -79,6 +80,8 @@ export class NonVacuity implements Checker {
   #isFinal = false;
   #hasLostNode = false;
   #machine: Machine | undefined;
+  /** Why the host lost control of a node. */
+  #lostControl: string | undefined;
   /** Connections from other programs that were closed. */
   #foreignConnections = 0;
 
@@ -104,6 +107,7 @@ export class NonVacuity implements Checker {
       if (op.process === 'runner' && op.f === 'final-reads') this.#isFinal = true;
       if (op.process === 'host' && (op.f === 'node.exited' || op.f === 'node.halted'))
         this.#hasLostNode = true;
+      if (op.process === 'host' && op.f === 'lost') this.#lostControl = op.error ?? 'lost control of a node';
       if (op.process === 'host' && op.f === 'machine') this.#machine = machineIn(op);
       if (op.process === 'host' && op.f === 'strangers' && typeof op.value === 'number')
         this.#foreignConnections = op.value;
@@ -119,6 +123,7 @@ export class NonVacuity implements Checker {
     const failed = this.#functions.neverSucceeded();
     const untested = failed.filter((f) => !this.#isHarmless(f, on));
     const lacks = [
+      ...(this.#lostControl === undefined ? [] : [this.#lostControl]),
       ...this.#traffic(untested),
       ...this.#idleLanes(on),
       ...faults.filter((fault) => !this.#wasDisturbed(fault)).flatMap(unproven),

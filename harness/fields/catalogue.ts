@@ -39,6 +39,8 @@ export type SystemEntry = Pick<
   readonly protocol?: 'maelstrom' | 'labrpc';
   /** True if the plan gives the addresses of running nodes. */
   readonly isRunning?: boolean;
+  /** True if the plan lists the machines on which the nodes run. */
+  readonly hasMachines?: boolean;
   readonly attach?: ProgramSystem['attach'];
   /** The actions available to the `do` fault. */
   readonly actions?: readonly string[];

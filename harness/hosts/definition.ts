@@ -8,6 +8,7 @@ import type { NodeId } from '../../systems/contract.ts';
 import type { AttachOptions } from './attached/host.ts';
 import type { Host, HostOptions } from './host.ts';
 import type { Backend } from './program/backend.ts';
+import type { SshSettings } from './ssh/settings.ts';
 
 export interface HostDefinition {
   /**
@@ -17,6 +18,8 @@ export interface HostDefinition {
   readonly runs: SystemKind;
   /** Whether a program must declare its `ports` to run on this host. */
   readonly needsPorts?: true;
+  /** Set if the host runs the plans with `system.machines`, and only those. */
+  readonly needsMachines?: true;
   /** Set if the host runs fewer nodes than a system may have. */
   readonly maxNodes?: number;
   readonly faults: readonly FaultName[];
@@ -91,6 +94,10 @@ export interface SandboxRun {
 export interface BackendOptions {
   /** Ports on which nodes accept connections. Empty if unknown. */
   readonly ports: readonly number[];
+  /** The program fields of the plan's `system`, if it has any. */
+  readonly settings: SshSettings | undefined;
+  /** Holds a folder of logs for each node. */
+  readonly directory: string;
   /** Called after closing a connection from outside the run. */
   readonly onForeignConnection: (node: NodeId) => void;
 }

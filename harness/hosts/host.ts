@@ -29,6 +29,8 @@ export interface HostOptions {
    * Called with the prefix of the run's keys before anything is written. Only for a system that was already running.
    */
   readonly onAttached?: (prefix: string) => void;
+  /** Called if the host loses control of a node, such as its connection to the node's machine. The run must end. */
+  readonly onLost?: (reason: string) => void;
   /** Fires when the run is interrupted; the host then stops waiting for nodes to become ready. */
   readonly signal?: AbortSignal;
   /** Returns the time in ms since the start of the run. */

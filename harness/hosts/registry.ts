@@ -6,6 +6,7 @@ import { netns } from './netns/definition.ts';
 import { processes } from './process/definition.ts';
 import { proxies } from './proxies/definition.ts';
 import { sim } from './sim/definition.ts';
+import { ssh } from './ssh/definition.ts';
 import { stdio } from './stdio/definition.ts';
 
 /** A plan without `host` gets the first host that is available and can run its system. */
@@ -17,6 +18,7 @@ const registry = {
   lockstep,
   stdio,
   attached,
+  ssh,
 };
 
 export type HostName = keyof typeof registry;

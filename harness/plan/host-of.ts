@@ -4,7 +4,9 @@ import { own } from '../fields/diagnostic.ts';
 import type { SystemKind } from '../hosts/definition.ts';
 import { hostNamed, HOSTS, hosts as definitions, type HostName } from '../hosts/registry.ts';
 
-type Traits = Pick<SystemEntry, 'isProgram' | 'hasPorts' | 'protocol' | 'isRunning'> | undefined;
+type Traits =
+  | Pick<SystemEntry, 'isProgram' | 'hasPorts' | 'protocol' | 'isRunning' | 'hasMachines'>
+  | undefined;
 
 export function kindOf(system: Traits): SystemKind {
   if (system?.isRunning === true) return 'running';
@@ -25,5 +27,6 @@ export function hostOf(data: unknown, system: Traits, hosts: Catalogue['hosts'])
 
 export function runsOn(system: Traits, name: string): boolean {
   const host = hostNamed(name);
+  if ((host?.needsMachines === true) !== (system?.hasMachines === true)) return false;
   return host?.runs === kindOf(system) && (host.needsPorts !== true || system?.hasPorts === true);
 }

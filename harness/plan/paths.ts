@@ -6,9 +6,10 @@ import { placed } from '../hosts/executables.ts';
 import { absoluteSystem, isSystemPath } from '../hosts/system.ts';
 import { commandLine } from '../programs/command-line.ts';
 import { hasProgramFields } from './program.ts';
+import { readText } from './read-text.ts';
 
 const COMMAND_FIELD =
-  /^system(\.kinds\.[^.]+)?\.(command|setup|version|processes\.[^.]+|client\.program|faults\.[^.]+\.(start|stop|seen)|(ready|status|prepare(\.\*)?|actions\.[^.]+)\.command)$/;
+  /^system(\.kinds\.[^.]+)?\.(command|setup|version|ssh|processes\.[^.]+|client\.program|faults\.[^.]+\.(start|stop|seen)|(ready|status|prepare(\.\*)?|actions\.[^.]+)\.command)$/;
 /** Deeper than any field. Aliases can make the data cyclic. */
 const MAX_DEPTH = 12;
 
@@ -41,7 +42,7 @@ export function movedTo(data: unknown, from: string, to: string): unknown {
 /** Makes the files in commands, the client module and `{folder}` absolute. `path` is that of `value`. */
 function anchored(value: unknown, folder: string, path: readonly string[]): unknown {
   const field = path.join('.');
-  if (/^system\.(client\.module|tls\.(ca|cert|key))$/.test(field) && typeof value === 'string')
+  if (/^system\.(client\.module|upload\.\*|tls\.(ca|cert|key))$/.test(field) && typeof value === 'string')
     return resolve(folder, value);
   const words = COMMAND_FIELD.test(field) ? commandLine.safeParse(value).data : undefined;
   if (words !== undefined) {
@@ -74,9 +75,14 @@ function resolvingPaths(data: unknown, folder: string): unknown {
           own(entry, 'fault') === 'upgrade' ? changing(entry, { to: directory }) : entry,
         )
       : entries;
+  const machines = (file: unknown): unknown => {
+    const read = typeof file === 'string' && readText(resolve(folder, file));
+    if (read === false || !('text' in read)) return file;
+    return read.text.split('\n').flatMap((line) => line.replace(/#.*/, '').trim() || []);
+  };
   return changing(data, {
     system: (system) =>
-      changing(system, { name: module, program: module, bin: directory, folder: directory }),
+      changing(system, { name: module, program: module, bin: directory, folder: directory, machines }),
     workload: (workload) => changing(workload, { name: module }),
     nemesis: faults,
     schedule: faults,

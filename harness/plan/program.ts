@@ -45,6 +45,7 @@ function extendedEntry(system: unknown, base: SystemEntry): SystemEntry {
     definesClient(client) || own(client, 'sql') !== undefined || base.operations.length === 0;
   return {
     ...base,
+    ...(!isRunning && onMachines(system, base)),
     ...(count !== undefined && { nodes: { default: count, min: count, max: count } }),
     ...(own(system, 'ports') !== undefined && { hasPorts: true }),
     ...(isRunning && {
@@ -67,6 +68,24 @@ function extendedEntry(system: unknown, base: SystemEntry): SystemEntry {
     ...(marks.length > 0 && {
       marks: { ...base.marks, ...(Object.fromEntries(marks) as SystemEntry['marks']) },
     }),
+  };
+}
+
+/** By default, every machine runs a node. */
+function onMachines(system: unknown, { nodes }: SystemEntry): Partial<SystemEntry> {
+  const machines = own(system, 'machines');
+  if (machines === undefined) return {};
+  const count = Array.isArray(machines) ? machines.length : nodes.default;
+  const wanted = Number(own(system, 'nodes') ?? namesCount(system) ?? count);
+  // `validate/machines.ts` reports a lack of machines.
+  const clamped = (number: number): number => Math.min(Math.max(number, nodes.min), nodes.max);
+  return {
+    hasMachines: true,
+    nodes: {
+      min: nodes.min,
+      max: clamped(Math.max(count, wanted || 0)),
+      default: clamped(namesCount(system) ?? count),
+    },
   };
 }
 

@@ -8,6 +8,7 @@ import { own } from '../fields/diagnostic.ts';
 import { TOPOLOGIES } from '../hosts/stdio/topologies.ts';
 import { attachFields } from './attach-fields.ts';
 import { commandLine } from './command-line.ts';
+import { machineFields } from './machine-fields.ts';
 import { METHODS, action, port, prepare, ready, status } from './probe-fields.ts';
 import { forms, sqlFields } from './sql-fields.ts';
 
@@ -204,6 +205,7 @@ export type KindFields = z.output<typeof kind>;
 export const programFields = {
   ...nodeFields,
   ...attachFields,
+  ...machineFields,
   kinds: z
     .record(partName, kind, {
       error: ({ code }) => (code === 'invalid_key' ? PART_NAME : 'a mapping of kinds'),

@@ -123,6 +123,10 @@ export async function realRun(
       onPrograms: (programs) => onEvent({ kind: 'programs', programs }),
       onAttached: (prefix) =>
         history.record({ process: 'host', type: 'info', f: 'attached', value: { prefix } }),
+      onLost: (reason) => {
+        history.record({ process: 'host', type: 'info', f: 'lost', error: reason });
+        stop.abort();
+      },
       onForeignConnection: () => strangers++,
       now: ms,
       onMisfit: (node, what) => {

@@ -46,7 +46,12 @@ async function startHost(
       settings: (described ?? extension)!,
     });
   const { onForeignConnection = () => undefined } = options;
-  const backend = await start.backend(run, { ports: system.program.ports ?? [], onForeignConnection });
+  const backend = await start.backend(run, {
+    ports: system.program.ports ?? [],
+    settings: described ?? extension,
+    directory: options.directory,
+    onForeignConnection,
+  });
   return startProgramHost(backend, {
     ...options,
     system,

@@ -71,7 +71,7 @@ describe('what may come next', () => {
   });
 
   test('the value after --option=, and files where an option takes one', async () => {
-    expect(await next('run', 'plan.yaml', '--host=s')).toEqual(['sim', 'stdio']);
+    expect(await next('run', 'plan.yaml', '--host=s')).toEqual(['sim', 'stdio', 'ssh']);
     expect(await next('check', '--out')).toEqual([]);
     const { stdout } = await execa(process.execPath, [program, 'complete', '--', 'run', '--out', '']);
     expect(stdout).toBe(':0');
@@ -124,7 +124,7 @@ test('bash completes with the script, and runs and writes nothing of what is typ
   // After = and : bash replaces only the rest of the word.
   expect(answers).toEqual([
     'plans/a.yaml plans/deep/b.yml',
-    'sim stdio',
+    'sim stdio ssh',
     '--json',
     '--plain',
     '[stale-read]',

@@ -12,6 +12,7 @@ import { recordFailures } from '../../explore/record.ts';
 import { reportOf, type ExplorationReport } from '../../explore/report.ts';
 import { whatReaches } from '../../explore/reach.ts';
 import { systemEntryOf, UnexplorableError } from '../../explore/space.ts';
+import { hosts } from '../../hosts/registry.ts';
 import { shownSystem } from '../../hosts/system.ts';
 import { formatProblems, loadPlan, type Catalogue, type Plan } from '../../plan/index.ts';
 import { loadCampaign, type Campaign } from './campaign.ts';
@@ -36,11 +37,13 @@ const TICK_MS = 1000;
 
 export async function exploreFile(
   asked: string | undefined,
-  options: ExploreCliOptions,
+  given: ExploreCliOptions,
   shrinkRun: ShrinkRun | undefined,
 ): Promise<ExitCode> {
-  const campaign = await loadCampaign(asked, options);
+  const campaign = await loadCampaign(asked, given);
   if (campaign === undefined) return EXIT.usage;
+  // Every seed needs the same ports on the same machines.
+  const options = hosts[campaign.plan.host].needsMachines ? { ...given, jobs: 1 } : given;
   const { queue, shard } = options;
   const { file, plan, catalogue, journal } = campaign;
   const out = besideJson(options.json);

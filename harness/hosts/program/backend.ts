@@ -1,8 +1,10 @@
 /** Backend interface for running programs. The backend is the only difference between the hosts that run them. */
 import type { NemesisHost, Skew } from '../../../nemesis/host.ts';
 import type { NodeId } from '../../../systems/contract.ts';
-import type { Address, ProgramNode } from '../../../systems/program.ts';
+import type { Address, Executable, ProgramNode } from '../../../systems/program.ts';
 import type { Disk, DiskOptions } from './disk/disk.ts';
+import type { NodeMachine } from './machine.ts';
+import type { Release, ReleaseChoice } from './release.ts';
 
 /** All processes of one node. `os/processes.ts` implements this with signals. */
 export interface NodeProcesses {
@@ -33,6 +35,10 @@ export interface NodeSandbox {
   readonly processes: NodeProcesses;
   /** Returns a handle for some of the node's processes. Defaults to signalling the processes that `find` lists. */
   subset?(find: () => readonly number[]): NodeProcesses;
+  /** Defaults to the harness's machine. */
+  readonly machine?: NodeMachine;
+  /** Returns the handles for one named process and its descendants. Replaces `subset` on another machine. */
+  part?(name: string): Pick<NodeSandbox, 'processes' | 'machine'>;
   /** Replaces the default, which patches the clock functions of the node's processes (`clock.ts`). */
   readonly clock?: NodeClock;
   /** Arguments to put before a command to run it in this environment. */
@@ -45,6 +51,10 @@ export interface NodeSandbox {
 export interface Backend extends Pick<NemesisHost, 'cut' | 'heal' | 'shape' | 'counters'> {
   /** Sets up the backend. Call first. Rejects if the machine does not support the backend. */
   up(): Promise<void>;
+  /** Resolves with the reason if the backend loses control of a node, after which the run cannot continue. */
+  readonly lost?: Promise<string>;
+  /** Finds the executables on a node's machine. By default, they are those of the harness's machine. */
+  releaseOf?(node: NodeId, needs: readonly Executable[], choice: ReleaseChoice): Promise<Release>;
   /** Resolves with a path to `folder` that is short enough for Unix socket names. */
   shown(folder: string, node: NodeId): Promise<string>;
   /** Mounts a disk that supports fault injection over `folder`. */

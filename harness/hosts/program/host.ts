@@ -113,15 +113,20 @@ class ProgramHost implements Host {
     const { system, nodes, directory, executable, options, onEvent, disks } = this.#options;
     const { program } = system;
     const { kinds } = this.#topology;
-    const { first, upgrades } = await releasesOf(program, this.#options);
-    this.#upgrades = upgrades;
-    this.#options.onPrograms?.([first, ...upgrades.values()].flatMap(({ programs }) => programs));
-    await prepared(this.#backend.up());
+    void this.#backend.lost?.then((reason) => {
+      this.#ended.abort(new SetupError(reason));
+      if (this.#isUp) this.#options.onLost?.(reason);
+    });
+    const releases = await this.#setUpBackend();
     const users = new Map<string | undefined, User | undefined>();
-    for (const id of nodes) {
+    for (const [index, id] of nodes.entries()) {
+      const first = releases[index]!;
+      const place = this.#backend.place(id);
       const kind = Object.keys(kinds).find((name) => kinds[name]!.includes(id));
       const own = kind === undefined ? program : program.kinds![kind]!;
-      if (!users.has(kind)) users.set(kind, await userFor(this.#options.user ?? own.user));
+      // The same user can have another ID on each machine.
+      if (!users.has(kind) || place.machine !== undefined)
+        users.set(kind, await userFor(this.#options.user ?? own.user, place.machine));
       const user = users.get(kind);
       const logs = join(directory, id);
       mkdirSync(join(logs, 'data'), { recursive: true });
@@ -133,7 +138,7 @@ class ProgramHost implements Host {
         program: own,
         about: { id, nodes, kind, kinds, ...this.#backend.addresses(id), data, options },
         release: first,
-        place: this.#backend.place(id),
+        place,
         user,
         disk,
         backingFolder: resolve(logs, 'data'),
@@ -152,6 +157,27 @@ class ProgramHost implements Host {
     await untilAborted(this.#startNodes(), this.#signal);
     await Promise.all([...this.#nodes.values()].map(({ clockAndDisk }) => clockAndDisk.settle()));
     this.#isUp = true;
+  }
+
+  /** Returns the release on which each node starts. */
+  async #setUpBackend(): Promise<readonly Release[]> {
+    const { system, nodes, bin, executable, onPrograms } = this.#options;
+    const backend = this.#backend;
+    if (backend.releaseOf === undefined) {
+      const { first, upgrades } = await releasesOf(system.program, this.#options);
+      this.#upgrades = upgrades;
+      onPrograms?.([first, ...upgrades.values()].flatMap(({ programs }) => programs));
+      await prepared(backend.up());
+      return nodes.map(() => first);
+    }
+    await prepared(backend.up());
+    const found = nodes.map((node) =>
+      backend.releaseOf!(node, system.program.needs, { bin, program: executable }),
+    );
+    const releases = await prepared(Promise.all(found));
+    const programs = releases.flatMap((release) => release.programs);
+    onPrograms?.([...new Map(programs.map((one) => [JSON.stringify(one), one])).values()]);
+    return releases;
   }
 
   async #startNodes(): Promise<void> {

@@ -4,7 +4,7 @@ import type { Ending } from '../../../nemesis/host.ts';
 import { ProcessTree } from '../os/process-tree.ts';
 import { Processes } from '../os/processes.ts';
 import type { NodeProcesses, NodeSandbox } from './backend.ts';
-import type { ProgramProcess } from './program-process.ts';
+import type { NodeProcess } from './machine.ts';
 
 const PROCESS_MARK = 'FAULTLINE_PROCESS';
 
@@ -20,7 +20,7 @@ export interface ProcessSetOptions {
     name: string,
     place: NodeSandbox,
     onEnd: (reason: string | undefined) => void,
-  ) => ProgramProcess;
+  ) => NodeProcess;
   /** Called once when all processes are gone. If one process ends by itself, the node ends with that reason. */
   readonly onEnd: (reason: string | undefined) => void;
 }
@@ -28,7 +28,7 @@ export interface ProcessSetOptions {
 export class ProcessSet {
   readonly gone: Promise<void>;
   readonly #options: ProcessSetOptions;
-  readonly #members = new Map<string, { readonly process: ProgramProcess; readonly tree: NodeProcesses }>();
+  readonly #members = new Map<string, { readonly process: NodeProcess; readonly tree: NodeProcesses }>();
   #resolveGone = (): void => undefined;
   #isPaused = false;
   #ending: Promise<void> | undefined;
@@ -54,31 +54,19 @@ export class ProcessSet {
     return states.includes('running') ? 'running' : 'stopped';
   }
 
-  member(name: string): ProgramProcess | undefined {
+  member(name: string): NodeProcess | undefined {
     return this.#members.get(name)?.process;
   }
 
   start(name: string): void {
     if (this.#ending !== undefined) return;
     const { place, spawn } = this.#options;
-    const mark = randomUUID();
-    const descendants = new ProcessTree(`${PROCESS_MARK}=${mark}`);
-    const mains: number[] = [];
-    const tree = this.#subset(() => descendants.list(mains.splice(0)));
-    const own: NodeSandbox = {
-      ...place,
-      processes: tree,
-      env: { ...place.env, [PROCESS_MARK]: mark },
-      began: (pid) => {
-        mains.push(pid);
-        place.began(pid);
-      },
-    };
+    const own: NodeSandbox = { ...place, ...(place.part?.(name) ?? this.#localPart()) };
     const process = spawn(name, own, (reason) => {
       this.#members.delete(name);
       if (reason !== undefined) void this.#finish(`process ${name}: ${reason}`);
     });
-    this.#members.set(name, { process, tree });
+    this.#members.set(name, { process, tree: own.processes });
   }
 
   /** Pauses or resumes a process, as the node's state and the process's own hold require. */
@@ -92,9 +80,11 @@ export class ProcessSet {
     return this.#options.place.processes.stop();
   }
 
-  resume(): Promise<void> {
+  async resume(): Promise<void> {
     this.#isPaused = false;
     const { place, holds } = this.#options;
+    if (place.part !== undefined)
+      return void (await Promise.all([...this.#members.keys()].map((name) => this.settle(name))));
     const held = [...this.#members].flatMap(([name, { tree }]) => (holds.has(name) ? tree.list() : []));
     if (held.length === 0) return place.processes.resume();
     return this.#subset(() => place.processes.list().filter((pid) => !held.includes(pid))).resume();
@@ -124,6 +114,22 @@ export class ProcessSet {
       this.#resolveGone();
     };
     return (this.#ending ??= finish());
+  }
+
+  /** Returns what confines signals to one new process and its descendants. */
+  #localPart(): Pick<NodeSandbox, 'processes' | 'env' | 'began'> {
+    const { place } = this.#options;
+    const mark = randomUUID();
+    const descendants = new ProcessTree(`${PROCESS_MARK}=${mark}`);
+    const mains: number[] = [];
+    return {
+      processes: this.#subset(() => descendants.list(mains.splice(0))),
+      env: { ...place.env, [PROCESS_MARK]: mark },
+      began: (pid) => {
+        mains.push(pid);
+        place.began(pid);
+      },
+    };
   }
 
   #subset(find: () => readonly number[]): NodeProcesses {

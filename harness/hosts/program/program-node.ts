@@ -1,6 +1,5 @@
 /** One node of an external program, with its folder and user. */
-import { mkdirSync, writeFileSync } from 'node:fs';
-import { dirname, join, resolve, sep } from 'node:path';
+import { join, resolve, sep } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorText } from '../../../nemesis/holds.ts';
 import type { DataLoss, DiskFault, Ending, Losses, NodeState } from '../../../nemesis/host.ts';
@@ -10,11 +9,11 @@ import type { HostEvent } from '../host.ts';
 import { NodeLifecycle, type NodeEnd } from '../node-lifecycle.ts';
 import { SetupError } from '../prepare.ts';
 import { ClockAndDisk } from './clock-and-disk.ts';
+import { thisMachine, type NodeMachine, type NodeProcess } from './machine.ts';
 import { ProcessSet, type ProcessHolds } from './process-set.ts';
-import { ProgramProcess, type ProgramProcessOptions } from './program-process.ts';
+import type { ProgramProcessOptions } from './program-process.ts';
 import type { Release } from './release.ts';
 import type { NodeDisk, NodeSandbox } from './backend.ts';
-import { runCommand } from '../sandbox/run-command.ts';
 import { SdkOutput } from './sdk-output.ts';
 import type { User } from './user.ts';
 
@@ -55,7 +54,7 @@ export class ProgramNode {
   readonly #holds: ProcessHolds = new Map();
   readonly #options: ProgramNodeOptions;
   readonly #sdkOutput: SdkOutput;
-  readonly #life: NodeLifecycle<ProgramProcess | ProcessSet>;
+  readonly #life: NodeLifecycle<NodeProcess | ProcessSet>;
   #startedAt = 0;
   readonly #says: RegExp | undefined;
   #hasSaid = false;
@@ -254,12 +253,16 @@ export class ProgramNode {
   async run(command: Command): Promise<string> {
     this.#life.checkNotStopped();
     const { argv, env = {} } = this.#inNode(command);
-    return runCommand(argv, {
+    return this.#machine.run(argv, {
       cwd: this.#options.about.data,
       env,
       timeout: SETUP_LIMIT,
       shownAs: command.argv,
     });
+  }
+
+  get #machine(): NodeMachine {
+    return this.#options.place.machine ?? thisMachine;
   }
 
   get #set(): ProcessSet | undefined {
@@ -270,10 +273,10 @@ export class ProgramNode {
   #spawn(
     given: Command,
     options: Pick<ProgramProcessOptions, 'incarnation' | 'output' | 'place' | 'onEnd'>,
-  ): ProgramProcess {
+  ): NodeProcess {
     const { about, logs, disk, onLine } = this.#options;
     const { argv, env } = this.#inNode(given, options.place);
-    return new ProgramProcess({
+    return (options.place.machine ?? thisMachine).spawn({
       ...options,
       node: this.id,
       command: { argv: [...(disk?.wrapper ?? []), ...argv], env: { ...this.#sdkOutput.nextEnv(), ...env } },
@@ -307,8 +310,7 @@ export class ProgramNode {
       const file = resolve(backingFolder, path);
       if (!file.startsWith(backingFolder + sep))
         throw new SetupError(`the file ${path} is outside the node's folder`);
-      mkdirSync(dirname(file), { recursive: true });
-      writeFileSync(file, text);
+      await this.#machine.writeFile(file, text);
     }
     const made = [...new Set(Object.keys(files).map((path) => join(backingFolder, path.split(sep)[0]!)))];
     if (user !== undefined && made.length > 0) await user.own(made);

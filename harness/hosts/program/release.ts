@@ -114,7 +114,7 @@ async function identify(
   isReplaced: boolean,
 ): Promise<ProgramVersion | undefined> {
   try {
-    const args = versionArguments(path, need, isReplaced);
+    const args = versionArguments(isBinary(path), need, isReplaced);
     const reported = args === undefined ? undefined : await reportedVersion(path, args);
     return { name: basename(path), path, version: reported ?? (await digestOf(path)) };
   } catch {
@@ -126,13 +126,13 @@ async function identify(
  * Returns the arguments that print the version, or undefined if the program must not be asked. A script or a user's
  * own build may ignore `--version` and start a server, so it is asked only if the system says how.
  */
-function versionArguments(
-  path: string,
+export function versionArguments(
+  isCompiled: boolean,
   need: Executable,
   isReplaced: boolean,
 ): readonly string[] | undefined {
-  if (typeof need.version === 'object') return isReplaced && !isBinary(path) ? undefined : need.version;
-  return need.name.includes('/') || isReplaced || !isBinary(path) ? undefined : ['--version'];
+  if (typeof need.version === 'object') return isReplaced && !isCompiled ? undefined : need.version;
+  return need.name.includes('/') || isReplaced || !isCompiled ? undefined : ['--version'];
 }
 
 function isBinary(path: string): boolean {

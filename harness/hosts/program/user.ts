@@ -1,5 +1,5 @@
 /** Selects the user for programs that refuse to run as root. A non-root harness runs everything as its own user. */
-import { runCommand } from '../sandbox/run-command.ts';
+import { thisMachine, type NodeMachine } from './machine.ts';
 
 /** Fallback user that exists on every machine. */
 const ANYONE = 'nobody';
@@ -13,14 +13,17 @@ export interface User {
 }
 
 /** Returns the user `name`, or `nobody` if there is no such user. Returns undefined without a name or root. */
-export async function userFor(name: string | undefined): Promise<User | undefined> {
-  if (name === undefined || process.getuid?.() !== 0) return undefined;
+export async function userFor(
+  name: string | undefined,
+  machine: NodeMachine = thisMachine,
+): Promise<User | undefined> {
+  if (name === undefined || !machine.isRoot) return undefined;
   const ids = (user: string): Promise<string[]> =>
-    Promise.all([runCommand(['id', '-u', user]), runCommand(['id', '-g', user])]);
+    Promise.all([machine.run(['id', '-u', user]), machine.run(['id', '-g', user])]);
   const [uid, gid] = await ids(name).catch(() => ids(ANYONE));
   return {
     prefix: ['setpriv', `--reuid=${uid}`, `--regid=${gid}`, '--clear-groups'],
     env: { USER: name, LOGNAME: name },
-    own: async (paths) => void (await runCommand(['chown', '-R', `${uid}:${gid}`, ...paths])),
+    own: async (paths) => void (await machine.run(['chown', '-R', `${uid}:${gid}`, ...paths])),
   };
 }

@@ -15,6 +15,7 @@ import { checkSeesFiles } from './moments.ts';
 import { checkNemesis, settingOf } from './nemesis.ts';
 import { checkOperations } from './operations.ts';
 import { checkSchedule } from './schedule.ts';
+import { checkMachines } from './machines.ts';
 import { checkMaelstrom } from './maelstrom.ts';
 import { checkProgram } from './program.ts';
 import {
@@ -49,6 +50,7 @@ export function checkSemantics(data: unknown, catalogue: Catalogue): Diagnostic[
     ...(describesProgram(system) ? [] : checkSystemName(system, catalogue)),
     ...checkProgram(system, knownSystem),
     ...checkAttached(data, meant(catalogue.systems, systemName)),
+    ...checkMachines(system, knownSystem, catalogue.isToRead === true),
     ...checkWorkloadName(workload, catalogue),
     ...(knownSystem ? checkSystem(system, knownSystem) : []),
     ...(knownWorkload ? checkOps(own(workload, 'ops'), knownWorkload) : []),
@@ -241,17 +243,21 @@ function checkHost(name: unknown, system: SystemEntry | undefined, { hosts }: Ca
     available && runs(other) ? [other] : [],
   );
   if (!runs(String(name))) {
-    const why = system?.isRunning
-      ? 'it is already running'
-      : hostNamed(String(name))?.runs === 'running'
-        ? 'the plan has no `system.at`'
-        : system?.protocol
-          ? 'its nodes communicate over stdin and stdout'
-          : !system?.isProgram
-            ? 'the host runs only external programs'
-            : runsPrograms(String(name))
-              ? 'the ports of its nodes are unknown; set `ports`'
-              : 'an external program needs real time and its own network';
+    const why = system?.hasMachines
+      ? 'the plan has `system.machines`'
+      : hostNamed(String(name))?.needsMachines
+        ? 'the plan has no `system.machines`'
+        : system?.isRunning
+          ? 'it is already running'
+          : hostNamed(String(name))?.runs === 'running'
+            ? 'the plan has no `system.at`'
+            : system?.protocol
+              ? 'its nodes communicate over stdin and stdout'
+              : !system?.isProgram
+                ? 'the host runs only external programs'
+                : runsPrograms(String(name))
+                  ? 'the ports of its nodes are unknown; set `ports`'
+                  : 'an external program needs real time and its own network';
     const message = `host ${quoted(String(name))} cannot run this system: ${why}`;
     return [{ path: ['host'], at: 'value', message, expected: oneOf(there) }];
   }

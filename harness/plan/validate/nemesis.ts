@@ -73,7 +73,9 @@ export function checkHostCan(
     // An unavailable host is reported separately.
     if (!here?.available || offered(here).includes(word)) return [];
     const isForProgram = runsPrograms(host) || hostNamed(host)?.runs === 'running';
-    const others = Object.entries(catalogue.hosts).filter(([name]) => !isForProgram || runsPrograms(name));
+    const others = Object.entries(catalogue.hosts).filter(
+      ([name]) => hostNamed(name)?.needsMachines !== true && (!isForProgram || runsPrograms(name)),
+    );
     const able = others.flatMap(([name, other]) =>
       other.available && offered(other).includes(word) ? [name] : [],
     );

@@ -10,6 +10,9 @@ import type { RunOptions } from '../../../runner/running.ts';
 import type { SystemKind } from '../../definition.ts';
 import { HOSTS, hosts, type HostName } from '../../registry.ts';
 
+/** Set by `.ci/machines.sh`, whose machines share this machine's files. */
+const SSH_CONFIG = process.env['MACHINES_SSH_CONFIG'];
+
 /** The hosts that start their own nodes. Host `attached` cannot run a probe; see `attached/attached.test.ts`. */
 export const PROBED = HOSTS.filter((name) => hosts[name].runs !== 'running');
 export const NODES = ['n1', 'n2', 'n3'];
@@ -34,7 +37,10 @@ export interface Observation {
 /** Returns the registered hosts that work on this machine. */
 export async function availableHosts(): Promise<readonly HostName[]> {
   const availabilities = await Promise.all(HOSTS.map((name) => hosts[name].available?.()));
-  return HOSTS.filter((_, index) => availabilities[index]?.available !== false);
+  return HOSTS.filter(
+    (name, index) =>
+      availabilities[index]?.available !== false && (!hosts[name].needsMachines || SSH_CONFIG !== undefined),
+  );
 }
 
 export class ProbeRun {
@@ -56,7 +62,11 @@ export class ProbeRun {
         ? { name: 'lin-kv', ops: { write: 1 } }
         : { name: 'kv', ops: { put: 1 } };
     const workload = { ...writes, clients: 3, rate: '20/s', opTimeout: '500ms' };
-    const system = systemOf(hosts[host].runs, folder, exits);
+    const machines = hosts[host].needsMachines && {
+      machines: ['m1', 'm2', 'm3'],
+      ssh: ['ssh', '-F', SSH_CONFIG],
+    };
+    const system = { ...systemOf(hosts[host].runs, folder, exits), ...machines };
     // The probe stores no data, so the plan selects only a trivial check.
     const plan = { name: 'probe', host, seed: 1, system, workload, checks: ['log-pattern'], ...fields };
     writeFileSync(file, JSON.stringify(plan));

@@ -1,0 +1,163 @@
+/**
+ * The control connection to one machine: a shell that lasts for the whole run (`agent-script.ts`). A request takes
+ * milliseconds, while a new connection would take hundreds.
+ */
+import { createInterface } from 'node:readline';
+import { within } from '../../../systems/programs/wire/within.ts';
+import { shellWord } from '../../words/shell-words.ts';
+import { agentScript, BASE_FOLDER, HELPER_TAG, LEASE, tagging } from './agent-script.ts';
+import { Session, type Destination } from './session.ts';
+
+/** In ms. */
+const BEAT_INTERVAL = 500;
+const CLOSE_TIMEOUT = 30_000;
+
+export interface Reply {
+  readonly status: number;
+  readonly stdout: string;
+  readonly stderr: string;
+}
+
+interface Pending {
+  readonly parts: { [kind: string]: string };
+  readonly onPid: ((pid: number) => void) | undefined;
+  readonly resolve: (reply: Reply) => void;
+  readonly reject: (error: Error) => void;
+}
+
+export interface AgentOptions {
+  readonly destination: Destination;
+  /** Nine digits that identify this run on this machine. */
+  readonly run: string;
+  readonly claimedPorts: readonly number[];
+  /** Called once if the connection fails. The machine then ends the run by itself. */
+  readonly onLost: (reason: string) => void;
+}
+
+export class Agent {
+  readonly name: string;
+  readonly run: string;
+  /** The run's folder on the machine, which is the working directory of requests. */
+  readonly folder: string;
+  readonly #options: AgentOptions;
+  readonly #control: Session;
+  readonly #sessions = new Set<Session>();
+  readonly #pending = new Map<number, Pending>();
+  readonly #heartbeat: NodeJS.Timeout;
+  #requests = 0;
+  #unansweredBeats = 0;
+  /** Why no more requests are possible. */
+  #ended: Error | undefined;
+
+  private constructor(control: Session, options: AgentOptions) {
+    this.name = options.destination.name;
+    this.run = options.run;
+    this.folder = `${BASE_FOLDER}/faultline-${options.run}`;
+    this.#options = options;
+    this.#control = control;
+    createInterface({ input: control.output }).on('line', (line) => this.#receive(line));
+    void control.closed.then((reason) => this.lose(reason ?? 'the shell exited'));
+    this.#heartbeat = setInterval(() => this.#beat(), BEAT_INTERVAL);
+  }
+
+  static async connect(options: AgentOptions): Promise<Agent> {
+    const script = agentScript(options.run, options.claimedPorts);
+    return new Agent(await Session.open(options.destination, script, ':'), options);
+  }
+
+  get isConnected(): boolean {
+    return this.#ended === undefined;
+  }
+
+  /** Runs a script, which can use the agent's functions. Rejects only if the connection is lost. */
+  request(script: string): Promise<Reply> {
+    return this.#send((id) => `request ${id} ${shellWord(script)}`);
+  }
+
+  /** Returns the script's output. Rejects with the script's error output if it fails. */
+  async ask(script: string): Promise<string> {
+    const { status, stdout, stderr } = await this.request(script);
+    if (status === 0) return stdout;
+    throw new Error(`${this.name}: ${stderr.trim().split('\n')[0] || `a command exited with ${status}`}`);
+  }
+
+  /** Runs a script in a new session with the given tag. Resolves with the exit status. */
+  async start(tag: string, script: string, onPid: (pid: number) => void): Promise<number> {
+    const { status } = await this.#send((id) => {
+      const tagged = `${tagging(this.run + tag)}; echo "${id} pid $$"; ${script}`;
+      const waiter = `setsid sh -c ${shellWord(tagged)}; echo "${id} status $?"; echo "${id} end"`;
+      return `detach ${shellWord(waiter)}`;
+    }, onPid);
+    return status;
+  }
+
+  /** Runs a script in the run's folder over a connection of its own, so that bulk data cannot delay heartbeats. */
+  async open(script: string): Promise<Session> {
+    const setup = `${tagging(this.run + HELPER_TAG)}; umask 022; cd ${this.folder} || exit 1`;
+    const session = await Session.open(this.#options.destination, setup, script);
+    this.#sessions.add(session);
+    void session.closed.then(() => this.#sessions.delete(session));
+    if (this.#ended !== undefined) session.kill();
+    return session;
+  }
+
+  /** Gives up the machine, and reports the reason. */
+  lose(reason: string): void {
+    if (this.#ended !== undefined) return;
+    const message = `lost the connection to ${this.name}: ${reason}`;
+    this.#options.onLost(message);
+    this.#end(new Error(message));
+    this.#kill();
+  }
+
+  /** Resolves when the machine has cleaned up. Never rejects. */
+  async close(): Promise<void> {
+    this.#end(new Error(`the connection to ${this.name} is closed`));
+    this.#control.input.end();
+    await within(CLOSE_TIMEOUT, this.#control.closed);
+    this.#kill();
+  }
+
+  #end(error: Error): void {
+    this.#ended ??= error;
+    clearInterval(this.#heartbeat);
+    for (const { reject } of this.#pending.values()) reject(error);
+    this.#pending.clear();
+  }
+
+  #kill(): void {
+    for (const session of [this.#control, ...this.#sessions]) session.kill();
+  }
+
+  /** Counts heartbeats instead of time, so that a stall of this process is not blamed on the machine. */
+  #beat(): void {
+    if (++this.#unansweredBeats * BEAT_INTERVAL > LEASE * 1000) this.lose(`no response for ${LEASE} s`);
+    else this.#control.input.write('beat\n');
+  }
+
+  #send(commandFor: (id: number) => string, onPid?: (pid: number) => void): Promise<Reply> {
+    if (this.#ended !== undefined) return Promise.reject(this.#ended);
+    const id = ++this.#requests;
+    this.#control.input.write(`${commandFor(id)}\n`);
+    return new Promise((resolve, reject) => this.#pending.set(id, { parts: {}, onPid, resolve, reject }));
+  }
+
+  #receive(line: string): void {
+    const [id, kind = '', text = ''] = line.split(' ');
+    if (kind === 'beat') this.#unansweredBeats = 0;
+    const pending = this.#pending.get(Number(id));
+    if (pending === undefined) return;
+    const { parts } = pending;
+    if (kind === 'pid') pending.onPid?.(Number(text));
+    else if (kind !== 'end') parts[kind] = (parts[kind] ?? '') + text;
+    else {
+      const decoded = (base64 = ''): string => Buffer.from(base64, 'base64').toString().replace(/\n$/, '');
+      this.#pending.delete(Number(id));
+      pending.resolve({
+        status: Number(parts['status']),
+        stdout: decoded(parts['out']),
+        stderr: decoded(parts['err']),
+      });
+    }
+  }
+}

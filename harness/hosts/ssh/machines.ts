@@ -1,0 +1,170 @@
+/** The backend of host `ssh`: connects to the plan's machines, prepares them, and cleans them up. */
+import { randomInt } from 'node:crypto';
+import { resolve } from 'node:path';
+import { errorText } from '../../../nemesis/holds.ts';
+import type { CutMode, Link, LinkCounters, Shape } from '../../../nemesis/host.ts';
+import type { NodeId } from '../../../systems/contract.ts';
+import type { Address, Executable } from '../../../systems/program.ts';
+import { shellWord } from '../../words/shell-words.ts';
+import type { BackendOptions, SandboxRun } from '../definition.ts';
+import { placed } from '../executables.ts';
+import type { Backend, NodeSandbox } from '../program/backend.ts';
+import type { Release, ReleaseChoice } from '../program/release.ts';
+import { Agent } from './agent.ts';
+import { checkPortsUnused, untilFree } from './claim.ts';
+import { Links } from './links.ts';
+import { translatorOf } from './paths.ts';
+import { releaseOn } from './release.ts';
+import { sandboxOn } from './remote-node.ts';
+import { machinesOf, type MachineSettings, type SshSettings } from './settings.ts';
+import { survey, type Connected, type Machine } from './survey.ts';
+import { download, upload } from './transfer.ts';
+
+export class Machines implements Backend {
+  readonly lost: Promise<string>;
+  readonly #run: SandboxRun;
+  readonly #directory: string;
+  readonly #settings: SshSettings;
+  readonly #uploads: readonly string[];
+  /** The program's known ports, and every port that a client has connected to. */
+  readonly #ports: Set<number>;
+  readonly #connected: Connected[] = [];
+  #machines: readonly Machine[] = [];
+  #links!: Links;
+  #onLost!: (reason: string) => void;
+
+  constructor(run: SandboxRun, { ports, settings, directory }: BackendOptions) {
+    this.#run = run;
+    this.#directory = directory;
+    this.#settings = settings!;
+    this.#uploads = (settings!.upload ?? []).map((path) => resolve(settings!.folder, path));
+    this.#ports = new Set(ports);
+    this.lost = new Promise((resolve) => (this.#onLost = resolve));
+  }
+
+  async up(): Promise<void> {
+    const has = (name: string): boolean => this.#run.faults.some(({ fault }) => fault === name);
+    const ports = [...this.#ports];
+    // A network device has only one queueing discipline, so a run with delays needs the machines to itself.
+    const claimedPorts = has('delay') ? [] : ports;
+    const machines = await survey(await this.#connectAll(claimedPorts));
+    await Promise.all(
+      machines.map(async ({ agent, address }) => {
+        await untilFree(agent, claimedPorts);
+        await checkPortsUnused(agent, address, ports);
+      }),
+    );
+    this.#links = new Links(machines, this.#ports);
+    if (has('partition') || has('delay')) await this.#links.firewalls();
+    if (has('delay')) await this.#links.prepareDelays();
+    await Promise.all(
+      machines.map(({ agent }) => upload(agent, this.#uploads, resolve(this.#settings.folder))),
+    );
+    this.#machines = machines;
+  }
+
+  releaseOf(node: NodeId, needs: readonly Executable[], choice: ReleaseChoice): Promise<Release> {
+    const { agent, path } = this.#machine(node);
+    return releaseOn(
+      { agent, path, translate: this.#translator(node), uploads: this.#uploads },
+      needs,
+      choice,
+    );
+  }
+
+  async shown(folder: string, node: NodeId): Promise<string> {
+    return this.#translator(node)(resolve(folder));
+  }
+
+  disk(): Promise<never> {
+    return Promise.reject(new Error('host ssh cannot inject disk faults'));
+  }
+
+  place(node: NodeId): NodeSandbox {
+    const { agent, isRoot } = this.#machine(node);
+    return sandboxOn({ agent, isRoot, translate: this.#translator(node) });
+  }
+
+  addresses(node: NodeId): ReturnType<Backend['addresses']> {
+    const addressOf = (other: NodeId): string => this.#machine(other).address;
+    return { at: (other, port) => `${addressOf(other)}:${port}`, address: addressOf(node), addressOf };
+  }
+
+  reach(node: NodeId, port: number, by: 'clients' | 'harness'): Address {
+    const { settings, address } = this.#machine(node);
+    if (by === 'clients' && port > 0) this.#ports.add(port);
+    return { host: settings.at ?? address, port };
+  }
+
+  cut(links: readonly Link[], mode: CutMode): Promise<void> {
+    return this.#links.cut(links, mode);
+  }
+
+  heal(links: readonly Link[]): Promise<void> {
+    return this.#links.cut(links, undefined);
+  }
+
+  shape(links: readonly Link[], shape: Shape | null): Promise<void> {
+    return this.#links.shape(links, shape);
+  }
+
+  counters(links: readonly Link[]): Promise<readonly LinkCounters[]> {
+    return this.#links.counters(links);
+  }
+
+  async down(): Promise<void> {
+    await Promise.all(
+      this.#connected.map(async ({ node, agent }) => {
+        if (this.#machines.length > 0 && agent.isConnected)
+          await download(agent, this.#settings.download ?? [], resolve(this.#directory, node)).catch(
+            // The sandbox's output goes to `clients.log`.
+            (error: unknown) => console.error(errorText(error)),
+          );
+        await agent.close();
+      }),
+    );
+  }
+
+  /** Waits for every attempt, so that `down` closes all connections even if one fails. */
+  async #connectAll(claimedPorts: readonly number[]): Promise<readonly Connected[]> {
+    const { folder, ssh = ['ssh'] } = this.#settings;
+    const id = randomInt(1e6, 1e7);
+    const connect = async (node: NodeId, settings: MachineSettings, index: number): Promise<Connected> => {
+      const agent = await Agent.connect({
+        destination: { command: placed(ssh, folder), cwd: folder, name: settings.ssh },
+        run: String(id * 100 + index),
+        claimedPorts,
+        onLost: this.#onLost,
+      }).catch((error: unknown) => {
+        const check = [...ssh, settings.ssh, 'true'].map(shellWord).join(' ');
+        const hint = /denied|Host key|ssh:/.test(errorText(error))
+          ? `; \`${check}\` must work without a prompt`
+          : '';
+        throw new Error(
+          `cannot use the machine ${settings.ssh}: ${errorText(error).replace(/\.$/, '')}${hint}`,
+        );
+      });
+      this.#connected.push({ node, agent, settings });
+      return { node, agent, settings };
+    };
+    const machines = machinesOf(this.#settings);
+    const attempts = this.#run.nodes.map((node, index) => connect(node, machines[index]!, index));
+    await Promise.allSettled(attempts);
+    return Promise.all(attempts);
+  }
+
+  #translator(node: NodeId): (text: string) => string {
+    return translatorOf({
+      remote: this.#machine(node).agent.folder,
+      local: resolve(this.#directory, node),
+      planFolder: resolve(this.#settings.folder),
+      uploads: this.#uploads,
+    });
+  }
+
+  #machine(node: NodeId): Machine {
+    const machine = this.#machines.find((each) => each.node === node);
+    if (machine === undefined) throw new Error(`no node is named ${JSON.stringify(node)}`);
+    return machine;
+  }
+}

@@ -1,0 +1,27 @@
+import { expect, test } from 'vitest';
+import { translatorOf } from './paths.ts';
+
+const translate = translatorOf({
+  remote: '/R',
+  local: '/my app/out/nodes/n1',
+  planFolder: '/my app',
+  uploads: ['/my app/server', '/my app/conf', '/build/a+b'],
+});
+
+test.each([
+  ['/my app/server', '/R/upload/my app/server'],
+  ['--config=/my app/conf/a.json', '--config=/R/upload/my app/conf/a.json'],
+  ['-I/my app/conf/', '-I/R/upload/my app/conf/'],
+  ['file:///build/a+b:/my app/conf', 'file:///R/upload/build/a+b:/R/upload/my app/conf'],
+  ['/my app/../build/a+b', '/R/upload/build/a+b'],
+  ['cd "/my app"; run', 'cd "/R/upload/my app"; run'],
+  ['/my app/out/nodes/n1/data', '/R/data'],
+])('%s becomes %s', (text, expected) => {
+  expect(translate(text)).toBe(expected);
+  expect(translate(expected)).toBe(expected);
+});
+
+test.each(['/my app/server2', '/my app/installed', '/opt/my app/server', 'http://host/build/a+b'])(
+  '%s was not uploaded, and stays as it is',
+  (text) => expect(translate(text)).toBe(text),
+);

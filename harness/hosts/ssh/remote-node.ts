@@ -1,0 +1,79 @@
+/** Runs the commands of one node on its machine. */
+import { join, posix } from 'node:path';
+import type { Command } from '../../../systems/program.ts';
+import { describeFailure } from '../../words/failure-cause.ts';
+import { shellWord } from '../../words/shell-words.ts';
+import { elided } from '../../words/text.ts';
+import type { NodeSandbox } from '../program/backend.ts';
+import type { NodeMachine } from '../program/machine.ts';
+import type { Agent } from './agent.ts';
+import { RemoteProcess } from './remote-process.ts';
+import { RemoteProcesses } from './remote-processes.ts';
+import { FollowedFile } from './transfer.ts';
+
+/** The exit status of `timeout` after it has killed its command. */
+const TIMED_OUT = 137;
+
+export interface RemoteNodeOptions {
+  readonly agent: Agent;
+  readonly isRoot: boolean;
+  /** Translates the local paths in a text; see `paths.ts`. */
+  readonly translate: (text: string) => string;
+}
+
+export function sandboxOn({ agent, isRoot, translate }: RemoteNodeOptions): NodeSandbox {
+  const all = new RemoteProcesses(agent);
+  const parts = new Map<string, RemoteProcesses>();
+  const outputs = new Map<string, FollowedFile>();
+  const quoted = (text: string): string => shellWord(translate(text));
+  const commandLine = ({ argv, env = {} }: Command): string =>
+    ['env', ...Object.entries(env).map(([name, value]) => `${name}=${value}`), ...argv].map(quoted).join(' ');
+
+  const machineFor = (processes: RemoteProcesses): NodeMachine => ({
+    isRoot,
+    async run(argv, { cwd = '.', env = {}, timeout = 0, shownAs = argv } = {}) {
+      const began = performance.now();
+      const { status, stdout, stderr } = await agent.request(
+        `cd ${quoted(cwd)} && exec timeout -s KILL ${timeout / 1000} ${commandLine({ argv, env })}`,
+      );
+      if (status === 0) return stdout;
+      const isLate = status === TIMED_OUT && timeout > 0 && performance.now() - began >= timeout;
+      const how = isLate ? `timed out after ${timeout / 1000} s` : `exited with code ${status}`;
+      const command = elided(shownAs.map(shellWord).join(' '));
+      throw new Error(
+        describeFailure(`\`${command}\` on ${agent.name} ${how}`, `${stdout}\n${stderr}`.split('\n')),
+      );
+    },
+    async writeFile(path, text) {
+      await agent.ask(
+        `mkdir -p ${quoted(posix.dirname(path))} && printf %s ${quoted(text)} >${quoted(path)}`,
+      );
+    },
+    spawn({ command, cwd, output = 'output.log', ...options }) {
+      const file = join(options.logs, output);
+      if (!outputs.has(output)) outputs.set(output, new FollowedFile(agent, output, file));
+      const script = `exec >>${output} 2>&1; cd ${quoted(cwd)} && exec ${commandLine(command)}`;
+      return new RemoteProcess({
+        ...options,
+        agent,
+        processes,
+        script,
+        file,
+        followed: outputs.get(output)!,
+      });
+    },
+  });
+
+  return {
+    processes: all,
+    machine: machineFor(all),
+    part(name) {
+      if (!parts.has(name)) parts.set(name, all.part());
+      const processes = parts.get(name)!;
+      return { processes, machine: machineFor(processes) };
+    },
+    within: [],
+    env: {},
+    began: () => undefined,
+  };
+}

@@ -1,0 +1,90 @@
+/** Starts and signals the processes of a node on its machine. */
+import { HELPER_TAG } from './agent-script.ts';
+import type { NodeProcesses } from '../program/backend.ts';
+import type { Agent } from './agent.ts';
+
+/** Matches every tag below `HELPER_TAG` that a node's process can have. */
+const ANY_PROCESS = '[0-8][0-9][0-9]';
+
+/** The state that the handles of one node share. */
+interface Shared {
+  readonly tags: Set<string>;
+  readonly paused: Set<string>;
+  /** Resolves when every process that was started has its tag, so that a signal cannot miss one. */
+  started: Promise<unknown>;
+}
+
+export class RemoteProcesses implements NodeProcesses {
+  readonly #agent: Agent;
+  readonly #shared: Shared;
+  /** Undefined in the handle for all processes of the node. */
+  readonly #tag: string | undefined;
+
+  constructor(agent: Agent, part?: { readonly tag: string; readonly shared: Shared }) {
+    this.#agent = agent;
+    this.#tag = part?.tag;
+    this.#shared = part?.shared ?? { tags: new Set(['000']), paused: new Set(), started: Promise.resolve() };
+  }
+
+  /** Returns a handle for one more process of the node, and its descendants. */
+  part(): RemoteProcesses {
+    const tag = String(this.#shared.tags.size).padStart(HELPER_TAG.length, '0');
+    this.#shared.tags.add(tag);
+    return new RemoteProcesses(this.#agent, { tag, shared: this.#shared });
+  }
+
+  /** Runs a script that becomes the main process. Both promises reject if the connection is lost. */
+  start(script: string): { readonly pid: Promise<number>; readonly status: Promise<number> } {
+    const tag = this.#tag ?? '000';
+    this.#shared.paused.delete(tag);
+    let onPid: (pid: number) => void;
+    const announced = new Promise<number>((resolve) => (onPid = resolve));
+    const status = this.#agent.start(tag, script, (pid) => onPid(pid));
+    const pid = Promise.race([announced, status.then(() => Number.NaN)]);
+    this.#shared.started = Promise.allSettled([this.#shared.started, pid]);
+    return { pid, status };
+  }
+
+  /** The processes have no IDs on the harness's machine. */
+  list(): readonly number[] {
+    return [];
+  }
+
+  async count(): Promise<number> {
+    return Number(await this.#agent.ask(`members '${this.#pattern}' | wc -l`));
+  }
+
+  isPaused(): boolean {
+    return this.#shared.paused.has(this.#tag ?? '000');
+  }
+
+  async stop(): Promise<void> {
+    await this.#signal('STOP', '^TtZX');
+    for (const tag of this.#tags) this.#shared.paused.add(tag);
+  }
+
+  async resume(): Promise<void> {
+    await this.#signal('CONT', 'T');
+    for (const tag of this.#tags) this.#shared.paused.delete(tag);
+  }
+
+  /** Also resolves if the connection is lost, because the machine then kills the processes itself. */
+  async kill(): Promise<void> {
+    await this.#signal('KILL', '^ZX').catch((error: unknown) => {
+      if (this.#agent.isConnected) throw error;
+    });
+  }
+
+  get #tags(): Iterable<string> {
+    return this.#tag === undefined ? this.#shared.tags : [this.#tag];
+  }
+
+  get #pattern(): string {
+    return this.#agent.run + (this.#tag ?? ANY_PROCESS);
+  }
+
+  async #signal(name: string, pendingStates: string): Promise<void> {
+    await this.#shared.started;
+    await this.#agent.ask(`signal ${name} '${this.#pattern}' '${pendingStates}'`);
+  }
+}

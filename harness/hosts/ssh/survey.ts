@@ -1,0 +1,93 @@
+/** Determines the addresses of the machines, and refuses layouts in which faults would hit the wrong traffic. */
+import { isIPv4 } from 'node:net';
+import type { NodeId } from '../../../systems/contract.ts';
+import type { Agent } from './agent.ts';
+import type { MachineSettings } from './settings.ts';
+
+export interface Connected {
+  readonly node: NodeId;
+  readonly agent: Agent;
+  readonly settings: MachineSettings;
+}
+
+interface Facts extends Connected {
+  /** The address on which the node listens. */
+  readonly address: string;
+  /** Where the SSH connection comes from: the harness, or a jump host. */
+  readonly client: string;
+  readonly sshPort: number;
+  readonly isRoot: boolean;
+  readonly path: string;
+  /** Equal for two logins that share one network stack. */
+  readonly identity: string;
+}
+
+export interface Machine extends Facts {
+  /** Every address from which the machine sends to the other machines. */
+  readonly sources: readonly string[];
+  /** The network devices that lead to the other machines and to the harness. */
+  readonly devices: readonly string[];
+}
+
+export async function survey(connected: readonly Connected[]): Promise<readonly Machine[]> {
+  const all = await Promise.all(connected.map(factsOf));
+  for (const [index, machine] of all.entries()) {
+    const { name } = machine.agent;
+    for (const other of all.slice(0, index)) {
+      if (other.identity === machine.identity)
+        throw new Error(`${other.agent.name} and ${name} are the same machine; each node needs its own`);
+      if (other.address === machine.address)
+        throw new Error(
+          `${other.agent.name} and ${name} both have the address ${machine.address}; set \`ip\` to the addresses at which they reach each other`,
+        );
+    }
+  }
+  const machines = await Promise.all(all.map((machine) => withRoutes(machine, all)));
+  for (const { agent, client } of machines) {
+    const origin = machines.find(({ sources }) => sources.includes(client));
+    if (origin !== undefined)
+      throw new Error(
+        `the SSH connection to ${agent.name} comes from ${origin.agent.name} (${client}); run Faultline and any jump host on a machine that is not a node`,
+      );
+  }
+  return machines;
+}
+
+async function factsOf(connected: Connected): Promise<Facts> {
+  const { agent, settings } = connected;
+  const lines = await agent.ask(
+    'printf "%s\\n" "$SSH_CONNECTION" "$(id -u)" "$PATH" "$(cat /proc/sys/kernel/random/boot_id) $network"; ip -4 -o address',
+  );
+  const [connection = '', uid, path = '', identity = '', ...addresses] = lines.split('\n');
+  const [client = '', , server = '', port] = connection.replaceAll('::ffff:', '').split(' ');
+  if (port === undefined)
+    throw new Error(`the SSH server of ${agent.name} does not set SSH_CONNECTION, so its port is unknown`);
+  const address = settings.ip ?? server;
+  if (!isIPv4(address) || address.startsWith('127.'))
+    throw new Error(
+      `${agent.name} is reached at ${address}; set \`ip\` to the IPv4 address at which the other machines reach it`,
+    );
+  if (!addresses.some((line) => new RegExp(` inet ${address.replaceAll('.', '\\.')}[/ ]`).test(line)))
+    throw new Error(
+      `${agent.name} does not have the address ${address}; for an address behind NAT, use \`at\``,
+    );
+  return { ...connected, address, client, sshPort: Number(port), isRoot: uid === '0', path, identity };
+}
+
+async function withRoutes(machine: Facts, all: readonly Facts[]): Promise<Machine> {
+  const { agent, address, client } = machine;
+  const peers = all.filter((other) => other !== machine).map((other) => other.address);
+  const routes = await agent
+    .ask(`for to in ${peers.join(' ')}; do ip route get $to || exit 1; done`)
+    .catch((error: Error) => {
+      throw new Error(`no route between the machines: ${error.message}`);
+    });
+  const back = isIPv4(client) ? (await agent.request(`ip route get ${client}`)).stdout : '';
+  const valuesOf = (word: string, text: string): string[] =>
+    [...text.matchAll(new RegExp(` ${word} (\\S+)`, 'g'))].map(([, value]) => value!);
+  return {
+    ...machine,
+    sources: [...new Set([address, ...valuesOf('src', routes)])],
+    devices: [...new Set(valuesOf('dev', `${routes}\n${back}`))].filter((device) => device !== 'lo'),
+  };
+}

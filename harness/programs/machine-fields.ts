@@ -1,0 +1,59 @@
+/** Schema of the `system` fields for nodes on other machines. */
+import { z } from 'zod';
+import { fields, text } from '../fields/fields.ts';
+import { commandLine } from './command-line.ts';
+
+const DESTINATION = 'a machine as ssh knows it, such as db1 or admin@db1.example';
+const MACHINES = 'a list of machines such as [db1, db2, db3], or a file with one machine on each line';
+const HOST = 'a host name or an IPv4 address';
+const PATTERN = 'a path in the data folder, such as logs/*.log';
+
+// A leading dash would make the destination an option of ssh.
+const destination = z.string({ error: DESTINATION }).regex(/^[\w[][\w@.:/%+[\]-]*$/, { error: DESTINATION });
+
+const machine = fields({
+  ssh: destination.describe('The machine as `ssh` knows it.'),
+  ip: z
+    .ipv4({ error: 'an IPv4 address' })
+    .optional()
+    .describe(
+      'The address on which the node listens. Defaults to the address at which the SSH connection arrives.',
+    ),
+  at: z
+    .string({ error: HOST })
+    .regex(/^[\w.-]+$/, { error: HOST })
+    .optional()
+    .describe('The host that clients connect to, if NAT forwards it to `ip`. Defaults to `ip`.'),
+});
+
+export const machineFields = {
+  machines: z
+    .union(
+      [
+        text(MACHINES),
+        z
+          .array(z.union([destination, machine], { error: `${DESTINATION}, or a mapping of ssh, ip, at` }))
+          .min(1, { error: 'at least one machine' }),
+      ],
+      { error: MACHINES },
+    )
+    .optional()
+    .describe(
+      'The [machines](machines.md) on which the nodes run, one for each node: a list, or a file with one machine on each line.',
+    ),
+  ssh: commandLine
+    .optional()
+    .describe('The command that connects to `machines`, such as `ssh -F ./ssh-config`. Defaults to `ssh`.'),
+  upload: z
+    .array(text('the path of a file or folder'), { error: 'a list of files and folders' })
+    .optional()
+    .describe('Files and folders to copy to each of `machines`. Commands that name them use the copies.'),
+  download: z
+    .array(z.string({ error: PATTERN }).regex(/^(?!\/|.*\.\.)[\w.*?/-]+$/, { error: PATTERN }), {
+      error: 'a list of paths',
+    })
+    .optional()
+    .describe(
+      "Files and folders in each node's data folder to copy from `machines` to the run folder. Accepts `*` and `?`.",
+    ),
+};
