@@ -1,6 +1,7 @@
 /**
  * Decides monotonic atomic view (Bailis et al., 2013) for a history that is read committed: once a transaction has read
- * a write of another transaction, its later reads include all writes of that transaction.
+ * a write of another transaction, its later reads include all writes of that transaction. A transaction also sees its
+ * own writes. As in Adya's model, a read of a list reads the version that the last append created.
  */
 import { components, Graph, WRITE_READ, WRITE_WRITE } from './graph.ts';
 import type { Proof } from './judge.ts';
@@ -16,12 +17,20 @@ interface LaterRead extends Omit<Misread, 'name'> {
   readonly returned: readonly number[];
 }
 
-/** Returns a proof if the level is violated. Each value must have been written only once. */
-export function atomicViewViolation(cast: Cast): Proof | undefined {
-  const { recording } = cast;
-  const { writers, isOfRegisters } = recording;
-  const graph = new Graph(recording.length);
-  const later = laterReads(cast, graph);
+/**
+ * Returns a proof if the level is violated. Reads of a register value that has several possible writers are left out, so
+ * a history with such reads is at best undecided. The elements of lists must be unique.
+ */
+export function atomicViewOf(cast: Cast): Proof | 'holds' | 'undecided' {
+  const graph = new Graph(cast.recording.length);
+  const { later, unseen, hasAmbiguous } = laterReads(cast, graph);
+  if (unseen.length > 0)
+    return { kind: 'misread', misread: unseen[0]!, more: new Set(unseen.map(({ reader }) => reader)).size - 1 };
+  return violationIn(cast, graph, later) ?? (hasAmbiguous ? 'undecided' : 'holds');
+}
+
+function violationIn(cast: Cast, graph: Graph, later: readonly LaterRead[]): Proof | undefined {
+  const { writers, isOfRegisters } = cast.recording;
   const isOlder = ({ returned, key, element, other }: LaterRead): boolean => {
     if (!isOfRegisters) return !returned.includes(element);
     const [value = -1] = returned;
@@ -54,37 +63,55 @@ export function atomicViewViolation(cast: Cast): Proof | undefined {
   };
 }
 
-/**
- * Returns the reads that a transaction made after seeing another writer of the same key. For lists, returns only the
- * reads that lack that writer's element. Also adds the write-read edges to `graph`.
- */
-function laterReads(cast: Cast, graph: Graph): readonly LaterRead[] {
-  const { writers, outcomes, length, isOfRegisters } = cast.recording;
-  const found: LaterRead[] = [];
+interface Reads {
+  /** The reads that a transaction made after seeing another writer of the same key, and that lack that writer's element. */
+  readonly later: readonly LaterRead[];
+  /** The reads that lack a write of their own transaction. */
+  readonly unseen: readonly Misread[];
+  readonly hasAmbiguous: boolean;
+}
+
+/** Also adds the write-read edges to `graph`. */
+function laterReads(cast: Cast, graph: Graph): Reads {
+  const { recording } = cast;
+  const { writers, outcomes, length, isOfRegisters, repeats, keys } = recording;
+  const [found, unseen]: [LaterRead[], Misread[]] = [[], []];
+  let hasAmbiguous = false;
   for (let reader = 0; reader < length; reader++) {
     if (outcomes.at(reader) !== OK) continue;
     /** By key: the last writes of the transactions that the reader has seen. */
     const expected = new Map<number, Omit<LaterRead, 'returned'>[]>();
     const sources = new Set([reader, -1]);
+    /** By key: the elements with which the reader's next read must end. */
+    const written = new Map<number, readonly number[]>();
     for (const access of cast.accesses(reader)) {
-      if (!access.isRead) continue;
-      const { key, elements: returned } = access;
-      const seen = returned.findLast((element) => writers.at(element) !== reader);
-      if (isOfRegisters && seen === undefined && returned.length > 0) continue;
+      const { key } = access;
+      const own = written.get(key) ?? [];
+      if (!access.isRead) {
+        written.set(key, [...(isOfRegisters ? [] : own), recording.canonical(access.element)]);
+        continue;
+      }
+      const returned = access.elements;
+      const missing = own.find((element, at) => returned.at(at - own.length) !== element);
+      if (missing !== undefined)
+        unseen.push({ name: 'internal', reader, key, element: missing, other: -1, isOwnWrite: true });
+      if (isOfRegisters && own.length > 0) continue;
+      const seen = returned.at(-1 - own.length);
+      if (seen !== undefined && (repeats.has(seen) || (seen === keys[key]!.initial && writers.at(seen) >= 0))) {
+        hasAmbiguous = true;
+        continue;
+      }
       for (const write of expected.get(key) ?? [])
         if (!returned.includes(write.element)) found.push({ ...write, returned });
       const other = seen === undefined ? -1 : writers.at(seen);
       if (sources.has(other)) continue;
       sources.add(other);
       graph.add(other, reader, WRITE_READ);
-      for (const [written, element] of lastWrites(cast.accesses(other)))
-        expected.set(written, [
-          ...(expected.get(written) ?? []),
-          { reader, key: written, element, other, seen },
-        ]);
+      for (const [key, element] of lastWrites(cast.accesses(other)))
+        expected.set(key, [...(expected.get(key) ?? []), { reader, key, element, other, seen }]);
     }
   }
-  return found;
+  return { later: found, unseen, hasAmbiguous };
 }
 
 function lastWrites(accesses: readonly Access[]): ReadonlyMap<number, number> {

@@ -64,6 +64,7 @@ export function checkLevels(
     return hint === undefined ? [] : [hint];
   };
   if (recording.isOfRegisters) {
+    recording.resolveNullReads();
     const judged = judgeRegisters(recording, {
       requested,
       budget,

@@ -19,4 +19,6 @@ export interface Misread {
   readonly other: number;
   /** For a non-monotonic view: the element written by transaction `other` that the reader had seen before. */
   readonly seen?: number | undefined;
+  /** For `internal`: the anomaly is about the reader's own write, whether or not the reader's reads also differ. */
+  readonly isOwnWrite?: boolean;
 }

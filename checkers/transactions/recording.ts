@@ -20,7 +20,7 @@ const UNANSWERED = -(2 ** 31);
 
 interface Key {
   readonly name: string;
-  /** The value before the first transaction, and its element (-1 for null). */
+  /** The value before the first transaction, and its element (-1 for null, unless null is also written). */
   readonly initialValue: Json;
   initial: number;
   /** The longest list read, as values and as elements. */
@@ -68,6 +68,7 @@ export class Recording {
   readonly #keysByName = new Map<string, number>();
   /** By key number: the key's JSON value, as written in the first step that used the key. */
   readonly #writtenKeys: Json[] = [];
+  #hasNullWrites = false;
   #holds: 'lists' | 'registers' | undefined;
 
   /** For `initial`, see `initialValueOf`. */
@@ -108,6 +109,10 @@ export class Recording {
       this.#on(f === 'append' ? 'lists' : 'registers', op);
       if (f === 'append') this.#prefixOf(key);
       const first = this.#element(key, step[2] ?? null);
+      if (f === 'write' && step[2] === null && this.keys[key]!.initialValue === null) {
+        this.keys[key]!.initial = first;
+        this.#hasNullWrites = true;
+      }
       const element = this.writers.at(first) < 0 ? first : this.#repeat(key, first);
       this.writers.set(element, transaction);
       this.stepValues.push(element);
@@ -155,6 +160,20 @@ export class Recording {
     stepKeys.push(-1);
     stepValues.push(0);
     this.firsts.set(transaction, first);
+  }
+
+  /**
+   * Makes reads of null refer to an element if null was also written to their key, so that the write counts as a repeat
+   * of the initial value. Call before each check, because such a write may follow the reads.
+   */
+  resolveNullReads(): void {
+    if (!this.#hasNullWrites) return;
+    const { stepKeys, stepValues, reads, keys } = this;
+    for (let step = 0; step < stepKeys.length; step++) {
+      const value = stepValues.at(step);
+      if (value < 0 && value !== UNANSWERED && reads.at(-1 - value) === 0)
+        reads.set(-1 - value, 1 + keys[stepKeys.at(step)]!.initial);
+    }
   }
 
   /** Whether a step of a completion matches the step of the invocation. */

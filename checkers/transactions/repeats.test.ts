@@ -36,6 +36,21 @@ test.each(['lists', 'registers'] as const)(
   },
 );
 
+test('writes of null agree with brute force', { tags: ['drawn'] }, () => {
+  const found = new Set<string>();
+  for (let seed = 1; seed <= draws(4000); seed++) {
+    const ops = randomTransactions(seed, 'registers', 5).map((op): Op => {
+      const steps = op.value as [string, string, Json][];
+      return { ...op, value: steps.map(([f, key, value]) => [f, key, Number(value) % 2 === 0 ? null : value]) };
+    });
+    const all = compared(ops, 'registers', seed % 2 === 0 ? {} : { x: 1 });
+    expect(differenceIn(ops, all), `seed ${seed}`).toBeUndefined();
+    for (const one of all) found.add(one.found);
+    expect(all).not.toEqual([]);
+  }
+  expect(found).toEqual(new Set(['holds', 'broken']));
+});
+
 test.each([
   [{ timeout: 0 }, '--timeout'],
   [{ deadline: -1 }, '--timeout'],

@@ -1,6 +1,6 @@
 /** Decides whether the requested isolation level holds, including the levels that are checked only on request. */
 import { anomaliesOf, type LevelAnomaly } from './anomalies.ts';
-import { atomicViewViolation } from './atomic-view.ts';
+import { atomicViewOf } from './atomic-view.ts';
 import { anomalyOf } from './explain.ts';
 import type { Level, RequestedLevel } from './levels.ts';
 import type { Checked } from './limits.ts';
@@ -45,9 +45,8 @@ export function decide(
     return { ...decision, broken: decision.broken.map(relabeled), others: decision.others.map(relabeled) };
   }
   if (outcomeOf('read-atomic') === 'holds' || decision.outcome !== 'holds') return decision;
-  if (hasRepeats) return { ...decision, outcome: 'undecided' };
-  const proof = atomicViewViolation(new Cast(evidence));
-  if (proof === undefined) return decision;
+  const proof = hasRepeats && !evidence.recording.isOfRegisters ? 'undecided' : atomicViewOf(new Cast(evidence));
+  if (typeof proof === 'string') return { ...decision, outcome: proof };
   const anomaly = { level, ...anomalyOf(evidence, proof) };
   return { outcome: 'broken', broken: [anomaly], others: [] };
 }

@@ -37,10 +37,8 @@ export function functionOf(op: number, step: RawStep): 'read' | 'append' | 'writ
     case 'write':
     case 'put':
     case 'set':
-      if ((step[2] ?? null) !== null) return 'write';
-      throw new MalformedTransactionError(
-        `op ${op}: null is written to ${keyOf(step)}, which reads could not tell from nothing written`,
-      );
+      if (step.length > 2) return 'write';
+      throw new MalformedTransactionError(`op ${op}: the write to ${keyOf(step)} has no value`);
     default:
       throw new MalformedTransactionError(
         `op ${op}: expected steps r with append (lists) or w (registers), but found ${name}`,

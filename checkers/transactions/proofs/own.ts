@@ -8,13 +8,13 @@ type Words = Omit<Account, 'name'>;
 const NOT_SEEN = 'own write not seen';
 const NON_REPEATABLE = 'non-repeatable read';
 
-export function ownAccount(cast: Cast, { reader, key }: Misread): Words {
-  const words = (cast.recording.isOfRegisters ? inRegister : inList)(cast, reader, key);
+export function ownAccount(cast: Cast, { reader, key, isOwnWrite = false }: Misread): Words {
+  const words = (cast.recording.isOfRegisters ? inRegister : inList)(cast, reader, key, isOwnWrite);
   if (words === undefined) throw new Error(`the reads of ${cast.key(key)} agree with their own transaction`);
   return words;
 }
 
-function inRegister(cast: Cast, reader: number, key: number): Words | undefined {
+function inRegister(cast: Cast, reader: number, key: number, isOwnWrite: boolean): Words | undefined {
   const [who, at] = [cast.label(reader), cast.key(key)];
   const text = (element: number | undefined): string =>
     element === undefined ? 'null' : cast.value(element);
@@ -22,7 +22,7 @@ function inRegister(cast: Cast, reader: number, key: number): Words | undefined 
   for (const access of cast.accesses(reader, key)) {
     const element = access.isRead ? access.elements[0] : cast.recording.canonical(access.element);
     if (!access.isRead || known === undefined) known = { isRead: access.isRead, element };
-    if (known.element === element) continue;
+    if (known.element === element || (isOwnWrite && known.isRead)) continue;
     const sentence = known.isRead
       ? `${who} read ${text(known.element)} from ${at} and then ${text(element)}, without writing to ${at} in between.`
       : `${who} wrote ${text(known.element)} to ${at} and then read ${text(element)} from it.`;
@@ -34,7 +34,7 @@ function inRegister(cast: Cast, reader: number, key: number): Words | undefined 
   return undefined;
 }
 
-function inList(cast: Cast, reader: number, key: number): Words | undefined {
+function inList(cast: Cast, reader: number, key: number, isOwnWrite: boolean): Words | undefined {
   const [who, at] = [cast.label(reader), cast.key(key)];
   const own: number[] = [];
   /** The previous read, plus the transaction's appends since then. */
@@ -51,7 +51,7 @@ function inList(cast: Cast, reader: number, key: number): Words | undefined {
       const sentence = `${who} appended ${cast.value(missing)} to ${at} and then read ${at} without it.`;
       return { title: NOT_SEEN, sentences: [sentence] };
     }
-    const changed = expected && changeBetween(cast, reader, key, expected, list);
+    const changed = isOwnWrite ? undefined : expected && changeBetween(cast, reader, key, expected, list);
     if (changed !== undefined) return { title: NON_REPEATABLE, sentences: changed };
     const tail = list.slice(-own.length || list.length);
     if (own.some((element, place) => tail[place] !== element)) {
@@ -85,9 +85,10 @@ function changeBetween(
 }
 
 function writerSentence(cast: Cast, reader: number, element: number): readonly string[] {
-  const { writers, elementKeys, isOfRegisters } = cast.recording;
+  const { writers, elementKeys, isOfRegisters, repeats, keys } = cast.recording;
   const writer = writers.at(element);
-  if (writer < 0 || writer === reader || cast.recording.repeats.has(element)) return [];
+  const isAmbiguous = repeats.has(element) || keys[elementKeys.at(element)]!.initial === element;
+  if (writer < 0 || writer === reader || isAmbiguous) return [];
   const verb = isOfRegisters ? 'wrote' : 'appended';
   return [`${cast.label(writer)} ${verb} ${cast.value(element)} to ${cast.key(elementKeys.at(element))}.`];
 }
