@@ -57,6 +57,38 @@ describe.each(['set', 'set-full'] as const)('%s', (name) => {
     ).toBe(verdict);
   });
 
+  /** Adds ops to a history, each with its time in ms. */
+  const merged = (history: readonly Op[], ...more: readonly (readonly [number, object])[]): readonly Op[] =>
+    [...history, ...more.map(([ms, op]) => ({ ...op, time: ms * 1e6 }))]
+      .sort((a, b) => a.time - b.time)
+      .map((op, index) => ({ ...op, index }) as Op);
+  const fault = (name: string, node: string, from: number, until: number) =>
+    [from, from + 1, until - 1, until].map((ms, step) => {
+      const [type, f] = [step % 2 === 0 ? 'invoke' : 'ok', `${name}.${step < 2 ? 'start' : 'stop'}`];
+      return [ms, { process: 'nemesis-1', type, f, value: { targets: [node] } }] as const;
+    });
+  const sighting = (ms: number, node: string) =>
+    [
+      [ms, { process: 1, type: 'invoke', f: 'read' }],
+      [ms + 1, { process: 1, type: 'ok', f: 'read', node, value: [0, 1] }],
+    ] as const;
+
+  test.each([
+    ['the node returned it before the crash', 8500, sighting(9000, 'n1'), 'valid'],
+    ['the node returned it after the crash', 8500, sighting(12_000, 'n1'), 'invalid'],
+    ['only another node returned it after the crash', 8500, sighting(12_000, 'n2'), 'valid'],
+    ['the node was paused', 5000, fault('pause', 'n1', 5500, 9000), 'valid'],
+    ['another node was paused', 5000, fault('pause', 'n2', 5500, 9000), 'invalid'],
+    ['the node was down', 5000, [...fault('crash', 'n1', 5500, 9000), ...sighting(9500, 'n1')], 'valid'],
+    ['it survived an earlier crash', 5000, [...fault('crash', 'n1', 5500, 6000), ...sighting(7000, 'n1')], 'invalid'],
+  ])('an element is lost at a power loss, and %s', async (_, added, more, verdict) => {
+    expect((await resultOf(merged(historyOf(added, 'power-loss'), ...more), 2000)).verdict).toBe(verdict);
+  });
+
+  test('a crash that had no effect excuses nothing', async () => {
+    expect((await resultOf(historyOf(8500, 'crash', { observed: false }), 2000)).verdict).toBe('invalid');
+  });
+
   test('reports the excused elements, and excuses none for a skipped fault or without the option', async () => {
     expect((await resultOf(historyOf(8500, 'crash'), 2000)).summary).toContain(
       '1 lost within `durableAfter`',

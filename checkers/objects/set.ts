@@ -28,15 +28,15 @@ export const SET_FUNCTIONS = ['add', 'read'] as const;
 export interface SetOptions {
   /** How to treat a read element whose adds all failed. Defaults to `violation`. */
   readonly refused?: 'violation' | 'report';
-  /**
-   * Returns whether the loss of an element is allowed. The arguments are indices: the add's invocation, the completion
-   * that first showed the element, and an op of the read that lacks the element.
-   */
-  readonly mayBeLost?: (loss: {
-    readonly added: number;
-    readonly known: number;
-    readonly missed: number;
-  }) => boolean;
+  /** Returns whether the loss of an element is allowed. */
+  readonly mayBeLost?: (loss: Loss) => boolean;
+}
+
+/** Op indices: the add's invocation, the completion that first showed the element, and an op of the read that lacks it. */
+export interface Loss {
+  readonly added: number;
+  readonly known: number;
+  readonly missed: number;
 }
 
 export type SetDetails = {
