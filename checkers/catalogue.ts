@@ -12,7 +12,8 @@ import { RECORD_FUNCTIONS, recordAppend } from './gfs/record-append.ts';
 import { STALENESS } from './gfs/staleness.ts';
 import { Invariants, type SystemInvariants } from './invariants/invariants.ts';
 import { DRAWS_FUNCTIONS, Draws } from './objects/draws.ts';
-import { LEASE_FUNCTIONS, Leases } from './leases/lease.ts';
+import { Leases, type LeaseOptions } from './leases/lease.ts';
+import { LEASE_FUNCTIONS } from './leases/leases.ts';
 import { Linearizable, type LinearizableOptions } from './linearizable/linearizable.ts';
 import { LongLinearizable, type LongOptions } from './linearizable/long/long-linearizable.ts';
 import { Answers } from './run/answers.ts';
@@ -24,7 +25,7 @@ import { setFull, type SetFullOptions } from './objects/set-full.ts';
 import { set, SET_FUNCTIONS } from './objects/set.ts';
 import { TICKS_FUNCTIONS, ticks } from './objects/ticks.ts';
 import { QUEUE_FUNCTIONS, totalQueue, type TotalQueueOptions } from './objects/total-queue.ts';
-import { Watch, WATCH_FUNCTIONS } from './streams/watch.ts';
+import { Watch, WATCH_FUNCTIONS, type WatchOptions } from './streams/watch.ts';
 import { Durability } from './transactions/durability.ts';
 import type { RequestedLevel } from './transactions/levels.ts';
 import { Transactions } from './transactions/transactions.ts';
@@ -40,6 +41,8 @@ export interface MakeOptions
   extends
     SetFullOptions,
     DurableAfterOptions,
+    WatchOptions,
+    LeaseOptions,
     TotalQueueOptions,
     Omit<CounterOptions, 'initial'>,
     LogPatternOptions,
@@ -221,13 +224,13 @@ const catalogue = {
     name: 'watch',
     summary: 'each change stream delivers every change once, in order and at the position its writer got',
     functions: WATCH_FUNCTIONS,
-    make: () => new WellFormed('watch', new Watch()),
+    make: (options) => new WellFormed('watch', new Watch(options)),
   },
   lease: {
     name: 'lease',
     summary: 'no lock changes hands before its lease can have ended, and tokens rise',
     functions: LEASE_FUNCTIONS,
-    make: () => new WellFormed('lease', new Leases()),
+    make: (options) => new WellFormed('lease', new Leases(options)),
   },
   answers: {
     name: 'answers',

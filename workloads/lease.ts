@@ -10,9 +10,9 @@ import { Weights } from './weights.ts';
 
 /**
  * Default weights. A client without a lock always acquires. If `acquire` is chosen for a client that holds a lock, the
- * client abandons its lease.
+ * client abandons its lease. `revoke` ends another client's lease, also while that client waits for the lock.
  */
-const FUNCTIONS = { acquire: 1, renew: 12, release: 3 };
+const FUNCTIONS = { acquire: 1, renew: 12, release: 3, revoke: 0 };
 /** The time to live in ms: the shortest lease that common servers grant with their default settings. */
 const TTL = 2000;
 
@@ -29,7 +29,7 @@ export const lease: Workload = {
   toClient: (invocation) => invocation,
   fromClient({ f }, { value, ...completion }) {
     if (completion.type !== 'ok') return completion;
-    if (f === 'renew' && value === false) return { ...completion, type: 'fail', error: 'not held' };
+    if ((f === 'renew' || f === 'revoke') && value === false) return { ...completion, type: 'fail', error: 'not held' };
     return f === 'acquire' ? extended(completion, { value: integer(value ?? null) }) : completion;
   },
 };
@@ -42,6 +42,8 @@ class LeaseGenerator implements Generator {
   #leases = 0;
   /** The `acquire` of the lease that each process believes it holds. */
   readonly #held = new Map<number, Invocation>();
+  /** The `acquire` operations in progress. */
+  readonly #waiting = new Set<Invocation>();
   readonly #processes = new WeakMap<Invocation, number>();
 
   constructor({ keys, ops }: WorkloadOptions, random: Random) {
@@ -51,18 +53,25 @@ class LeaseGenerator implements Generator {
   }
 
   next(process: number): Invocation {
-    const f = this.#weights.draw(this.#random);
+    const drawn = this.#weights.draw(this.#random);
     const held = this.#held.get(process);
+    if (drawn === 'revoke') {
+      const others = [...this.#waiting, ...this.#held.values()];
+      if (others.length > 0) return { ...others[this.#random.int(others.length)]!, f: drawn };
+    }
+    const f = drawn === 'revoke' ? 'acquire' : drawn;
     const invocation =
       held === undefined || f === 'acquire'
         ? this.#acquire(1 + this.#random.int(this.#keys))
         : { ...held, f };
     if (invocation.f !== 'renew') this.#held.delete(process);
+    if (invocation.f === 'acquire') this.#waiting.add(invocation);
     this.#processes.set(invocation, process);
     return invocation;
   }
 
   completed(invocation: Invocation, { type }: Completion): void {
+    this.#waiting.delete(invocation);
     const process = this.#processes.get(invocation);
     if (process === undefined) return;
     if (type !== 'ok') this.#held.delete(process);

@@ -131,6 +131,8 @@ class WatchGenerator implements Generator {
     if (watcher.state !== 'closed') return { f: 'close', key: watcher.stream };
     // Sometimes rewind, because servers use different code paths for past changes and for new changes.
     if (this.#random.int(3) === 0) watcher.next = Math.max(0, watcher.next - this.#random.int(DEPTH));
+    // Mostly skip trimmed positions. Otherwise frequent trims would end every new stream before it delivers anything.
+    if (watcher.next < this.#trimmed && this.#random.int(4) > 0) watcher.next = this.#trimmed;
     watcher.stream = `s${++this.#streams}`;
     return { f: 'open', key: watcher.stream, value: { from: watcher.next } };
   }

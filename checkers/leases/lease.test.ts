@@ -3,21 +3,21 @@ import type { Op } from '../../history/op.ts';
 import { randomOf } from '../../nemesis/random.ts';
 import { draws } from '../../testing/same-draws.ts';
 import type { BreachDetails } from '../breaches.ts';
-import { Leases } from './lease.ts';
+import { Leases, type LeaseOptions } from './lease.ts';
 
 /** The time to live in seconds. Operations begin and end at whole seconds. */
 const TTL = 4;
 
 interface Call {
   readonly holder: number;
-  readonly f: 'acquire' | 'renew' | 'release';
+  readonly f: 'acquire' | 'renew' | 'release' | 'revoke';
   readonly from: number;
   readonly until: number;
   readonly type: 'ok' | 'fail' | 'info';
   readonly token?: number;
 }
 
-function check(calls: readonly Call[], extra: readonly Partial<Op>[] = []) {
+function check(calls: readonly Call[], extra: readonly Partial<Op>[] = [], options: LeaseOptions = {}) {
   const ops = calls.flatMap(({ holder, f, from, until, type, token }, process) => {
     const op = { process, f, key: 'k1', value: { holder: `h${holder}`, ttl: TTL * 1000 } };
     return [
@@ -25,7 +25,7 @@ function check(calls: readonly Call[], extra: readonly Partial<Op>[] = []) {
       { ...op, type, time: until * 1e9 + 1, ...(f === 'acquire' && { value: token ?? null }) },
     ];
   });
-  const checker = new Leases();
+  const checker = new Leases(options);
   for (const [index, op] of [...extra, ...ops.sort((a, b) => a.time - b.time)].entries())
     checker.push({ time: 0, ...op, index } as Op);
   return checker.finish();
@@ -44,6 +44,8 @@ function isPossible(left: readonly Call[], now = 0, lock = { holder: -1, expires
         time,
         state,
       );
+    // A lease that was revoked cannot get the lock any more.
+    if (f === 'revoke' && left.some((one) => one.holder === holder && one.f === 'acquire')) return false;
     if (f === 'acquire')
       return (call.token === undefined || token > lock.token) && next({ holder, expires: time + TTL, token });
     // A server may expire a lease late, and may acknowledge the release of one that is gone.
@@ -62,13 +64,17 @@ function randomCalls(seed: number, longest: number, hasTokens: boolean): readonl
     const functions = (['acquire', 'renew', 'release'] as const).filter(
       (f) => f === 'acquire' || int(2) === 0,
     );
-    return functions.map((f): Call => {
+    const revoked = time + int(4);
+    const revokes: Call[] = int(4) === 0 ? [{ holder, f: 'revoke', from: revoked, until: revoked, type: 'ok' }] : [];
+    const own = functions.map((f): Call => {
       const [from, until] = [time, time + int(longest + 1)];
       time = until + 1 + int(2);
       const type = f === 'acquire' || longest === 0 ? 'ok' : ((['fail', 'info'] as const)[int(8)] ?? 'ok');
       const token = f === 'acquire' && hasTokens && { token: int(8) === 0 ? int(3) : holder };
       return { holder, f, from, until, type, ...token };
     });
+    // The renewal of a revoked lease is judged only if the lock has changed hands.
+    return longest === 0 ? own : [...own, ...revokes];
   });
 }
 
@@ -116,6 +122,14 @@ test.each<[string, Call[]]>([
     'stale renewal: h2 got k1 by 6.000 s (op 2), but h1 then renewed its earlier lease (op 4)',
     [call(2, 'acquire', 6, 8), call(1, 'renew', 7)],
   ],
+  [
+    'stale renewal: h2 got k1 by 3.000 s (op 4), but h1 then renewed its earlier lease (op 6)',
+    [call(1, 'revoke', 2), call(2, 'acquire', 3, 8), call(1, 'renew', 4)],
+  ],
+  [
+    'lock without a lease: h2 got k1 by 9.000 s (op 2), but the lease of h2 had been revoked by 3.000 s (op 3), and the earlier lease of h1 lasted at least until 4.960 s (op 0)',
+    [{ ...call(2, 'acquire', 2, 8), until: 9 }, call(2, 'revoke', 3)],
+  ],
   ['duplicate token: op 0 and op 2 both got token 7', [call(2, 'acquire', 6, 7)]],
   ['token went back: op 2 got token 3, although op 0 had already got 7', [call(2, 'acquire', 6, 3)]],
 ])('%s', (summary, calls) => {
@@ -132,4 +146,26 @@ test('clock faults excuse an early handover, with a warning', () => {
     verdict: 'valid',
     warnings: [expect.stringContaining('clock')],
   });
+});
+
+test('clock faults do not excuse a stale renewal', () => {
+  const calls = [call(1, 'acquire', 1, 7), call(2, 'acquire', 2, 8), call(1, 'renew', 3)];
+  const clock: Partial<Op> = { process: 'nemesis-0', type: 'invoke', f: 'clock.start' };
+  expect(check(calls, [clock]).summary).toMatch(/^stale renewal/);
+});
+
+test('only a revocation that may have taken effect ends a lease', () => {
+  const verdict = (type: Call['type']) =>
+    check([call(1, 'acquire', 1, 7), { ...call(1, 'revoke', 2), type }, call(2, 'acquire', 3, 8)]).verdict;
+  expect([verdict('ok'), verdict('info'), verdict('fail')]).toEqual(['valid', 'valid', 'invalid']);
+});
+
+test.each([
+  [undefined, 7, /^1 handover, none before the previous lease could have ended$/],
+  ['none', 7, /^lost update: h1 read the resource after op 0 and wrote it back at op 6, which undid the write of h2/],
+  ['token', 7, /the guard refused 1 late write$/],
+  ['token', undefined, /needs tokens/],
+] as const)('a holder writes after its lease has ended, with guard %s and token %s', (guard, token, summary) => {
+  const calls = [call(1, 'acquire', 1, token), call(2, 'acquire', 6, 8), call(2, 'release', 7), call(1, 'release', 8)];
+  expect(check(calls, [], { guard }).summary).toMatch(summary);
 });

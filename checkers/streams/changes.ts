@@ -15,7 +15,8 @@ interface Write {
   readonly op: number;
   readonly changes: readonly Change[];
   outcome: 'ok' | 'fail' | 'unknown';
-  position?: number;
+  /** The write's position, and the op that showed it. */
+  placed?: { readonly position: number; readonly op: number };
 }
 
 export interface Known {
@@ -107,13 +108,34 @@ export class Changes {
     if (known !== undefined) return;
     // A deletion takes effect at most once, so it cannot account for another position.
     if (value === null) this.#unsettledDeletes.get(key)!.delete(write);
-    if (write.position === undefined) return void this.#learn(position, poll, write);
-    const { op } = this.known.get(write.position)!;
-    breach('conflicting event', `which op ${op} has at position ${write.position}`, op);
+    if (write.placed === undefined) return void this.#learn(position, poll, write);
+    const { op } = write.placed;
+    breach('conflicting event', `which op ${op} has at position ${write.placed.position}`, op);
+  }
+
+  /**
+   * Returns the known changes that nothing can have overwritten, in ascending order of position. Call only after all
+   * events have been recorded.
+   */
+  latest(): readonly Known[] {
+    const deletes = [...this.#unsettledDeletes.values()].flatMap((writes) => [...writes]);
+    // A write that has neither failed nor been seen may have any position.
+    const unplaced = [...this.#puts.values(), ...deletes].filter(
+      ({ outcome, placed }) => outcome === 'unknown' && placed === undefined,
+    );
+    const overwritten = new Set(unplaced.flatMap(({ changes }) => changes.map(({ key }) => key)));
+    return [...this.known.values()]
+      .sort((a, b) => b.position - a.position)
+      .flatMap((known) => {
+        const changes = known.changes.filter(({ key }) => !overwritten.has(key));
+        for (const { key } of changes) overwritten.add(key);
+        return changes.length > 0 ? [{ ...known, changes }] : [];
+      })
+      .reverse();
   }
 
   #learn(position: number, op: number, write: Write): Known {
-    write.position = position;
+    write.placed = { position, op };
     const known = { position, changes: write.changes, op, write };
     if (!this.known.has(position)) this.known.set(position, known);
     return known;

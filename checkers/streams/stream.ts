@@ -3,9 +3,14 @@ import type { Breach } from '../breaches.ts';
 import { changeText, type Known } from './changes.ts';
 import { positionAfter, type ChangeEvent, type StreamItem } from './items.ts';
 
+/** `at-least-once` allows repeated events. `latest` allows a stream to skip a change that was overwritten. */
+export const DELIVERIES = ['exactly-once', 'at-least-once', 'latest'] as const;
+export type Delivery = (typeof DELIVERIES)[number];
+
 /** The facts about the store against which a stream is checked. */
 export interface Store {
-  /** The known changes, in ascending order of position. */
+  readonly delivery: Delivery;
+  /** The changes that a stream must not skip, in ascending order of position. */
   readonly known: readonly Known[];
   /** Returns whether a trim up to `position` was invoked before op `index` and did not fail. */
   wasTrimmed(position: number, index: number): boolean;
@@ -16,6 +21,8 @@ export class Stream {
   /** The lowest position that may come next. */
   next: number;
   isOpen = true;
+  /** The number of events that were delivered again. */
+  repeats = 0;
   readonly #name: string;
   readonly #store: Store;
   /** The op that last set `next`, with a description for error messages. */
@@ -52,15 +59,18 @@ export class Stream {
   #deliver(events: readonly ChangeEvent[], poll: number): void {
     const { position } = events[0]!;
     const got = `position ${position}`;
+    const mayRepeat = this.#store.delivery === 'at-least-once';
+    if (position < this.next && mayRepeat) return void (this.repeats += events.length);
     if (position < this.next) return this.#breach('event out of order', `received ${got}`, poll);
     this.#advance(events, position, got, poll);
     const keys = new Set(events.map(({ key }) => key));
     const known = this.#firstKnownFrom(position);
-    // Skip events that share no key with the known change at their position: `Changes` reports those as a conflict.
-    const isSameWrite = known?.position === position && known.changes.some(({ key }) => keys.has(key));
+    // Events that share no key with the known change are a conflict, which `Changes` reports.
+    const isSameWrite = known?.position === position && known.write.changes.some(({ key }) => keys.has(key));
     const absent = isSameWrite ? known.changes.find(({ key }) => !keys.has(key)) : undefined;
     const subject = `stream ${this.#name} received ${got} in op ${poll}`;
-    if (keys.size < events.length)
+    this.repeats += events.length - keys.size;
+    if (keys.size < events.length && !mayRepeat)
       this.#store.onBreach({ kind: 'duplicate event', what: `${subject} with a key twice`, ops: [poll] });
     else if (absent !== undefined) {
       const what = `${subject} without ${changeText(absent)}, which op ${known!.write.op} wrote in the same batch`;

@@ -6,10 +6,11 @@ import type { Completion, Invocation } from '../../systems/contract.ts';
 import { draws } from '../../testing/same-draws.ts';
 import { watch } from '../../workloads/watch.ts';
 import type { ChangeEvent } from './items.ts';
+import type { Delivery } from './stream.ts';
 import { Watch } from './watch.ts';
 
-function judged(ops: readonly Op[]): string {
-  const checker = new Watch();
+function judged(ops: readonly Op[], delivery?: Delivery): string {
+  const checker = new Watch({ delivery });
   for (const op of ops) checker.push(op);
   const { verdict, summary } = checker.finish();
   return verdict === 'invalid' ? summary : verdict;
@@ -64,15 +65,44 @@ test.each([
   expect(judged(historyOf(`${START}; ${rest}`.split('; '))).slice(0, expected.length)).toBe(expected);
 });
 
+const OVERWRITE = '0 put @x "c"; 0 ok 6';
+const C = event(6, 'x', 'c');
+
+test.each<[Delivery, string, string]>([
+  ['at-least-once', `${poll(A, B)}; ${poll(A, [B, B])}`, 'valid'],
+  ['at-least-once', poll(B, A), 'missed event'],
+  ['at-least-once', poll(A, B, event(2, 'x', 'z')), 'conflicting event'],
+  ['latest', `${OVERWRITE}; ${poll(B, C)}`, 'valid'],
+  ['latest', `${OVERWRITE}; ${poll(A, C)}`, 'missed event'],
+  ['latest', `${OVERWRITE}; ${poll(A, B, { progress: 6 })}`, 'missed event'],
+  ['latest', `${OVERWRITE}; ${poll(B, C, A)}`, 'event out of order'],
+  ['latest', `2 delete @x; 2 info; ${poll(B)}`, 'valid'],
+  ['latest', `2 delete @x; 2 fail; ${poll(B)}`, 'missed event'],
+  ['latest', `${BATCH}; 0 put @y "e"; 0 ok 7; ${poll(C, event(7, 'y', 'e'))}`, 'valid'],
+  ['latest', `${BATCH}; 0 put @x "e"; 0 ok 7; ${poll(C, event(7, 'x', 'e'))}`, 'partial batch'],
+])('with the delivery %s, after two puts, %s: %s', (delivery, rest, expected) => {
+  const history = historyOf(`${START}; ${rest}`.split('; '));
+  expect(judged(history, delivery).slice(0, expected.length)).toBe(expected);
+});
+
+test.each([
+  [0, 'unknown'],
+  [6, 'valid'],
+])('a run whose only fault begins at op %i is %s', (at, verdict) => {
+  const fault = (['invoke', 'ok'] as const).map((type) => ({ process: 'nemesis-0', type, f: 'pause.start', time: 0 }));
+  const ops: readonly Omit<Op, 'index'>[] = historyOf(`${START}; ${poll(A, B)}`.split('; '));
+  expect(judged(ops.toSpliced(at, 0, ...fault).map((op, index) => ({ ...op, index, time: index })))).toBe(verdict);
+});
+
 test('a conflicting event is not also a partial batch', () => {
   const history = `${START}; ${poll(event(2, 'y', 'b'))}`;
   expect(judged(historyOf(history.split('; ')))).toMatch(/^conflicting event: .* has x="a"$/);
 });
 
 /** Runs the workload against a store whose operations overlap, fail and time out. `damage` changes what polls return. */
-function simulate(seed: number, damage: (batches: Json[]) => Json[]): readonly Op[] {
+function simulate(seed: number, damage: (batches: Json[]) => Json[], trim = 2): readonly Op[] {
   const random = randomOf(seed);
-  const generator = watch.generator({ keys: 3, ops: watch.functions }, random);
+  const generator = watch.generator({ keys: 3, ops: { ...watch.functions, trim } }, random);
   const log: ChangeEvent[][] = [];
   const cursors = new Map<string, number>();
   let oldest = 0;
@@ -129,4 +159,10 @@ test.for<[string, (batches: Json[]) => Json[], RegExp]>([
     expect(judged(ops), `seed ${seed}`).toMatch(expected);
   }
   expect(checked).toBeGreaterThan(0.8 * draws(300));
+});
+
+test('streams keep delivering although trims often end them', () => {
+  let polls = 0;
+  for (let seed = 1; seed <= 30; seed++) simulate(seed, (batches) => (polls++, batches), 10);
+  expect(polls).toBeGreaterThan(300);
 });

@@ -10,10 +10,11 @@ import { breached, type Breach } from '../breaches.ts';
 import { counted } from '../listed.ts';
 import { MalformedOpError } from '../objects/objects.ts';
 import { Pairing } from '../pairing.ts';
+import { FaultLog, wasOn } from '../run/faults.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { Changes } from './changes.ts';
 import { itemsOf, positionOf, type StreamItem } from './items.ts';
-import { Stream, type Store } from './stream.ts';
+import { Stream, type Delivery, type Store } from './stream.ts';
 
 const WRITES = ['put', 'delete', 'batch'];
 export const WATCH_FUNCTIONS = [...WRITES, 'trim', 'open', 'poll', 'close'];
@@ -28,7 +29,22 @@ type Step = { readonly stream: string; readonly op: number; readonly end: number
   | { readonly f: 'close' }
 );
 
+export interface WatchOptions {
+  /** Defaults to `exactly-once`. */
+  readonly delivery?: Delivery | undefined;
+}
+
+interface Followed {
+  readonly streams: readonly Stream[];
+  /** The streams that the final reads polled. */
+  readonly final: ReadonlyMap<string, Stream>;
+  /** For each stream, the op indices of its opening and of the end of its last successful poll. */
+  readonly spans: readonly (readonly [from: number, until: number])[];
+}
+
 export class Watch implements Checker {
+  readonly #delivery: Delivery;
+  readonly #faults = new FaultLog();
   readonly #pairing = new Pairing();
   readonly #breaches: Breach[] = [];
   readonly #changes = new Changes((breach) => this.#breaches.push(breach));
@@ -38,7 +54,12 @@ export class Watch implements Checker {
   #finalReads = Infinity;
   #problem: string | undefined;
 
+  constructor({ delivery = 'exactly-once' }: WatchOptions = {}) {
+    this.#delivery = delivery;
+  }
+
   push(op: Op): void {
+    this.#faults.push(op);
     if (op.process === 'runner' && op.f === 'final-reads') this.#finalReads = op.index;
     const paired = this.#pairing.push(op);
     if (paired === undefined || this.#problem !== undefined) return;
@@ -54,7 +75,7 @@ export class Watch implements Checker {
   finish(): CheckResult {
     if (this.#problem !== undefined) return result('unknown', this.#problem);
     const events = this.#learnEvents();
-    const { streams, final } = this.#followStreams();
+    const { streams, final, spans } = this.#followStreams();
     if (this.#breaches.length > 0) return breached('watch', this.#breaches);
     if (events === 0) return result('unknown', 'no stream delivered an event');
     const last = this.#changes.highest?.position ?? -Infinity;
@@ -63,10 +84,19 @@ export class Watch implements Checker {
       return result('unknown', `stream ${behind[0]} had not received position ${last} by the end of the run`);
     if (this.#finalReads < Infinity && ![...final.values()].some(({ next }) => next > last))
       return result('unknown', `no stream had received position ${last} by the end of the run`);
+    const faults = this.#faults.faults.filter(wasOn);
+    if (faults.length > 0 && !faults.some(({ index }) => spans.some(([from, until]) => from < index && index < until)))
+      return result('unknown', 'no stream was open when a fault began');
     const changes = counted(this.#changes.known.size, 'change');
+    const repeats = streams.reduce((sum, stream) => sum + stream.repeats, 0);
+    const how = {
+      'exactly-once': 'in order and without gaps',
+      'at-least-once': `without gaps and with ${counted(repeats, 'repeat')}`,
+      latest: 'in order and with the last change of each key',
+    }[this.#delivery];
     return result(
       'valid',
-      `${counted(streams, 'stream')} delivered ${counted(events, 'event')} of ${changes}, in order and without gaps`,
+      `${counted(streams.length, 'stream')} delivered ${counted(events, 'event')} of ${changes}, ${how}`,
     );
   }
 
@@ -108,32 +138,34 @@ export class Watch implements Checker {
     return count;
   }
 
-  /** Checks every stream. Returns the number of streams and, in `final`, the streams that the final reads polled. */
-  #followStreams(): { readonly streams: number; readonly final: ReadonlyMap<string, Stream> } {
+  #followStreams(): Followed {
     const trims = [...this.#trims];
     const store: Store = {
-      known: [...this.#changes.known.values()].sort((a, b) => a.position - b.position),
+      delivery: this.#delivery,
+      known: this.#delivery === 'latest' ? this.#changes.latest() : [...this.#changes.known.values()].sort((a, b) => a.position - b.position),
       wasTrimmed: (position, index) =>
         trims.findLast(([op, trimmed]) => op < index && trimmed >= position) !== undefined,
       onBreach: (breach) => this.#breaches.push(breach),
     };
     const [open, final] = [new Map<string, Stream>(), new Map<string, Stream>()];
-    let streams = 0;
+    const spans = new Map<Stream, readonly [number, number]>();
     // A poll may return before the `open` that it overlaps, so an `open` counts from its invocation.
     const startOf = (step: Step): number => (step.f === 'open' ? step.op : step.end);
     for (const step of this.#steps.toSorted((a, b) => startOf(a) - startOf(b))) {
       const stream = open.get(step.stream);
       if (step.f === 'open') {
-        open.set(step.stream, new Stream(step.stream, step.from, step.op, store));
-        streams++;
+        const opened = new Stream(step.stream, step.from, step.op, store);
+        open.set(step.stream, opened);
+        spans.set(opened, [step.op, step.op]);
       } else if (step.f === 'close') open.delete(step.stream);
       else if (step.items === undefined) stream?.pollFailed();
       else if (stream !== undefined) {
         for (const item of step.items) stream.take(item, step.op, step.end);
+        spans.set(stream, [spans.get(stream)![0], step.end]);
         if (step.op > this.#finalReads) final.set(step.stream, stream);
       }
     }
-    return { streams, final };
+    return { streams: [...spans.keys()], final, spans: [...spans.values()] };
   }
 }
 

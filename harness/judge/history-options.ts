@@ -40,7 +40,7 @@ export function historyJudgeOptions(
     invariants,
     checks,
     require: plan && requirementsOf(plan),
-    ...(plan && { goals: goalsOf(plan), logPattern: plan.logPattern, durableAfter: plan.durableAfter }),
+    ...(plan && { goals: goalsOf(plan), logPattern: plan.logPattern, durableAfter: plan.durableAfter, delivery: plan.delivery, guard: plan.guard }),
     timeout,
     ...(meaning.level && { level: meaning.level.value }),
     linearizable: { modelOptions },

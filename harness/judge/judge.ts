@@ -2,6 +2,8 @@
  * Checks a recorded history: streams each op to every checker and combines their verdicts. Uses only the recorded data
  * and the given options.
  */
+import type { Guard } from '../../checkers/leases/guard.ts';
+import type { Delivery } from '../../checkers/streams/stream.ts';
 import type { RequestedLevel } from '../../checkers/transactions/levels.ts';
 import { Availability } from '../../checkers/run/availability.ts';
 import { checkersByName, type CheckerName } from '../../checkers/catalogue.ts';
@@ -54,6 +56,10 @@ export interface JudgeOptions {
   readonly logPattern?: string | undefined;
   /** The set checks allow losing an element that is younger than this at a crash or power loss, in ms. */
   readonly durableAfter?: number | undefined;
+  /** What change streams promise; for the check `watch`. */
+  readonly delivery?: Delivery | undefined;
+  /** How the resource behind a lock is protected; for the check `lease`. */
+  readonly guard?: Guard | undefined;
   /** Undefined if no logs are kept, as in an in-memory simulation. Logs are then not checked. */
   readonly logs?: () => Iterable<LogLines>;
   /** Returns the files in which the program reported its own assertions. */
@@ -226,6 +232,8 @@ function checkersFor(
     expect,
     logPattern,
     durableAfter,
+    delivery,
+    guard,
     logs,
     sdkOutputs,
     timeout,
@@ -252,6 +260,8 @@ function checkersFor(
                 model: workload.model,
                 check: workload.check,
                 durableAfter,
+                delivery,
+                guard,
                 invariants,
                 logPattern,
                 logs,

@@ -25,6 +25,8 @@ export function planJudgeOptions(
     expect: plan.expect,
     logPattern: plan.logPattern,
     durableAfter: plan.durableAfter,
+    delivery: plan.delivery,
+    guard: plan.guard,
     ...(plan.isolation && { level: plan.isolation }),
     timeout: plan.checkTimeout ?? CHECK_TIMEOUT_MS,
     isTimeoutDefault: plan.checkTimeout === undefined,

@@ -5,6 +5,8 @@
 import type { FaultName, NemesisEntry } from '../../nemesis/faults.ts';
 import { CHECKER_NAMES, type CheckerName } from '../../checkers/catalogue.ts';
 import type { Goals } from '../../checkers/run/goals.ts';
+import type { Guard } from '../../checkers/leases/guard.ts';
+import type { Delivery } from '../../checkers/streams/stream.ts';
 import type { RequestedLevel } from '../../checkers/transactions/levels.ts';
 import type { Span } from '../../nemesis/entry.ts';
 import type { ScheduledFault } from '../../nemesis/index.ts';
@@ -60,6 +62,10 @@ export interface Plan {
   readonly traceStatus?: boolean | undefined;
   /** The set checks allow losing an element that is younger than this at a crash or power loss, in ms. */
   readonly durableAfter?: number | undefined;
+  /** What change streams promise; for the check `watch`. */
+  readonly delivery?: Delivery | undefined;
+  /** How the resource behind a lock is protected; for the check `lease`. */
+  readonly guard?: Guard | undefined;
   /** The `log-pattern` check fails if a line of a node's log matches this regular expression. */
   readonly logPattern?: string | undefined;
   /** A missed performance goal makes the verdict `invalid`. Any other unmet requirement makes it `unknown`. */

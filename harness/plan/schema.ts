@@ -3,6 +3,8 @@
  * are in the second validation pass.
  */
 import { z } from 'zod';
+import { GUARDS } from '../../checkers/leases/guard.ts';
+import { DELIVERIES } from '../../checkers/streams/stream.ts';
 import { REQUESTABLE_LEVELS } from '../../checkers/transactions/levels.ts';
 import { commandLine } from '../programs/command-line.ts';
 import { scheduledSchema, writtenSchema } from '../faults/index.ts';
@@ -202,6 +204,18 @@ export const planSchema = fields({
     .optional()
     .describe(
       'For the checks `set` and `set-full`: an element may be lost if it was acknowledged less than this long before a crash or power loss.',
+    ),
+  delivery: z
+    .enum(DELIVERIES)
+    .optional()
+    .describe(
+      'For the check `watch`: streams may repeat events (`at-least-once`) or skip changes that were overwritten (`latest`). Defaults to `exactly-once`.',
+    ),
+  guard: z
+    .enum(GUARDS)
+    .optional()
+    .describe(
+      'For the check `lease`: holders also update a shared resource, which must lose no update. With `token`, the resource refuses old tokens.',
     ),
   logPattern: regularExpression
     .optional()

@@ -61,6 +61,8 @@ export function stringifyPlan(plan: Plan, folder?: string): string {
     ...(plan.traceStatus !== undefined && { traceStatus: plan.traceStatus }),
     ...(plan.traceFiles !== undefined && { traceFiles: plan.traceFiles }),
     ...(plan.durableAfter !== undefined && { durableAfter: plan.durableAfter }),
+    ...(plan.delivery !== undefined && { delivery: plan.delivery }),
+    ...(plan.guard !== undefined && { guard: plan.guard }),
     ...(plan.logPattern !== undefined && { logPattern: plan.logPattern }),
     require: {
       okOps: plan.require.okOps,

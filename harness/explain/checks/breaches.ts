@@ -21,6 +21,9 @@ const RULES: { readonly [kind: string]: string } = {
   'two holders':
     'A lease must last for its time to live after the request that acquired or renewed it, unless it is released.',
   'stale renewal': 'A lease must not be renewed once its lock has changed hands.',
+  'lock without a lease': 'An acquire must fail if its lease ended while it waited for the lock.',
+  'lost update':
+    'A holder cannot know that its lease has ended, so a resource is safe only if it refuses old tokens.',
 };
 
 const OUTCOMES = {

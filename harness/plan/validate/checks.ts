@@ -44,13 +44,18 @@ export function checkChecks(
   });
 }
 
-/** Rejects a `durableAfter` that no check would use. */
-export function checkDurableAfter(data: unknown, workload: WorkloadEntry | undefined): Diagnostic[] {
+/** The fields that configure checks, each with those checks. The first check has a workload of the same name. */
+const CHECK_OPTIONS = { durableAfter: ['set', 'set-full'], delivery: ['watch'], guard: ['lease'] };
+
+/** Rejects fields that no check would use. */
+export function checkOptionsOfChecks(data: unknown, workload: WorkloadEntry | undefined): Mistake[] {
   const checks = own(data, 'checks') ?? workload?.checks;
-  if (own(data, 'durableAfter') === undefined || !Array.isArray(checks)) return [];
-  if (checks.includes('set') || checks.includes('set-full')) return [];
-  const message = '`durableAfter` applies only to the checks `set` and `set-full`';
-  return [{ path: ['durableAfter'], at: 'name', message, hint: 'use the workload `set`' }];
+  if (!Array.isArray(checks)) return [];
+  return Object.entries(CHECK_OPTIONS).flatMap(([field, users]): Mistake[] => {
+    if (own(data, field) === undefined || users.some((check) => checks.includes(check))) return [];
+    const message = `${quoted(field)} applies only to the check${users.length > 1 ? 's' : ''} ${users.map(quoted).join(' and ')}`;
+    return [{ path: [field], at: 'name', message, hint: `use the workload ${quoted(users[0]!)}` }];
+  });
 }
 
 /** Rejects a plan in which `isolation` and `{ transactions: … }` name different levels. */

@@ -8,7 +8,7 @@ import { hostNamed, runsPrograms } from '../../hosts/registry.ts';
 import { isSystemPath } from '../../hosts/system.ts';
 import type { Catalogue, SystemEntry, WorkloadEntry } from '../../fields/catalogue.ts';
 import { checkAttached } from './attached.ts';
-import { checkChecks, checkDurableAfter, checkLevels } from './checks.ts';
+import { checkChecks, checkLevels, checkOptionsOfChecks } from './checks.ts';
 import { checkEffect } from './effect.ts';
 import { checkExplore } from './explore.ts';
 import { checkSeesFiles } from './moments.ts';
@@ -60,7 +60,7 @@ export function checkSemantics(data: unknown, catalogue: Catalogue): Diagnostic[
       ? checkEffect(data, knownSystem, knownWorkload)
       : []),
     ...checkLevels(data),
-    ...checkDurableAfter(data, knownWorkload),
+    ...checkOptionsOfChecks(data, knownWorkload),
     ...checkHost(hostOf(data, knownSystem, catalogue.hosts), knownSystem, catalogue),
     ...checkNodeLimit(
       own(system, 'nodes') ?? knownSystem?.nodes.default,
