@@ -86,7 +86,9 @@ export class MongoAdapter implements Adapter {
 
   async #operate(client: MongoClient, invocation: Invocation, attempt: Attempt): Promise<Outcome> {
     const operation = storeOperation(invocation, '');
-    const { readConcern, writeConcern } = this.#options.concerns;
+    const { writeConcern } = this.#options.concerns;
+    // The final reads show which writes were kept. Only the current primary answers at this level, so they cannot lag.
+    const readConcern = invocation.final ? { level: 'linearizable' } : this.#options.concerns['readConcern'];
     const documents = client.db(DATABASE).collection('documents');
     const _id = operation.key;
     const read = async (): Promise<unknown> =>

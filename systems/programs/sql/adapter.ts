@@ -130,9 +130,9 @@ export class SqlAdapter implements Adapter {
   #targetOf(invocation: Invocation, attempt: Attempt): Target {
     const { reads } = this.#database.settings;
     if (reads === undefined) return `node ${attempt.node!}`;
-    // The final transactions show which appends were kept, so they must not read from a standby that lags.
-    const isFinalTransaction = invocation.final === true && invocation.f === 'txn';
-    if (reads === 'primary' || !isRead(invocation) || isFinalTransaction) return 'primary';
+    // The final reads of lists, sets and counters show which writes were kept, so they must not use a standby that lags.
+    const showsLosses = invocation.final === true && (invocation.f === 'txn' || ['set', 'counter'].includes(invocation.object ?? ''));
+    if (reads === 'primary' || !isRead(invocation) || showsLosses) return 'primary';
     return reads === 'any' && this.#env.random('reads') < 0.5 ? 'primary' : 'standby';
   }
 

@@ -1,0 +1,22 @@
+import { BSON } from 'mongodb';
+import { expect, test } from 'vitest';
+import { clientFor, envOf, invoked } from '../testing/mock.ts';
+import { mongoAnswer, mongoServer } from '../testing/mongodb.ts';
+import { system } from './index.ts';
+
+test('a final read leaves a secondary, which may lag', async () => {
+  const cursor = (value: readonly string[]) => ({
+    ok: 1,
+    cursor: { id: BSON.Long.ZERO, ns: 'faultline.documents', firstBatch: [{ value }] },
+  });
+  const secondary = await mongoServer((socket) => {
+    const needsPrimary = secondary.received.at(-1)!.includes('linearizable');
+    socket.write(mongoAnswer(needsPrimary ? { ok: 0, code: 10_107, errmsg: 'not master' } : cursor([])));
+  });
+  const primary = await mongoServer((socket) => socket.write(mongoAnswer(cursor(['1']))));
+  const client = clientFor(system, envOf(secondary.port, primary.port));
+  const read = { f: 'read', key: 'k1', object: 'set' };
+  expect(await invoked(client, read, 60_000)).toMatchObject({ type: 'ok', node: 'n1', value: [] });
+  expect(await invoked(client, { ...read, final: true }, 60_000)).toMatchObject({ type: 'fail', node: 'n1' });
+  expect(await invoked(client, { ...read, final: true }, 60_000)).toMatchObject({ node: 'n2', value: [1] });
+});
