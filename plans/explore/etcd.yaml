@@ -9,18 +9,25 @@ explore:
     snapshotCount: [20, 20, 100]
     compactionBatch: [0, 1]
     commitInterval: [0s, 1s]
+    commitBatch: [0, 0, 3]
+    preVote: [false, true]
     progressInterval: [0s, 200ms]
     auth: [false, false, false, true]
+  subsets:
+    system.options.requests: [plain, transaction, else-branch, previous-value, interval, past-revision, leased]
   nemesis:
     - { fault: do, run: compact, every: 2s }
     - { fault: do, run: defrag, every: 3s }
     - { fault: do, run: snapshot, every: 5s }
+    - { fault: do, run: compact-physically, every: 5s }
+    - { fault: do, run: grant, every: 2s }
+    - { fault: do, run: toggle-learner, every: 3s }
   variants:
     cluster:
       single: { explore.nodes: [1], explore.faults: [pause, crash, power-loss, shutdown, quiet, stall] }
       replicated:
         explore.faults: [partition, pause, crash, power-loss, shutdown, quiet, stall]
-        explore.nemesis.3: { fault: do, run: move-leader, target: leader, every: 3s }
+        explore.nemesis.6: { fault: do, run: move-leader, target: leader, every: 3s }
       # A leader that has restarted keeps no entries before its last snapshot, so n3 can catch up only by a snapshot.
       lagging:
         explore.options.snapshotCount: [20]
@@ -36,6 +43,10 @@ explore:
       set: { workload.name: set, workload.keys: 1 }
       lists: { workload.name: list-append }
       lease: { workload.name: lease }
+      lock-service:
+        workload.name: lease
+        system.options.locks: service
+        explore.ops: { acquire: [1], renew: [4, 12], release: [3], revoke: [0, 1] }
       # The check `watch` must know of every compaction, so its workload compacts by itself.
       watch:
         workload.name: watch
@@ -44,6 +55,7 @@ explore:
           { put: [2, 20], delete: [2, 20], batch: [0, 4], trim: [0, 0, 2], poll: [20], open: [1], close: [0] }
         explore.nemesis:
           - { fault: do, run: defrag, every: 3s }
+          - { fault: crash, on: defragmenting, target: trigger, every: 2s, for: 0s }
           - { fault: crash, on: compacted, target: trigger, every: 500ms, for: 0s }
       compacting:
         workload.name: watch

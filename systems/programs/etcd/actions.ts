@@ -1,27 +1,47 @@
 /** The maintenance operations of etcd's manual, as actions for the `do` fault. */
 import type { Json, NodeId } from '../../contract.ts';
-import type { Action, ProgramEnv } from '../../program.ts';
+import { ActionSkipped, type Action, type ProgramEnv } from '../../program.ts';
 import { statusText } from '../kit/http.ts';
+import { isAtLeast } from '../kit/version.ts';
 import { administer, hasAuth, sendAsRoot, USER } from './gateway.ts';
 import { compaction, encoded, fieldOf, revisionOf } from './requests.ts';
 
 const call = (env: ProgramEnv, node: NodeId, name: string, body: Json = {}): Promise<Json> =>
   administer(env, node, { path: `/v3/${name}`, body });
 
+/** The learner never starts. Its address is a socket file that does not exist, so members connect to nothing. */
+const LEARNER = { peerURLs: ['unix://learner:2380'], isLearner: true };
+
 let grants = 0;
 
-export const actions: { readonly [name: string]: Action } = {
-  compact: {
-    about:
-      'discard the history before the current revision; the workload `watch` does this itself with `trim`',
+/** Returns a handler for rejections that ignores errors whose message contains `text`. */
+const ignoring = (text: string) => (error: Error) => {
+  if (!error.message.includes(text)) throw error;
+};
+
+async function membersOf(env: ProgramEnv, node: NodeId): Promise<readonly Json[]> {
+  return fieldOf(await call(env, node, 'cluster/member/list'), 'members') as readonly Json[];
+}
+
+const isLearner = (member: Json): boolean => fieldOf(member, 'isLearner') === true;
+
+function compacting(about: string, physical: boolean): Action {
+  return {
+    about,
     async run(env, node) {
       const revision = Number(revisionOf(await call(env, node, 'maintenance/status')));
-      await administer(env, node, compaction(revision)).catch((error: Error) => {
-        if (!error.message.includes('has been compacted')) throw error;
-      });
+      await administer(env, node, compaction(revision, physical)).catch(ignoring('has been compacted'));
       return { revision };
     },
-  },
+  };
+}
+
+export const actions: { readonly [name: string]: Action } = {
+  compact: compacting(
+    'discard the history before the current revision; the workload `watch` does this itself with `trim`',
+    false,
+  ),
+  'compact-physically': compacting('compact, and wait until the old versions are removed', true),
   defrag: {
     about: "rewrite the member's database file to release free space",
     run: async (env, node) => (await call(env, node, 'maintenance/defragment'), null),
@@ -37,16 +57,33 @@ export const actions: { readonly [name: string]: Action } = {
   'move-leader': {
     about: 'make the leader hand over to the next member',
     async run(env, node) {
-      const members = fieldOf(await call(env, node, 'cluster/member/list'), 'members') as readonly Json[];
+      const members = (await membersOf(env, node)).filter((member) => !isLearner(member));
       const next = members[(members.findIndex((one) => fieldOf(one, 'name') === node) + 1) % members.length];
       await call(env, node, 'maintenance/transfer-leadership', { targetID: fieldOf(next, 'ID') });
       return { to: fieldOf(next, 'name') };
     },
   },
-  grant: {
-    about: "add a permission to the clients' role; needs the option `auth`",
+  'toggle-learner': {
+    about: 'add a learner that never starts, or remove it again (3.4 and later)',
     async run(env, node) {
-      if (!hasAuth()) throw new Error('authentication is off; set the option `auth`');
+      // Older releases ignore `isLearner` and would add a voting member.
+      if (!isAtLeast(env.versionOf?.(node), '3.4')) throw new ActionSkipped('this release has no learners');
+      const learner = (await membersOf(env, node)).find(isLearner);
+      try {
+        if (learner === undefined) await call(env, node, 'cluster/member/add', LEARNER);
+        else await call(env, node, 'cluster/member/remove', { ID: fieldOf(learner, 'ID') });
+      } catch (error) {
+        // etcd refuses while a member has recently been unreachable. A lagging member may have an old member list.
+        const isRefused = /unhealthy cluster|not enough started|exists|not found|too many learner/;
+        throw isRefused.test(String(error)) ? new ActionSkipped((error as Error).message) : error;
+      }
+      return learner === undefined ? 'added' : 'removed';
+    },
+  },
+  grant: {
+    about: "add a permission to the clients' role, which changes the revision of the authentication store",
+    async run(env, node) {
+      if (!hasAuth()) await call(env, node, 'auth/role/add', { name: USER }).catch(ignoring('already exists'));
       const perm = { permType: 'READ', key: encoded(`unused-${++grants}`) };
       await call(env, node, 'auth/role/grant', { name: USER, perm });
       return null;

@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { clientFor, envOf, httpResponse, invoked, mockServer } from '../testing/mock.ts';
 import { system } from './index.ts';
 
@@ -44,4 +44,27 @@ test('a follower names its leader, although every probe gets a new env', async (
   const status = (node: string) => system.program.status!(envOf(...ports), node, async () => '');
   expect(await status('n1')).toMatchObject({ role: 'leader', leader: 'n1' });
   expect(await status('n2')).toMatchObject({ role: 'follower', leader: 'n1' });
+});
+
+const bodyOf = (text: string): unknown => JSON.parse(text.slice(text.indexOf('\r\n\r\n')));
+
+test.each([
+  ['transaction', 'success', { succeeded: true }, 'ok'],
+  ['else-branch', 'failure', {}, 'fail'],
+])('the form %s reports the result of the nested transaction', async (requests, branch, inner, type) => {
+  const { port, received } = await mockServer((_, socket) =>
+    socket.write(response({ succeeded: branch === 'success', responses: [{ response_txn: inner }] })),
+  );
+  const client = system.createClient(envOf(port), { bugs: [], options: { requests } });
+  onTestFinished(() => client.close());
+  expect((await invoked(client, CAS)).type).toBe(type);
+  expect(bodyOf(received.join(''))).toMatchObject({ [branch]: [{ requestTxn: { compare: [{ key: 'azE=' }] } }] });
+});
+
+test.each([false, true])('a serializable read is linearizable only if it is final: %s', async (final) => {
+  const { port, received } = await mockServer((_, socket) => socket.write(response({})));
+  const client = system.createClient(envOf(port), { bugs: [], options: { reads: 'serializable' } });
+  onTestFinished(() => client.close());
+  await invoked(client, { f: 'read', key: 'k1', object: 'set', ...(final && { final }) });
+  expect(received.join('').includes('serializable')).toBe(!final);
 });

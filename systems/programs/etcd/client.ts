@@ -42,40 +42,45 @@ import { planTransaction } from './transactions.ts';
 const REJECTED = ['etcdserver: too many requests', 'etcdserver: request is too large', INVALID_TOKEN];
 
 export interface EtcdOptions {
-  /** If true, the contacted node serves reads from its local state. */
+  /** If true, the contacted node serves reads from its local state, except the final reads, which must not lag. */
   readonly serializable: boolean;
   readonly hasAuth: boolean;
+  /** The names of the forms in which requests are sent. */
+  readonly forms: readonly string[];
+  readonly usesLockService: boolean;
 }
 
 export class EtcdAdapter implements Adapter {
   readonly routing = 'any-node';
   readonly #env: ProgramEnv;
   readonly #serializable: boolean;
+  readonly #usesLockService: boolean;
   readonly #gateway: Gateway;
   readonly #name = newClientName();
   #enqueued = 0;
 
-  constructor(env: ProgramEnv, { serializable, hasAuth }: EtcdOptions) {
-    this.#gateway = new Gateway(env, hasAuth);
+  constructor(env: ProgramEnv, { serializable, hasAuth, forms, usesLockService }: EtcdOptions) {
+    this.#gateway = new Gateway(env, hasAuth, forms);
+    this.#usesLockService = usesLockService;
     this.#env = env;
     this.#serializable = serializable;
   }
 
   async invoke(invocation: Invocation, attempt: Attempt): Promise<Outcome> {
-    const { f, object, value = null } = invocation;
+    const { f, object, value = null, final = false } = invocation;
     try {
       if (object === 'stream') return await performOnStream(invocation, this.#env, this.#gateway, attempt);
-      if (object === 'lease') return await performOnLease(invocation, this.#gateway, attempt);
+      if (object === 'lease') return await performOnLease(invocation, this.#gateway, attempt, this.#usesLockService);
       if (f === 'txn') {
         const { request, resultOf } = planTransaction(
           value,
           object === 'lists',
-          this.#serializable,
+          this.#serializable && !final,
           this.#env.prefix,
         );
         return ok(resultOf(await this.#gateway.post(request, attempt, !isRead(invocation))));
       }
-      return await this.#perform(storeOperation(invocation, this.#name), attempt);
+      return await this.#perform(storeOperation(invocation, this.#name), attempt, this.#serializable && !final);
     } catch (error) {
       if (error instanceof Error && REJECTED.includes(error.message))
         return { kind: 'refused', error: error.message };
@@ -87,11 +92,10 @@ export class EtcdAdapter implements Adapter {
     this.#gateway.close();
   }
 
-  async #perform(operation: StoreOperation, attempt: Attempt): Promise<Outcome> {
+  async #perform(operation: StoreOperation, attempt: Attempt, serializable: boolean): Promise<Outcome> {
     const { key } = operation;
     const { prefix = '' } = this.#env;
     const bank = `${prefix}bank/`;
-    const serializable = this.#serializable;
     const read = async (request: Request): Promise<readonly KeyValue[]> =>
       found(await this.#gateway.post(request, attempt, false));
     const write = async (request: Request): Promise<Outcome> => {

@@ -4,6 +4,7 @@ import type { Address, ProgramEnv } from '../../program.ts';
 import type { Attempt } from '../kit/attempt.ts';
 import { HttpSender, sendOnce, type HttpRequest, type HttpResponse } from '../kit/http.ts';
 import { decodeElement } from '../kit/store.ts';
+import { sendAs } from './forms.ts';
 import { fieldOf, pathOn, type Request } from './requests.ts';
 
 export const CLIENT_PORT = 2379;
@@ -82,18 +83,22 @@ export async function sendAsUser(
 export class Gateway {
   readonly #env: ProgramEnv;
   readonly #hasAuth: boolean;
+  readonly #forms: readonly string[];
   readonly #http = new HttpSender();
 
-  constructor(env: ProgramEnv, hasAuth: boolean) {
+  constructor(env: ProgramEnv, hasAuth: boolean, forms: readonly string[]) {
     this.#env = env;
+    this.#forms = forms;
     this.#hasAuth = hasAuth || planLogin(env, env.nodes[0]!) !== undefined;
   }
 
   /** `canTakeEffect` is false for a request that only reads. */
   async post(request: Request, attempt: Attempt, canTakeEffect: boolean): Promise<Json> {
     const token = this.#hasAuth ? await this.token(attempt) : undefined;
+    const forms = this.#forms;
+    const form = forms[forms.length === 1 ? 0 : Math.floor(this.#env.random('form') * forms.length)]!;
     try {
-      return await this.#send(request, attempt, canTakeEffect, token);
+      return await sendAs(form, request, (one) => this.#send(one, attempt, canTakeEffect, token));
     } catch (error) {
       // A member forgets its tokens when it restarts.
       if (error instanceof Error && /auth/.test(error.message)) tokens.delete(attempt.node!);

@@ -7,6 +7,7 @@ import { STORE_OBJECTS } from '../kit/store.ts';
 import { isAtLeast } from '../kit/version.ts';
 import { actions } from './actions.ts';
 import { EtcdAdapter } from './client.ts';
+import { FORM_NAMES, formNames } from './forms.ts';
 import { CLIENT_PORT, enableAuth, sendAsUser } from './gateway.ts';
 import { fieldOf } from './requests.ts';
 
@@ -26,7 +27,7 @@ export const system: ProgramSystem = {
   nodes: { default: 3, min: 1, max: 9 },
   operations: [
     ...'get put cas delete add read generate acquire release enqueue dequeue transfer txn'.split(' '),
-    ...'renew batch trim open poll close'.split(' '),
+    ...'renew revoke batch trim open poll close'.split(' '),
   ],
   objects: STORE_OBJECTS,
   bugs: {},
@@ -40,6 +41,22 @@ export const system: ProgramSystem = {
       default: 'linearizable',
       values: ['linearizable', 'serializable'],
     },
+    requests: {
+      about: `how clients send requests: all, or some of ${FORM_NAMES.join(', ')}, separated by commas`,
+      kind: 'text',
+      default: 'plain',
+    },
+    locks: {
+      about: 'how the workload `lease` acquires a lock: with a transaction, or by waiting in the lock service',
+      kind: 'choice',
+      default: 'transaction',
+      values: ['transaction', 'service'],
+    },
+    preVote: {
+      about: 'a member starts an election only if it could win (3.4 and later; always on since 3.5)',
+      kind: 'flag',
+      default: false,
+    },
     auth: {
       about: 'enable authentication; clients log in as an ordinary user',
       kind: 'flag',
@@ -48,6 +65,7 @@ export const system: ProgramSystem = {
     snapshotCount: count('entries between snapshots of the Raft log'),
     compactionBatch: count('versions that a compaction removes at a time'),
     commitInterval: duration('longest time between commits of the database file'),
+    commitBatch: count('most changes between commits of the database file'),
     electionTimeout: duration('election timeout; the heartbeat interval is a tenth of it'),
     progressInterval: duration('time between progress notices on an idle watch (3.4.13 and later)'),
   },
@@ -58,7 +76,11 @@ export const system: ProgramSystem = {
     'applying snapshot': "the member has begun to install the leader's snapshot",
     'became leader': 'the member has won an election',
   },
-  ineffectiveOptions: ({ operations }) => ({
+  ineffectiveOptions: ({ operations, options }) => ({
+    requests:
+      formNames(String(options['requests'])).some((name) => !FORM_NAMES.includes(name)) &&
+      `the forms are ${FORM_NAMES.join(', ')}`,
+    locks: !operations.includes('renew') && 'it applies only to the workload `lease`',
     reads:
       !operations.some((f) => ['get', 'read', 'txn'].includes(f)) && 'this workload has no `get` or `read`',
   }),
@@ -107,6 +129,8 @@ export const system: ProgramSystem = {
       new EtcdAdapter(env as ProgramEnv, {
         serializable: options['reads'] === 'serializable',
         hasAuth: options['auth'] === true,
+        forms: formNames(String(options['requests'] ?? 'plain')),
+        usesLockService: options['locks'] === 'service',
       }),
     ),
 };
@@ -120,6 +144,8 @@ function flagsOf(options: OptionValues, version: string | undefined): readonly s
   const experimental = version !== undefined && isAtLeast(version, '3.6') ? '--' : '--experimental-';
   return [
     ...flag('auth', '3.4', () => '--bcrypt-cost=4'),
+    ...flag('preVote', '3.4', () => '--pre-vote'),
+    ...flag('commitBatch', '3.4', (changes) => `--backend-batch-limit=${changes}`),
     ...flag('snapshotCount', '3', (entries) => `--snapshot-count=${entries}`),
     ...flag('compactionBatch', '3.4', (versions) => `${experimental}compaction-batch-limit=${versions}`),
     ...flag('commitInterval', '3.4', (ms) => `--backend-batch-interval=${ms}ms`),

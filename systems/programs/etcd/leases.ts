@@ -10,36 +10,56 @@ const leases = new Map<Json, Json>();
 
 const HELD: Outcome = { kind: 'declined', error: DECLINED.acquire };
 const NOT_HELD: Outcome = { kind: 'declined', error: DECLINED.release };
+const LEASE_GONE = /requested lease not found|session is expired/;
 
+/** If `usesService` is true, `acquire` waits in etcd's lock service. Otherwise it creates a key with a transaction. */
 export async function performOnLease(
-  { f, key, value }: Invocation,
+  invocation: Invocation,
   gateway: Gateway,
   attempt: Attempt,
+  usesService: boolean,
+): Promise<Outcome> {
+  try {
+    return await (invocation.f === 'acquire'
+      ? acquire(invocation, gateway, attempt, usesService)
+      : renewOrRevoke(invocation, gateway, attempt));
+  } catch (error) {
+    if (error instanceof Error && LEASE_GONE.test(error.message)) return NOT_HELD;
+    throw error;
+  }
+}
+
+async function acquire(
+  { key, value }: Invocation,
+  gateway: Gateway,
+  attempt: Attempt,
+  usesService: boolean,
 ): Promise<Outcome> {
   const [name, holder] = [`lease/${key}`, fieldOf(value, 'holder')];
-  if (f === 'acquire') {
-    // Read the lock first, to avoid granting a lease for a lock that is already held.
-    if (found(await gateway.post(get(name, false), attempt, false)).length > 0) return HELD;
-    const grant = { path: '/v3/lease/grant', body: { TTL: Math.ceil(Number(fieldOf(value, 'ttl')) / 1000) } };
-    const lease = fieldOf(await gateway.post(grant, attempt, false), 'ID');
-    const attach = { requestPut: { key: encoded(name), value: encoded(String(holder)), lease } };
-    const response = await gateway.post(transaction([isUnchanged(name, '0')], [attach]), attempt, true);
-    if (!succeeded(response)) return HELD;
-    leases.set(holder, lease);
-    return { kind: 'ok', value: Number(revisionOf(response)) };
-  }
+  // Read the lock first, to avoid granting a lease for a lock that is already held.
+  if (!usesService && found(await gateway.post(get(name, false), attempt, false)).length > 0) return HELD;
+  const grant = { path: '/v3/lease/grant', body: { TTL: Math.ceil(Number(fieldOf(value, 'ttl')) / 1000) } };
+  const lease = fieldOf(await gateway.post(grant, attempt, false), 'ID');
+  leases.set(holder, lease);
+  const attach = { requestPut: { key: encoded(name), value: encoded(String(holder)), lease } };
+  const request = usesService
+    ? { path: '/v3/lock/lock', body: { name: encoded(name), lease } }
+    : transaction([isUnchanged(name, '0')], [attach]);
+  const response = await gateway.post(request, attempt, true);
+  if (usesService || succeeded(response)) return { kind: 'ok', value: Number(revisionOf(response)) };
+  leases.delete(holder);
+  return HELD;
+}
+
+async function renewOrRevoke({ f, value }: Invocation, gateway: Gateway, attempt: Attempt): Promise<Outcome> {
+  const holder = fieldOf(value, 'holder');
   const body = { ID: leases.get(holder) ?? null };
   if (body.ID === null) return NOT_HELD;
   if (f === 'renew') {
     const response = await gateway.post({ path: '/v3/lease/keepalive', body }, attempt, true);
     return Number(fieldOf(response, 'TTL')) > 0 ? { kind: 'ok' } : NOT_HELD;
   }
-  leases.delete(holder);
-  try {
-    await gateway.post({ path: '/v3/kv/lease/revoke', body }, attempt, true);
-    return { kind: 'ok' };
-  } catch (error) {
-    if (error instanceof Error && error.message === 'etcdserver: requested lease not found') return NOT_HELD;
-    throw error;
-  }
+  if (f === 'release') leases.delete(holder);
+  await gateway.post({ path: '/v3/kv/lease/revoke', body }, attempt, true);
+  return { kind: 'ok' };
 }

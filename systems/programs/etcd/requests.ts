@@ -50,9 +50,9 @@ export function remove(key: string): Request {
   return { path: '/v3/kv/deleterange', body: { key: encoded(key) } };
 }
 
-/** Discards the history before `revision`. Answers before the old versions are removed from the disk. */
-export function compaction(revision: number): Request {
-  return { path: '/v3/kv/compaction', body: { revision } };
+/** Discards the history before `revision`. If `physical` is true, the server answers only after it has removed the old versions. */
+export function compaction(revision: number, physical = false): Request {
+  return { path: '/v3/kv/compaction', body: { revision, ...(physical && { physical }) } };
 }
 
 /** A transaction that runs all of `success` if every condition in `compare` holds, and otherwise does nothing. */

@@ -1,0 +1,75 @@
+/** Equivalent ways to send a request to etcd's key-value API. Each way takes a different path through the server. */
+import type { Json } from '../../contract.ts';
+import { encoded, fieldOf, revisionOf, type Request } from './requests.ts';
+
+export type Send = (request: Request) => Promise<Json>;
+
+/** Sends a request, and resolves with the response that the plain request would have had. */
+type Form = (request: Request, send: Send) => Promise<Json>;
+
+const [RANGE, PUT, DELETE, TXN] = ['/v3/kv/range', '/v3/kv/put', '/v3/kv/deleterange', '/v3/kv/txn'];
+
+/** By path: the fields of a transaction's step and of its response. */
+const STEPS: { readonly [path: string]: readonly [request: string, response: string] } = {
+  [RANGE]: ['requestRange', 'response_range'],
+  [PUT]: ['requestPut', 'response_put'],
+  [DELETE]: ['requestDeleteRange', 'response_delete_range'],
+  [TXN]: ['requestTxn', 'response_txn'],
+};
+
+/** A comparison that is always false, because no version is negative. */
+const NEVER = { key: encoded('never'), target: 'VERSION', result: 'LESS', version: 0 };
+/** The time to live of a lease that outlasts every run, in seconds. */
+const LONG_TTL = 30 * 86_400;
+
+const withFields = ({ path, body }: Request, fields: { readonly [name: string]: Json }): Request => ({
+  path,
+  body: { ...(body as object), ...fields },
+});
+
+function inBranch(branch: 'success' | 'failure'): Form {
+  return async ({ path, body }, send) => {
+    const [step, result] = STEPS[path]!;
+    const compare = branch === 'success' ? [] : [NEVER];
+    const response = await send({ path: TXN, body: { compare, [branch]: [{ [step]: body }] } });
+    const inner = fieldOf((fieldOf(response, 'responses') as readonly Json[] | null)?.[0], result);
+    if (inner === null) throw new Error(`the transaction did not run its ${branch} branch`);
+    return { ...(inner as object), header: fieldOf(response, 'header') };
+  };
+}
+
+const FORMS: { readonly [name: string]: Form } = {
+  plain: (request, send) => send(request),
+  transaction: inBranch('success'),
+  'else-branch': inBranch('failure'),
+  'previous-value': (request, send) =>
+    send([PUT, DELETE].includes(request.path) ? withFields(request, { prev_kv: true }) : request),
+  interval(request, send) {
+    const { path, body } = request;
+    if (![RANGE, DELETE].includes(path) || fieldOf(body, 'range_end') !== null) return send(request);
+    const end = Buffer.concat([Buffer.from(String(fieldOf(body, 'key')), 'base64'), Buffer.of(0)]);
+    return send(withFields(request, { range_end: end.toString('base64') }));
+  },
+  async 'past-revision'(request, send) {
+    if (request.path !== RANGE) return send(request);
+    const revision = revisionOf(await send(withFields(request, { count_only: true })));
+    return send(withFields(request, { revision, serializable: true }));
+  },
+  async leased(request, send) {
+    if (request.path !== PUT) return send(request);
+    const lease = fieldOf(await send({ path: '/v3/lease/grant', body: { TTL: LONG_TTL } }), 'ID');
+    return send(withFields(request, { lease }));
+  },
+};
+
+export const FORM_NAMES = Object.keys(FORMS);
+
+/** Parses the option `requests`. */
+export function formNames(option: string): readonly string[] {
+  return option === 'all' ? FORM_NAMES : option.split(',').map((name) => name.trim());
+}
+
+/** Requests outside the key-value API have only one form. */
+export function sendAs(form: string, request: Request, send: Send): Promise<Json> {
+  return Object.hasOwn(STEPS, request.path) ? FORMS[form]!(request, send) : send(request);
+}
