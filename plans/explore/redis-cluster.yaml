@@ -7,7 +7,7 @@ settle: 30s
 explore:
   faults: [partition, pause]
   subsets:
-    system.options.commands: [plain, synonyms, script, transaction, pipeline]
+    system.options.commands: [plain, synonyms, script, cached-script, function, transaction, watch, pipeline]
     system.options.settings:
       - repl-diskless-sync=no
       - repl-diskless-load=swapdb

@@ -1,4 +1,4 @@
-# A swarm for any release of Redis or Valkey with Sentinels. A failover may lose writes, unless every replica has confirmed them.
+# A swarm for any release of Redis or Valkey with Sentinels. A failover may lose writes, even those that WAIT has confirmed.
 name: redis-sentinel-swarm
 system: { name: redis-sentinel }
 workload: { name: set, clients: 4, keys: 1 }
@@ -6,8 +6,9 @@ time: 15s
 settle: 30s
 explore:
   faults: [partition, pause]
+  options: { wait: [false, true] }
   subsets:
-    system.options.commands: [plain, synonyms, script, transaction, pipeline]
+    system.options.commands: [plain, synonyms, script, cached-script, function, transaction, watch, pipeline]
     system.options.settings:
       - repl-diskless-sync=no
       - repl-diskless-load=swapdb
@@ -25,8 +26,7 @@ explore:
           - { fault: crash, target: replica, every: 4s, for: 1s }
           - { fault: do, run: rewrite, every: 2s }
           - { fault: do, run: drop-replicas, target: master, every: 3s }
-      wait: { system.options.wait: true, checks: [set] }
-      asynchronous: { explore.faults: [partition, pause, crash, shutdown], expect: invalid }
+      failover: { explore.faults: [partition, pause, crash, shutdown], expect: invalid }
   nemesis:
     - { fault: do, run: rewrite, every: 2s }
     - { fault: do, run: snapshot, every: 3s }

@@ -6,10 +6,12 @@ import type { Adapter } from '../kit/client.ts';
 import { Connections } from '../kit/connections.ts';
 import { isRead, shortLine, type Outcome } from '../kit/outcome.ts';
 import { newClientName, storeOperation } from '../kit/store.ts';
-import { ErrorReply, Resp } from '../wire/resp.ts';
+import { isAtLeast } from '../kit/version.ts';
+import { ErrorReply, Resp, type RespValue } from '../wire/resp.ts';
 import { commandFor, type RedisCommand } from './commands.ts';
 import { outcomeOfError } from './errors.ts';
 import { FORMS, formNames, type Batch, type Words } from './forms.ts';
+import { leaseCommand } from './leases.ts';
 import { transactionFor } from './transactions.ts';
 
 export const REDIS_PORT = 6379;
@@ -26,9 +28,12 @@ export interface Route {
 
 export interface RedisClientOptions {
   readonly options: OptionValues;
-  /** Returns the command that must confirm each write on `node`, and the number of copies that it must report. */
+  /**
+   * Returns the command that must confirm each write on `node`. A command with `copies` takes a timeout and must report
+   * that number; any other command must return OK.
+   */
   readonly confirmation?:
-    | ((node: NodeId) => { readonly words: Words; readonly copies: number } | undefined)
+    | ((node: NodeId) => { readonly words: Words; readonly copies?: number } | undefined)
     | undefined;
 }
 
@@ -37,6 +42,7 @@ export class RedisAdapter implements Adapter {
   readonly #env: ProgramEnv;
   readonly #route: Route;
   readonly #forms: readonly string[];
+  readonly #setType: string;
   readonly #confirmation: RedisClientOptions['confirmation'];
   readonly #name = newClientName();
   readonly #connections: Connections<NodeId, Resp>;
@@ -46,7 +52,11 @@ export class RedisAdapter implements Adapter {
   constructor(env: ProgramEnv, route: Route, { options, confirmation }: RedisClientOptions) {
     this.#env = env;
     this.#route = route;
-    this.#forms = formNames(String(options['commands'] ?? 'plain'));
+    const hasFunctions = env.nodes.every((node) => isAtLeast(env.versionOf?.(node), '7'));
+    this.#forms = formNames(String(options['commands'] ?? 'plain')).map((form) =>
+      form === 'function' && !hasFunctions ? 'script' : form,
+    );
+    this.#setType = String(options['sets'] ?? 'set');
     this.#confirmation = confirmation;
     this.#connections = new Connections({
       open: (node, onClose) => Resp.open(env.reach(node, REDIS_PORT), CONNECT_TIMEOUT, onClose),
@@ -60,7 +70,7 @@ export class RedisAdapter implements Adapter {
       attempt.node = await this.#nodeFor(key);
       const connection = await this.#connections.use(attempt.node, attempt);
       attempt.sending();
-      const reply = batch.replyIn(await Promise.all(batch.commands.map((words) => connection.ask(words))));
+      const reply = await send(batch, connection);
       if (!(reply instanceof ErrorReply))
         return this.#confirmed(invocation, outcome(reply), connection, attempt);
       const failure = outcomeOfError(reply.message);
@@ -80,7 +90,7 @@ export class RedisAdapter implements Adapter {
     // A final read must not take one of the slow paths.
     const form = invocation.final ? 'plain' : this.#forms[draw(this.#forms.length)]!;
     if (invocation.f === 'txn') return transactionFor(invocation, form.endsWith('script'), this.#env.prefix);
-    const { key, words, outcome } = commandFor(storeOperation(invocation, this.#name), this.#env.prefix);
+    const { key, words, outcome } = invocation.object === 'lease' ? leaseCommand(invocation) : commandFor(storeOperation(invocation, this.#name), this.#env.prefix, this.#setType);
     return { key, outcome, batch: FORMS[form]!(words, draw) };
   }
 
@@ -95,9 +105,10 @@ export class RedisAdapter implements Adapter {
       outcome.kind === 'ok' && !isRead(invocation) ? this.#confirmation?.(node!) : undefined;
     if (confirmation === undefined) return outcome;
     const { words, copies } = confirmation;
-    const reply = await connection.ask([...words, Math.max(1, Math.floor(0.9 * timeLeft))]);
+    const timeout = copies === undefined ? [] : [Math.max(1, Math.floor(0.9 * timeLeft))];
+    const reply = await connection.ask([...words, ...timeout]);
     const [count] = [reply].flat(1) as readonly unknown[];
-    if (typeof count === 'number' && count >= copies) return outcome;
+    if (copies === undefined ? reply === 'OK' : typeof count === 'number' && count >= copies) return outcome;
     const problem = reply instanceof ErrorReply ? reply.message : `${String(count)} of ${copies} copies`;
     return { kind: 'error', error: shortLine(`${words[0]}: ${problem}`) };
   }
@@ -112,4 +123,10 @@ export class RedisAdapter implements Adapter {
     this.#asked.add(node);
     return node;
   }
+}
+
+async function send(batch: Batch, connection: Resp): Promise<RespValue> {
+  const replies = await Promise.all(batch.commands.map((words) => connection.ask(words)));
+  const next = batch.next?.(replies);
+  return next === undefined ? batch.replyIn(replies) : send(next, connection);
 }

@@ -23,18 +23,32 @@ const unlessZero =
   (reply) =>
     reply === 0 ? { kind: 'declined', error } : decode(reply);
 
-const CAS = `if redis.call('get', KEYS[1]) ~= ARGV[1] then return 0 end
+export const CAS = `if redis.call('get', KEYS[1]) ~= ARGV[1] then return 0 end
 redis.call('set', KEYS[1], ARGV[2]) return 1`;
 const ACQUIRE = `if redis.call('exists', KEYS[1]) == 1 then return 0 end
 redis.call('set', KEYS[1], ARGV[1]) return redis.call('incr', KEYS[2])`;
-const RELEASE = `if redis.call('get', KEYS[1]) ~= ARGV[1] then return 0 end return redis.call('del', KEYS[1])`;
+export const RELEASE = `if redis.call('get', KEYS[1]) ~= ARGV[1] then return 0 end return redis.call('del', KEYS[1])`;
 const TRANSFER = `redis.call('hincrby', KEYS[1], ARGV[1], -ARGV[3])
 redis.call('hincrby', KEYS[1], ARGV[2], ARGV[3]) return 1`;
 
 export const OPERATIONS =
-  'get put cas append delete add read enqueue dequeue acquire release generate transfer txn'.split(' ');
+  'get put cas append delete add read enqueue dequeue acquire renew release revoke generate transfer txn'.split(' ');
 
-export function commandFor(operation: StoreOperation, prefix = ''): RedisCommand {
+interface SetType {
+  add(key: string, element: string): RedisCommand['words'];
+  read(key: string): RedisCommand['words'];
+}
+
+/** The data types that can hold the elements of a set. Each has its own encodings in memory, snapshots and logs. */
+export const SET_TYPES: { readonly [name: string]: SetType } = {
+  set: { add: (key, element) => ['sadd', key, element], read: (key) => ['smembers', key] },
+  hash: { add: (key, element) => ['hset', key, element, ''], read: (key) => ['hkeys', key] },
+  'sorted-set': { add: (key, element) => ['zadd', key, 0, element], read: (key) => ['zrange', key, 0, -1] },
+  list: { add: (key, element) => ['lpush', key, element], read: (key) => ['lrange', key, 0, -1] },
+  stream: { add: (key, element) => ['xadd', key, '*', 'e', element], read: (key) => ['xrange', key, '-', '+'] },
+};
+
+export function commandFor(operation: StoreOperation, prefix = '', setType = 'set'): RedisCommand {
   const { key } = operation;
   const command = (words: readonly (string | number)[], outcome: Decode): RedisCommand => ({
     key: String(words[0] === 'eval' ? words[3] : words[1]),
@@ -58,9 +72,9 @@ export function commandFor(operation: StoreOperation, prefix = ''): RedisCommand
     case 'delete':
       return command(['del', key], done);
     case 'set-add':
-      return command(['sadd', key, operation.text], done);
+      return command(SET_TYPES[setType]!.add(key, operation.text), done);
     case 'set-read':
-      return command(['smembers', key], (reply) => ok(listOf(reply).map(decodeElement)));
+      return command(SET_TYPES[setType]!.read(key), (reply) => ok(listOf(reply).map(decodeElement)));
     case 'enqueue':
       return command(['rpush', key, operation.text], done);
     case 'dequeue':
@@ -88,9 +102,10 @@ export function commandFor(operation: StoreOperation, prefix = ''): RedisCommand
   }
 }
 
+/** An entry of a stream is `[id, [field, value]]`, of which only the value is kept. */
 function listOf(reply: RespValue): readonly string[] {
   if (!Array.isArray(reply)) throw new Error('the reply is not a list');
-  return reply.map(String);
+  return reply.map((item: RespValue) => String([item as unknown].flat(2).at(-1)));
 }
 
 /** Redis returns a hash as a flat list of names and values. */

@@ -1,5 +1,8 @@
 /** Equivalent ways to send one Redis command. Each way exercises a different code path in the server and its log. */
+import { createHash } from 'node:crypto';
 import { ErrorReply, type RespValue } from '../wire/resp.ts';
+import { CAS } from './commands.ts';
+import { CONFLICT } from './errors.ts';
 
 export type Words = readonly (string | number)[];
 
@@ -8,6 +11,8 @@ export interface Batch {
   readonly commands: readonly Words[];
   /** Returns the reply that the single command would have had. */
   replyIn(replies: readonly RespValue[]): RespValue;
+  /** Returns the commands that depend on the replies, if there are any. They then determine the reply. */
+  next?(replies: readonly RespValue[]): Batch | undefined;
 }
 
 type Form = (words: Words, draw: (count: number) => number) => Batch;
@@ -71,6 +76,37 @@ function scripted([command, key, ...rest]: Words, prefix = ''): Batch {
   );
 }
 
+const LIBRARY = `#!lua name=faultline
+redis.register_function('call', function(KEYS, ARGV) ${CALL} end)`;
+
+/** Sends `load` before `call`, because a restart or a failover may have discarded what an earlier request loaded. */
+function loading(load: Words, call: Words): Batch {
+  return {
+    commands: [load, call],
+    replyIn: ([loaded, reply = null]) =>
+      loaded instanceof ErrorReply && reply instanceof ErrorReply && reply.message.includes('not found')
+        ? loaded
+        : reply,
+  };
+}
+
+/** A compare-and-set by optimistic locking: reads the watched key, and writes it in a transaction. */
+function watched(key: string | number, expected: string | number, value: string | number): Batch {
+  const ending = (reply: RespValue): Batch => ({ commands: [['unwatch']], replyIn: () => reply });
+  return {
+    commands: [
+      ['watch', key],
+      ['get', key],
+    ],
+    replyIn: first,
+    next(replies) {
+      const error = replies.find((reply) => reply instanceof ErrorReply);
+      if (error !== undefined) return ending(error);
+      return replies[1] === expected ? transaction([['set', key, value]]) : ending(0);
+    },
+  };
+}
+
 /** Wraps commands in MULTI and EXEC. The reply is the list of their replies. */
 export function transaction(commands: readonly Words[]): Batch {
   return {
@@ -80,6 +116,7 @@ export function transaction(commands: readonly Words[]): Batch {
       const error = replies.find((reply) => reply instanceof ErrorReply);
       // If MULTI failed, the server ran the commands individually instead of atomically.
       if (replies[0] instanceof ErrorReply) return new ErrorReply(`ERR MULTI failed: ${replies[0].message}`);
+      if (executed === null) return new ErrorReply(CONFLICT);
       // A command that was rejected while it was queued discards the whole transaction.
       if (executed instanceof ErrorReply) return executed.message.startsWith('EXECABORT') ? error! : executed;
       const failed = Array.isArray(executed)
@@ -100,6 +137,16 @@ export const FORMS: { readonly [name: string]: Form } = {
     return others.length === 0 ? single([command!, key!, ...rest]) : others[draw(others.length)]!;
   },
   script: (words) => scripted(words),
+  'cached-script'(words) {
+    const [, source, ...rest] = scripted(words).commands[0]!;
+    const hash = createHash('sha1').update(String(source)).digest('hex');
+    return loading(['script', 'load', source!], ['evalsha', hash, ...rest]);
+  },
+  function: ([command, key, ...rest]) =>
+    command === 'eval'
+      ? single([command, key!, ...rest])
+      : loading(['function', 'load', 'replace', LIBRARY], ['fcall', 'call', 1, key!, command!, ...rest]),
+  watch: (words) => (words[1] === CAS ? watched(words[3]!, words[4]!, words[5]!) : single(words)),
   'slow-script': (words, draw) => (draw(SLOW_SHARE) === 0 ? scripted(words, SPIN) : single(words)),
   transaction(words) {
     const { commands, replyIn } = transaction([words]);

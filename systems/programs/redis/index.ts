@@ -2,12 +2,14 @@
 import type { ProgramEnv, ProgramSystem } from '../../program.ts';
 import { clientOf } from '../kit/client.ts';
 import { STORE_OBJECTS } from '../kit/store.ts';
-import { isAtLeast } from '../kit/version.ts';
 import { RedisAdapter, REDIS_PORT } from './client.ts';
 import { OPERATIONS } from './commands.ts';
 import { REDIS_SERVER } from './executables.ts';
+import { hasWaitAof, SERVER_ACTIONS } from './maintenance.ts';
 import { answersPing, statusOf } from './probes.ts';
 import { ACTIONS, COMMON_OPTIONS, ineffectiveOptions, MARK_PATTERNS, MARKS, settingsOf } from './shared.ts';
+
+const NO_LOG = 'with `save: true` the server has no log';
 
 export const system: ProgramSystem = {
   name: 'redis',
@@ -18,7 +20,7 @@ export const system: ProgramSystem = {
   operations: OPERATIONS,
   objects: STORE_OBJECTS,
   bugs: {},
-  attach: { options: ['commands', 'waitaof'] },
+  attach: { options: ['commands', 'sets', 'waitaof'] },
   options: {
     appendfsync: {
       about: 'when its log is synced; only `always` keeps all acknowledged writes when the power fails',
@@ -32,11 +34,19 @@ export const system: ProgramSystem = {
       kind: 'flag',
       default: false,
     },
+    save: {
+      about: 'the server has no log, and a write counts as acknowledged only after SAVE has written a snapshot',
+      kind: 'flag',
+      default: false,
+    },
     ...COMMON_OPTIONS,
   },
   ineffectiveOptions: (run) => ({
     ...ineffectiveOptions(run),
-    waitaof: run.options['appendfsync'] === 'no' && 'with `appendfsync: no` the server never syncs',
+    appendfsync: run.options['save'] === true && NO_LOG,
+    waitaof:
+      (run.options['save'] === true && NO_LOG) ||
+      (run.options['appendfsync'] === 'no' && 'with `appendfsync: no` the server never syncs'),
   }),
   marks: MARKS,
   program: {
@@ -56,7 +66,7 @@ export const system: ProgramSystem = {
         '--save',
         '',
         '--appendonly',
-        'yes',
+        options['save'] === true ? 'no' : 'yes',
         '--appendfsync',
         options['waitaof'] && !hasWaitAof(version) ? 'always' : String(options['appendfsync']),
         ...settingsOf(options),
@@ -65,7 +75,7 @@ export const system: ProgramSystem = {
     ready: answersPing,
     status: statusOf,
     readyAfterRestart: (env, node) => answersPing(env, [node]),
-    actions: ACTIONS,
+    actions: { ...ACTIONS, ...SERVER_ACTIONS },
     shows: MARK_PATTERNS,
   },
   createClient(env: ProgramEnv, { options }) {
@@ -73,11 +83,7 @@ export const system: ProgramSystem = {
     const confirmation = (node: string) =>
       options['waitaof'] && hasWaitAof(env.versionOf?.(node))
         ? { words: ['waitaof', 1, 0], copies: 1 }
-        : undefined;
+        : options['save'] === true ? { words: ['save'] } : undefined;
     return clientOf(env, new RedisAdapter(env, route, { options, confirmation }));
   },
 };
-
-function hasWaitAof(version: string | undefined): boolean {
-  return isAtLeast(version, '7.2');
-}

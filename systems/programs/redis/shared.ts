@@ -1,8 +1,9 @@
 /** The options, actions and marks that the three Redis systems share. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { OptionSpec, OptionValues } from '../../contract.ts';
+import type { OptionSpec, OptionValues, RunShape } from '../../contract.ts';
 import type { Action } from '../../program.ts';
 import { ErrorReply, type RespValue } from '../wire/resp.ts';
+import { SET_TYPES } from './commands.ts';
 import { FORMS, formNames } from './forms.ts';
 import { ask } from './probes.ts';
 
@@ -18,6 +19,12 @@ export const COMMON_OPTIONS: { readonly [name: string]: OptionSpec } = {
     kind: 'text',
     default: 'plain',
   },
+  sets: {
+    about: 'the data type that holds the elements of the workload `set`',
+    kind: 'choice',
+    default: 'set',
+    values: Object.keys(SET_TYPES),
+  },
   settings: {
     about: 'further server settings, as name=value separated by commas',
     kind: 'text',
@@ -31,11 +38,12 @@ export const WAIT_OPTION: OptionSpec = {
   default: false,
 };
 
-export function ineffectiveOptions({ options }: { readonly options: OptionValues }): {
+export function ineffectiveOptions({ options, operations }: Pick<RunShape, 'options' | 'operations'>): {
   readonly [option: string]: string | false;
 } {
   const unknown = formNames(String(options['commands'])).find((name) => !Object.hasOwn(FORMS, name));
   return {
+    sets: !operations.includes('add') && 'this workload has no sets',
     commands:
       unknown !== undefined && `there is no form ${unknown}; the forms are ${Object.keys(FORMS).join(', ')}`,
   };
@@ -76,6 +84,7 @@ export const ACTIONS: { readonly [name: string]: Action } = {
   rewrite: sending('rewrite the append-only file in the background', ['bgrewriteaof']),
   snapshot: sending('save a snapshot in the background', ['bgsave', 'schedule']),
   'flush-scripts': sending('empty the script cache', ['script', 'flush']),
+  'pause-writes': sending('delay all writes for 200 ms', ['client', 'pause', '200', 'write']),
   'drop-clients': sending('close the connections of all clients', ['client', 'kill', 'type', 'normal']),
 };
 
