@@ -1,5 +1,5 @@
-# A swarm for any release of MySQL or MariaDB. Each seed draws a few forms of each kind of statement. The manual says that InnoDB
-# offers the levels of the SQL standard, so each level must meet its definition.
+# A swarm for any release of MySQL or MariaDB. Each seed draws a few forms of each kind of statement, and expects what the manual
+# describes for its isolation level.
 name: mysql-swarm
 system: { name: mysql, nodes: 1, options: { statements: all } }
 workload: { name: list-append, opTimeout: 3s }
@@ -21,8 +21,10 @@ explore:
   variants:
     isolation:
       serializable: { system.options.isolation: serializable, isolation: serializable }
-      # Every release fails this choice: see systems/programs/mysql/README.md.
-      repeatable-read: { system.options.isolation: repeatable read, isolation: repeatable-read }
+      # Writes and locking reads bypass the snapshot, so only reads of committed data are certain.
+      repeatable-read: { system.options.isolation: repeatable read, isolation: read-committed }
+      # Reports the documented departures from the level's definition as known findings.
+      standard-repeatable-read: { system.options.isolation: repeatable read, isolation: repeatable-read, expect: invalid }
       read-committed: { system.options.isolation: read committed, isolation: monotonic-atomic-view }
       # With the default level on the primary, only reads of committed data are certain.
       standby:

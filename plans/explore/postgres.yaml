@@ -5,6 +5,8 @@ system: { name: postgres, nodes: 1, options: { statements: all } }
 workload: { name: list-append, opTimeout: 3s }
 time: 12s
 settle: 30s
+# Corrupt tables or indexes, and crashes of the server's own making.
+logPattern: ' XX00[12] ERROR: | PANIC: |terminated by signal (6|11)'
 explore:
   # Rare anomalies need many transactions, which are far cheaper in real time.
   realTime: true
@@ -18,6 +20,7 @@ explore:
   faults: []
   nemesis:
     - { fault: do, run: maintain, target: leader, every: 500ms }
+    - { fault: do, run: check-indexes, target: leader, every: 1s }
   variants:
     isolation:
       # Serializable has by far the most code, so half of the seeds use it.
@@ -58,6 +61,12 @@ explore:
       none-4: {}
       none-5: {}
       processes: { explore.faults: [crash, pause, shutdown], explore.lanes: 1 }
+      failover:
+        system.nodes: 2
+        system.options.replication: sync
+        nemesis:
+          - { fault: crash, target: n1, after: 5s, every: 1h, for: 1h }
+          - { fault: do, run: promote, target: n2, after: 5500ms, every: 1h }
       power-loss:
         {
           explore.nemesis:

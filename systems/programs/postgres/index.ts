@@ -155,6 +155,8 @@ function settingsOf({ id, nodes, at, address, data, options, version }: ProgramN
     `unix_socket_directories=${data}`,
     `hba_file=${data}/hba.conf`,
     `synchronous_commit=${String(options['commit'])}`,
+    // With the SQLSTATE in each line, `logPattern` can match classes of errors.
+    'log_line_prefix=%m [%p] %e ',
     // By default, a partition is detected only after a minute.
     'wal_receiver_timeout=2s',
     'wal_sender_timeout=2s',

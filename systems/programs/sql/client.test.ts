@@ -117,7 +117,7 @@ test('a form that the server rejects is left out, unless the plan asks for it', 
   const { database, env } = start({ statements: 'all' }, noMerge);
   await database.setUp(env);
   const names = database.catalogue.forms.append.map(({ name }) => name);
-  expect(names).toHaveLength(postgres.catalogue.forms.append.length - 1);
+  expect(names).toHaveLength(postgres.catalogue.forms.append.length - 2);
   expect(names).not.toContain('merge');
   for (const settings of [{ statements: 'merge' }, { changes: { more: { append: ['merge {key}'] } } }])
     await expect(start(settings, noMerge).database.setUp(env)).rejects.toThrow(/rejected `merge .*42601/);

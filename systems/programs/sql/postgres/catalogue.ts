@@ -42,6 +42,13 @@ const TABLES = [
       'create trigger unchanged before insert or update on lists{table} for each row execute procedure unchanged()',
     ],
   }),
+  tables('after-trigger', {
+    then: [
+      `create or replace function ignored() returns trigger language plpgsql as 'begin return null; end'`,
+      'create constraint trigger ignored after insert or update or delete on lists{table} deferrable initially deferred for each row execute procedure ignored()',
+    ],
+  }),
+  tables('generated-column', { columns: ', size int generated always as (length(val)) stored' }),
   // Checks of a foreign key take shared row locks, which creates multixacts.
   tables('foreign-key', {
     columns: ', owner int default 0 references owners deferrable initially deferred',
@@ -67,6 +74,7 @@ const SETTINGS = [
   setting('index-scans', 'enable_seqscan = off', 'enable_bitmapscan = off'),
   setting('seq-scans', 'enable_indexscan = off', 'enable_bitmapscan = off'),
   setting('no-nested-loops', 'enable_nestloop = off'),
+  setting('merge-joins', 'enable_nestloop = off', 'enable_hashjoin = off'),
   setting('no-pruning', 'enable_partition_pruning = off'),
   setting('parallel-scans', ...CHEAP_WORKERS, 'min_parallel_index_scan_size = 0'),
   setting('generic-plans', 'plan_cache_mode = force_generic_plan'),

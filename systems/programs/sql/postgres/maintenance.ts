@@ -10,11 +10,23 @@ const alter = (...changes: readonly string[]): string[] =>
 const eachIndex = (method: string, call: string): string =>
   `select ${call}(c.oid) from pg_class c join pg_am a on a.oid = c.relam where a.amname = '${method}' and c.relkind = 'i'`;
 
+/**
+ * Compares each B-tree with its table, if the server has the extension amcheck. Only corruption is an error, because
+ * other actions may drop an index meanwhile.
+ */
+const CHECK_INDEXES = `do $$ declare i oid; begin
+begin create extension if not exists amcheck; exception when others then return; end;
+for i in select indexrelid from pg_index where indisvalid and indrelid::regclass::text ~ '^(lists|members)' loop
+begin perform bt_index_check(i, true); exception when data_corrupted or index_corrupted then raise; when others then end;
+end loop; end $$`.replaceAll('\n', ' ');
+
 export const MAINTENANCE = [
   form('vacuum', ['vacuum lists{table}', 'vacuum members{table}']),
   form('vacuum-freeze', ['vacuum freeze lists{table}', 'vacuum freeze members{table}']),
   form('vacuum-full', ['vacuum full lists{table}', 'vacuum full members{table}']),
   form('vacuum-heap-only', 'vacuum (index_cleanup off) lists{table}'),
+  form('vacuum-all-pages', 'vacuum (disable_page_skipping, analyze) lists{table}'),
+  form('vacuum-catalogs', ['vacuum full pg_class', 'vacuum freeze pg_attribute', 'vacuum freeze pg_database']),
   form('cluster', 'cluster lists{table} using lists{table}_pkey'),
   form('analyze', ['analyze lists{table}', 'analyze members{table}']),
   form('checkpoint', 'checkpoint'),
@@ -32,6 +44,11 @@ export const MAINTENANCE = [
     'drop index concurrently if exists lists{table}_sk',
     'create index concurrently lists{table}_sk on lists{table} (sk)',
   ]),
+  form('create-unique-index-concurrently', [
+    'drop index concurrently if exists members{table}_unique',
+    'create unique index concurrently members{table}_unique on members{table} (id, grp)',
+  ]),
+  form('check-indexes', CHECK_INDEXES),
   form('add-column', alter('drop column if exists extra', 'add column extra int')),
   form(
     'validate-constraint',
@@ -41,6 +58,7 @@ export const MAINTENANCE = [
       'validate constraint same_keys',
     ),
   ),
+  form('replica-identity', alter('replica identity full', 'replica identity default')),
   form('set-fillfactor', alter('set (fillfactor = 50)', 'reset (fillfactor)')),
   form('clean-gin', eachIndex('gin', 'gin_clean_pending_list')),
   form('summarize-brin', eachIndex('brin', 'brin_summarize_new_values')),

@@ -25,6 +25,9 @@ export const READS = [
   form('either-key', `${FROM} where id = {key} or sk = {key}`, SECONDARY),
   form('row-address', `${FROM} where id = {key} and ctid = (select ctid from lists{table} where id = {key})`),
   form('join', 'select b.val from lists{table} a join lists{table} b on b.id = a.sk where a.id = {key}'),
+  form('semi-join', `${FROM} where id in (select sk from lists{table} where sk = {key})`),
+  form('row-comparison', `${FROM} where (sk, id) >= ({key}, {key}) and (sk, id) <= ({key}, {key})`, index('pair', '(sk, id)')),
+  form('second-column', `${FROM} where sk + 4 = {key} + 4`, index('second', '((id % 2), (sk + 4))')),
   form('aggregate', `select string_agg(val, ',') from lists{table} where sk = {key}`),
   form('sample', `${FROM} tablesample bernoulli (100) where id = {key}`),
   form('cursor', [`declare c cursor for ${BY_ID}`, 'fetch all from c', 'close c']),
@@ -37,6 +40,7 @@ export const READS = [
     ],
   }),
   form('index-only', `${FROM} where sk + 1 = {key} + 1 and sk = {key}`, index('covering', '(sk, val)')),
+  form('included-column', BY_SK, index('including', '(sk) include (val)')),
   form('partial-index', `${BY_SK} and val is not null`, index('partial', '(sk) where val is not null')),
   form('hash-index', `${FROM} where sk + 2 = {key} + 2`, index('hash', 'using hash ((sk + 2))')),
   form('gin-index', `${FROM} where array[sk] @> array[{key}]`, index('gin', 'using gin ((array[sk]))')),
@@ -105,6 +109,20 @@ export function writes(verb: string, prefix: (old: string) => string): readonly 
       'merge',
       `merge into lists{table} t using (values ({key})) s (k) on t.id = s.k when matched then update ${set} when not matched then insert (id, sk, val) values (k, k, '{value}')`,
     ),
+    form('merge-matched', [
+      `merge into lists{table} t using (values ({key})) s (k) on t.sk = s.k when matched and t.val is not null then update ${set} when not matched then do nothing`,
+      upsert,
+    ]),
+    form('prepared-write', `execute ${verb}{table}({key}, '{value}')`, {
+      session: [
+        `prepare ${verb}{table}(int, text) as ${into} values ($1, $1, $2) on conflict (id) do update set val = ${prefix('t.val')}$2`,
+      ],
+    }),
+    form('update-at-cursor', [`select 1 where ${verb}_at_cursor{table}({key}, '{value}')`, upsert], {
+      schema: [
+        `create function ${verb}_at_cursor{table}(k int, v text) returns boolean language plpgsql as $$ declare c cursor for select from lists{table} where id + 0 = k for update; begin for r in c loop update lists{table} set val = ${prefix('val')}v where current of c; return true; end loop; return false; end $$`,
+      ],
+    }),
     form('updatable-view', [`update view{table} t ${set} where id = {key}`, upsert], {
       schema: ['create or replace view view{table} as select id, val from lists{table}'],
     }),
@@ -147,6 +165,7 @@ export const INSERTS = [
   form('insert', `${MEMBER} values ({key}, {value})`),
   form('insert-select', `${MEMBER} select {key}, {value}`),
   form('insert-in-savepoint', { savepoint: `${MEMBER} values ({key}, {value}) on conflict do nothing` }),
+  form('copy', `copy members{table} (grp, id) from program 'echo {key},{value}' (format csv)`, { weight: 0.3 }),
   form('move-into-group', [
     { always: `${MEMBER} values ({key} + 1000000000, {value})` },
     'update members{table} set grp = {key} where grp = {key} + 1000000000 and id = {value}',
