@@ -29,7 +29,8 @@ export const lease: Workload = {
   toClient: (invocation) => invocation,
   fromClient({ f }, { value, ...completion }) {
     if (completion.type !== 'ok') return completion;
-    if ((f === 'renew' || f === 'revoke') && value === false) return { ...completion, type: 'fail', error: 'not held' };
+    if ((f === 'renew' || f === 'revoke') && value === false)
+      return { ...completion, type: 'fail', error: 'not held' };
     return f === 'acquire' ? extended(completion, { value: integer(value ?? null) }) : completion;
   },
 };

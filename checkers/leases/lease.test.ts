@@ -65,7 +65,8 @@ function randomCalls(seed: number, longest: number, hasTokens: boolean): readonl
       (f) => f === 'acquire' || int(2) === 0,
     );
     const revoked = time + int(4);
-    const revokes: Call[] = int(4) === 0 ? [{ holder, f: 'revoke', from: revoked, until: revoked, type: 'ok' }] : [];
+    const revokes: Call[] =
+      int(4) === 0 ? [{ holder, f: 'revoke', from: revoked, until: revoked, type: 'ok' }] : [];
     const own = functions.map((f): Call => {
       const [from, until] = [time, time + int(longest + 1)];
       time = until + 1 + int(2);
@@ -162,10 +163,22 @@ test('only a revocation that may have taken effect ends a lease', () => {
 
 test.each([
   [undefined, 7, /^1 handover, none before the previous lease could have ended$/],
-  ['none', 7, /^lost update: h1 read the resource after op 0 and wrote it back at op 6, which undid the write of h2/],
+  [
+    'none',
+    7,
+    /^lost update: h1 read the resource after op 0 and wrote it back at op 6, which undid the write of h2/,
+  ],
   ['token', 7, /the guard refused 1 late write$/],
   ['token', undefined, /needs tokens/],
-] as const)('a holder writes after its lease has ended, with guard %s and token %s', (guard, token, summary) => {
-  const calls = [call(1, 'acquire', 1, token), call(2, 'acquire', 6, 8), call(2, 'release', 7), call(1, 'release', 8)];
-  expect(check(calls, [], { guard }).summary).toMatch(summary);
-});
+] as const)(
+  'a holder writes after its lease has ended, with guard %s and token %s',
+  (guard, token, summary) => {
+    const calls = [
+      call(1, 'acquire', 1, token),
+      call(2, 'acquire', 6, 8),
+      call(2, 'release', 7),
+      call(1, 'release', 8),
+    ];
+    expect(check(calls, [], { guard }).summary).toMatch(summary);
+  },
+);

@@ -60,7 +60,8 @@ export class Leases implements Checker {
     const refused = resources.reduce((sum, resource) => sum + resource.refused, 0);
     const guarded = guard === 'token' ? `; the guard refused ${counted(refused, 'late write')}` : '';
     const count = counted(handovers, 'handover');
-    if (isTimed) return result('valid', `${count}, none before the previous lease could have ended${guarded}`);
+    if (isTimed)
+      return result('valid', `${count}, none before the previous lease could have ended${guarded}`);
     if (!hasTokens)
       return result('unknown', 'with clock faults only tokens can be checked, and acquire returned none');
     return {

@@ -5,7 +5,7 @@
  */
 import { memberOf } from '../../history/json.ts';
 import type { Op } from '../../history/op.ts';
-import { NotUnderstood } from '../objects/objects.ts';
+import { MalformedOpError } from '../objects/objects.ts';
 
 export const LEASE_FUNCTIONS = ['acquire', 'renew', 'release', 'revoke'];
 
@@ -45,13 +45,14 @@ export class LeaseLog {
   readonly locks = new Map<string, Lease[]>();
   readonly #holders = new Map<string, Holder>();
 
-  /** `op` is either `invocation` itself or its completion. Throws `NotUnderstood`. */
+  /** `op` is either `invocation` itself or its completion. Throws `MalformedOpError`. */
   take(invocation: Op, op: Op): void {
     const { f, key = '', value } = invocation;
     const [holder, ttl] = [memberOf(value, 'holder'), memberOf(value, 'ttl')];
-    if (!LEASE_FUNCTIONS.includes(f)) throw new NotUnderstood(op, `expected ${LEASE_FUNCTIONS.join(', ')}`);
+    if (!LEASE_FUNCTIONS.includes(f))
+      throw new MalformedOpError(op, `expected ${LEASE_FUNCTIONS.join(', ')}`);
     if (typeof holder !== 'string' || (f === 'acquire' && typeof ttl !== 'number'))
-      throw new NotUnderstood(invocation, 'expected { holder, ttl }, with ttl in ms');
+      throw new MalformedOpError(invocation, 'expected { holder, ttl }, with ttl in ms');
     const id = JSON.stringify([key, holder]);
     const known: Holder = this.#holders.get(id) ?? { revokes: new Set() };
     this.#holders.set(id, known);

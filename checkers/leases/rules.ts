@@ -57,7 +57,8 @@ function earlyGrant(old: Lease, lease: Lease, hasTokens: boolean): Breach | unde
   if (old.renewed.index > granted.index) return hasTokens ? undefined : staleRenewal(old, lease);
   const lasted = `the earlier lease of ${old.holder} lasted at least until ${seconds(sureUntil(old))} (op ${old.renewed.index})`;
   const ops = [...new Set([old.acquire.index, old.renewed.index, acquire.index])];
-  if (granted.time < sureUntil(old)) return { kind: 'two holders', what: `${got(lease)}, but ${lasted}`, ops };
+  if (granted.time < sureUntil(old))
+    return { kind: 'two holders', what: `${got(lease)}, but ${lasted}`, ops };
   if (revoked === undefined || revoked.completion.time >= sureUntil(old)) return undefined;
   const gone = `the lease of ${holder} had been revoked by ${seconds(revoked.completion.time)} (op ${revoked.invocation.index})`;
   return {

@@ -80,7 +80,12 @@ describe.each(['set', 'set-full'] as const)('%s', (name) => {
     ['the node was paused', 5000, fault('pause', 'n1', 5500, 9000), 'valid'],
     ['another node was paused', 5000, fault('pause', 'n2', 5500, 9000), 'invalid'],
     ['the node was down', 5000, [...fault('crash', 'n1', 5500, 9000), ...sighting(9500, 'n1')], 'valid'],
-    ['it survived an earlier crash', 5000, [...fault('crash', 'n1', 5500, 6000), ...sighting(7000, 'n1')], 'invalid'],
+    [
+      'it survived an earlier crash',
+      5000,
+      [...fault('crash', 'n1', 5500, 6000), ...sighting(7000, 'n1')],
+      'invalid',
+    ],
   ])('an element is lost at a power loss, and %s', async (_, added, more, verdict) => {
     expect((await resultOf(merged(historyOf(added, 'power-loss'), ...more), 2000)).verdict).toBe(verdict);
   });

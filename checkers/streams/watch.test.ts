@@ -89,9 +89,16 @@ test.each([
   [0, 'unknown'],
   [6, 'valid'],
 ])('a run whose only fault begins at op %i is %s', (at, verdict) => {
-  const fault = (['invoke', 'ok'] as const).map((type) => ({ process: 'nemesis-0', type, f: 'pause.start', time: 0 }));
+  const fault = (['invoke', 'ok'] as const).map((type) => ({
+    process: 'nemesis-0',
+    type,
+    f: 'pause.start',
+    time: 0,
+  }));
   const ops: readonly Omit<Op, 'index'>[] = historyOf(`${START}; ${poll(A, B)}`.split('; '));
-  expect(judged(ops.toSpliced(at, 0, ...fault).map((op, index) => ({ ...op, index, time: index })))).toBe(verdict);
+  expect(judged(ops.toSpliced(at, 0, ...fault).map((op, index) => ({ ...op, index, time: index })))).toBe(
+    verdict,
+  );
 });
 
 test('a conflicting event is not also a partial batch', () => {

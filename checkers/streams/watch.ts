@@ -85,7 +85,10 @@ export class Watch implements Checker {
     if (this.#finalReads < Infinity && ![...final.values()].some(({ next }) => next > last))
       return result('unknown', `no stream had received position ${last} by the end of the run`);
     const faults = this.#faults.faults.filter(wasOn);
-    if (faults.length > 0 && !faults.some(({ index }) => spans.some(([from, until]) => from < index && index < until)))
+    if (
+      faults.length > 0 &&
+      !faults.some(({ index }) => spans.some(([from, until]) => from < index && index < until))
+    )
       return result('unknown', 'no stream was open when a fault began');
     const changes = counted(this.#changes.known.size, 'change');
     const repeats = streams.reduce((sum, stream) => sum + stream.repeats, 0);
@@ -142,7 +145,10 @@ export class Watch implements Checker {
     const trims = [...this.#trims];
     const store: Store = {
       delivery: this.#delivery,
-      known: this.#delivery === 'latest' ? this.#changes.latest() : [...this.#changes.known.values()].sort((a, b) => a.position - b.position),
+      known:
+        this.#delivery === 'latest'
+          ? this.#changes.latest()
+          : [...this.#changes.known.values()].sort((a, b) => a.position - b.position),
       wasTrimmed: (position, index) =>
         trims.findLast(([op, trimmed]) => op < index && trimmed >= position) !== undefined,
       onBreach: (breach) => this.#breaches.push(breach),

@@ -51,7 +51,8 @@ function canFollow(write: Write, before: readonly Transaction[], steps: Transact
     const seen = before[(lengths[0] ?? 0) - 1];
     // An append extends the latest version of its list.
     const isLatest = write === 'append' && writesOf(steps.slice(0, at), key).length > 0;
-    const required = before.findLastIndex((one) => (isLatest || read.has(one)) && writesOf(one, key).length > 0) + 1;
+    const required =
+      before.findLastIndex((one) => (isLatest || read.has(one)) && writesOf(one, key).length > 0) + 1;
     if (seen !== undefined) read.add(seen);
     return lengths.some((length) => length >= required);
   });
@@ -61,14 +62,16 @@ function holds(write: Write, left: readonly Transaction[], before: readonly Tran
   return (
     left.length === 0 ||
     left.some(
-      (steps, at) => canFollow(write, before, steps) && holds(write, left.toSpliced(at, 1), [...before, steps]),
+      (steps, at) =>
+        canFollow(write, before, steps) && holds(write, left.toSpliced(at, 1), [...before, steps]),
     )
   );
 }
 
 function check(transactions: readonly Transaction[]) {
   const checker = new Transactions('monotonic-atomic-view');
-  const asked = (steps: Transaction): Json => steps.map(([f, key, value]) => [f, key, f === 'r' ? null : value]);
+  const asked = (steps: Transaction): Json =>
+    steps.map(([f, key, value]) => [f, key, f === 'r' ? null : value]);
   [
     ...transactions.map((steps, process) => ({ process, type: 'invoke', value: asked(steps) })),
     ...transactions.map((value, process) => ({ process, type: 'ok', value })),

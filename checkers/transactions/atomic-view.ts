@@ -25,7 +25,11 @@ export function atomicViewOf(cast: Cast): Proof | 'holds' | 'undecided' {
   const graph = new Graph(cast.recording.length);
   const { later, unseen, hasAmbiguous } = laterReads(cast, graph);
   if (unseen.length > 0)
-    return { kind: 'misread', misread: unseen[0]!, more: new Set(unseen.map(({ reader }) => reader)).size - 1 };
+    return {
+      kind: 'misread',
+      misread: unseen[0]!,
+      more: new Set(unseen.map(({ reader }) => reader)).size - 1,
+    };
   return violationIn(cast, graph, later) ?? (hasAmbiguous ? 'undecided' : 'holds');
 }
 
@@ -97,7 +101,10 @@ function laterReads(cast: Cast, graph: Graph): Reads {
         unseen.push({ name: 'internal', reader, key, element: missing, other: -1, isOwnWrite: true });
       if (isOfRegisters && own.length > 0) continue;
       const seen = returned.at(-1 - own.length);
-      if (seen !== undefined && (repeats.has(seen) || (seen === keys[key]!.initial && writers.at(seen) >= 0))) {
+      if (
+        seen !== undefined &&
+        (repeats.has(seen) || (seen === keys[key]!.initial && writers.at(seen) >= 0))
+      ) {
         hasAmbiguous = true;
         continue;
       }

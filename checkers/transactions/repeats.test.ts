@@ -41,7 +41,10 @@ test('writes of null agree with brute force', { tags: ['drawn'] }, () => {
   for (let seed = 1; seed <= draws(4000); seed++) {
     const ops = randomTransactions(seed, 'registers', 5).map((op): Op => {
       const steps = op.value as [string, string, Json][];
-      return { ...op, value: steps.map(([f, key, value]) => [f, key, Number(value) % 2 === 0 ? null : value]) };
+      return {
+        ...op,
+        value: steps.map(([f, key, value]) => [f, key, Number(value) % 2 === 0 ? null : value]),
+      };
     });
     const all = compared(ops, 'registers', seed % 2 === 0 ? {} : { x: 1 });
     expect(differenceIn(ops, all), `seed ${seed}`).toBeUndefined();

@@ -45,7 +45,8 @@ export function decide(
     return { ...decision, broken: decision.broken.map(relabeled), others: decision.others.map(relabeled) };
   }
   if (outcomeOf('read-atomic') === 'holds' || decision.outcome !== 'holds') return decision;
-  const proof = hasRepeats && !evidence.recording.isOfRegisters ? 'undecided' : atomicViewOf(new Cast(evidence));
+  const proof =
+    hasRepeats && !evidence.recording.isOfRegisters ? 'undecided' : atomicViewOf(new Cast(evidence));
   if (typeof proof === 'string') return { ...decision, outcome: proof };
   const anomaly = { level, ...anomalyOf(evidence, proof) };
   return { outcome: 'broken', broken: [anomaly], others: [] };

@@ -14,7 +14,8 @@ explore:
     progressInterval: [0s, 200ms]
     auth: [false, false, false, true]
   subsets:
-    system.options.requests: [plain, transaction, else-branch, previous-value, interval, past-revision, leased]
+    system.options.requests:
+      [plain, transaction, else-branch, previous-value, interval, past-revision, leased]
   nemesis:
     - { fault: do, run: compact, every: 2s }
     - { fault: do, run: defrag, every: 3s }

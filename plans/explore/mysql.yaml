@@ -24,7 +24,8 @@ explore:
       # Writes and locking reads bypass the snapshot, so only reads of committed data are certain.
       repeatable-read: { system.options.isolation: repeatable read, isolation: read-committed }
       # Reports the documented departures from the level's definition as known findings.
-      standard-repeatable-read: { system.options.isolation: repeatable read, isolation: repeatable-read, expect: invalid }
+      standard-repeatable-read:
+        { system.options.isolation: repeatable read, isolation: repeatable-read, expect: invalid }
       read-committed: { system.options.isolation: read committed, isolation: monotonic-atomic-view }
       # With the default level on the primary, only reads of committed data are certain.
       standby:

@@ -6,7 +6,8 @@ time: 10s
 explore:
   faults: [pause, crash, power-loss, shutdown]
   subsets:
-    system.options.commands: &commands [plain, synonyms, script, cached-script, function, slow-script, transaction, watch, pipeline]
+    system.options.commands:
+      &commands [plain, synonyms, script, cached-script, function, slow-script, transaction, watch, pipeline]
     system.options.settings:
       - aof-use-rdb-preamble=no
       - auto-aof-rewrite-min-size=2kb

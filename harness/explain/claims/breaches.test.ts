@@ -84,7 +84,10 @@ function randomHistory(name: 'watch' | 'lease', seed: number): readonly Op[] {
   // Shorten the leases, because `withFaults` puts ops only 10 ms apart.
   const short = ({ value }: (typeof history)[number]) =>
     typeof value === 'object' && value !== null && 'ttl' in value && { value: { ...value, ttl: 200 } };
-  return withFaults(history.map((op, index) => ({ ...op, ...short(op), index, time: index })), seed);
+  return withFaults(
+    history.map((op, index) => ({ ...op, ...short(op), index, time: index })),
+    seed,
+  );
 }
 
 interface Context extends FaultContext {
@@ -107,7 +110,8 @@ const writesOf = ({ f, key, value }: Record): string[] =>
 
 /** Returns the changes that a write or a poll shows at a position. */
 function changesAt(record: Record, position: string | undefined): string[] {
-  if (record.f !== 'poll') return record.type === 'ok' && record.result === Number(position) ? writesOf(record) : [];
+  if (record.f !== 'poll')
+    return record.type === 'ok' && record.result === Number(position) ? writesOf(record) : [];
   return eventsOf(record).flatMap((event) =>
     event.position === Number(position) ? textOf(event.key, event.value) : [],
   );
@@ -145,14 +149,19 @@ const WATCH_CLAIMS: readonly Claim<Context>[] = [
     ([one, other, got], context) =>
       one !== other && [one, other].every((op) => at(op, context).result === Number(got)),
   ],
-  [pattern(RECEIVED), ([poll, change, position], context) => changesAt(at(poll, context), position).includes(change!)],
+  [
+    pattern(RECEIVED),
+    ([poll, change, position], context) => changesAt(at(poll, context), position).includes(change!),
+  ],
   [
     pattern(RECEIVED, String.raw`where op (\d+) has ${CHANGE}\.$`),
-    ([, change, position, op, other], context) => change !== other && shows(at(op, context), other!, position, context),
+    ([, change, position, op, other], context) =>
+      change !== other && shows(at(op, context), other!, position, context),
   ],
   [
     pattern(RECEIVED, String.raw`which op (\d+) has at position (\d+)\.$`),
-    ([, change, position, op, other], context) => position !== other && shows(at(op, context), change!, other, context),
+    ([, change, position, op, other], context) =>
+      position !== other && shows(at(op, context), change!, other, context),
   ],
   [
     pattern(RECEIVED, 'which no operation can have written there'),
@@ -161,10 +170,13 @@ const WATCH_CLAIMS: readonly Claim<Context>[] = [
       // Each deletion of unknown outcome can account for one further position.
       const placed = new Set(writes.map(({ result }) => result));
       const events = context.records.filter(({ end }) => end <= at(poll, context).end).flatMap(eventsOf);
-      const unplaced = events.filter((one) => textOf(one.key, one.value) === change && !placed.has(one.position));
+      const unplaced = events.filter(
+        (one) => textOf(one.key, one.value) === change && !placed.has(one.position),
+      );
       return (
         !placed.has(Number(position)) &&
-        writes.filter(({ type }) => type === 'info').length < new Set(unplaced.map((one) => one.position)).size
+        writes.filter(({ type }) => type === 'info').length <
+          new Set(unplaced.map((one) => one.position)).size
       );
     },
   ],
@@ -187,9 +199,13 @@ const WATCH_CLAIMS: readonly Claim<Context>[] = [
     ([how, before, after]) => Number(after) < Number(before) + (how === 'received' ? 1 : 0),
   ],
   [
-    pattern(String.raw`(\d+) in op \d+, and then .*?(\d+) in op \d+, skipping ${CHANGE} at position (\d+) \(op (\d+)\)\.$`),
+    pattern(
+      String.raw`(\d+) in op \d+, and then .*?(\d+) in op \d+, skipping ${CHANGE} at position (\d+) \(op (\d+)\)\.$`,
+    ),
     ([low, high, change, position, op], context) =>
-      Number(low) <= Number(position) && Number(position) <= Number(high) && shows(at(op, context), change!, position, context),
+      Number(low) <= Number(position) &&
+      Number(position) <= Number(high) &&
+      shows(at(op, context), change!, position, context),
   ],
   [
     /(\d+) in op \d+, and then was told that the oldest position is (\d+) in op \d+, although it needs nothing older/,
@@ -206,12 +222,16 @@ const WATCH_CLAIMS: readonly Claim<Context>[] = [
   [
     /^Stream \w+ received position (\d+) in op (\d+) with a key twice\.$/,
     ([position, poll], context) => {
-      const keys = eventsOf(at(poll, context)).flatMap((one) => (one.position === Number(position) ? one.key : []));
+      const keys = eventsOf(at(poll, context)).flatMap((one) =>
+        one.position === Number(position) ? one.key : [],
+      );
       return new Set(keys).size < keys.length;
     },
   ],
   [
-    pattern(String.raw`^Stream \w+ received position (\d+) in op (\d+) without ${CHANGE}, which op (\d+) wrote in the same batch\.$`),
+    pattern(
+      String.raw`^Stream \w+ received position (\d+) in op (\d+) without ${CHANGE}, which op (\d+) wrote in the same batch\.$`,
+    ),
     ([position, poll, change, op], context) =>
       writesOf(at(op, context)).includes(change!) &&
       itemsOf(at(poll, context)).some((batch) => {
@@ -241,7 +261,8 @@ const LEASE_CLAIMS: readonly Claim<Context>[] = [
     ([before, holder, until, op], context) => {
       const renewal = at(op, context);
       const ends = context.records.filter(
-        (one) => holderOf(one) === holder && (one.f === 'release' || (one.f === 'revoke' && one.type !== 'fail')),
+        (one) =>
+          holderOf(one) === holder && (one.f === 'release' || (one.f === 'revoke' && one.type !== 'fail')),
       );
       return (
         Number(before) <= Number(until) &&
@@ -253,7 +274,8 @@ const LEASE_CLAIMS: readonly Claim<Context>[] = [
   ],
   [
     /\(op (\d+)\), but (h\d+) then renewed its earlier lease \(op (\d+)\)\.$/,
-    ([acquire, holder, op], context) => isOk(at(op, context), 'renew', holder) && at(acquire, context).end < Number(op),
+    ([acquire, holder, op], context) =>
+      isOk(at(op, context), 'renew', holder) && at(acquire, context).end < Number(op),
   ],
   [
     /^(h\d+) got .* the lease of (h\d+) had been revoked by (\S+) s \(op (\d+)\)/,
@@ -282,7 +304,8 @@ const CLAIMS: readonly Claim<Context>[] = [
     ([op, process, f, key, invoked, ending, node, completed], context) => {
       const one = at(op, context);
       return (
-        [one.process, one.f, one.key, one.invoked, one.node].join() === [process, f, key, invoked, node].join() &&
+        [one.process, one.f, one.key, one.invoked, one.node].join() ===
+          [process, f, key, invoked, node].join() &&
         ENDINGS[one.type as keyof typeof ENDINGS] === ending &&
         (completed ?? one.completed) === one.completed
       );
@@ -295,22 +318,31 @@ const CLAIMS: readonly Claim<Context>[] = [
 test.for([
   ['watch', 9],
   ['lease', 6],
-] as const)('explanations of %s say only what the history shows', { tags: ['drawn'] }, async ([name, kinds]) => {
-  const patterns = new Set<string>();
-  for (let seed = 1; seed <= draws(4000); seed++) {
-    const ops = randomHistory(name, seed);
-    const options = { model: undefined, timeout: 10_000, delivery: DELIVERIES[seed % 3], guard: GUARDS[seed % 3] };
-    const checker = checkersByName[name].make(options);
-    for (const op of ops) checker.push(op);
-    const result = await checker.finish();
-    if (result.verdict !== 'invalid') continue;
-    const explainer = new CheckExplainer(result);
-    for (const op of ops) explainer.push(op);
-    const finding = explainer.finish();
-    patterns.add(finding.pattern);
-    const wrong = unproven(finding.sentences, CLAIMS, { ops, records: recordsOf(ops), revealed: Infinity });
-    if (wrong.length > 0)
-      expect(wrong, [`seed ${seed}`, ...ops.map((op) => JSON.stringify(op))].join('\n')).toEqual([]);
-  }
-  expect([...patterns]).toHaveLength(kinds);
-});
+] as const)(
+  'explanations of %s say only what the history shows',
+  { tags: ['drawn'] },
+  async ([name, kinds]) => {
+    const patterns = new Set<string>();
+    for (let seed = 1; seed <= draws(4000); seed++) {
+      const ops = randomHistory(name, seed);
+      const options = {
+        model: undefined,
+        timeout: 10_000,
+        delivery: DELIVERIES[seed % 3],
+        guard: GUARDS[seed % 3],
+      };
+      const checker = checkersByName[name].make(options);
+      for (const op of ops) checker.push(op);
+      const result = await checker.finish();
+      if (result.verdict !== 'invalid') continue;
+      const explainer = new CheckExplainer(result);
+      for (const op of ops) explainer.push(op);
+      const finding = explainer.finish();
+      patterns.add(finding.pattern);
+      const wrong = unproven(finding.sentences, CLAIMS, { ops, records: recordsOf(ops), revealed: Infinity });
+      if (wrong.length > 0)
+        expect(wrong, [`seed ${seed}`, ...ops.map((op) => JSON.stringify(op))].join('\n')).toEqual([]);
+    }
+    expect([...patterns]).toHaveLength(kinds);
+  },
+);

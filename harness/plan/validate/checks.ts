@@ -48,10 +48,10 @@ export function checkChecks(
 const CHECK_OPTIONS = { durableAfter: ['set', 'set-full'], delivery: ['watch'], guard: ['lease'] };
 
 /** Rejects fields that no check would use. */
-export function checkOptionsOfChecks(data: unknown, workload: WorkloadEntry | undefined): Mistake[] {
+export function checkOptionsOfChecks(data: unknown, workload: WorkloadEntry | undefined): Diagnostic[] {
   const checks = own(data, 'checks') ?? workload?.checks;
   if (!Array.isArray(checks)) return [];
-  return Object.entries(CHECK_OPTIONS).flatMap(([field, users]): Mistake[] => {
+  return Object.entries(CHECK_OPTIONS).flatMap(([field, users]): Diagnostic[] => {
     if (own(data, field) === undefined || users.some((check) => checks.includes(check))) return [];
     const message = `${quoted(field)} applies only to the check${users.length > 1 ? 's' : ''} ${users.map(quoted).join(' and ')}`;
     return [{ path: [field], at: 'name', message, hint: `use the workload ${quoted(users[0]!)}` }];

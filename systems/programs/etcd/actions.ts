@@ -83,7 +83,8 @@ export const actions: { readonly [name: string]: Action } = {
   grant: {
     about: "add a permission to the clients' role, which changes the revision of the authentication store",
     async run(env, node) {
-      if (!hasAuth()) await call(env, node, 'auth/role/add', { name: USER }).catch(ignoring('already exists'));
+      if (!hasAuth())
+        await call(env, node, 'auth/role/add', { name: USER }).catch(ignoring('already exists'));
       const perm = { permType: 'READ', key: encoded(`unused-${++grants}`) };
       await call(env, node, 'auth/role/grant', { name: USER, perm });
       return null;

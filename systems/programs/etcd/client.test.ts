@@ -58,7 +58,9 @@ test.each([
   const client = system.createClient(envOf(port), { bugs: [], options: { requests } });
   onTestFinished(() => client.close());
   expect((await invoked(client, CAS)).type).toBe(type);
-  expect(bodyOf(received.join(''))).toMatchObject({ [branch]: [{ requestTxn: { compare: [{ key: 'azE=' }] } }] });
+  expect(bodyOf(received.join(''))).toMatchObject({
+    [branch]: [{ requestTxn: { compare: [{ key: 'azE=' }] } }],
+  });
 });
 
 test.each([false, true])('a serializable read is linearizable only if it is final: %s', async (final) => {

@@ -70,7 +70,8 @@ export class EtcdAdapter implements Adapter {
     const { f, object, value = null, final = false } = invocation;
     try {
       if (object === 'stream') return await performOnStream(invocation, this.#env, this.#gateway, attempt);
-      if (object === 'lease') return await performOnLease(invocation, this.#gateway, attempt, this.#usesLockService);
+      if (object === 'lease')
+        return await performOnLease(invocation, this.#gateway, attempt, this.#usesLockService);
       if (f === 'txn') {
         const { request, resultOf } = planTransaction(
           value,
@@ -80,7 +81,11 @@ export class EtcdAdapter implements Adapter {
         );
         return ok(resultOf(await this.#gateway.post(request, attempt, !isRead(invocation))));
       }
-      return await this.#perform(storeOperation(invocation, this.#name), attempt, this.#serializable && !final);
+      return await this.#perform(
+        storeOperation(invocation, this.#name),
+        attempt,
+        this.#serializable && !final,
+      );
     } catch (error) {
       if (error instanceof Error && REJECTED.includes(error.message))
         return { kind: 'refused', error: error.message };

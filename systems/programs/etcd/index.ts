@@ -47,7 +47,8 @@ export const system: ProgramSystem = {
       default: 'plain',
     },
     locks: {
-      about: 'how the workload `lease` acquires a lock: with a transaction, or by waiting in the lock service',
+      about:
+        'how the workload `lease` acquires a lock: with a transaction, or by waiting in the lock service',
       kind: 'choice',
       default: 'transaction',
       values: ['transaction', 'service'],

@@ -74,21 +74,33 @@ test.each([
   ['7', '*1\r\n+OK\r\n', { type: 'ok' }],
   ['7', '*-1\r\n', { type: 'fail', error: 'conflict' }],
   ['6', '', { type: 'fail', error: 'mismatch' }],
-])('a watched compare-and-set that reads %s and whose EXEC returns %j is %o', async (value, executed, outcome) => {
-  const replies = { watch: '+OK', unwatch: '+OK', get: `$1\r\n${value}`, multi: '+OK', set: '+QUEUED', exec: executed.trim() };
-  const { port } = await mockServer((text, socket) => {
-    for (const line of text.split('\r\n'))
-      if (Object.hasOwn(replies, line)) socket.write(`${replies[line as keyof typeof replies]}\r\n`);
-  });
-  const client = clientFor(system, envOf(port), { commands: 'watch' });
-  expect(await invoked(client, { f: 'cas', key: 'k1', value: ['7', '8'] })).toMatchObject(outcome);
-});
+])(
+  'a watched compare-and-set that reads %s and whose EXEC returns %j is %o',
+  async (value, executed, outcome) => {
+    const replies = {
+      watch: '+OK',
+      unwatch: '+OK',
+      get: `$1\r\n${value}`,
+      multi: '+OK',
+      set: '+QUEUED',
+      exec: executed.trim(),
+    };
+    const { port } = await mockServer((text, socket) => {
+      for (const line of text.split('\r\n'))
+        if (Object.hasOwn(replies, line)) socket.write(`${replies[line as keyof typeof replies]}\r\n`);
+    });
+    const client = clientFor(system, envOf(port), { commands: 'watch' });
+    expect(await invoked(client, { f: 'cas', key: 'k1', value: ['7', '8'] })).toMatchObject(outcome);
+  },
+);
 
 test.each([
   ['+OK\r\n', 'ok'],
   ['-ERR Background save already in progress\r\n', 'info'],
 ])('a write whose SAVE is answered with %j is %s', async (reply, type) => {
-  const { port } = await mockServer((text, socket) => socket.write(text.includes('save') ? reply : '+OK\r\n'));
+  const { port } = await mockServer((text, socket) =>
+    socket.write(text.includes('save') ? reply : '+OK\r\n'),
+  );
   const client = clientFor(system, envOf(port), { save: true });
   expect((await invoked(client, { f: 'put', key: 'k1', value: 'a' })).type).toBe(type);
 });

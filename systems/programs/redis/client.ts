@@ -90,7 +90,10 @@ export class RedisAdapter implements Adapter {
     // A final read must not take one of the slow paths.
     const form = invocation.final ? 'plain' : this.#forms[draw(this.#forms.length)]!;
     if (invocation.f === 'txn') return transactionFor(invocation, form.endsWith('script'), this.#env.prefix);
-    const { key, words, outcome } = invocation.object === 'lease' ? leaseCommand(invocation) : commandFor(storeOperation(invocation, this.#name), this.#env.prefix, this.#setType);
+    const { key, words, outcome } =
+      invocation.object === 'lease'
+        ? leaseCommand(invocation)
+        : commandFor(storeOperation(invocation, this.#name), this.#env.prefix, this.#setType);
     return { key, outcome, batch: FORMS[form]!(words, draw) };
   }
 

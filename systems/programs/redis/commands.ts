@@ -32,7 +32,9 @@ const TRANSFER = `redis.call('hincrby', KEYS[1], ARGV[1], -ARGV[3])
 redis.call('hincrby', KEYS[1], ARGV[2], ARGV[3]) return 1`;
 
 export const OPERATIONS =
-  'get put cas append delete add read enqueue dequeue acquire renew release revoke generate transfer txn'.split(' ');
+  'get put cas append delete add read enqueue dequeue acquire renew release revoke generate transfer txn'.split(
+    ' ',
+  );
 
 interface SetType {
   add(key: string, element: string): RedisCommand['words'];
@@ -45,7 +47,10 @@ export const SET_TYPES: { readonly [name: string]: SetType } = {
   hash: { add: (key, element) => ['hset', key, element, ''], read: (key) => ['hkeys', key] },
   'sorted-set': { add: (key, element) => ['zadd', key, 0, element], read: (key) => ['zrange', key, 0, -1] },
   list: { add: (key, element) => ['lpush', key, element], read: (key) => ['lrange', key, 0, -1] },
-  stream: { add: (key, element) => ['xadd', key, '*', 'e', element], read: (key) => ['xrange', key, '-', '+'] },
+  stream: {
+    add: (key, element) => ['xadd', key, '*', 'e', element],
+    read: (key) => ['xrange', key, '-', '+'],
+  },
 };
 
 export function commandFor(operation: StoreOperation, prefix = '', setType = 'set'): RedisCommand {

@@ -35,7 +35,8 @@ export const system: ProgramSystem = {
       default: false,
     },
     save: {
-      about: 'the server has no log, and a write counts as acknowledged only after SAVE has written a snapshot',
+      about:
+        'the server has no log, and a write counts as acknowledged only after SAVE has written a snapshot',
       kind: 'flag',
       default: false,
     },
@@ -83,7 +84,9 @@ export const system: ProgramSystem = {
     const confirmation = (node: string) =>
       options['waitaof'] && hasWaitAof(env.versionOf?.(node))
         ? { words: ['waitaof', 1, 0], copies: 1 }
-        : options['save'] === true ? { words: ['save'] } : undefined;
+        : options['save'] === true
+          ? { words: ['save'] }
+          : undefined;
     return clientOf(env, new RedisAdapter(env, route, { options, confirmation }));
   },
 };

@@ -9,7 +9,11 @@ export function hasWaitAof(version: string | undefined): boolean {
 
 /** Runs Lua statements for each key `k`, all in one atomic script. */
 const forEachKey = (about: string, statements: string): Action =>
-  sending(about, ['eval', `for _, k in ipairs(redis.call('keys', '*')) do ${statements} end return 'OK'`, '0']);
+  sending(about, [
+    'eval',
+    `for _, k in ipairs(redis.call('keys', '*')) do ${statements} end return 'OK'`,
+    '0',
+  ]);
 
 /** Writes are not synced for a while, so only WAITAOF can tell which of them are durable. */
 function reconfiguring(about: string, setting: string, values: readonly string[]): Action {
@@ -17,7 +21,8 @@ function reconfiguring(about: string, setting: string, values: readonly string[]
     about: `${about}; needs the option \`waitaof\``,
     async run(env, node, runOn) {
       if (!hasWaitAof(env.versionOf?.(node))) throw new ActionSkipped('this release has no WAITAOF');
-      for (const value of values) await sending(about, ['config', 'set', setting, value]).run(env, node, runOn);
+      for (const value of values)
+        await sending(about, ['config', 'set', setting, value]).run(env, node, runOn);
       return 'OK';
     },
   };

@@ -131,7 +131,9 @@ export class SqlAdapter implements Adapter {
     const { reads } = this.#database.settings;
     if (reads === undefined) return `node ${attempt.node!}`;
     // The final reads of lists, sets and counters show which writes were kept, so they must not use a standby that lags.
-    const showsLosses = invocation.final === true && (invocation.f === 'txn' || ['set', 'counter'].includes(invocation.object ?? ''));
+    const showsLosses =
+      invocation.final === true &&
+      (invocation.f === 'txn' || ['set', 'counter'].includes(invocation.object ?? ''));
     if (reads === 'primary' || !isRead(invocation) || showsLosses) return 'primary';
     return reads === 'any' && this.#env.random('reads') < 0.5 ? 'primary' : 'standby';
   }

@@ -26,7 +26,11 @@ export const MAINTENANCE = [
   form('vacuum-full', ['vacuum full lists{table}', 'vacuum full members{table}']),
   form('vacuum-heap-only', 'vacuum (index_cleanup off) lists{table}'),
   form('vacuum-all-pages', 'vacuum (disable_page_skipping, analyze) lists{table}'),
-  form('vacuum-catalogs', ['vacuum full pg_class', 'vacuum freeze pg_attribute', 'vacuum freeze pg_database']),
+  form('vacuum-catalogs', [
+    'vacuum full pg_class',
+    'vacuum freeze pg_attribute',
+    'vacuum freeze pg_database',
+  ]),
   form('cluster', 'cluster lists{table} using lists{table}_pkey'),
   form('analyze', ['analyze lists{table}', 'analyze members{table}']),
   form('checkpoint', 'checkpoint'),

@@ -26,7 +26,11 @@ export const READS = [
   form('row-address', `${FROM} where id = {key} and ctid = (select ctid from lists{table} where id = {key})`),
   form('join', 'select b.val from lists{table} a join lists{table} b on b.id = a.sk where a.id = {key}'),
   form('semi-join', `${FROM} where id in (select sk from lists{table} where sk = {key})`),
-  form('row-comparison', `${FROM} where (sk, id) >= ({key}, {key}) and (sk, id) <= ({key}, {key})`, index('pair', '(sk, id)')),
+  form(
+    'row-comparison',
+    `${FROM} where (sk, id) >= ({key}, {key}) and (sk, id) <= ({key}, {key})`,
+    index('pair', '(sk, id)'),
+  ),
   form('second-column', `${FROM} where sk + 4 = {key} + 4`, index('second', '((id % 2), (sk + 4))')),
   form('aggregate', `select string_agg(val, ',') from lists{table} where sk = {key}`),
   form('sample', `${FROM} tablesample bernoulli (100) where id = {key}`),
@@ -165,7 +169,9 @@ export const INSERTS = [
   form('insert', `${MEMBER} values ({key}, {value})`),
   form('insert-select', `${MEMBER} select {key}, {value}`),
   form('insert-in-savepoint', { savepoint: `${MEMBER} values ({key}, {value}) on conflict do nothing` }),
-  form('copy', `copy members{table} (grp, id) from program 'echo {key},{value}' (format csv)`, { weight: 0.3 }),
+  form('copy', `copy members{table} (grp, id) from program 'echo {key},{value}' (format csv)`, {
+    weight: 0.3,
+  }),
   form('move-into-group', [
     { always: `${MEMBER} values ({key} + 1000000000, {value})` },
     'update members{table} set grp = {key} where grp = {key} + 1000000000 and id = {value}',
