@@ -53,8 +53,8 @@ export class ProgramSteering implements Strategy {
       if (!observed.wasMomentHit) this.#aims.missed(aim);
       return;
     }
-    // Do not build on a failing seed, because repeating that seed would only fail again.
-    if (verdict === 'invalid') return;
+    // Build only on valid seeds, because a repetition of any other would end with the same verdict.
+    if (verdict !== 'valid') return;
     if (cutsPower(candidate.space)) this.#aims.add(candidate, observed);
     if (isNew && !wasFirst) this.#pool = [...this.#pool, candidate].slice(-MAX_POOL);
   }

@@ -149,7 +149,8 @@ export async function enableAuth(env: ProgramEnv): Promise<void> {
   const perm = { permType: 'READWRITE', key: 'AA==', range_end: 'AA==' };
   const steps: readonly (readonly [string, Json])[] = [
     ...['root', USER].flatMap((name) => [
-      ['user/add', { name, password: PASSWORD }] as const,
+      // Without `options`, 3.4.3 and earlier releases of 3.4 create a user who cannot log in.
+      ['user/add', { name, password: PASSWORD, options: { no_password: false } }] as const,
       ['role/add', { name }] as const,
       ['user/grant', { user: name, role: name }] as const,
     ]),
