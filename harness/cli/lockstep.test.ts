@@ -42,6 +42,16 @@ describe.runIf(available)('host lockstep', { tags: ['deep'], timeout: 240_000 },
     expect(exitCode).toBe(2);
   });
 
+  test("a node's device is up from the start, and has nothing that the kernel would add in real time", async () => {
+    const check = 'ip link show eth0 | grep "state UP" && ! ip -6 addr show eth0 | grep inet6';
+    const faultline = smallStore({
+      system: { setup: ['sh', '-c', check] },
+      plan: { time: '500ms', require: { okOps: 1 } },
+    });
+    const { all, exitCode } = await faultline(...RUN);
+    expect(exitCode, all).toBe(0);
+  });
+
   test('ends a run as unknown at a system call that it does not know', async () => {
     const faultline = smallStore({ system: { command: ['perl', '-e', 'sleep 1; msgget 0, 0600'] } });
     const { stdout, all, exitCode } = await faultline(...RUN);

@@ -19,9 +19,42 @@ export function drawFaults(seed: number, lanes: number, space: FaultSpace, scene
   const random = stream(seed, 'explore', 'families');
   const drawn = space.families.filter(() => chance(50, random));
   const families = drawn.length > 0 ? drawn : [pick(space.families, random)];
-  return Array.from({ length: lanes }, (_, lane) =>
+  const first = lanes >= 2 ? drawCatchUp(space, scene, stream(seed, 'explore', 'catch-up')) : [];
+  // A single further lane at most, because more would rarely let the others make progress without the node.
+  const others = first.length > 0 ? Math.min(1, lanes - first.length) : lanes;
+  const rest = Array.from({ length: others }, (_, lane) =>
     drawLane(families, space, scene, stream(seed, 'explore', 'lane', lane)),
-  ).flat();
+  );
+  return [...first, ...rest.flat()];
+}
+
+/**
+ * Sometimes returns two entries: one node is cut off for half of the run, and meanwhile all nodes restart. The node must
+ * then catch up from peers that have lost what they kept for it in memory, which usually takes a full state transfer.
+ * Independent lanes rarely overlap in this way.
+ */
+function drawCatchUp(
+  { families, program }: FaultSpace,
+  { nodes, time }: Scene,
+  random: Random,
+): NemesisEntry[] {
+  const restarts = families.filter((family) => faultDefinitions[family].exploration.mayBeInstant === true);
+  const isAllowed =
+    program !== undefined && nodes >= 3 && families.includes('partition') && restarts.length > 0;
+  if (!isAllowed || !chance(30, random)) return [];
+  const percent = (least: number, most: number): string =>
+    duration((time * (least + random.int(most - least + 1))) / 100);
+  const once = { every: duration(2 * time) };
+  return [
+    nemesisEntry({ fault: 'partition', shape: 'one', after: percent(5, 10), for: percent(55, 65), ...once }),
+    nemesisEntry({
+      fault: pick(restarts, random),
+      target: 'all',
+      after: percent(45, 55),
+      for: '0s',
+      ...once,
+    }),
+  ];
 }
 
 /**

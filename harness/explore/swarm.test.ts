@@ -89,6 +89,20 @@ describe('defaults', () => {
     );
   });
 
+  test('some seeds restart all nodes while one is cut off, but only with faults that the plan allows', () => {
+    const hasCatchUp = ({ nemesis: [cut, restart] }: Plan) => {
+      if (cut?.timing.kind !== 'clock' || restart?.timing.kind !== 'clock') return false;
+      const delay = restart.timing.after! - cut.timing.after!;
+      const isDuringCut = cut.fault === 'partition' && delay > 0 && delay < cut.timing.for.min;
+      return isDuringCut && 'target' in restart && restart.target === 'all';
+    };
+    expect(plansOf(swarm(''), 200).filter(hasCatchUp).length).toBeGreaterThanOrEqual(30);
+    expect(faultsOf(plansOf(swarm('explore: { faults: [partition, pause] }')))).toEqual([
+      'partition',
+      'pause',
+    ]);
+  });
+
   test('periodic faults keep their types, and a plan with an action keeps its faults', () => {
     expect(faultsOf(plansOf(swarm('nemesis: [{ fault: pause, every: 3s, for: 1s }]'), 5))).toEqual(['pause']);
     const scripted = swarm(
