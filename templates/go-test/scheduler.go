@@ -20,6 +20,8 @@ const (
 	// faultlineMaxPolls is how often a goroutine can read shared state in one step before it is preempted.
 	faultlineMaxPolls = 2000
 	faultlineMinHeap  = 16 << 20
+	// faultlineStackSize is the initial size of a goroutine's stack, in bytes.
+	faultlineStackSize = 8 << 10
 )
 
 //go:wasmimport faultline seed
@@ -262,7 +264,10 @@ var (
 	faultlineHeapGoal  uint64 = faultlineMinHeap
 )
 
-func init() { go faultlineCollect() }
+func init() {
+	startingStackSize = faultlineStackSize
+	go faultlineCollect()
+}
 
 func faultlineCollect() {
 	for {

@@ -1,3 +1,4 @@
+import { execaSync } from 'execa';
 import { existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
@@ -46,7 +47,19 @@ describe('with Go', { tags: ['deep'] }, () => {
       'cases',
       'cases/cases_test.go',
       'cases/go.mod',
+      'cases/gob_test.go',
     ]);
+  });
+
+  test('the patched encoding/gob gives the same bytes and errors as the original', async () => {
+    const folder = folderWith('cases');
+    const lines = (output: string): string[] => output.match(/^gob: .*/gm) ?? [];
+    const native = execaSync('go', ['test', '-vet=off', '-v', '-run', 'TestGob'], {
+      cwd: join(folder, 'cases'),
+    });
+    const { exitCode, text } = await goTest(folder, 'cases', '--run', 'TestGob', '--seed', '1');
+    expect(lines(native.stdout)).toHaveLength(30);
+    expect([exitCode, lines(text)]).toEqual([0, lines(native.stdout)]);
   });
 
   test('each kind of failure has its own message', async () => {

@@ -2,17 +2,32 @@
 import { readFileSync, symlinkSync } from 'node:fs';
 import { join, sep } from 'node:path';
 import type { GoPackage } from '../go-package.ts';
-import { go, type Toolchain } from '../toolchain.ts';
-import { writeOverlay } from './runtime-patches.ts';
+import { GoTestError, go, type Toolchain } from '../toolchain.ts';
+import { writeOverlay, type PatchSet } from './overlay.ts';
+import { RUNTIME_PATCHES } from './runtime-patches.ts';
+import { SPEED_PATCHES } from './speed-patches.ts';
 
-export async function compileTests(
+export async function compileTests(goPackage: GoPackage, scratch: string): Promise<Buffer> {
+  const root = patchableRoot(goPackage.toolchain, scratch);
+  try {
+    return await compile(goPackage, [RUNTIME_PATCHES, SPEED_PATCHES], root, scratch);
+  } catch (error) {
+    // The speed patches are optional, and a later version of Go may change the code that they depend on.
+    if (!(error instanceof GoTestError && /^# encoding\/gob$|its encoding\/gob/m.test(error.message)))
+      throw error;
+    return compile(goPackage, [RUNTIME_PATCHES], root, scratch);
+  }
+}
+
+async function compile(
   { toolchain, context, buildFlags }: GoPackage,
+  patches: readonly PatchSet[],
+  root: string,
   scratch: string,
 ): Promise<Buffer> {
-  const root = patchableRoot(toolchain, scratch);
   const linked = root !== toolchain.root;
   const binary = join(scratch, 'test.wasm');
-  const overlay = writeOverlay({ ...toolchain, root }, scratch);
+  const overlay = writeOverlay(patches, { ...toolchain, root }, scratch);
   await go(
     ['test', '-c', '-vet=off', '-race=false', ...buildFlags, `-overlay=${overlay}`, '-o', binary, '.'],
     {

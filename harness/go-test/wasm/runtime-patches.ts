@@ -1,23 +1,5 @@
-/**
- * Connects `templates/go-test/scheduler.go` to the Go runtime. The patched copies of the standard library's files
- * reach the compiler through `go build -overlay`, so the Go installation is not modified.
- */
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { templateFolder } from '../../templates.ts';
-import { GoTestError, type Toolchain } from '../toolchain.ts';
-
-const NEWEST_TESTED = 'go1.26.3';
-
-/** A file below `GOROOT/src`, a pattern that must occur in it, and the replacement. */
-type Patch = readonly [file: string, pattern: RegExp, replacement: string];
-
-/** Inserts code at the start of a function, on the same line so that stack traces keep their line numbers. */
-const atStart = (file: string, name: string, code: string): Patch => [
-  file,
-  new RegExp(`^func ${name}\\(.*\\{$`, 'm'),
-  `$& ${code};`,
-];
+/** Connects `templates/go-test/scheduler.go` to the Go runtime. */
+import { atStart, type Patch, type PatchSet } from './overlay.ts';
 
 /** Declares a function that the scheduler implements. */
 const declare = (file: string, name: string): Patch => [file, /$/, `\nfunc ${name}()\n`];
@@ -63,31 +45,7 @@ const PATCHES: readonly Patch[] = [
   declare('sync/atomic/doc.go', 'faultlineBeforeLoad'),
 ];
 
-/** Writes the patched files to `scratch` and returns the path of the overlay that lists them. */
-export function writeOverlay(
-  { root, version }: Pick<Toolchain, 'root' | 'version'>,
-  scratch: string,
-): string {
-  const texts = new Map<string, string>();
-  for (const [file, pattern, replacement] of PATCHES) {
-    const path = join(root, 'src', file);
-    const text = texts.get(path) ?? (existsSync(path) ? readFileSync(path, 'utf8') : '');
-    if (text === '' || !pattern.test(text)) {
-      throw new GoTestError(
-        `${version} is not supported, because its ${file} has changed. ` +
-          `Set GOTOOLCHAIN=${NEWEST_TESTED} to make go download and use a supported version.`,
-      );
-    }
-    texts.set(path, text.replace(pattern, replacement));
-  }
-  const scheduler = readFileSync(join(templateFolder('go-test'), 'scheduler.go'), 'utf8');
-  texts.set(join(root, 'src', 'runtime', 'faultline.go'), scheduler);
-  const replaced = [...texts].map(([path, text], index) => {
-    const copy = join(scratch, `overlay-${index}${path.slice(path.lastIndexOf('.'))}`);
-    writeFileSync(copy, text);
-    return [path, copy];
-  });
-  const overlay = join(scratch, 'overlay.json');
-  writeFileSync(overlay, JSON.stringify({ Replace: Object.fromEntries(replaced) }));
-  return overlay;
-}
+export const RUNTIME_PATCHES: PatchSet = {
+  patches: PATCHES,
+  added: { 'runtime/faultline.go': 'scheduler.go' },
+};
