@@ -65,7 +65,7 @@ explore:
         system.nodes: 2
         system.options.replication: sync
         nemesis:
-          - { fault: crash, target: n1, after: 5s, every: 1h, for: 1h }
+          - { fault: crash, target: n1, after: 5s, every: 1h, for: 7s }
           - { fault: do, run: promote, target: n2, after: 5500ms, every: 1h }
       power-loss:
         {

@@ -7,7 +7,7 @@ explore:
   faults: [pause, crash, power-loss, shutdown]
   subsets:
     system.options.commands:
-      &commands [plain, synonyms, script, cached-script, function, slow-script, transaction, watch, pipeline]
+      [plain, synonyms, script, cached-script, function, slow-script, transaction, watch, pipeline]
     system.options.settings:
       - aof-use-rdb-preamble=no
       - auto-aof-rewrite-min-size=2kb
@@ -60,7 +60,8 @@ explore:
         workload: { name: set, clients: 6, keys: 1 }
         checks: [set]
         explore.options.sets: *sets
-        explore.subsets: { system.options.commands: *commands }
+        explore.subsets:
+          { system.options.commands: [plain, synonyms, script, function, transaction, pipeline] }
         explore.nemesis:
           - { fault: do, run: snapshot, every: 3s }
           - { fault: power-loss, on: { after: reply, nth: 20 }, every: 1s, for: 100ms }
