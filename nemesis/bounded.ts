@@ -34,6 +34,7 @@ export function bounded(host: NemesisHost, clock: Clock): NemesisHost {
     nodes: host.nodes,
     groups: host.groups,
     confirmsCuts: host.confirmsCuts,
+    ...(host.onsetOf && { onsetOf: (fault, parts) => host.onsetOf!(fault, parts) }),
     cut: (links, mode) => within('cutting links', host.cut(links, mode)),
     heal: (links) => within('healing links', host.heal(links)),
     shape: (links, shape) => within('shaping links', host.shape(links, shape)),

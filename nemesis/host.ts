@@ -114,6 +114,11 @@ export interface NemesisHost {
   cut(links: readonly Link[], mode: CutMode): Promise<void>;
   /** Set if `cut` itself verifies that the links are down, and rejects otherwise. Such a host has no `counters`. */
   readonly confirmsCuts?: true | undefined;
+  /**
+   * Returns when an active fault took effect on all of these nodes or links. Only for a host that needs time to confirm
+   * a change, and so resolves it late.
+   */
+  onsetOf?(fault: string, parts: readonly (NodeId | Link)[]): Onset | undefined;
   /** Undoes `cut` for these links; one that is not cut stays as it is. */
   heal(links: readonly Link[]): Promise<void>;
   /** Shapes these links. `null` removes the shaping. */
@@ -167,6 +172,14 @@ export interface NemesisHost {
   flip?(node: NodeId, where: number): Promise<{ readonly file: string; readonly offset: number } | undefined>;
   /** Runs a system action and resolves with its response. Rejects with `NothingToDo` if the action does not apply. */
   act?(node: NodeId, action: string): Promise<Json>;
+}
+
+/** A past point of the run. */
+export interface Onset {
+  /** The index of the first op that was recorded after that point, and the history's time in ns. */
+  readonly position: { readonly index: number; readonly time: number };
+  /** How long ago, in ms. */
+  readonly age: number;
 }
 
 /** An action was skipped through no fault of the system: the desired state already holds, or there is no leader. */

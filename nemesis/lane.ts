@@ -217,15 +217,19 @@ export class Lane {
     } finally {
       if (reached) holds.atMoment.delete(reached.held.node);
     }
+    const onset = host.onsetOf?.(effect.fault, effect.fault === 'partition' ? effect.links : active.targets);
+    // An earlier onset belongs to another lane's fault on the same nodes.
+    const isLate = onset !== undefined && onset.age < clock.now() - at;
     this.#record('ok', `${effect.fault}.start`, {
       about: effect.about,
       targets: active.targets,
+      ...(isLate && { since: onset.position }),
       ...(effect.fault === 'partition' && { links: effect.links.map(linkText) }),
       ...(active.mayHalt !== undefined && { mayHalt: active.mayHalt }),
       ...(reached !== undefined && { moment: reachedText(reached) }),
     });
     if (reached) await reached.held.release();
-    const end = Math.min(until(clock.now()), time);
+    const end = Math.min(until(clock.now() - (isLate ? onset.age : 0)), time);
     await clock.sleepUntil(end, healed ? AbortSignal.any([this.#signal, healed]) : this.#signal);
     const stop = `${effect.fault}.stop`;
     this.#record('invoke', stop);

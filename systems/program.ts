@@ -107,6 +107,8 @@ export interface ProgramEnv extends ClientEnv {
    * invocations already include it.
    */
   readonly prefix?: string;
+  /** For a running system: returns the IP addresses of a node's host, which servers may use in redirections. */
+  resolved?(node: NodeId): readonly string[];
   /** The nodes of each kind. Empty if the run has no kinds. */
   readonly kinds?: NodesByKind;
   /** Returns the information that the node's command was built from. */
@@ -207,6 +209,10 @@ export interface ProgramSystem extends SystemTraits {
     readonly options: readonly string[];
     /** The operations that would affect data other than the run's own. */
     readonly unsafe?: readonly string[];
+    /** The only hooks that are used for running nodes. Defaults to the program's `status`. */
+    readonly hooks?: Pick<Program, 'ready' | 'status' | 'prepare'>;
+    /** Whether the client sends `system.login.token`. */
+    readonly takesToken?: boolean;
   };
   /** `env` is always a `ProgramEnv`, so an implementation may declare that type. */
   createClient(env: ClientEnv, config: SystemConfig): Client;

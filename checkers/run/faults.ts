@@ -23,7 +23,7 @@ export interface Fault {
   /** Index and time of the start's invocation. */
   readonly index: number;
   readonly from: number;
-  /** The start's completion. */
+  /** The start's completion, or the earlier point (`since`) at which the host saw the fault take effect. */
   started?: Moment;
   /** The stop's invocation. */
   stopping?: Moment;
@@ -111,7 +111,9 @@ export class FaultLog {
   #started(fault: Fault, op: Op): void {
     const skipped = field(op.value, 'skipped');
     fault.targets = field(op.value, 'targets') ?? null;
-    fault.started = { index: op.index, time: op.time };
+    const [index, time] = ['index', 'time'].map((name) => field(field(op.value, 'since'), name));
+    const isBackdated = typeof index === 'number' && typeof time === 'number';
+    fault.started = isBackdated ? { index, time } : { index: op.index, time: op.time };
     const about = field(op.value, 'about');
     if (typeof about === 'string') fault.about = about;
     const mayHalt = field(op.value, 'mayHalt');

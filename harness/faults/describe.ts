@@ -31,6 +31,9 @@ function span({ min, max }: Span): string {
   return min === max ? milliseconds(min) : `${milliseconds(min)}…${milliseconds(max)}`;
 }
 
+/** In ns. */
+const NOTICEABLE_LAG = 1e8;
+
 /** Describes a nemesis op when a fault starts, ends, is skipped or fails. Returns undefined for invocations. */
 export function describeFault(op: Op): string | undefined {
   const [name, step] = op.f.split('.');
@@ -41,7 +44,9 @@ export function describeFault(op: Op): string | undefined {
   if (typeof value['skipped'] === 'string') return `· ${fault} skipped: ${value['skipped']}`;
   if (step === 'start') {
     const moment = typeof value['moment'] === 'string' ? ` (${value['moment']})` : '';
-    return `▼ ${fault} ${text(value['about'])}${moment}`;
+    const since = recordOf(value['since'])['time'];
+    const isLate = typeof since === 'number' && op.time - since >= NOTICEABLE_LAG;
+    return `▼ ${fault} ${text(value['about'])}${moment}${isLate ? ` (since ${(since / 1e9).toFixed(2)} s)` : ''}`;
   }
   if (step === 'stop') {
     const seen =

@@ -4,7 +4,7 @@
  */
 import type { ClientEnv, Json, NodeId, OptionValues } from '../../systems/contract.ts';
 import type { ProgramVersion } from '../../systems/program.ts';
-import type { NemesisHost, NodeState } from '../../nemesis/host.ts';
+import type { NemesisHost, NodeState, Onset } from '../../nemesis/host.ts';
 
 export interface HostOptions {
   /** Name of the system in `systems/index.ts`; or the path (`/…`, `./…`) or `file:` URL of a module that exports `system`. */
@@ -29,6 +29,8 @@ export interface HostOptions {
    * Called with the prefix of the run's keys before anything is written. Only for a system that was already running.
    */
   readonly onAttached?: (prefix: string) => void;
+  /** Returns the current position in the history. */
+  readonly position?: () => Onset['position'];
   /** Called if the host loses control of a node, such as its connection to the node's machine. The run must end. */
   readonly onLost?: (reason: string) => void;
   /** Fires when the run is interrupted; the host then stops waiting for nodes to become ready. */

@@ -21,6 +21,10 @@ const resolve = (system: object, fields: object = {}) =>
 test.each([
   { name: 'etcd', at },
   { name: 'postgres', at },
+  { name: 'mongodb', at },
+  { name: 'redis-cluster', at },
+  { name: 'redis-sentinel', at, options: { group: 'mymaster' } },
+  { name: 'seaweedfs', at, login: { token: '${T}' } },
   { at, client, faults: { crash: commands } },
 ])('%j runs on host attached, and is read back from a run folder', (system) => {
   const resolved = resolve(system);
@@ -51,7 +55,8 @@ test.each<[object, object, string]>([
   [{ name: 'postgres', at }, { nemesis: [{ fault: 'do', run: 'promote' }] }, 'promote'],
   [{ name: 'postgres', at, client: { password: 'plain' } }, {}, 'would be saved'],
   [{ name: 'redis', at }, {}, 'at most 1'],
-  [{ name: 'redis-cluster', at }, {}, 'cannot connect to running nodes'],
+  [{ name: 'rabbitmq', at }, { nemesis: [{ fault: 'do', target: 'leader' }] }, 'role'],
+  [{ name: 'mongodb', at, options: { shards: 3 } }, {}, 'configures the servers'],
   [{ at, client: { ...client, get: { do: 'GET /value', ok: { 200: 'text' } } } }, {}, 'has no `{key}`'],
 ])('%j with %j is refused', (system, fields, message) => {
   const resolved = resolve(system, fields);

@@ -51,6 +51,8 @@ function extendedEntry(system: unknown, base: SystemEntry): SystemEntry {
     ...(isRunning && {
       isRunning,
       marks: {},
+      shape: {},
+      ...(base.attach?.hooks !== undefined && base.attach.hooks.status === undefined && { roles: [] }),
       operations: base.operations.filter((f) => !base.attach?.unsafe?.includes(f)),
     }),
     // A running system gets no built-in actions: they manage servers, or affect more than the run's own data.

@@ -2,14 +2,14 @@
 import type { Client } from '../../systems/contract.ts';
 import type { ProgramEnv, ProgramSystem } from '../../systems/program.ts';
 import { isSqlSystem, withSqlClient } from '../../systems/programs/sql/system.ts';
-import { redactorOf } from '../hosts/attached/access.ts';
+import { redactorOf } from '../hosts/attached/secrets.ts';
 import type { Extension } from './extended.ts';
 import { definesClient } from './fields.ts';
 
-/** Keeps only a named system's client and status probe. Its other hooks assume servers that Faultline started. */
+/** Keeps only a named system's client and its hooks for running nodes. The others assume servers that Faultline started. */
 export function withoutServers(system: ProgramSystem): ProgramSystem {
   const { status } = system.program;
-  const program = { needs: [], ...(status && { status }) };
+  const program = { needs: [], ...(system.attach?.hooks ?? (status && { status })) };
   if (!isSqlSystem(system)) return { ...system, program };
   return withSqlClient({ ...system.sql.server, program }, system.sql.client);
 }

@@ -121,6 +121,7 @@ export async function realRun(
       marks: plan.require.marks ?? [],
       onMark: (mark, node) => recordReached(history, mark, node),
       onPrograms: (programs) => onEvent({ kind: 'programs', programs }),
+      position: () => ({ index: file.length, time: Math.round(ms() * 1e6) }),
       onAttached: (prefix) =>
         history.record({ process: 'host', type: 'info', f: 'attached', value: { prefix } }),
       onLost: (reason) => {

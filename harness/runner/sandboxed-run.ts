@@ -6,7 +6,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { appendFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { builtModule } from '../built.ts';
-import { redactorOf } from '../hosts/attached/access.ts';
+import { redactorOf, streamRedactorOf } from '../hosts/attached/secrets.ts';
 import { LIFELINE, SANDBOX_STDIO, sandboxEnvironment } from '../hosts/sandbox/enter.ts';
 import { withoutRedirections } from '../hosts/sandbox/environment.ts';
 import { MAX_OUTPUT } from '../hosts/os/output-limit.ts';
@@ -41,8 +41,9 @@ export const inSandbox: Running = async (plan, folder, options) => {
     serialization: 'advanced',
     env: { ...withoutRedirections(sandboxEnvironment(), { isShipped }), ...launch.env },
   });
-  const redact = redactorOf(plan.system.described ?? plan.system.extension ?? {});
-  const output = captureOutput(sandbox, folder.clientLog, redact);
+  const fields = plan.system.described ?? plan.system.extension ?? {};
+  const redact = redactorOf(fields);
+  const output = captureOutput(sandbox, folder.clientLog, () => streamRedactorOf(fields));
   let ending: Ending | undefined;
   let failure: SerializedError | undefined;
   const peer: Peer<SandboxApi> = connect<SandboxApi, SandboxOwner>(sandbox, {
@@ -120,11 +121,12 @@ function handleOf(sandbox: Peer<SandboxApi>): RunHandle {
 function captureOutput(
   { stdout, stderr }: ChildProcess,
   file: string,
-  redact: (text: string) => string,
+  newRedactor: () => (chunk: string) => string,
 ): () => readonly string[] {
   let tail = '';
   let size = 0;
   for (const stream of [stdout, stderr]) {
+    const redact = newRedactor();
     stream?.setEncoding('utf8').on('data', (text: string) => {
       const chunk = redact(text);
       tail = (tail + chunk).slice(-OUTPUT_TAIL);

@@ -129,7 +129,7 @@ export const shrinkFound: ShrinkFound = async (folder, { out, signal, write, ver
   const { plan } = loaded.plans[0]!;
   const budget = FOUND.budget[trialOf(plan).cost];
   write(`shrinking, for at most ${budget / 1000} s …`);
-  const script = await shrinkToScript(new RunFolder(folder), {}, { budget, signal, write });
+  const script = await shrinkToScript(new RunFolder(folder), { yes: true }, { budget, signal, write });
   for (const line of script?.lines ?? []) write(line);
   if (script !== undefined) return true;
   const { confirmations } = FOUND;

@@ -22,6 +22,11 @@ export interface SqlCliOptions extends OverrideOptions, VerboseOptions {
 /** Returns undefined after printing the plan's errors. */
 export async function planOfDatabase(name: string, options: OverrideOptions): Promise<Plan | undefined> {
   const plan = await (Object.hasOwn(systems, name) ? builtIn(name, options) : ofFile(name, options));
+  const { machines } = plan?.system.described ?? plan?.system.extension ?? {};
+  if (machines !== undefined && findRunFolder(name) !== undefined)
+    throw new SetupError(
+      `the plan of ${name} logs in to other machines; read its plan.yaml, and pass that file instead`,
+    );
   if (plan === undefined || isSqlSystem(await systemOf(plan.system))) return plan;
   throw new SetupError(
     `${name} has no SQL client; expected postgres, mysql, galera, or a plan with \`client: { sql: … }\``,

@@ -11,6 +11,7 @@ import { printableLine } from '../../words/printable.ts';
 import { shellWord } from '../../words/shell-words.ts';
 import { plural } from '../../words/text.ts';
 import type { OverrideOptions } from '../options/overrides.ts';
+import { mayConnect } from '../shared/consent.ts';
 import { planOfDatabase } from './database.ts';
 
 export interface Reproducer {
@@ -32,13 +33,14 @@ interface Shrinking {
  */
 export async function shrinkToScript(
   folder: RunFolder,
-  options: Pick<OverrideOptions, 'bin'>,
+  options: Pick<OverrideOptions, 'bin'> & { readonly yes?: boolean },
   { budget, signal, write }: Shrinking,
 ): Promise<Reproducer | undefined> {
   const read = readVerdict(folder.verdict);
   const evidence = 'verdict' in read ? await evidenceOf(folder.history, read.verdict, budget) : undefined;
-  const plan = evidence && (await planOfDatabase(folder.path, options));
+  const plan = evidence && (await planOfDatabase(folder.plan, options));
   if (evidence === undefined || plan === undefined) return undefined;
+  if (!(await mayConnect(plan, options.yes))) return undefined;
   const { anomaly, level, transactions } = evidence;
   const statements = plural(transactions.flatMap((one) => one.statements).length, 'statement');
   write(`looking for a script among ${statements} of ${plural(transactions.length, 'transaction')} …`);

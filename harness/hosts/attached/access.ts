@@ -1,4 +1,4 @@
-/** Resolves the addresses, credentials and certificates of a running system, and hides its secrets in text. */
+/** Resolves the addresses, credentials and certificates of a running system. */
 import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { resolve } from 'node:path';
@@ -54,20 +54,4 @@ function certificatesOf(
     }
   });
   return { ...Object.fromEntries(contents), ...(name !== undefined && { servername: name }) };
-}
-
-/** Returns a function that replaces the password and the token in a text, also in the forms in which they are sent. */
-export function redactorOf({ login = {} }: Pick<AttachSettings, 'login'>): (text: string) => string {
-  const valueOf = (text = ''): string => text.replace(VARIABLE, (_, name: string) => process.env[name] ?? '');
-  const [user, password, token] = [login.user, login.password, login.token].map(valueOf) as [
-    string,
-    string,
-    string,
-  ];
-  const basic = password === '' ? [] : [Buffer.from(`${user}:${password}`).toString('base64')];
-  const secrets = [password, token]
-    .filter((secret) => secret !== '')
-    .flatMap((secret) => [secret, JSON.stringify(secret).slice(1, -1), encodeURIComponent(secret)]);
-  const forms = [...new Set([...basic, ...secrets])];
-  return (text) => forms.reduce((hidden, form) => hidden.replaceAll(form, '***'), text);
 }

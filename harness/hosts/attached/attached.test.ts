@@ -3,6 +3,8 @@ import { execaSync } from 'execa';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { FaultLog } from '../../../checkers/run/faults.ts';
+import type { Op } from '../../../history/op.ts';
 import { stateOf } from '../os/process-table.ts';
 import { withArgument } from '../os/testing/proc.ts';
 import { freePort, SECRET, Site, untilListening, WAIT } from './testing/site.ts';
@@ -115,6 +117,25 @@ test('a fault counts only if it is observed', { tags: ['deep'] }, async () => {
   expect(idle.exitCode, idle.all).toBe(2);
   expect(site.recorded()).toContain('the sign of the crash of db did not appear');
   expect(existsSync(join(site.folder, 'undone'))).toBe(true);
+});
+
+test('a fault starts when it took effect, not when that was confirmed', { tags: ['deep'] }, async () => {
+  const { site, system } = await store();
+  await site.run({ ...system, faults: { pause: PAUSE } }, { nemesis: [once('pause')] });
+  const ops = site
+    .read('out/latest/history.jsonl')
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line) as Op);
+  const log = new FaultLog();
+  for (const op of ops) log.push(op);
+  const { index, started } = log.faults[0]!;
+  const confirmed = ops.find(({ f, type }) => f === 'pause.start' && type === 'ok')!;
+  // The confirmation waits 1.5 s for a response.
+  expect(confirmed.time - started!.time).toBeGreaterThan(1e9);
+  expect(started!.index).toBeGreaterThan(index);
+  expect(ops[started!.index - 1]!.time).toBeLessThanOrEqual(started!.time);
+  expect(ops[started!.index]!.time).toBeGreaterThanOrEqual(started!.time);
 });
 
 test('a fault is undone after SIGKILL of the harness', async () => {

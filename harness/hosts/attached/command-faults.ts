@@ -4,6 +4,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorText } from '../../../nemesis/holds.ts';
+import type { Onset } from '../../../nemesis/host.ts';
 import { within } from '../../../systems/programs/wire/within.ts';
 import { GuardedFault, type GuardedFaultOptions } from './guarded-fault.ts';
 
@@ -22,8 +23,34 @@ export interface Injection extends GuardedFaultOptions {
   readonly sign: string;
 }
 
+/** When a check began: in the history, and by `performance.now()`. */
+interface CheckStart {
+  readonly position: Onset['position'];
+  readonly at: number;
+}
+
+interface ActiveFault {
+  readonly injection: Injection;
+  readonly guard: GuardedFault;
+  /** The first check that saw the fault. Such a check is slow, because it waits for a timeout. */
+  seenBy?: CheckStart;
+}
+
 export class CommandFaults {
-  readonly #active = new Map<string, { readonly injection: Injection; readonly guard: GuardedFault }>();
+  readonly #active = new Map<string, ActiveFault>();
+  readonly #position: () => Onset['position'];
+
+  constructor(position: () => Onset['position']) {
+    this.#position = position;
+  }
+
+  /** Returns when the last of these faults took effect, or undefined unless all of them were seen. */
+  onsetOf(names: readonly string[]): Onset | undefined {
+    const checks = names.flatMap((name) => this.#active.get(name)?.seenBy ?? []);
+    const [last] = checks.sort((a, b) => b.at - a.at);
+    if (last === undefined || checks.length < names.length) return undefined;
+    return { position: last.position, age: performance.now() - last.at };
+  }
 
   isActive(name: string): boolean {
     return this.#active.has(name);
@@ -36,10 +63,16 @@ export class CommandFaults {
     if (await isSeen())
       throw new Error(`${name} was not started, because its sign was already there: ${sign}`);
     const guard = new GuardedFault(injection);
-    this.#active.set(name, { injection, guard });
+    const active: ActiveFault = { injection, guard };
+    this.#active.set(name, active);
+    const check = async (): Promise<boolean> => {
+      const start = { position: this.#position(), at: performance.now() };
+      if (await isSeen()) active.seenBy = start;
+      return active.seenBy !== undefined;
+    };
     try {
       await limited(start, guard.started);
-      if (!(await becomes(true, isSeen, BEGIN_TIMEOUT)))
+      if (!(await becomes(true, check, BEGIN_TIMEOUT)))
         throw new Error(`\`${start.join(' ')}\` succeeded, but the sign of ${name} did not appear: ${sign}`);
     } catch (error) {
       this.#active.delete(name);

@@ -1,8 +1,9 @@
 /** Connects to a system that is already running. Starts and stops nothing, except through the plan's fault commands. */
 import { randomBytes } from 'node:crypto';
+import { lookup } from 'node:dns/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorText } from '../../../nemesis/holds.ts';
-import { CLIENTS, type Link, type NodeState } from '../../../nemesis/host.ts';
+import { CLIENTS, type Link, type NodeState, type Onset } from '../../../nemesis/host.ts';
 import type { ClientEnv, Json, NodeId, ProgramStatus } from '../../../systems/contract.ts';
 import type { ProgramEnv, ProgramSystem, RunOn } from '../../../systems/program.ts';
 import { within } from '../../../systems/programs/wire/within.ts';
@@ -14,8 +15,9 @@ import { uniform } from '../os/random.ts';
 import { setTimer } from '../os/timer.ts';
 import { SetupError } from '../prepare.ts';
 import { runCommand } from '../sandbox/run-command.ts';
-import { accessOf, redactorOf } from './access.ts';
+import { accessOf } from './access.ts';
 import { CommandFaults } from './command-faults.ts';
+import { redactorOf } from './secrets.ts';
 import type { AttachSettings, COMMAND_FAULTS } from './settings.ts';
 
 /** Timeouts in ms. A node that does not answer within `SILENCE` counts as silent. */
@@ -46,7 +48,9 @@ class AttachedHost implements Host {
   readonly #prefix = `faultline_${randomBytes(5).toString('hex')}_`;
   readonly #reach: ProgramEnv['reach'];
   readonly #redact: (text: string) => string;
-  readonly #faults = new CommandFaults();
+  readonly #faults: CommandFaults;
+  /** The IP addresses of each node's host. */
+  readonly #addresses = new Map<NodeId, readonly string[]>();
   /** The output of a running system is not visible, so no mark is ever reached. */
   readonly #marks = new MarkWaiters();
 
@@ -56,12 +60,20 @@ class AttachedHost implements Host {
     this.#options = options;
     this.#reach = accessOf(options.settings);
     this.#redact = redactorOf(options.settings);
+    this.#faults = new CommandFaults(options.position ?? (() => ({ index: 0, time: 0 })));
   }
 
   async start(): Promise<void> {
     const { system, topology, options, onAttached } = this.#options;
     try {
       await Promise.all(this.nodes.map((node) => this.#untilAnswering(node)));
+      for (const node of this.nodes) {
+        const found = await lookup(this.#reach(node, 0).host, { all: true }).catch(() => []);
+        this.#addresses.set(
+          node,
+          found.map(({ address }) => address),
+        );
+      }
       onAttached?.(this.#prefix);
       await system.program.prepare?.({ ...this.#env(0), nodes: topology.clientNodes }, this.#runOn, options);
     } catch (error) {
@@ -100,6 +112,12 @@ class AttachedHost implements Host {
 
   restart(node: NodeId): Promise<void> {
     return this.#all([this.#faults.end(`the crash of ${node}`)]);
+  }
+
+  onsetOf(fault: string, parts: readonly (NodeId | Link)[]): Onset | undefined {
+    return this.#faults.onsetOf(
+      parts.map((part) => (typeof part === 'string' ? `the ${fault} of ${part}` : cutName(part))),
+    );
   }
 
   state(node: NodeId): NodeState {
@@ -229,6 +247,7 @@ class AttachedHost implements Host {
         throw new Error('a program has no such requests: connect to `reach(node, port)`');
       },
       reach: this.#reach,
+      resolved: (node) => this.#addresses.get(node) ?? [],
       describe: (id) => ({
         id,
         nodes,

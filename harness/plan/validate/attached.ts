@@ -42,7 +42,7 @@ export function checkAttached(data: unknown, named: SystemEntry | undefined): Di
       ? []
       : mistake(['system', 'ready', 'log'], 'the output of a running system is not visible')),
     ...(describesProgram(system) || named === undefined ? [] : checkNamed(system, named)),
-    ...checkLogin(system),
+    ...checkLogin(system, named?.attach?.takesToken === true),
     ...checkRequests(own(system, 'client')),
     ...checkFaults(data, describesProgram(system)),
   ];
@@ -78,7 +78,7 @@ function checkNamed(system: unknown, { attach, nodes, options }: SystemEntry): D
   ];
 }
 
-function checkLogin(system: unknown): Diagnostic[] {
+function checkLogin(system: unknown, takesToken: boolean): Diagnostic[] {
   const [login, client, tls] = [own(system, 'login'), own(system, 'client'), own(system, 'tls')];
   const has = (field: string): boolean => own(login, field) !== undefined;
   const at = (field: string): Path => ['system', 'login', field];
@@ -91,7 +91,7 @@ function checkLogin(system: unknown): Diagnostic[] {
           'use `system.login`',
         )),
     ...(has('token') && has('password') ? mistake(at('token'), 'give either `token` or `password`') : []),
-    ...(has('token') && !definesClient(client)
+    ...(has('token') && !takesToken && !definesClient(client)
       ? mistake(at('token'), 'this client logs in with `user` and `password`')
       : []),
     ...(has('header') && !has('token') ? mistake(at('header'), '`header` needs `token`') : []),

@@ -6,7 +6,15 @@ import type { Adapter } from '../kit/client.ts';
 import { Connections } from '../kit/connections.ts';
 import { isRead, isReadStep, type Outcome } from '../kit/outcome.ts';
 import { decodeElement, decodeValue, storeOperation } from '../kit/store.ts';
-import { connect, DATABASE, disconnect, type Document, type MongoClient, type MongoError } from './driver.ts';
+import {
+  connect,
+  databaseOf,
+  disconnect,
+  type Database,
+  type Document,
+  type MongoClient,
+  type MongoError,
+} from './driver.ts';
 import { DUPLICATE_KEY, outcomeOf } from './outcomes.ts';
 
 /** `documents` has one document for each key, and `members` one for each row of a group. */
@@ -25,11 +33,13 @@ type Step = readonly [f: string, key: Json, value: Json];
 export class MongoAdapter implements Adapter {
   readonly routing = 'any-node';
   readonly #options: MongoOptions;
+  readonly #database: string;
   readonly #connections: Connections<NodeId, MongoClient>;
 
   constructor(env: ProgramEnv, options: MongoOptions) {
     const { retries, socketTimeout } = options;
     this.#options = options;
+    this.#database = databaseOf(env);
     this.#connections = new Connections({
       open: (node) =>
         connect(env, node, {
@@ -68,7 +78,7 @@ export class MongoAdapter implements Adapter {
       const results: Json[] = [];
       for (const step of value as unknown as readonly Step[]) {
         attempt.connected(); // throws after the deadline, which also ends the driver's retries
-        results.push([step[0], step[1], await perform(client, step, { session })]);
+        results.push([step[0], step[1], await perform(client.db(this.#database), step, { session })]);
       }
       attempt.sending();
       return results;
@@ -89,7 +99,7 @@ export class MongoAdapter implements Adapter {
     const { writeConcern } = this.#options.concerns;
     // The final reads show which writes were kept. Only the current primary answers at this level, so they cannot lag.
     const readConcern = invocation.final ? { level: 'linearizable' } : this.#options.concerns['readConcern'];
-    const documents = client.db(DATABASE).collection('documents');
+    const documents = client.db(this.#database).collection('documents');
     const _id = operation.key;
     const read = async (): Promise<unknown> =>
       (await documents.find({ _id }, { readConcern, limit: 1 }).toArray())[0]?.['value'] ?? undefined;
@@ -141,8 +151,8 @@ export class MongoAdapter implements Adapter {
 const NO_MATCH: Outcome = { kind: 'declined', error: 'no match' };
 
 /** Performs a step of a transaction, and returns the step's value. */
-async function perform(client: MongoClient, [f, target, value]: Step, options: Document): Promise<Json> {
-  const [documents, members] = COLLECTIONS.map((name) => client.db(DATABASE).collection(name));
+async function perform(database: Database, [f, target, value]: Step, options: Document): Promise<Json> {
+  const [documents, members] = COLLECTIONS.map((name) => database.collection(name));
   if (f === 'select') {
     const [group, low, high] = Array.isArray(target) ? target : [target, -Infinity, Infinity];
     const rows = await members!.find({ group, row: { $gte: low, $lte: high } }, options).toArray();

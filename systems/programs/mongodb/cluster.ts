@@ -4,7 +4,7 @@ import type { NodeId, OptionValues } from '../../contract.ts';
 import type { NodesByKind, ProgramEnv } from '../../program.ts';
 import { errorText } from '../kit/outcome.ts';
 import { COLLECTIONS } from './client.ts';
-import { command, DATABASE, PORT, type Document, type MongoError } from './driver.ts';
+import { command, databaseOf, PORT, type Document, type MongoError } from './driver.ts';
 
 /** How long each command is repeated while the servers start and elect primaries, ms. */
 const FORMING_TIMEOUT = 120_000;
@@ -48,21 +48,23 @@ export async function formCluster(env: ProgramEnv, options: OptionValues): Promi
     }),
   );
   const routers = env.kinds?.['router'];
-  // Before release 4.4, a transaction cannot create a collection.
-  if (routers === undefined) {
-    for (const create of COLLECTIONS)
-      await repeat(env, env.nodes, { create, writeConcern: { w: 'majority' } }, DATABASE);
-    return;
-  }
+  if (routers === undefined) return createCollections(env);
+  const database = databaseOf(env);
   for (const [name, nodes] of sets)
     if (name !== CONFIG_SET)
       await repeat(env, routers, { addShard: `${name}/${addressesOf(nodes).join(',')}` });
-  await repeat(env, routers, { enableSharding: DATABASE });
+  await repeat(env, routers, { enableSharding: database });
   for (const name of COLLECTIONS) {
-    await repeat(env, routers, { shardCollection: `${DATABASE}.${name}`, key: { _id: 'hashed' } });
+    await repeat(env, routers, { shardCollection: `${database}.${name}`, key: { _id: 'hashed' } });
     // Make each router load the routing table now. Otherwise the first transactions would fail.
-    for (const router of routers) await repeat(env, [router], { distinct: name, key: '_id' }, DATABASE);
+    for (const router of routers) await repeat(env, [router], { distinct: name, key: '_id' }, database);
   }
+}
+
+/** Before release 4.4, a transaction cannot create a collection. `timeout` is in ms. */
+export async function createCollections(env: ProgramEnv, timeout = FORMING_TIMEOUT): Promise<void> {
+  for (const create of COLLECTIONS)
+    await repeat(env, env.nodes, { create, writeConcern: { w: 'majority' } }, databaseOf(env), timeout);
 }
 
 /** Sends a command to the nodes in turn until one of them succeeds. */
@@ -71,8 +73,9 @@ async function repeat(
   nodes: readonly NodeId[],
   document: Document,
   database = 'admin',
+  timeout = FORMING_TIMEOUT,
 ): Promise<void> {
-  const deadline = env.now() + FORMING_TIMEOUT;
+  const deadline = env.now() + timeout;
   for (let tries = 0; ; tries++) {
     try {
       await command(env, nodes[tries % nodes.length]!, document, { database, timeout: 30_000 });

@@ -4,7 +4,11 @@ import type { ProgramEnv } from '../../program.ts';
 import { fromProject } from '../wire/project-module.ts';
 
 export const PORT = 27_017;
-export const DATABASE = 'faultline';
+
+/** On a running system, each run has a database of its own. */
+export function databaseOf({ prefix }: ProgramEnv): string {
+  return prefix ?? 'faultline';
+}
 
 export type Document = { readonly [field: string]: unknown };
 
@@ -32,11 +36,16 @@ export interface Session {
   endSession(): Promise<void>;
 }
 
+export interface Database {
+  collection(name: string): Collection;
+  command(command: Document): Promise<Document>;
+}
+
 export interface MongoClient {
   connect(): Promise<unknown>;
   close(): Promise<void>;
   startSession(options: Document): Session;
-  db(name: string): { collection(name: string): Collection; command(command: Document): Promise<Document> };
+  db(name: string): Database;
 }
 
 interface Driver {
@@ -50,8 +59,8 @@ export function driver(): Driver {
 
 /** Connects to a node with a new `MongoClient`. A client cannot be reused if its first connection attempt failed. */
 export async function connect(env: ProgramEnv, node: NodeId, options: Document): Promise<MongoClient> {
-  const { host, port, localAddress } = env.reach(node, PORT);
-  const client = new (driver().MongoClient)(`mongodb://${host}:${port}`, {
+  const { host, port, localAddress, tls, login } = env.reach(node, PORT);
+  const client = new (driver().MongoClient)(`mongodb://${host.includes(':') ? `[${host}]` : host}:${port}`, {
     directConnection: true,
     retryWrites: false,
     retryReads: false,
@@ -59,6 +68,8 @@ export async function connect(env: ProgramEnv, node: NodeId, options: Document):
     serverSelectionTimeoutMS: 1000,
     connectTimeoutMS: 3000,
     ...(localAddress !== undefined && { localAddress }),
+    ...(tls && { tls: true, ...tls }),
+    ...(login && { auth: { username: login.user, password: login.password } }),
     ...options,
   });
   try {

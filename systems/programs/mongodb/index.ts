@@ -4,8 +4,11 @@ import type { Command, NodeProgram, ProgramEnv, ProgramNode, ProgramSystem } fro
 import { clientOf } from '../kit/client.ts';
 import { isAtLeast } from '../kit/version.ts';
 import { MongoAdapter } from './client.ts';
-import { CONFIG_SET, formCluster, replicaSets } from './cluster.ts';
+import { CONFIG_SET, createCollections, formCluster, replicaSets } from './cluster.ts';
 import { command, driver, PORT } from './driver.ts';
+
+/** How long to look for the primary of a running replica set, in ms. */
+const PRIMARY_TIMEOUT = 10_000;
 
 const probes: NodeProgram = {
   async ready(env, nodes) {
@@ -25,6 +28,10 @@ export const system: ProgramSystem = {
   operations: ['get', 'put', 'cas', 'append', 'delete', 'add', 'read', 'txn', 'select'],
   objects: { add: ['set', 'counter'], read: ['set', 'counter', 'kv', 'text'] },
   bugs: {},
+  attach: {
+    options: ['readConcern', 'writeConcern', 'retries', 'socketTimeout'],
+    hooks: { status: statusOf, prepare: (env) => createCollections(env, PRIMARY_TIMEOUT) },
+  },
   options: {
     readConcern: {
       about: 'snapshot is for transactions, and linearizable for single reads; default: the server decides',

@@ -4,6 +4,7 @@ import type { ProgramEnv } from '../../program.ts';
 import { amqp, type AmqpConnection } from './driver.ts';
 
 export const AMQP_PORT = 5672;
+const TLS_PORT = 5671;
 /** Heartbeat interval in seconds. The broker drops a connection that is silent for two intervals. */
 const HEARTBEAT = 2;
 /** Socket timeout during the connection handshake, in ms. */
@@ -11,9 +12,16 @@ const TIMEOUT_MS = 3000;
 
 /** Connects to a node. Rejects if the connection fails. */
 export async function connected(env: ProgramEnv, node: NodeId): Promise<AmqpConnection> {
-  const { host, port, ...from } = env.reach(node, AMQP_PORT);
-  const where = { hostname: host, port, heartbeat: HEARTBEAT };
-  const connection = await amqp().connect(where, { ...from, timeout: TIMEOUT_MS, noDelay: true });
+  const plain = env.reach(node, AMQP_PORT);
+  const { host, port, tls, login, ...from } = plain.tls === undefined ? plain : env.reach(node, TLS_PORT);
+  const where = {
+    protocol: tls === undefined ? 'amqp' : 'amqps',
+    hostname: host,
+    port,
+    heartbeat: HEARTBEAT,
+    ...(login && { username: login.user, password: login.password }),
+  };
+  const connection = await amqp().connect(where, { ...from, ...tls, timeout: TIMEOUT_MS, noDelay: true });
   connection.on('error', () => undefined); // `close` follows
   return connection;
 }

@@ -1,5 +1,4 @@
 /** Loads the AMQP driver `amqplib` from the user's project. It is not bundled with this package. */
-import type { Address } from '../../program.ts';
 import { fromProject } from '../wire/project-module.ts';
 
 /** The subset of the driver's connection API that the client uses. The driver never reconnects automatically. */
@@ -25,10 +24,7 @@ export interface AmqpMessage {
 type Settings = { readonly [name: string]: unknown };
 
 interface Amqp {
-  connect(
-    where: { readonly hostname: string; readonly port: number; readonly heartbeat: number },
-    socket: Omit<Address, 'host' | 'port'> & { readonly timeout: number; readonly noDelay: boolean },
-  ): Promise<AmqpConnection>;
+  connect(where: Settings, socket: Settings): Promise<AmqpConnection>;
 }
 
 /** Returns the driver. Throws an error with installation instructions if it is missing. */

@@ -27,6 +27,8 @@ export const system: ProgramSystem = {
   nodes: { default: 3, min: 1, max: 7 },
   operations: ['enqueue', 'dequeue'],
   bugs: {},
+  // Only a command on a broker can tell which node leads a queue.
+  attach: { options: ['queues'], hooks: { ready: acceptLogins } },
   options: {
     queues: {
       about: 'quorum: replicated with Raft; mirrored: classic mirrored queues',
@@ -81,12 +83,7 @@ export const system: ProgramSystem = {
       const words = ['-n', nameOf(first), 'set_policy', 'mirrored', '.*', policy, '--apply-to', 'queues'];
       await runOn(first, { argv: ['rabbitmqctl', ...words], env: { HOME: '.' } }); // HOME holds the cookie
     },
-    async ready(env, nodes, runOn) {
-      if (!(await isCluster(nodes, runOn))) return false;
-      const greetings = await Promise.all(nodes.map((node) => connected(env, node)));
-      for (const connection of greetings) end(connection);
-      return true;
-    },
+    ready: async (env, nodes, runOn) => (await isCluster(nodes, runOn)) && acceptLogins(env, nodes),
     async status(env, node, runOn) {
       const said = await ask(node, runOn, `ra_leaderboard lookup_leader ['${FIRST_QUEUE}']`);
       const leader = env.nodes.find((other) => said.includes(nameOf(other))) ?? null;
@@ -96,6 +93,11 @@ export const system: ProgramSystem = {
   createClient: (env, { options }) =>
     clientOf(env, new RabbitAdapter(env as ProgramEnv, argumentsOf(options, env.nodes.length))),
 };
+
+async function acceptLogins(env: ProgramEnv, nodes: readonly NodeId[]): Promise<boolean> {
+  await Promise.all(nodes.map(async (node) => end(await connected(env, node))));
+  return true;
+}
 
 function argumentsOf({ queues }: OptionValues, nodes: number): { readonly [argument: string]: Json } {
   if (queues === 'mirrored') return {};

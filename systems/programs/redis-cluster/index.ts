@@ -38,6 +38,7 @@ export const system: ProgramSystem = {
   operations: OPERATIONS,
   objects: STORE_OBJECTS,
   bugs: {},
+  attach: { options: ['commands', 'sets', 'wait'] },
   options: {
     nodeTimeout: {
       about: 'time after which an unreachable master is replaced by its replica',

@@ -1,10 +1,11 @@
 /** Routes each key to its master, which the client learns from the servers' MOVED replies. */
 import type { NodeId } from '../../contract.ts';
 import type { ProgramEnv } from '../../program.ts';
-import { REDIS_PORT, type Route } from '../redis/client.ts';
+import type { Route } from '../redis/client.ts';
+import { nodeAt } from '../redis/probes.ts';
 
 /** Matches `MOVED 3999 10.9.0.2:6379`: the slot and its owner's address. */
-const MOVED = /^MOVED \d+ (\S+):\d+$/;
+const MOVED = /^MOVED \d+ (\S+):(\d+)$/;
 
 export class ClusterRoute implements Route {
   readonly #env: ProgramEnv;
@@ -25,8 +26,8 @@ export class ClusterRoute implements Route {
   }
 
   forget(key: string, error: string): void {
-    const address = MOVED.exec(error)?.[1];
-    const master = this.#env.nodes.find((node) => this.#env.reach(node, REDIS_PORT).host === address);
+    const [, host, port] = MOVED.exec(error) ?? [];
+    const master = host === undefined ? undefined : nodeAt(this.#env, host, Number(port));
     if (master === undefined) this.#masters.delete(key);
     else this.#masters.set(key, master);
   }

@@ -3,14 +3,14 @@
  * a Sentinel as two processes; with `system.kinds` they run on separate nodes. Writes are acknowledged before they are
  * replicated, so a failover may lose some. Redis makes no stronger guarantee.
  */
-import type { NodeId } from '../../contract.ts';
+import type { NodeId, OptionValues } from '../../contract.ts';
 import type { Command, ProgramEnv, ProgramNode, ProgramSystem } from '../../program.ts';
 import { clientOf } from '../kit/client.ts';
 import { STORE_OBJECTS } from '../kit/store.ts';
 import { RedisAdapter, REDIS_PORT, type Route } from '../redis/client.ts';
 import { OPERATIONS } from '../redis/commands.ts';
 import { REDIS_SERVER } from '../redis/executables.ts';
-import { answersPing, ask, statusOf } from '../redis/probes.ts';
+import { answersPing, ask, nodeAt, statusOf } from '../redis/probes.ts';
 import {
   ACTIONS,
   COMMON_OPTIONS,
@@ -25,8 +25,6 @@ import {
 import type { RespValue } from '../wire/resp.ts';
 
 const SENTINEL_PORT = 26379;
-/** The name under which the Sentinels monitor the master and its replicas. */
-const GROUP = 'faultline';
 
 export const system: ProgramSystem = {
   name: 'redis-sentinel',
@@ -37,7 +35,16 @@ export const system: ProgramSystem = {
   operations: OPERATIONS,
   objects: STORE_OBJECTS,
   bugs: {},
+  attach: {
+    options: ['commands', 'sets', 'wait', 'group'],
+    hooks: { status: statusOf, prepare: checkSentinels },
+  },
   options: {
+    group: {
+      about: 'the name under which the Sentinels monitor the master',
+      kind: 'text',
+      default: 'faultline',
+    },
     minReplicas: {
       about: 'a master rejects writes if fewer replicas than this responded in the last second; 0: never',
       kind: 'count',
@@ -79,18 +86,21 @@ export const system: ProgramSystem = {
     actions: {
       ...ACTIONS,
       ...REPLICATION_ACTIONS,
-      failover: sending(
-        'make the Sentinel on the node promote a replica',
-        ['sentinel', 'failover', GROUP],
-        SENTINEL_PORT,
-      ),
+      failover: {
+        about: 'make the Sentinel on the node promote a replica',
+        run: (env, node, runOn) =>
+          sending('', ['sentinel', 'failover', groupOf(env, node)], SENTINEL_PORT).run(env, node, runOn),
+      },
     },
     shows: MARK_PATTERNS,
   },
   createClient(env: ProgramEnv, { options }) {
     const copies = running('redis', env).length - 1;
     const confirmation = () => (options['wait'] ? { words: ['wait', copies], copies } : undefined);
-    return clientOf(env, new RedisAdapter(env, new SentinelRoute(env), { options, confirmation }));
+    return clientOf(
+      env,
+      new RedisAdapter(env, new SentinelRoute(env, String(options['group'])), { options, confirmation }),
+    );
   },
 };
 
@@ -119,6 +129,10 @@ function running(
   { kinds, nodes }: Pick<ProgramEnv, 'kinds' | 'nodes'>,
 ): readonly NodeId[] {
   return kinds?.[kind] ?? nodes;
+}
+
+function groupOf(env: ProgramEnv, node: NodeId): string {
+  return String(env.describe!(node).options['group']);
 }
 
 async function isSentinelUp(env: ProgramEnv, node: NodeId): Promise<boolean> {
@@ -154,35 +168,59 @@ function redisConf(node: ProgramNode): string {
 }
 
 function sentinelConf(node: ProgramNode): string {
-  const { id, address, addressOf } = node;
+  const { id, address, addressOf, options } = node;
+  const group = String(options['group']);
   const majority = Math.floor(running('sentinel', node).length / 2) + 1;
   return [
     `bind ${address}`,
     `port ${SENTINEL_PORT}`,
     `sentinel announce-ip ${addressOf(id)}`,
     'protected-mode no',
-    `sentinel monitor ${GROUP} ${addressOf(running('redis', node)[0]!)} ${REDIS_PORT} ${majority}`,
-    `sentinel down-after-milliseconds ${GROUP} 1000`,
-    `sentinel failover-timeout ${GROUP} 5000`,
+    `sentinel monitor ${group} ${addressOf(running('redis', node)[0]!)} ${REDIS_PORT} ${majority}`,
+    `sentinel down-after-milliseconds ${group} 1000`,
+    `sentinel failover-timeout ${group} 5000`,
     '',
   ].join('\n');
 }
 
 /** Returns a Sentinel's information about the master, converted from a flat list of names and values. */
 async function knownTo(env: ProgramEnv, node: NodeId): Promise<ReadonlyMap<RespValue, RespValue>> {
-  const answer = await ask(env, node, ['sentinel', 'master', GROUP], SENTINEL_PORT);
+  const answer = await ask(env, node, ['sentinel', 'master', groupOf(env, node)], SENTINEL_PORT);
   const list: readonly RespValue[] = Array.isArray(answer) ? answer : [];
   return new Map(list.flatMap((name, index) => (index % 2 === 0 ? [[name, list[index + 1]!] as const] : [])));
+}
+
+async function masterNamedBy(env: ProgramEnv, node: NodeId, group: string): Promise<NodeId | undefined> {
+  const words = ['sentinel', 'get-master-addr-by-name', group];
+  let answer = await ask(env, node, words, SENTINEL_PORT);
+  const { login, ...anonymous } = env.reach(node, SENTINEL_PORT);
+  // Sentinels often have no password although their servers do, and then they refuse a login.
+  if (answer === undefined && login !== undefined)
+    answer = await ask({ ...env, reach: () => anonymous }, node, words);
+  if (!Array.isArray(answer)) return undefined;
+  return nodeAt(env, String(answer[0]), Number(answer[1]));
+}
+
+/** Without a Sentinel, clients would read from replicas and seem to find stale reads. */
+async function checkSentinels(env: ProgramEnv, _: unknown, options: OptionValues): Promise<void> {
+  const group = String(options['group']);
+  const masters = await Promise.all(env.nodes.map((node) => masterNamedBy(env, node, group)));
+  if (masters.every((master) => master === undefined))
+    throw new Error(
+      `no Sentinel names a node in \`at\` as the master of "${group}"; set the option \`group\`, and list hosts without ports (Sentinels must use port ${SENTINEL_PORT})`,
+    );
 }
 
 /** Asks a Sentinel for the master and, like real clients, uses that node until it disconnects or refuses. */
 class SentinelRoute implements Route {
   readonly #env: ProgramEnv;
+  readonly #group: string;
   /** The search continues after an operation times out, and the next operation gets the result. */
   #master: Promise<NodeId> | undefined;
 
-  constructor(env: ProgramEnv) {
+  constructor(env: ProgramEnv, group: string) {
     this.#env = env;
+    this.#group = group;
   }
 
   nodeFor(): Promise<NodeId> {
@@ -199,14 +237,7 @@ class SentinelRoute implements Route {
     const first = Math.floor(this.#env.random('sentinel') * nodes.length);
     for (const [index] of nodes.entries()) {
       const node = nodes[(first + index) % nodes.length]!;
-      const answer = await ask(
-        this.#env,
-        node,
-        ['sentinel', 'get-master-addr-by-name', GROUP],
-        SENTINEL_PORT,
-      );
-      const address = Array.isArray(answer) ? (answer as readonly RespValue[])[0] : undefined;
-      const master = servers.find((other) => this.#env.reach(other, REDIS_PORT).host === address);
+      const master = await masterNamedBy(this.#env, node, this.#group);
       if (master !== undefined) return master;
     }
     return servers[first % servers.length]!;

@@ -45,6 +45,14 @@ export async function answersPing(env: ProgramEnv, nodes: readonly NodeId[]): Pr
   return answers.every((answer) => answer === 'PONG');
 }
 
+/** Returns the node at an address that a server has named. The port decides only between nodes on the same host. */
+export function nodeAt(env: ProgramEnv, host: string, port: number): NodeId | undefined {
+  const onHost = env.nodes.filter((node) =>
+    [node, env.reach(node, REDIS_PORT).host, ...(env.resolved?.(node) ?? [])].includes(host),
+  );
+  return onHost.length === 1 ? onHost[0] : onHost.find((node) => env.reach(node, REDIS_PORT).port === port);
+}
+
 /** `ROLE` returns `master`, offset and replicas; or `slave`, the master's address and port, state and offset. */
 export async function statusOf(env: ProgramEnv, node: NodeId): Promise<ProgramStatus | undefined> {
   const answer = await request(env, node, ['role'], REDIS_PORT);
@@ -52,8 +60,6 @@ export async function statusOf(env: ProgramEnv, node: NodeId): Promise<ProgramSt
   if (!Array.isArray(answer)) return undefined;
   const [role, ...rest] = answer as readonly RespValue[];
   if (role === 'master') return { role: 'master', leader: node, logEnd: Number(rest[0]) };
-  const leader = env.nodes.find(
-    (other) => rest[0] === other || rest[0] === env.reach(other, REDIS_PORT).host,
-  );
+  const leader = nodeAt(env, String(rest[0]), Number(rest[1]));
   return { role: 'replica', leader: leader ?? null, logEnd: Number(rest[3]) };
 }

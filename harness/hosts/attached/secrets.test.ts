@@ -1,0 +1,32 @@
+import { afterAll, expect, test, vi } from 'vitest';
+import { shortLine } from '../../../systems/programs/kit/outcome.ts';
+import { elided } from '../../words/text.ts';
+import { redactorOf, streamRedactorOf } from './secrets.ts';
+
+const TOKEN = Array.from({ length: 300 }, (_, index) => `Z${index}`).join('');
+const PASSWORD = 'Zp@ss  "word"';
+vi.stubEnv('TOKEN', TOKEN).stubEnv('PASSWORD', PASSWORD);
+afterAll(() => void vi.unstubAllEnvs());
+const settings = { login: { user: 'me', password: '${PASSWORD}', token: '${TOKEN}' } };
+
+test.each([
+  [`bad ${PASSWORD}`, 'bad ***'],
+  [JSON.stringify({ password: PASSWORD }), '{"password":"***"}'],
+  [`db://me:${encodeURIComponent(PASSWORD)}@host`, 'db://me:***@host'],
+  [`Basic ${btoa(`me:${PASSWORD}`)}`, 'Basic ***'],
+  [shortLine(`bad ${PASSWORD}`), 'bad ***'],
+  [shortLine(`unknown token ${TOKEN}`), 'unknown token ***…'],
+  [
+    elided(`sent ${TOKEN} twice`, 40),
+    expect.stringMatching(/^sent \*{3} … [\d,]+ characters … \*{3} twice$/),
+  ],
+  ['no secret … here…', 'no secret … here…'],
+])('case %# is redacted', (text, expected) => expect(redactorOf(settings)(text)).toEqual(expected));
+
+test('a secret is hidden wherever a chunk ends', () => {
+  const text = `login with ${PASSWORD} failed\n`;
+  for (let at = 0; at <= text.length; at++) {
+    const redact = streamRedactorOf(settings);
+    expect(redact(text.slice(0, at)) + redact(text.slice(at))).toBe('login with *** failed\n');
+  }
+});

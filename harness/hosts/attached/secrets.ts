@@ -1,0 +1,64 @@
+/** Hides the password and the token of a running system in text. */
+import { VARIABLE, type AttachSettings } from './settings.ts';
+
+type Login = Pick<AttachSettings, 'login'>;
+
+const HIDDEN = '***';
+/** Where a long error message was shortened. */
+const CUT = /( ?… ?)/;
+/** A shorter piece of a secret is more likely to be other text. */
+const MIN_PIECE = 3;
+
+/** Returns a function that replaces the secrets in a text, and the pieces of them that shortening has left. */
+export function redactorOf(settings: Login): (text: string) => string {
+  const forms = formsOf(settings);
+  if (forms.length === 0) return (text) => text;
+  return (text) => {
+    const parts = forms.reduce((hidden, form) => hidden.replaceAll(form, HIDDEN), text).split(CUT);
+    const withoutPieces = parts.map((part, index) => {
+      const head = index === 0 ? 0 : longest(forms, (form) => overlap(form, part));
+      const tail = index === parts.length - 1 ? 0 : longest(forms, (form) => overlap(part, form));
+      const rest = tail < MIN_PIECE ? part : part.slice(0, -tail) + HIDDEN;
+      return head < MIN_PIECE ? rest : HIDDEN + rest.slice(head);
+    });
+    return withoutPieces.join('');
+  };
+}
+
+/** Like `redactorOf`, for the chunks of one stream. Holds back the end of a chunk if a secret may begin there. */
+export function streamRedactorOf(settings: Login): (chunk: string) => string {
+  const [forms, redact] = [formsOf(settings), redactorOf(settings)];
+  let held = '';
+  return (chunk) => {
+    const text = redact(held + chunk);
+    const end = text.length - longest(forms, (form) => overlap(text, form));
+    held = text.slice(end);
+    return text.slice(0, end);
+  };
+}
+
+/** Returns the secrets in every form in which they are sent or printed, longest first. */
+function formsOf({ login = {} }: Login): readonly string[] {
+  const valueOf = (text = ''): string => text.replace(VARIABLE, (_, name: string) => process.env[name] ?? '');
+  const base64 = (text: string): string => Buffer.from(text).toString('base64');
+  const password = valueOf(login.password);
+  const forms = [password, valueOf(login.token)].flatMap((secret) => [
+    secret,
+    secret.trim().replaceAll(/\s+/g, ' '),
+    JSON.stringify(secret).slice(1, -1),
+    encodeURIComponent(secret),
+  ]);
+  if (password !== '') forms.push(base64(`${valueOf(login.user)}:${password}`));
+  return [...new Set(forms)].filter((form) => form !== '').sort((a, b) => b.length - a.length);
+}
+
+function longest(forms: readonly string[], lengthOf: (form: string) => number): number {
+  return Math.max(0, ...forms.map(lengthOf));
+}
+
+/** Returns the length of the longest end of `left` that is also the start of `right`. */
+function overlap(left: string, right: string): number {
+  let length = Math.min(left.length, right.length);
+  while (length > 0 && !right.startsWith(left.slice(-length))) length--;
+  return length;
+}
