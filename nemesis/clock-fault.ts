@@ -111,7 +111,7 @@ export const clock: Fault<ClockEntry, z.infer<typeof effect>> = {
     const { holds } = options;
     const skewed = nodes.map((node) => {
       const skew = skews[node];
-      if (skew === undefined) throw new Error(`no skew of ${node} is given`);
+      if (skew === undefined) throw new Error(`no clock skew is defined for ${node}`);
       return { node, skew };
     });
     const strobe = new Strobe(() => holds.skew(skewed), period, options.clock);

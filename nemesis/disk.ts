@@ -121,7 +121,7 @@ export const disk: Fault<SlowDiskEntry | FailingDiskEntry, z.infer<typeof effect
 
 async function countersOf(host: NemesisHost, nodes: readonly NodeId[]): Promise<Counters> {
   const { diskCounters } = host;
-  if (diskCounters === undefined) throw new Error('this host counts nothing of disks');
+  if (diskCounters === undefined) throw new Error('this host has no disk counters');
   return Object.fromEntries(
     await Promise.all(nodes.map(async (node) => [node, await diskCounters(node)] as const)),
   );

@@ -52,7 +52,7 @@ test('over a run, and over all lanes, no more nodes than a minority', async () =
   const skipped = scene.of('ok', 'flip.start').map(({ value }) => field(value, 'skipped'));
   expect(
     skipped.some((why) =>
-      /^a bit of n\d, n\d was flipped before; with n\d.* more than a minority$/.test(String(why)),
+      /^n\d, n\d already had a bit flipped; adding n\d.* would exceed a minority$/.test(String(why)),
     ),
   ).toBe(true);
   scene.expectHealed();

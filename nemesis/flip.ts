@@ -57,7 +57,7 @@ export const flip: Fault<FlipEntry, z.infer<typeof effect>> = {
         skipped:
           most === 0
             ? `no minority of ${host.nodes.length} nodes`
-            : `a bit of ${before} was flipped before; with ${hit.nodes.join(', ')} it were more than a minority`,
+            : `${before} already had a bit flipped; adding ${hit.nodes.join(', ')} would exceed a minority`,
       };
     }
     const where = random.int(PLACES) / PLACES;

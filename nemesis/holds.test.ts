@@ -160,7 +160,7 @@ test(
   'a node that ended by itself is neither crashed nor restarted',
   within(async ({ host, holds }) => {
     host.halt('n1');
-    await expect(holds.keep(['n1', 'n2'], 'down')).rejects.toThrow('n1 has ended by itself (halted)');
+    await expect(holds.keep(['n1', 'n2'], 'down')).rejects.toThrow('n1 has exited unexpectedly (halted)');
     const release = await holds.keep(['n2'], 'paused');
     host.halt('n2');
     await release();

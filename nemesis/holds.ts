@@ -278,7 +278,7 @@ export class Holds {
     if ((state === 'halted' && !isOurs) || state === 'exited') {
       this.#touched.delete(node);
       this.#excused.delete(node);
-      if (wanted !== 'up') throw new Error(`${node} has ended by itself (${state})`);
+      if (wanted !== 'up') throw new Error(`${node} has exited unexpectedly (${state})`);
       return;
     }
     if (!isOurs && !this.mayHalt(node)) this.#excused.delete(node);
@@ -312,7 +312,7 @@ export class Holds {
   }
 
   async #setTrouble(node: NodeId, trouble: DiskFault | null): Promise<void> {
-    if (this.#host.trouble === undefined) throw new Error('this host cannot put disks in trouble');
+    if (this.#host.trouble === undefined) throw new Error('this host does not support disk faults');
     await this.#host.trouble(node, trouble);
   }
 }

@@ -41,7 +41,7 @@ export const shutdown: Fault<ShutdownEntry, z.infer<typeof effect>> = {
     const ended: Record<NodeId, string> = {};
     const killed: NodeId[] = [];
     const release = await holds.keep(nodes, 'down', async (node) => {
-      if (host.shutdown === undefined) throw new Error('this host can’t ask nodes to end');
+      if (host.shutdown === undefined) throw new Error('this host cannot shut nodes down gracefully');
       const { how, isKilled } = await host.shutdown(node);
       ended[node] = how;
       if (isKilled) killed.push(node);

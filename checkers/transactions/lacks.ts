@@ -126,7 +126,7 @@ function shown(
     }
     frontier = reached;
   }
-  throw new Error('a transaction lacks what leads to it, and no way does');
+  throw new Error('found no dependency path from the missed write to its reader');
 }
 
 interface Origin {

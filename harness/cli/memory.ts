@@ -22,7 +22,7 @@ export function onMemoryExhausted(listener: (error: Error) => never): void {
     session.connect();
     session.on('Debugger.paused', ({ params: { reason } }) => {
       if (reason !== 'OOM') return session.post('Debugger.resume'); // the pause came from a `debugger` statement in user code
-      const error = new Error(`${Math.round(limit / 2 ** 20)} MB are used up`);
+      const error = new Error(`${Math.round(limit / 2 ** 20)} MB heap exhausted`);
       return listener(Object.assign(error, { code: 'ERR_WORKER_OUT_OF_MEMORY' }));
     });
     session.post('Debugger.enable');

@@ -46,7 +46,7 @@ export function unknownWord(path: Path, what: string, word: string, known: reado
     path,
     at: 'value',
     message: `unknown ${what} ${quoted(word)}`,
-    expected: known.length === 0 ? `nothing: there is no ${what} here` : oneOf(known),
+    expected: known.length === 0 ? `none, because no ${what} is available` : oneOf(known),
     ...didYouMean(word, known),
   };
 }

@@ -85,7 +85,7 @@ export async function systemNamed(name: string): Promise<AnySystem> {
 export async function nodesNamed(name: string): Promise<System> {
   const system = await systemNamed(name);
   if (!isProgram(system)) return system;
-  throw new SetupError(`${system.name} is a program of its own, which only host netns can run`);
+  throw new SetupError(`${system.name} is an external program, which this host cannot run`);
 }
 
 /** Imports a user's module. Rejects with `SetupError`, which includes the location of the error. */
@@ -95,7 +95,7 @@ export async function importedAt(path: string, name: string): Promise<{ readonly
     return (await import(pathToFileURL(file).href)) as { readonly [name: string]: unknown };
   } catch (error) {
     throw new SetupError(
-      `the ${name}'s module ${shownSystem(file)} can't be loaded: ${reasonOf(error, file)}`,
+      `the ${name} module ${shownSystem(file)} can't be loaded: ${reasonOf(error, file)}`,
     );
   }
 }
@@ -123,8 +123,8 @@ function fileOf(path: string, name: string): string {
   if (found !== undefined) return found;
   throw new SetupError(
     isFolder
-      ? `the ${name}'s folder ${shownSystem(path)} has none of ${INDEX.join(', ')}`
-      : `there is no ${name}'s module at ${shownSystem(path)}; a path is taken from the plan's own folder`,
+      ? `the ${name} folder ${shownSystem(path)} has none of ${INDEX.join(', ')}`
+      : `there is no ${name} module at ${shownSystem(path)}; paths are relative to the plan's folder`,
   );
 }
 

@@ -128,7 +128,7 @@ function line({ system, bug, way, host, plan, found, seeds, wall, checkers }: Ro
 function correctLine(row: CorrectRow): string {
   const { system, plan, seeds, valid, unknown, invalid, failed, wall } = row;
   const said = isClean(row) ? 'clean' : 'NOT CLEAN';
-  return `${system.padEnd(14)} ${plan}: ${count(seeds)} seeds in ${milliseconds(wall)}, ${count(valid)} valid, ${count(unknown)} proved too little, ${count(invalid)} violations, ${count(failed)} crashed or hung: ${said}`;
+  return `${system.padEnd(14)} ${plan}: ${count(seeds)} seeds in ${milliseconds(wall)}, ${count(valid)} valid, ${count(unknown)} inconclusive, ${count(invalid)} violations, ${count(failed)} crashed or hung: ${said}`;
 }
 
 /** Writes the JSON file and the Markdown table, and returns the path of the JSON file. */

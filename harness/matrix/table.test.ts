@@ -67,7 +67,7 @@ test('a table a system, a line a bug, a column a way that was gone', () => {
 | \`no-checksum\` | **not found**: 20,000 seeds, 250 ms |
 | \`no-plan\` | **no plan** |
 
-| correct system | swarm | seeds | valid | proved too little | violations | crashed or hung | wall |
+| correct system | swarm | seeds | valid | inconclusive | violations | crashed or hung | wall |
 | --- | --- | --- | --- | --- | --- | --- | --- |
 | raft-kv | raft-kv | 2,000 | 1,900 | 100 | 0 | 0 | 90.0 s |
 | gfs | gfs | 2,000 | 1,898 | 100 | **2** | 0 | 90.0 s |

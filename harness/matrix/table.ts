@@ -55,7 +55,7 @@ function correctTable(rows: readonly CorrectRow[]): string {
       'swarm',
       'seeds',
       'valid',
-      'proved too little',
+      'inconclusive',
       'violations',
       'crashed or hung',
       'wall',

@@ -54,7 +54,7 @@ test('is written with its path from where the plan lies', async () => {
 
 describe('a module that is no workload', () => {
   test.each([
-    ['missing', undefined, "there is no workload's module at"],
+    ['missing', undefined, "there is no workload module at"],
     ['no export', 'export const other = 1;', 'does not export `workload`; it exports other'],
     [
       'no generator',

@@ -80,6 +80,6 @@ export function fittedPlan(
     throw new Error('received an invalid plan');
   if (module === undefined) return plan;
   const place = placeOf(module.path, modules!);
-  if (place === undefined) throw new Error(`${module.path} is gone from ${modules}`);
+  if (place === undefined) throw new Error(`${module.path} no longer exists in ${modules}`);
   return { ...plan, system: { ...plan.system, name: place } };
 }

@@ -38,7 +38,7 @@ export function annotations(runs: readonly ReportedRun[]): readonly string[] {
       const title = `${run.plan}: ${headlineOf(run)}`;
       return `::error file=${property(printableLine(run.file))},title=${property(printableLine(title))}::${data(printable(storyLines(run).join('\n')))}`;
     }),
-    ...(more > 0 ? [`::error::${more} more are not as expected; the log and the summary have them`] : []),
+    ...(more > 0 ? [`::error::${more} more runs are not as expected; see the log and the summary`] : []),
   ];
 }
 
@@ -67,7 +67,7 @@ function within(bytes: number, head: string, stories: readonly string[]): string
   for (const [index, story] of stories.entries()) {
     left -= Buffer.byteLength(story) + 1;
     if (left < 0) {
-      texts.push(`\n${stories.length - index} more are not as expected; the log has them.`);
+      texts.push(`\n${stories.length - index} more runs are not as expected; see the log.`);
       break;
     }
     texts.push(story);

@@ -209,7 +209,7 @@ describe.runIf(executablePath !== '')('in a browser', () => {
     await page.keyboard.press('Home');
     expect(await values.textContent()).toBe('0.000 s: ok 0, fail 10, info 0 operations/s · plain plain');
     await page.keyboard.press('Escape');
-    expect(await values.textContent()).toMatch(/^Point at a moment/);
+    expect(await values.textContent()).toMatch(/^Hover over the chart/);
     await page.hover('#latency', { position: { x: 65, y: 50 } });
     expect(await page.locator('#latency-values').textContent()).toMatch(/^0\.\d00 s: p50 1, p99 (–|9) ms/);
     expect(complaints).toEqual([]);

@@ -186,13 +186,13 @@ describe('GitHub', () => {
   test('at most as many annotations as are shown, and the rest counted', () => {
     const lines = annotations(Array.from({ length: 12 }, () => violated));
     expect(lines).toHaveLength(10);
-    expect(lines.at(-1)).toBe('::error::3 more are not as expected; the log and the summary have them');
+    expect(lines.at(-1)).toBe('::error::3 more runs are not as expected; see the log and the summary');
   });
 
   test('a summary that GitHub takes, however many there are', () => {
     const summary = stepSummary(Array.from({ length: 3000 }, () => violated));
     expect(Buffer.byteLength(summary)).toBeLessThan(2 ** 20);
-    expect(summary).toMatch(/\n\d+ more are not as expected; the log has them\.\n$/);
+    expect(summary).toMatch(/\n\d+ more runs are not as expected; see the log\.\n$/);
   });
 
   test('a summary of all', () => {

@@ -63,7 +63,7 @@ async function recordAgain(
   const history = [...readHistory(folder.history)];
   if (!shows({ checks: outcome.verdict.checks, history }, shrunk.violation)) {
     throw new Error(
-      `the shrunk plan failed in memory, and its recorded run does not: no ${violationText(shrunk.violation)} in ${outcome.folder}`,
+      `the shrunk plan failed during shrinking, but not when it was recorded: no ${violationText(shrunk.violation)} in ${outcome.folder}`,
     );
   }
   await repeatFromFile(folder, history, interrupt);
@@ -76,12 +76,12 @@ async function recordAgain(
 async function repeatFromFile(folder: RunFolder, history: readonly Op[], signal: AbortSignal): Promise<void> {
   const loaded = loadPlan(folder.plan, {}, await loadCatalogue([folder.plan]));
   if ('problems' in loaded) {
-    throw new Error(`the shrunk plan can't be read again:\n${formatProblems(loaded.problems)}`);
+    throw new Error(`the saved shrunk plan is invalid:\n${formatProblems(loaded.problems)}`);
   }
   const again = await trialOf(loaded.plan).run(loaded.plan, { signal });
   if (signal.aborted) return;
   const isSame =
     again.history.length === history.length &&
     again.history.every((op, index) => JSON.stringify(op) === JSON.stringify(history[index]));
-  if (!isSame) throw new Error(`the shrunk plan does something else when it is run from ${folder.plan}`);
+  if (!isSame) throw new Error(`the shrunk plan gives a different history when it is loaded from ${folder.plan}`);
 }

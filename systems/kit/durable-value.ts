@@ -36,7 +36,7 @@ export class DurableValue<Value extends Json> {
     // The file is always replaced atomically, so it cannot have a torn write.
     if (ending !== 'clean' || records.length !== 1) throw new CorruptFile(this.#file, end, 'damaged record');
     const json = parseJson(decodeText(records[0]!.payload));
-    if (!this.#isValue(json)) throw new CorruptFile(this.#file, 0, 'not what belongs here');
+    if (!this.#isValue(json)) throw new CorruptFile(this.#file, 0, 'a value of an unexpected type');
     this.#current = json;
     return true;
   }

@@ -55,7 +55,7 @@ export class ClientRequests {
     if (known !== undefined) {
       this.#env.reached('job-known');
       if (JSON.stringify(known.spec.json) === JSON.stringify(spec.json)) this.#answer(id, known, false);
-      else this.#reply(id, { refused: 'job-differs', why: `the job ${key} is another one` });
+      else this.#reply(id, { refused: 'job-differs', why: `a different job already has the ID ${key}` });
       return;
     }
     if (this.#registry.size >= this.#settings.maxJobs) {

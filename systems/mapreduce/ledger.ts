@@ -52,7 +52,7 @@ export class Ledger {
     // A later log exists if the process crashed before that log's checkpoint became durable.
     if (disk.read(logFile(this.#log + 1)) === undefined) return torn;
     if (torn)
-      throw new CorruptFile(logFile(this.#log), 0, 'a torn end, though a later log begins only after a sync');
+      throw new CorruptFile(logFile(this.#log), 0, 'a partial record in a log that was already synced');
     this.#log++;
     this.#inLog = 0;
     return this.#readLog(this.#log);
@@ -62,7 +62,7 @@ export class Ledger {
   append(record: LogRecord): void {
     const trouble = this.#options.apply(record);
     if (trouble !== undefined)
-      throw new Error(`the coordinator made a record that makes no sense: ${trouble}`);
+      throw new Error(`the coordinator created an invalid record: ${trouble}`);
     this.#options.disk.append(logFile(this.#log), encodeJson(record));
     this.written++;
     this.#inLog++;

@@ -279,7 +279,7 @@ function header(
     : 'half of the seeds are mutations of seeds that reached rare marks';
   const local = trial.cost === 'thread' ? ` on ${plural(jobs, 'thread')}` : `, ${jobs} at a time`;
   return [
-    `${chalk.bold(plan.name)} · ${shownSystem(system.name)} on host ${plan.host}${bugs} · ${seeds === Infinity ? 'seeds' : plural(seeds, 'seed')} from ${chalk.bold(String(seed))}${shard === undefined ? '' : `, of them shard ${shardName(shard)}`}${queue === undefined ? local : ' on the workers of a queue'}`,
+    `${chalk.bold(plan.name)} · ${shownSystem(system.name)} on host ${plan.host}${bugs} · ${seeds === Infinity ? 'seeds' : plural(seeds, 'seed')} from ${chalk.bold(String(seed))}${shard === undefined ? '' : `, shard ${shardName(shard)}`}${queue === undefined ? local : ' on the workers of a queue'}`,
     ...(whyRealTime === undefined ? [] : [chalk.yellow(`running in real time, because ${whyRealTime}`)]),
     ...(verbose
       ? [

@@ -29,8 +29,8 @@ export function recordTrend(
 ): readonly string[] {
   if (file === undefined) return [];
   if (!isWhole || report.tally.seeds === 0)
-    return [chalk.dim(`trend:         no line in ${printableLine(file)}, as the campaign is incomplete`)];
-  const scope = `trend:         of shard ${shard} alone; faultline merge --trend adds a line for all shards`;
+    return [chalk.dim(`trend:         not recorded in ${printableLine(file)}, because the campaign is incomplete`)];
+  const scope = `trend:         covers only shard ${shard}; faultline merge --trend records all shards`;
   return [
     ...trendLines(addToTrend(file, report, started, shard), printableLine(file)),
     ...(shard === undefined ? [] : [chalk.dim(scope)]),
@@ -42,7 +42,7 @@ function trendLines({ line, before, gained, lost }: Trend, file: string): readon
   const listed = (names: readonly string[]): string =>
     `${names.slice(0, MAX_LISTED).map(printableLine).join(', ')}${names.length > MAX_LISTED ? ', …' : ''}`;
   return [
-    `since ${printableLine(before.date)}, with ${plural(before.seeds, 'seed')}: ${line.marks} marks, before ${before.marks}`,
+    `since ${printableLine(before.date)}, with ${plural(before.seeds, 'seed')}: ${line.marks} marks, previously ${before.marks}`,
     ...(gained.length > 0 ? [chalk.green(`  new marks:    ${listed(gained)}`)] : []),
     ...(lost.length > 0 ? [chalk.yellow(`  lost marks:   ${listed(lost)}`)] : []),
   ];

@@ -154,7 +154,7 @@ describe('a node that speaks the protocol', () => {
       ['plain', /the same \d{3,} messages in the same order$/],
       [
         'luck',
-        /left the recorded order after \d+ messages.*\n +recorded: .* luck 0\.\d+.*\n +now: .* luck 0\.\d+/,
+        /diverged from the recording after \d+ messages.*\n +recorded: .* luck 0\.\d+.*\n +now: .* luck 0\.\d+/,
       ],
     ] as const)(
       'that was recorded without the tracer is compared by its messages: %s',

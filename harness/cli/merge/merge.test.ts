@@ -96,7 +96,7 @@ describe('an exploration', () => {
 
   test('--trend adds one line for all shards, and none while one is missing', async () => {
     const lacking = await faultline('merge', 'e1', '--trend', 'kept/trend.jsonl');
-    expect(lacking.stdout).toMatch(/no line in kept\/trend.jsonl/);
+    expect(lacking.stdout).toMatch(/not recorded in kept\/trend.jsonl/);
     await faultline('merge', 'e1', 'e2', '--trend', 'kept/trend.jsonl');
     expect(readTrend(join(folder, 'kept/trend.jsonl'))).toMatchObject([{ plan: 'small', seeds: 4 }]);
   });

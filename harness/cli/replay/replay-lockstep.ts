@@ -36,7 +36,7 @@ export async function replayInLockstep(
   if (json) stdout.json({ folder, parting: parting ?? null, verdict });
   if (signal.aborted) return EXIT.interrupted;
   if (parting === undefined) {
-    write('this run was recorded in lock step, so it can be replayed message by message');
+    write('this run was recorded in lockstep, so it can be replayed message by message');
     return exitOf(verdict);
   }
   for (const line of partingLines(parting)) write(line);
@@ -53,7 +53,7 @@ function partingLines({ same, recorded, now }: Parting): readonly string[] {
   if (recorded === undefined && now === undefined)
     return [`the same ${plural(same, 'message')} in the same order`];
   return [
-    `left the recorded order after ${plural(same, 'message')}: a node has a timer, a clock or randomness of its own`,
+    `diverged from the recording after ${plural(same, 'message')}: a node uses its own timer, clock or random numbers`,
     `  recorded:  ${textOf(recorded)}`,
     `  now:       ${textOf(now)}`,
   ];

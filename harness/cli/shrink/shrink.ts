@@ -184,7 +184,7 @@ async function shrinkFirstFailing(
 }
 
 function placeOf({ host, network }: Plan): string {
-  return isSimulator(host) ? 'in simulation' : network?.lockstep === true ? 'in lock step' : `on ${host}`;
+  return isSimulator(host) ? 'in simulation' : network?.lockstep === true ? 'in lockstep' : `on ${host}`;
 }
 
 function interruptedLine(folder: string): string {

@@ -67,7 +67,7 @@ export async function shrinkToScript(
     ...script.map((line) => printableLine(line)),
     '',
     `${plural(result.script.length, 'statement')} in ${path(file)}${hasSpec ? ', and in reproducer.spec for isolationtester' : ''}`,
-    `to play it: faultline script ${path(folder.path)} ${path(file)}`,
+    `to reproduce: faultline script ${path(folder.path)} ${path(file)}`,
   ];
   return { file, script, lines };
 }

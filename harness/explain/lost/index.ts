@@ -110,13 +110,13 @@ export class LostExplainer {
     since: number | undefined,
   ): string {
     const tries = messages.filter(({ message }) => message.dest === node && !isService(message.src));
-    if (node === acknowledgedBy && since !== undefined) return `it had it, ${this.#forgot(node, since)}`;
+    if (node === acknowledgedBy && since !== undefined) return `${node} acknowledged it, ${this.#forgot(node, since)}`;
     const arrivals = tries.filter(({ fate }) => fate === 'ok').sort((a, b) => a.at - b.at);
     const { began = Infinity, ended = Infinity } = this.#lastRead.get(node) ?? {};
     const arrived = arrivals.findLast(({ at }) => at < began) ?? arrivals[0];
     if (arrived !== undefined) {
       const { message, at } = arrived;
-      const arrival = `${message.src}'s message with it arrived at ${seconds(at)}`;
+      const arrival = `it arrived from ${message.src} at ${seconds(at)}`;
       if (at < began) return `${arrival}, ${this.#forgot(node, at)}`;
       const read = at > ended ? `ended at ${seconds(ended)}` : `began at ${seconds(began)}`;
       return `${arrival}, after the last read of ${node} ${read}`;
@@ -157,4 +157,4 @@ export class LostExplainer {
   }
 }
 
-const UNSENT = 'no node ever sent it there';
+const UNSENT = 'it was never sent there';

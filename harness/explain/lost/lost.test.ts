@@ -54,9 +54,9 @@ test('says of each lost element what became of it on its way, by the messages al
   expect(await explainFile(file, [result])).toEqual({
     pattern: 'lost element',
     sentences: [
-      "1, acknowledged by n0 at 0.011 s, never reached n2: n0's message with it arrived at 0.012 s, and n2 forgot it when it was killed at 0.060 s.",
+      "1, acknowledged by n0 at 0.011 s, never reached n2: it arrived from n0 at 0.012 s, and n2 forgot it when it was killed at 0.060 s.",
       '2, acknowledged by n0 at 0.021 s, never reached n1: n0 sent it at 0.021 s into the partition n1 | n0 n2, and never again.',
-      '3, acknowledged by n0 at 0.031 s, never reached n1, n2: no node ever sent it there.',
+      '3, acknowledged by n0 at 0.031 s, never reached n1, n2: it was never sent there.',
     ],
   });
 });

@@ -4,17 +4,17 @@ import type { Diagnosis } from '../definition.ts';
 
 const MORE: { readonly [more in SandboxSupport['can'][number]]: string } = {
   links: 'slow and lossy links',
-  disks: 'disks in trouble',
+  disks: 'disk faults',
 };
 
 export async function diagnose(): Promise<Diagnosis> {
   const { works, can, why, hint } = await trySandbox();
   if (!works) {
-    const found = `refused here: ${why}; programs such as etcd get host proxies, which has fewer faults`;
+    const found = `not available: ${why}; programs such as etcd use host proxies instead, which supports fewer faults`;
     return { state: 'poor', found, hint };
   }
   const without = (Object.keys(MORE) as (keyof typeof MORE)[]).filter((more) => !can.includes(more));
-  const found = `programs such as etcd run here, each node with a network of its own`;
+  const found = `can run programs such as etcd, each node in its own network namespace`;
   if (without.length === 0) return { state: 'ok', found };
   return {
     state: 'poor',

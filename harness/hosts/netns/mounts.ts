@@ -15,7 +15,7 @@ const SHARED_MEMORY = '/dev/shm';
 /** Creates the sandbox's private folder. `needed` lists paths that must stay visible. */
 export async function ownFolder(needed: readonly string[]): Promise<string> {
   const place = PLACES.find((folder) => mayHide(folder, needed));
-  if (place === undefined) throw new Error(`none of ${PLACES.join(', ')} is there to be used`);
+  if (place === undefined) throw new Error(`none of ${PLACES.join(', ')} is usable as a mount point`);
   await runCommand(['mount', '-t', 'tmpfs', '-o', 'mode=755', 'faultline', place]);
   const folder = join(place, 'faultline');
   mkdirSync(folder);

@@ -72,7 +72,7 @@ export class Network {
   }
 
   async cut(links: readonly Link[], mode: CutMode): Promise<void> {
-    if (mode === 'discard') throw new Error('a program has no messages of a known form to discard');
+    if (mode === 'discard') throw new Error('mode `discard` does not apply to the TCP streams of a program');
     const set = SETS[mode];
     const again = links.filter((link) => this.#cuts.has(this.#pair(link)));
     // Use one transaction, so that no packet passes while a link changes mode.

@@ -34,8 +34,8 @@ export class NodeNamespaces {
 
   async up(): Promise<void> {
     const { nodes } = this;
-    if (!isInSandbox()) throw new Error('networks are made in a sandbox, never on the machine itself');
-    if (nodes.length > MAX_NODES) throw new Error(`there are addresses for ${MAX_NODES} nodes`);
+    if (!isInSandbox()) throw new Error('refusing to create node networks outside a sandbox');
+    if (nodes.length > MAX_NODES) throw new Error(`host netns supports at most ${MAX_NODES} nodes`);
     locate([{ name: 'ip', package: 'iproute2' }], sandboxEnvironment()['PATH'] ?? '');
     this.#folder = await ownFolder(this.#needed);
     await Promise.all([

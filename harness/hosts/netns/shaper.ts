@@ -71,10 +71,10 @@ export class Shaper {
     let helper: Helper<ShaperCalls>;
     try {
       closeSync(openSync(TUN, 'r+')); // check here, because Perl's error message would not be shown
-      helper = await Helper.start<ShaperCalls>('the process for slow links', command);
+      helper = await Helper.start<ShaperCalls>('the traffic shaper', command);
     } catch (error) {
       const why = `\`delay\` and \`packet\` need ${TUN} and perl on this host: ${errorText(error)}`;
-      throw new Error(`${why}; host proxies can do \`delay\` without`, { cause: error });
+      throw new Error(`${why}; host proxies supports \`delay\` without them`, { cause: error });
     }
     const shaper = new Shaper(helper, addresses, within);
     await shaper.#run(['sh', '-ec', ROUTES]);
@@ -120,7 +120,7 @@ export class Shaper {
     return new Promise((resolve, reject) => {
       execFile(program, args, (error, _output, complaint) => {
         if (error === null) resolve();
-        else reject(new Error(`links can’t be slowed down: ${complaint.trim() || error.message}`));
+        else reject(new Error(`cannot delay links: ${complaint.trim() || error.message}`));
       });
     });
   }

@@ -30,7 +30,7 @@ export class Supervisor {
     const started = this.#process;
     await new Promise<void>((resolve, reject) => {
       started.stdout.once('data', () => resolve());
-      const ended = () => reject(new Error('the supervisor process ended at its start'));
+      const ended = () => reject(new Error('the supervisor process failed to start'));
       started.then(ended, reject);
     });
   }
@@ -75,7 +75,7 @@ export class Supervisor {
     started.stdin.on('error', () => undefined);
     started.once('exit', () => {
       if (this.#stopping) return;
-      if (++this.#launches > MAX_LAUNCHES) throw new Error('the supervisor process keeps ending');
+      if (++this.#launches > MAX_LAUNCHES) throw new Error('the supervisor process exited too many times');
       this.#process = this.#launch();
     });
     return started;

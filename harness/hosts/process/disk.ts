@@ -54,7 +54,7 @@ export class FileDisk implements Disk {
   }
 
   truncate(file: string, size: number): void {
-    if (!Number.isSafeInteger(size) || size < 0) throw new Error(`can't cut a file to ${size} bytes`);
+    if (!Number.isSafeInteger(size) || size < 0) throw new Error(`cannot truncate a file to ${size} bytes`);
     this.#at(file).truncate(size);
   }
 
@@ -69,7 +69,7 @@ export class FileDisk implements Disk {
   #at(name: string): StoredFile {
     let file = this.#files.get(name);
     if (file === undefined) {
-      if (!NAME.test(name)) throw new Error(`not a name for a node's file: ${JSON.stringify(name)}`);
+      if (!NAME.test(name)) throw new Error(`invalid file name: ${JSON.stringify(name)}`);
       this.#files.set(name, (file = this.#stored(name, undefined)));
     }
     this.#turn.add(this.#work);

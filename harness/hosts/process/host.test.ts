@@ -460,7 +460,7 @@ describe.runIf(process.platform === 'linux')('garbage at a node’s port', { tag
     ['not JSON', frames('}{')],
     ['an unknown type', frames('["shutdown"]')],
     ['a request before the hello', frames(wire.request(1, ['halt']))],
-    ['a hello of a stranger', frames(wire.hello('n9', secret))],
+    ['a hello from an unknown node', frames(wire.hello('n9', secret))],
     ['a hello of the node itself', frames(wire.hello('n1', secret))],
     ['a request of a peer', frames(wire.hello('n2', secret), wire.request(1, ['halt']))],
     ['a message of a client', frames(wire.hello(CLIENTS, secret), wire.message('x'))],

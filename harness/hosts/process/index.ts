@@ -39,9 +39,9 @@ const NODE_NAME = /^[A-Za-z0-9][A-Za-z0-9_-]{0,31}$/;
 export async function startProcessHost(options: HostOptions): Promise<Host> {
   for (const node of options.nodes) {
     if (!NODE_NAME.test(node) || node === CLIENTS)
-      throw new Error(`not a name for a node: ${JSON.stringify(node)}`);
+      throw new Error(`invalid node name: ${JSON.stringify(node)}`);
   }
-  if (new Set(options.nodes).size !== options.nodes.length) throw new Error('two nodes of one name');
+  if (new Set(options.nodes).size !== options.nodes.length) throw new Error('two nodes have the same name');
   const host = new ProcessHost(options);
   try {
     await host.start();

@@ -87,7 +87,7 @@ export class ClockAndDisk {
 
   #needDisk(): NodeDisk {
     if (this.#disk === undefined)
-      throw new Error('disks can only be hit in runs whose plan has faults of disks');
+      throw new Error('disk faults are available only if the plan lists one');
     return this.#disk;
   }
 }

@@ -82,7 +82,7 @@ export class ProcessClock {
       size !== bytes.length ||
       !functions.every(({ at }) => this.#read(at, JUMP)?.equals(bytes.subarray(at, at + JUMP)))
     ) {
-      throw new Error(`the clock of process ${this.#pid} can't be set: it is no 64-bit program`);
+      throw new Error(`cannot set the clock of process ${this.#pid}: it is not a 64-bit program`);
     }
     this.#write(code, CODE);
     this.#write(code, words(8n));
@@ -163,7 +163,7 @@ function image(): Image {
 function readImage(): Image {
   const bytes = ownVdso();
   const code = (bytes.length - CODE.length) & ~63;
-  if (code < endOfUse(bytes)) throw new Error('this kernel leaves no room for another clock in its vDSO');
+  if (code < endOfUse(bytes)) throw new Error('cannot set the clock: the vDSO of this kernel has no free space for the patch');
   const symbols = vdsoSymbols();
   const functions = Object.entries(ENTRIES).flatMap(([name, entry]) => {
     const at = symbols.get(name);

@@ -46,7 +46,7 @@ export class Proxies implements Backend {
   async up(): Promise<void> {
     const { nodes, ports, seed, onForeignConnection } = this.#options;
     if (nodes.length > MAX_PROXIED_NODES)
-      throw new Error(`there are addresses for ${MAX_PROXIED_NODES} nodes behind proxies`);
+      throw new Error(`host proxies supports at most ${MAX_PROXIED_NODES} nodes`);
     process.env[RUN_MARK] = this.#run;
     this.#supervisor = new Supervisor();
     const hosts = nodes.map((node) => [
@@ -82,7 +82,7 @@ export class Proxies implements Backend {
   }
 
   async disk(): Promise<Disk> {
-    throw new Error('disks can’t be in trouble without namespaces');
+    throw new Error('disk faults require namespaces');
   }
 
   place(node: NodeId): NodeSandbox {
@@ -151,7 +151,7 @@ export class Proxies implements Backend {
   }
 
   get #up(): LinkProxy {
-    if (this.#proxy === undefined) throw new Error('the proxies are not up');
+    if (this.#proxy === undefined) throw new Error('the proxies have not started');
     return this.#proxy;
   }
 }

@@ -75,7 +75,7 @@ export class FrameReader {
     for (let start = 0; start < run.length;) {
       const end = frameEnd(run, start);
       const parts = partsOf(run.subarray(start + HEADER, end));
-      if (parts === undefined) throw new WireError('a frame whose text is longer than itself');
+      if (parts === undefined) throw new WireError('a frame with a truncated text');
       if (!onFrame(parse(parts.text, parts.bytes))) return;
       start = end;
     }
@@ -119,7 +119,7 @@ function parse(text: string, bytes: Uint8Array | undefined): Frame {
 function joined(json: unknown, bytes: Uint8Array | undefined): Message {
   if (bytes === undefined) return json as Message;
   if (typeof json !== 'object' || json === null || Array.isArray(json)) {
-    throw new WireError('bytes with what is no object');
+    throw new WireError('binary data with a message that is not an object');
   }
   return { ...json, bytes };
 }

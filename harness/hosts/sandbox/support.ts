@@ -54,7 +54,7 @@ async function attempt(): Promise<SandboxSupport> {
   if (missing !== undefined) {
     return { works, can, why: `${missing} is not installed`, hint: 'apt-get install iproute2 nftables' };
   }
-  const why = complaint.trim().split('\n')[0] || 'nothing works in them';
+  const why = complaint.trim().split('\n')[0] || 'the namespaces are not usable';
   return { works, can, why, hint: hintFor() };
 }
 
@@ -84,5 +84,5 @@ function hintFor(): string {
     return 'sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0, or run it as root';
   }
   if (existsSync('/.dockerenv')) return 'this is a container: start it with docker run --privileged';
-  return 'run it as root, or let users make user namespaces';
+  return 'run as root, or enable unprivileged user namespaces';
 }

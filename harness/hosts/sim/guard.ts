@@ -86,20 +86,21 @@ function isThenable(value: unknown): boolean {
 
 function wrapGlobals(): void {
   isWrapped = true;
-  const clock = 'env.now() is the clock';
-  const timers = 'env.setTimer(ms) is the timer';
+  const clock = 'use env.now()';
+  const timers = 'use env.setTimer(ms)';
+  const random = 'use env.random(label)';
   wrap(Date, 'now', 'Date.now()', clock);
   wrap(performance, 'now', 'performance.now()', clock);
   wrap(process.hrtime, 'bigint', 'process.hrtime.bigint()', clock);
   wrap(process, 'hrtime', 'process.hrtime()', clock);
-  wrap(Math, 'random', 'Math.random()', 'env.random(label) is the randomness');
-  wrap(crypto, 'getRandomValues', 'crypto.getRandomValues()', 'env.random(label) is the randomness');
-  wrap(crypto, 'randomUUID', 'crypto.randomUUID()', 'env.random(label) is the randomness');
+  wrap(Math, 'random', 'Math.random()', random);
+  wrap(crypto, 'getRandomValues', 'crypto.getRandomValues()', random);
+  wrap(crypto, 'randomUUID', 'crypto.randomUUID()', random);
   for (const name of ['setTimeout', 'setInterval', 'setImmediate', 'queueMicrotask'] as const) {
     wrap(globalThis, name, `${name}()`, timers);
   }
   wrap(process, 'nextTick', 'process.nextTick()', timers);
-  wrap(globalThis, 'fetch', 'fetch()', 'env.send(node, message) is the network');
+  wrap(globalThis, 'fetch', 'fetch()', 'use env.send(node, message)');
   wrapThen();
   wrapDate(clock);
 }

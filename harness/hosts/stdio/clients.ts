@@ -40,7 +40,7 @@ export class Clients {
     };
   }
 
-  /** Returns the client that initializes nodes. It uses real time even in lock step. */
+  /** Returns the client that initializes nodes. It uses real time even in lockstep. */
   greeter(): ClientEnv['request'] {
     return this.#connect(REAL, GREETER);
   }

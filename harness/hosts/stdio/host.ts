@@ -81,7 +81,7 @@ class StdioHost implements Host {
   readonly #failures = new Map<NodeId, string>();
   /** Callbacks that stop waiting for a node's response to `init` or `topology`. */
   readonly #greeting = new Map<NodeId, () => void>();
-  /** Nodes that are starting. Their messages bypass lock step, because a start takes real time. */
+  /** Nodes that are starting. Their messages bypass lockstep, because a start takes real time. */
   readonly #starting = new Set<NodeId>();
   #isUp = false;
   #delivered = 0;

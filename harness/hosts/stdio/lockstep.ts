@@ -1,5 +1,5 @@
 /**
- * Runs nodes in lock step, so that the same seed gives the same run. Messages are delivered one at a time, in virtual
+ * Runs nodes in lockstep, so that the same seed gives the same run. Messages are delivered one at a time, in virtual
  * time. Before the next event, the receiving node must be idle, and its output is sent in a deterministic order.
  *
  * Nodes' own timers use real time, which virtual time ignores until the final heal. After that, virtual time runs no
@@ -143,7 +143,7 @@ export class Lockstep {
 
 /** Returns the error for a slow run. Timers that fire before a reply can arrive cause retries, slowing it further. */
 function tooSlow(virtual: number, real: number): string {
-  return `${milliseconds(virtual)} of the run took ${milliseconds(real)} in lock step: nodes with their own timers then send ever more messages. Lower the rate, or run it without lockstep`;
+  return `${milliseconds(virtual)} of the run took ${milliseconds(real)} in lockstep; at that speed, nodes with their own timers send more and more retries. Lower the rate, or run it without lockstep`;
 }
 
 function compare(one: string, other: string): number {

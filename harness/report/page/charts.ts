@@ -75,7 +75,7 @@ class Chart {
 
   #values(): string {
     const index = this.#shown;
-    if (index === undefined) return 'Point at a moment, or choose one with the arrow keys, for its values.';
+    if (index === undefined) return 'Hover over the chart, or use the arrow keys, to see its values.';
     const [from, until] = [index * this.#bucket, (index + 1) * this.#bucket];
     const said = this.#lines.map(({ name, values }) => {
       const value = values[index];

@@ -26,7 +26,7 @@ const MAX_TEXT = 20_000;
 /** Creates the pane for the op in row `at`. Calls `changed` when more data has loaded. */
 export function opPane(run: Run, at: number, changed: () => void): TextPane {
   const [row] = run.history.rows(at, 1);
-  if (row === undefined) return new TextPane(() => [line('there is nothing here')]);
+  if (row === undefined) return new TextPane(() => [line('No op is selected.')]);
   if (row.kind === 'broken') {
     return new TextPane((width) => [
       line(`Line ${at} is not a valid op: ${row.problem}`, 'bad'),

@@ -159,7 +159,7 @@ describe('what is no job', () => {
     ['another kind', { kind: 'sort', reducers: 1, texts: ['a'] }, 'the kind of a job is'],
     ['no reducers', { kind: 'word-count', reducers: 0, texts: ['a'] }, 'reducers'],
     ['no input', { kind: 'word-count', reducers: 1 }, 'seed, texts or files'],
-    ['no texts', { kind: 'word-count', reducers: 1, texts: [] }, 'texts are 1 to'],
+    ['no texts', { kind: 'word-count', reducers: 1, texts: [] }, 'texts, of at most'],
     ['a file elsewhere', { kind: 'word-count', reducers: 1, files: ['../secret'] }, 'flat names'],
     [
       'a pattern that is none',

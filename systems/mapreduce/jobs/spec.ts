@@ -54,7 +54,7 @@ function jobOf(kind: Json | undefined, pattern: Json | undefined, module: string
       try {
         return grep(new RegExp(pattern, 'u'));
       } catch {
-        return `the pattern ${JSON.stringify(pattern)} is no regular expression`;
+        return `the pattern ${JSON.stringify(pattern)} is not a regular expression`;
       }
     case 'module':
       return moduleAt(module) ?? 'there is no module; name one in the option `module`';
@@ -68,7 +68,7 @@ function inputOf(json: { readonly [key: string]: Json }): Pick<JobSpec, 'splits'
   if (isTexts(texts)) {
     const length = texts.reduce((sum, text) => sum + text.length, 0);
     if (texts.length === 0 || texts.length > MAX_SPLITS || length > MAX_TEXTS)
-      return `texts are 1 to ${MAX_SPLITS}, of ${MAX_TEXTS} characters together`;
+      return `a job has 1 to ${MAX_SPLITS} texts, of at most ${MAX_TEXTS} characters in total`;
     return { splits: texts.length, textOf: (split) => texts[split]! };
   }
   if (isTexts(files)) {

@@ -50,7 +50,7 @@ export function growOnly<I, O>(
         if (known) loose.push({ id: span.id, at: span.call });
         break;
       default:
-        return undecided(`operation ${span.id} is not one of a set that only grows`);
+        return undecided(`operation ${span.id} does not apply to a grow-only set`);
     }
   }
   for (const { element, isThere, span } of looks) {

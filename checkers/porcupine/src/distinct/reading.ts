@@ -59,7 +59,7 @@ export function read<I, O>(
         inserts.set(event.element, operation);
         break;
       case 'remove': {
-        if (!known) return undecided(`operation ${operation.id} removes a certain element, or does not`);
+        if (!known) return undecided(`operation ${operation.id} may or may not have removed its element`);
         const other = removes.get(event.element);
         if (other) twice ??= [other, operation];
         else removes.set(event.element, operation);
@@ -76,7 +76,7 @@ export function read<I, O>(
         if (known) others.push(operation);
         break;
       default:
-        return undecided(`operation ${operation.id} is not one of a collection with distinct elements`);
+        return undecided(`operation ${operation.id} does not apply to a collection of distinct elements`);
     }
   }
   if (twice) return invalid(twice);

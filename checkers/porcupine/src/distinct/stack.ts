@@ -53,7 +53,7 @@ function guess(reading: Reading, called: readonly Span[], budget: Budget): Answe
     if (answer.kind !== 'invalid') return answer;
     left = hastened(left, reading, new Set(answer.suspects));
   }
-  return { kind: 'undecided', why: 'which elements removals of unknown outcome took from the stack' };
+  return { kind: 'undecided', why: 'pops with an unknown outcome may have removed different elements' };
 }
 
 /**

@@ -221,7 +221,7 @@ export class KeyChecker<S, I, O> {
     recent.unwind();
     if (this.#ended) return;
     // The front is a subset of what the base leads to, so an empty base would be a bug.
-    if (this.#base.length === 0) throw new Error('the base ran empty before the front');
+    if (this.#base.length === 0) throw new Error('the base has no configuration, although the front has one');
     recent.drop(target);
     this.#moveAt = Math.max(this.#chunk, recent.length * 2);
     for (const { path } of this.#held()) cut(path, target);

@@ -88,7 +88,7 @@ export class Passage<S, I> {
         this.#recent.forward();
         return operation.action ? this.#giveUp(from, operation) : from;
       case 'fail':
-        throw new Error('an operation that failed has that status');
+        throw new Error('a failed operation reached the search');
     }
   }
 
