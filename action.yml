@@ -11,41 +11,41 @@ name: Faultline
 description: Does your distributed system keep its promise when things break?
 inputs:
   plans:
-    description: Plan files, patterns allowed.
+    description: Plan files to run. Glob patterns are allowed.
     default: ''
   explore:
-    description: Instead of plans, one whose variations are explored in simulation.
+    description: A plan to explore in simulation. Replaces `plans`.
     default: ''
   merge:
-    description: Instead of plans, the folders with what the shards of a campaign left.
+    description: Folders with the results of shards to merge. Replaces `plans`.
     default: ''
   shard:
-    description: Only this share of the runs or seeds, as 3/8.
+    description: The shard of the runs or seeds that this job handles, such as 3/8.
     default: ''
   seed:
-    description: The first seed, the same for all shards; by default the plan's, else drawn.
+    description: The first seed, which must be the same for all shards. Defaults to the plan's seed, or a random one.
     default: ''
   seeds:
-    description: How many seeds are explored.
+    description: Number of seeds to explore.
     default: '1000'
   repeat:
-    description: How often each plan is run, each time with the next seed.
+    description: Number of runs per plan, with consecutive seeds.
     default: '1'
   jobs:
-    description: How many runs at once; more than 1 for simulations, or on machines with cores to spare.
+    description: Number of parallel runs. Use more than 1 only for simulations or with spare cores.
     default: '1'
   budget:
-    description: No run is started that could not be over in this time.
+    description: Total time limit. Runs that would exceed it are skipped.
     default: 30m
   junit:
-    description: Where the JUnit report goes.
+    description: Path of the JUnit report.
     default: results/junit.xml
 runs:
   using: composite
   steps:
     - name: Set up Faultline
       shell: bash
-      # It is compiled here, also where the job has NODE_ENV=production.
+      # Builds Faultline, even if the job sets NODE_ENV=production.
       run: npm ci --include=dev --prefix "$GITHUB_ACTION_PATH"
     - name: Run the plans
       shell: bash
@@ -60,7 +60,7 @@ runs:
         JOBS: ${{ inputs.jobs }}
         BUDGET: ${{ inputs.budget }}
         JUNIT: ${{ inputs.junit }}
-      # Unquoted on purpose: patterns are the shell's to fill in. Nothing else of the inputs is code.
+      # Unquoted so that the shell expands glob patterns. No input is evaluated as code.
       run: |
         faultline() { node "$GITHUB_ACTION_PATH/dist/harness/cli/main.js" "$@"; }
         share=(${SHARD:+--shard "$SHARD"} ${SEED:+--seed "$SEED"})

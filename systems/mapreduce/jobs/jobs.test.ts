@@ -164,7 +164,7 @@ describe('what is no job', () => {
     [
       'a pattern that is none',
       { kind: 'grep', pattern: '(', reducers: 1, texts: ['a'] },
-      'no regular expression',
+      'not a regular expression',
     ],
     [
       'a split without end',
